@@ -11,9 +11,9 @@ const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";
 const UNSAFE =
   /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
 /**
- * The violations that prove that the simulator has detected a deliberately inserted bug. In the
- * workloads `outages` and `restarts`, these are needless stops and outages. In all others, they are
- * safety violations.
+ * Matches the violations that show that the simulator has detected a deliberately inserted bug. The
+ * workloads `outages` and `restarts` must report a needless stop or an outage. All other workloads
+ * must report a safety violation.
  */
 const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
 

@@ -9,8 +9,9 @@ import type { World } from "../world.ts";
 const POLL: Millis = 100;
 
 /**
- * Waits until the `removed` resources have stopped, and fails if a stop fails or times out. If hb
- * leaves a resource running on purpose, as in maintenance mode, this only prints a warning.
+ * Waits until the resources that were removed from the configuration have stopped. Fails if a stop
+ * fails or times out. If hb leaves a resource running on purpose, as in maintenance mode, the
+ * function only prints a warning.
  */
 export async function awaitRemovedResourcesStopped(
   removed: readonly string[],

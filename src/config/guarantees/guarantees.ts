@@ -391,8 +391,8 @@ const pingCondition = ({ detectsIsolation }: ConfigSafetyProperties): string | n
   detectsIsolation ? "a node reaches a ping node" : null;
 
 /**
- * The guarantee if a node that lost quorum is still stopping its resources when its peers may take
- * over.
+ * Returns the guarantee for a slow stop: a node has lost quorum, and is still stopping its
+ * resources when its peers take over.
  */
 function slowStop(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const apart = cut(grounds);
@@ -532,8 +532,8 @@ const fencingFor = ({ fencing }: ConfigSafetyProperties): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];
 
 /**
- * Returns the condition that fencing must meet before a failover, or null if the cluster has no
- * effective fencing.
+ * Returns the fencing condition on which a failover depends, as text such as "the fence device
+ * confirms the fencing". Null if the cluster has no effective fencing.
  */
 const confirmed = ({ fencing }: ConfigSafetyProperties): string | null =>
   fencing.kind === "none" ? null : CONFIRMED[fencing.proof];

@@ -100,8 +100,8 @@ async function runScript({ script, command }: Call): Promise<string | null> {
     env: { ...COMMAND_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = secretsAmong({ words: command.join(" ") });
-  // With `sparedMark`, a timeout does not kill processes that have left the script's process group,
-  // such as a daemon that the script started.
+  // After a timeout, kill only the script's process group. The option `sparedMark` protects
+  // processes that have left that group, such as a daemon that the script started.
   const options = { timeout, secrets, sparedMark: newRunMark() };
   const outcome = await retryTransientSpawn(() => runProgram(invocation, options), timeout);
   return describeProgramFailure(outcome, `killed after ${timeout / 1000} s`);

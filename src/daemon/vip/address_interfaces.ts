@@ -1,13 +1,12 @@
 /**
- * Watches the interfaces that this node's virtual IPs use, or would use.
+ * Watches the network interfaces on which this node has, or would add, its virtual IPs.
  *
- * If an interface is disabled, its resource fails. The failure is cleared when the interface is
- * enabled again. Lost connectivity is not a failure, and only makes the scheduler prefer a better
- * node.
+ * If an interface is disabled, its virtual IP resource fails. The failure is cleared when the
+ * interface is enabled again. Lost connectivity is not a failure, and only makes the scheduler
+ * prefer a better node.
  *
- * A network switch failure affects all nodes and must not move any resource. The active node
- * therefore reports lost connectivity later than the other nodes, and restored connectivity
- * earlier.
+ * The failure of a network switch affects all nodes, and must not move any resource. The active
+ * node is therefore the last to report lost connectivity, and the first to report its return.
  */
 import {
   carrierAttributeName,
@@ -39,8 +38,8 @@ export interface VipInterfaceListener {
 }
 
 /**
- * The active node reports lost connectivity this much later than the standby nodes, so that a
- * switch failure that affects all nodes moves nothing.
+ * How much longer the active node waits than the standby nodes before it reports lost connectivity.
+ * If a network switch fails for all nodes, this delay prevents a useless move.
  */
 const ACTIVE_NODE_DELAY: Millis = 1000;
 

@@ -1,8 +1,10 @@
 /**
- * Implements a configuration change in two control API requests: `give-file` validates a new
- * cluster.toml on all nodes, and `apply-file` commits it. Validation takes no lock, so a client
- * that never sends `apply-file` blocks no other change. `apply-file` fails if the configuration has
- * changed since the validation.
+ * Changes the configuration in two control API requests:
+ * 1. `give-file` validates a new cluster.toml on all nodes.
+ * 2. `apply-file` commits it, or fails if the configuration has changed since the validation.
+ *
+ * The validation takes no lock. A client that never sends `apply-file` therefore blocks no other
+ * change.
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
 import type { ConfigChangeRequest, ConfigChangeRequestHandler } from "./change_requests.ts";

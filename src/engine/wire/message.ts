@@ -69,8 +69,11 @@ const PEER_ECHO = v.object({
 export interface PeerEcho extends Infer<typeof PEER_ECHO> {}
 
 /**
- * The compact form of a `PeerEcho`: node, generation, seq and flags. The flags are `d` (not alive),
- * `i` (indirect) and `t` (cloned host).
+ * A `PeerEcho` (the acknowledgement of a peer's last message), encoded as the tuple [node,
+ * generation, seq, flags]. The flags are letters:
+ * - `d`: the sender does not consider the peer alive.
+ * - `i`: the peer's datagrams arrive only through a relay.
+ * - `t`: two hosts use the peer's name and generation.
  */
 const COMPACT_ECHO = v.pipe(
   v.tuple([node, GENERATION_SCHEMA, WHOLE_NUMBER_SCHEMA, v.string()]),
@@ -166,11 +169,14 @@ export type DcPartitionStatus = NonNullable<Heartbeat["leads"]>;
  */
 const SHORT_HEARTBEAT = v.object({
   kind: v.literal("beat"),
-  /** The sequence number of the full heartbeat's first datagram. */
+  /**
+   * Identifies the earlier full heartbeat that this short one repeats, by the sequence number of
+   * its first datagram.
+   */
   as: WHOLE_NUMBER_SCHEMA,
   /**
-   * The latest sequence number received from each peer, in the order of the full heartbeat's
-   * `hears`.
+   * The latest sequence number received from each peer. The peers are in the same order as in the
+   * full heartbeat that this short one repeats.
    */
   hears: v.array(WHOLE_NUMBER_SCHEMA),
   listening: duration,
@@ -240,7 +246,8 @@ const INSTRUCT = v.object({
 export interface OrdersMessage extends Infer<typeof INSTRUCT> {}
 
 /**
- * The DC's orders to call fence devices. They are resent until the node's report acknowledges them.
+ * A message in which the DC tells a node to call fence devices. The DC resends each request until
+ * the node acknowledges it in a report.
  */
 const FENCE = v.object({
   kind: v.literal("fence"),

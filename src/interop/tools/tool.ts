@@ -80,8 +80,8 @@ export interface HbCommands {
 /** An edit of cluster.toml that hb applies to all nodes. */
 export interface ConfigEditRequest extends Pick<HbCommands, "failed"> {
   /**
-   * Describes the edit, such as "clear web". Error messages print it after "Cannot", so it must
-   * contain no secret.
+   * A short description of the edit, such as "clear web". It appears in error messages ("Cannot
+   * clear web"), so it must not contain secrets.
    */
   readonly what: string;
   readonly edit: ConfigEdit;

@@ -249,7 +249,7 @@ besideHeartbeat(
 for (const autoFailback of ["on", "legacy"] as const) {
   for (const owner of ["Heartbeat", "hb"] as const) {
     besideHeartbeat(
-      `with auto_failback ${autoFailback}, ${owner} gets its resources back when it returns from a crash`,
+      `with auto_failback ${autoFailback}, a preferred node that runs ${owner} gets its resources back after it recovers from a crash`,
       autoFailback,
       async (beside) => {
         const { n1, n2, heartbeats: [one, two] } = beside;

@@ -61,20 +61,24 @@ hostScenario(
   },
 );
 
-hostScenario("stopping a unit leaves none of its processes running", {}, async ({ n1 }) => {
-  assertEquals((await n1.hb("maintenance", "on")).code, 0);
-  await n1.shell(`systemctl stop nginx
+hostScenario(
+  "stopping a systemd resource leaves none of its processes running",
+  {},
+  async ({ n1 }) => {
+    assertEquals((await n1.hb("maintenance", "on")).code, 0);
+    await n1.shell(`systemctl stop nginx
     groups=/sys/fs/cgroup; [ ! -d $groups/systemd ] || groups=$groups/systemd
     mkdir -p $groups/system.slice/nginx.service
     sleep 1234 >/dev/null 2>&1 &
     echo $! >$groups/system.slice/nginx.service/cgroup.procs`);
-  const isLeft = async () => (await n1.run("pgrep", "-f", "^sleep 1234")).code === 0;
-  assertEquals(await isLeft(), true);
-  const stop = agentInvocationOf(operation("systemd:nginx", "stop"), HOST);
-  const [program = "", ...args] = [...stop?.programs ?? [], ...stop?.args ?? []];
-  const stopped = await n1.run(program, ...args);
-  assertEquals([stopped.code, await isLeft()], [0, false], stopped.output);
-});
+    const isLeft = async () => (await n1.run("pgrep", "-f", "^sleep 1234")).code === 0;
+    assertEquals(await isLeft(), true);
+    const stop = agentInvocationOf(operation("systemd:nginx", "stop"), HOST);
+    const [program = "", ...args] = [...stop?.programs ?? [], ...stop?.args ?? []];
+    const stopped = await n1.run(program, ...args);
+    assertEquals([stopped.code, await isLeft()], [0, false], stopped.output);
+  },
+);
 
 const ALWAYS = `mkdir -p /etc/systemd/system/nginx.service.d
 printf '[Service]\\nRestart=always\\n' >/etc/systemd/system/nginx.service.d/override.conf

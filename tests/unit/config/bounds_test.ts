@@ -102,8 +102,8 @@ Deno.test("scanTomlOutline finds duplicate keys within a table, and ignores stri
   assertEquals(again("a = 1\nb = 2\n  a = 3\n"), [[3, 1]]);
   assertEquals(again('a = """\na = 1\n"""\nb = [\n  1, # a = 2\n]\na = 4'), [[7, 1]]);
   assertEquals(again("a = 1\n[t]\na = 1\n[[u]]\na = 1\n[[u]]\na = 1\n"), []);
-  // The scan does not report a duplicate key whose value spans several lines; the TOML parser
-  // reports it later.
+  // `scanTomlOutline` misses a duplicate key whose value spans several lines. The TOML parser
+  // reports that key later.
   assertEquals(again("a = 1\na = [\n]\n"), []);
   assertEquals(again("a.b = 1\na.c = 2\n'a' = 3\n"), []);
 });

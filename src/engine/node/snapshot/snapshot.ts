@@ -51,7 +51,7 @@ export interface Snapshot {
   readonly phase: NodePhase;
   /** The DC that this node follows, or null. */
   readonly coordinator: NodeName | null;
-  /** Why this node has no DC. Null if it has one, or if the reason is a lack of votes. */
+  /** The reason why this node has no DC. Null if it has a DC, or if it merely lacks votes. */
   readonly apart: string | null;
   readonly epoch: Epoch | null;
   readonly quorum: {
@@ -60,7 +60,10 @@ export interface Snapshot {
     readonly of: number;
     /** The nodes that must come online before there is quorum (`wait_for_all`). */
     readonly waitsFor: readonly NodeName[];
-    /** In a quorum override, `proxy` casts the votes of `nodes`. `votes` does not include them. */
+    /**
+     * Present if an administrator has overridden quorum. The node `proxy` then casts the votes of
+     * the absent `nodes`. The field `votes` does not count those votes.
+     */
     readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
     /**
      * The time until this daemon accepts an administrator's command to override quorum. Present
@@ -75,7 +78,7 @@ export interface Snapshot {
   /** The protocol level that this node sends: the highest that all nodes are known to support. */
   readonly level: number;
   readonly config: ConfigChangeStatus;
-  /** The cluster.toml that `hb apply` last distributed, or null. */
+  /** Each node's validation result for the cluster.toml that was last distributed, or null. */
   readonly given: ConfigValidationView | null;
   /**
    * The state of cluster-wide changes of cluster.toml. Absent in Heartbeat 3 mode and in the status
@@ -95,8 +98,8 @@ export interface Snapshot {
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly BanView[];
   /**
-   * Unmanaged resources that this node must still stop if it loses quorum, because the peers have
-   * not acknowledged that they may keep running here. Absent if there are none.
+   * The unmanaged resources that this node would still have to stop if it lost quorum. They may
+   * keep running only once the peers have acknowledged this. Absent if there are none.
    */
   readonly unacknowledged?: readonly ResourceId[];
   /** Split brains that no administrator has acknowledged. Absent if there are none. */
@@ -273,7 +276,7 @@ export interface NodeAttributes {
 
 /** This node's scheduling delays, and the resulting limit on concurrent agents. */
 export interface LoadThrottleView {
-  /** The longest delay of the engine in the last 24 to 48 hours. */
+  /** The longest time by which the daemon's engine ran late in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
   /** The limit on concurrent agents, which is reduced while the engine runs late. */
   readonly agentsAtOnce: number;
@@ -286,7 +289,10 @@ export interface LinkView {
   readonly why: string;
 }
 
-/** The desired state of a resource, group or clone, including inherited settings. */
+/**
+ * The desired state of a resource, group or clone: its target role, and whether it is managed or in
+ * maintenance. Inherited settings are included.
+ */
 interface DesiredState {
   readonly targetRole: Exclude<Role, "unknown"> | null;
   /**
@@ -307,8 +313,8 @@ export interface UnitView extends DesiredState {
   /** The first node in `holders`, as a convenience for scripts. Null if the unit is not active. */
   readonly holder: NodeName | null;
   /**
-   * A disabled resource or unit that this unit depends on, and that keeps it stopped. Null if there
-   * is none.
+   * The name of a disabled dependency that keeps this resource, group or clone stopped. Null if
+   * there is none.
    */
   readonly lacks: string | null;
   /**

@@ -28,7 +28,10 @@ export interface OrderingUpdate {
   readonly then: GraphAction;
   /** Limits the update to instances on this node. Null for all nodes. */
   readonly node: SchedulerNode | null;
-  /** The effective `ACTION_FLAG_BITS` bits of `first`. */
+  /**
+   * The effective state of the action `first`, such as optional or runnable, as a mask of
+   * `ACTION_FLAG_BITS`.
+   */
   readonly flags: number;
   /** The `ACTION_FLAG_BITS` bits that may be changed. */
   readonly filter: number;
@@ -134,7 +137,10 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number
   return changed;
 }
 
-/** Updates the two actions themselves, without their members or instances. */
+/**
+ * Applies the ordering flag to the two given actions only, and not to the actions of group members
+ * or clone instances.
+ */
 function updatePair(
   s: FlagPropagation,
   { first, then, flags, filter, type }: OrderingUpdate,

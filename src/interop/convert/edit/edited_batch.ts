@@ -28,10 +28,11 @@ export function cibConfigurationDigest(xml: string): string | null {
 }
 
 /**
- * Returns cluster.toml with the edits of a `pcs -f` batch file applied. The file holds the
- * configuration as both XML and TOML, and a script's text substitution often matches in both. If
- * both were edited, only the TOML is used, which gives the same result as hb 0.2.0, whose files had
- * no XML.
+ * Returns cluster.toml with the edits from a `pcs -f` batch file applied.
+ *
+ * The batch file holds the configuration twice, as XML and as TOML. A script's text substitution
+ * often changes both. In that case only the TOML is used. This gives the same result as hb 0.2.0,
+ * whose batch files had no XML.
  */
 export function applyPcsBatchFileEdits(
   batch: XmlBatchFile<BatchFileBaseline>,

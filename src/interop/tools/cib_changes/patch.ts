@@ -1,9 +1,9 @@
 /**
- * Implements crm_diff, and reads the patches that crm_diff produces for `cibadmin --patch`.
+ * Implements crm_diff, and reads its patches for `cibadmin --patch`.
  *
- * Pacemaker detects an outdated patch by the CIB's version, but hb has no such version. Instead, a
- * patch that deletes a constraint includes the old constraint, and applies only if that constraint
- * is unchanged.
+ * Pacemaker detects an outdated patch by the CIB's version number, but hb has no such number. So a
+ * patch that deletes a constraint includes a copy of that constraint. hb applies the patch only if
+ * the current constraint still matches the copy.
  */
 import { childrenOf, type Element } from "../../../base/xml/mod.ts";
 import { type OptionSpellings, optionValue, toolWithOptions } from "../options.ts";

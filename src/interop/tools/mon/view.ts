@@ -195,8 +195,8 @@ const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): rea
   );
 
 /**
- * Pads a clone to `clone-max` instances, because the XML and the detailed text also list the
- * stopped instances.
+ * Returns the clone's instances, plus stopped ones up to `clone-max`. crm_mon's XML and detailed
+ * text output list stopped instances too.
  */
 export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): readonly Instance[] {
   const unit = snapshot.units.find(({ name }) => name === clone.id);

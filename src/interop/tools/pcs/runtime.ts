@@ -15,8 +15,8 @@ import { STATUS_COMMANDS } from "./status.ts";
 
 export interface PcsRuntimeCommand extends PcsSyntax {
   /**
-   * Set if the command implements `--wait` itself, using `timeout`. For other commands, pcs waits
-   * until the cluster is idle.
+   * True if the command handles `--wait` itself, with the `timeout` argument of `run`. For all
+   * other commands, `--wait` waits until the cluster is idle.
    */
   readonly waitsItself?: true;
   readonly run: (

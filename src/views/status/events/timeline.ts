@@ -151,8 +151,8 @@ function withoutDuplicates(incident: readonly Entry[]): readonly Entry[] {
 function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[])[] {
   const incidents: Entry[][] = [];
   const ordered = new Map<ResourceId, WallTime>();
-  // The time until which each node's latest event keeps the incident open. It is kept per node, so
-  // that an event on one node cannot shorten the time that another node's event set.
+  // For each node, the time until which its latest event keeps the incident open. With a single
+  // shared time, an event on one node could cut short the time set by another node.
   const ends = new Map<NodeName, WallTime>();
   let rejoinEnd = -Infinity;
   for (const one of events) {

@@ -129,7 +129,7 @@ Deno.test("after a failed probe, hb retries the probe instead of starting the re
   ]);
 });
 
-Deno.test("a failed start triggers a readiness check, and the node's ban is cleared once that check passes again", () => {
+Deno.test("after a failed start, hb checks whether the node could start the resource, and clears the failure once it could", () => {
   const rig = new ServiceRig(LONE).boot();
   rig.readiness.enable();
   rig.during(1000);
@@ -143,7 +143,7 @@ Deno.test("a failed start triggers a readiness check, and the node's ban is clea
   assertMatch(rig.nagios(), /^CLUSTER OK/);
 });
 
-Deno.test("a readiness check that passes again clears the standby's failed probe", () => {
+Deno.test("a failed probe on the standby is cleared once that node is ready to start the resource again", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   const rig = failOn(new ServiceRig(shape), [n2], "probe", MISSING).boot();
   const repair = rig.readiness.breakOn(n2, "nginx");

@@ -77,8 +77,8 @@ function reorderedForOverlap(
 }
 
 /**
- * Determines which of the unit's actions an overlapping move removes, runs earlier or runs later.
- * Returns null if their order does not change.
+ * Decides which actions to drop, move earlier or move later, so that resources with `overlap =
+ * true` start before their old copies stop. Returns null if the order stays the same.
  */
 function changesTo(
   actions: readonly PlannedAction[],
@@ -196,7 +196,8 @@ function stopOf(
 ): PlannedAction {
   const mine = plan.filter((one) => unit.members.some(({ id }) => id === one.resource));
   const isLeft = mine.some((one) => one.kind === "stop" && one.node === node.name);
-  // A copy that still provides the service keeps running until the unit has started elsewhere.
+  // If this copy of the resource still provides the service, its stop must wait for the planned
+  // starts on other nodes.
   const elsewhere = isGood && !isLeft
     ? mine.filter((one) => one.kind === "start" && one.node !== node.name)
     : [];
