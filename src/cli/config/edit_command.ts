@@ -17,8 +17,8 @@ export type PreparedConfigEdit = Result<ConfigEdit, string>;
 
 interface EditCommand extends Omit<Command, "run"> {
   /**
-   * The number of leading operands to record in the configuration history (default: all). Later
-   * operands may contain passwords.
+   * How many of the command's operands are recorded in the configuration history; by default all.
+   * The remaining operands are left out because they may contain passwords.
    */
   readonly publicOperands?: number;
   readonly prepare: (given: ParsedArgs) => PreparedConfigEdit;

@@ -194,8 +194,9 @@ async function rehearse(
     interrupted.resolve(null);
   });
   /**
-   * An I/O environment for `hb move` in which `pause` never returns after Ctrl-C. This freezes the
-   * interrupted `hb move`, so that it prints nothing while the drill moves the resource back.
+   * The I/O functions that the drill passes to `hb move`. After Ctrl-C, their `pause` never
+   * returns. That keeps the interrupted move from printing anything while the drill moves the
+   * resource back.
    */
   const interruptible: World = {
     ...world,

@@ -27,8 +27,8 @@ interface Queue {
 }
 
 /**
- * An alert with the time at which it was queued and its recipient. The recipient is empty if the
- * target has none.
+ * An alert that waits for delivery, with the time at which it was queued. `recipient` is empty if
+ * the [[alert]] table names none.
  */
 interface QueuedAlert extends Alert {
   readonly at: Instant;
@@ -127,8 +127,9 @@ export class AlertDispatcher {
 }
 
 /**
- * Returns the key of an alert target's queue. A changed command or address gives a new key, so its
- * errors are logged again. The key contains no newline, because it is JSON.
+ * Returns the key that identifies an alert destination and its queue. Changing the command or
+ * address changes the key, so errors that were already logged are logged again. The key is JSON, so
+ * it contains no newline.
  */
 const targetOf = ({ name, command, webhook, headers, mail }: AlertConfig): string =>
   JSON.stringify([name, command, webhook, headers, mail]);

@@ -54,7 +54,10 @@ function hasRelevantChange(
   });
 }
 
-/** Fields that no plan depends on. */
+/**
+ * The fields of a resource's report that are only informational, so a change in them needs no new
+ * plan.
+ */
 const INFORMATIONAL_FIELDS = ["startedFor", "history", "remark"] as const;
 const IGNORED_FIELDS: ReadonlySet<string> = new Set(INFORMATIONAL_FIELDS);
 /**

@@ -107,9 +107,9 @@ export class IdleFastPath {
   }
 
   /**
-   * True if the current `Node.step` call can skip the full update. The periodic full update waits
-   * until a heartbeat is due. That is because the node returns to the fast path only after a full
-   * update that sent a heartbeat.
+   * True if the current `Node.step` call can skip the full update. An idle node still runs a full
+   * update periodically, but only when a heartbeat is due. A full update that sends no heartbeat
+   * would take the node out of the fast path.
    */
   canSkipFullStep(now: Instant): boolean {
     return !this.hasNews && this.#fullStepAt !== null && now < this.#due &&

@@ -193,7 +193,9 @@ interface Expiring {
 }
 
 interface Forced {
-  /** Allows a move to a node that is not ready. */
+  /**
+   * Allows a move even if the destination node has reported that it could not start the resource.
+   */
   readonly force?: boolean | undefined;
 }
 

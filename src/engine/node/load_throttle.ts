@@ -63,9 +63,9 @@ export class LoadThrottle {
   }
 
   /**
-   * The limit on concurrent agents: `node_action_limit`, or two per processor as in Pacemaker,
-   * reduced while the engine runs late. There is no limit while the node stops its resources on its
-   * own, as after a loss of quorum.
+   * Returns how many agents may run at once. The base limit is `node_action_limit`, or two per
+   * processor as in Pacemaker. It is reduced while the engine's timers fire late. There is no limit
+   * while the node stops all its resources by itself, for example after a loss of quorum.
    */
   agentsAtOnce(phase: SenderLifecyclePhase, { deadtime, options }: Config, now: Instant): number {
     if (phase === "releasing") return Infinity;

@@ -302,8 +302,8 @@ export class Node {
   }
 
   /**
-   * Begins a new generation because a clone or a restored snapshot of this host has used the
-   * current one (Unique identity, in docs/internals/safety.md).
+   * Takes a new generation number, because a cloned VM or a restored snapshot of this host has used
+   * the current one. See "Unique identity" in docs/internals/safety.md.
    */
   #restartAsNewGeneration(now: Instant): void {
     this.#beginGeneration(null, now);
@@ -455,8 +455,8 @@ export class Node {
     const { entries, leadership, membership, runtimeSettings } = this.#parts;
     membership.expectNoHeartbeats([...this.#activeConfig.added, ...entries.endedAs("added")]);
     for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
-      // Report a peer whose clean shutdown is on record as left instead of dead. This node may only
-      // have missed its final heartbeat.
+      // If a clean shutdown of the peer is on record, log that it left instead of that it died.
+      // This node may simply have missed the peer's final heartbeat.
       const hasLeft = event.kind === "peerDead" &&
         entries.endingOf(event.node, this.#activeConfig.config, now) === "left";
       this.#emit(hasLeft ? { kind: "peerLeft", node: event.node } : event);
@@ -535,8 +535,8 @@ export class Node {
   }
 
   /**
-   * Updates the watchdog, the arbiter and fencing. It runs after `#updateRole`, whose result they
-   * depend on, and before planning, which needs the fencing confirmations.
+   * Updates the watchdog, the arbiter and fencing. They depend on the DC election, so this runs
+   * after `#updateRole`. Planning needs the fencing confirmations, so this runs before it.
    */
   #updateSafeguards(now: Instant): void {
     const { executor, lifecycle, safeguards } = this.#parts;

@@ -9,7 +9,10 @@ export interface HealthScores {
   readonly green: Score;
 }
 
-/** Parses `INFINITY`, a health colour, or a leading integer. Any other text is 0. */
+/**
+ * Parses a score: `INFINITY`, a node health colour (red, yellow or green), or an integer at the
+ * start of the text. Returns 0 for any other text.
+ */
 export function readScore(text: string, health: HealthScores | null): Score {
   switch (text.toLowerCase()) {
     case "infinity":

@@ -27,8 +27,8 @@ const MAX_RECORDS = 16;
  */
 const MAX_NODES = 8;
 /**
- * Two split-brain records describe the same incident if the gap between them is at most this long.
- * Two DCs can record one incident with slightly different clocks.
+ * The longest gap between two split-brain records that still count as one incident. Two DCs may
+ * record the same incident with slightly different clocks.
  */
 const CLOCK_TOLERANCE: Millis = 2000;
 

@@ -36,8 +36,8 @@ export const INHERITED_LEASE_SCHEMA = v.object({
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
   /**
-   * The expiry of the arbiter's vote that a peer held and shared with this node, or null if none
-   * did.
+   * The time until which this node may count the arbiter's vote that a peer shares with it. Null if
+   * no peer shared the vote.
    */
   lent: v.optional(v.nullable(EXPIRY), null),
   /** True if the peer's heartbeats were overdue in a two-node cluster. */
@@ -48,9 +48,9 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    */
   proxyFor: v.optional(v.array(nameSchema<NodeName>())),
   /**
-   * The generation and sequence number of the last message from each peer. A message with the same
-   * generation and a higher number cannot be a replay, so it is trusted even if the peer does not
-   * receive this node's messages.
+   * The generation and sequence number of the last message from each peer. A later message of the
+   * same generation has a higher number, which proves that it is not a replay. The restarted daemon
+   * can therefore trust it, even if the peer cannot hear this node.
    */
   heard: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),

@@ -161,8 +161,8 @@ export class Administrator {
   }
 
   /**
-   * Copies a cluster.toml manually to the connected nodes and reloads them. The change counts as
-   * acknowledged if all of them load it and have quorum.
+   * Simulates an administrator who copies cluster.toml to the connected nodes and reloads it there.
+   * The change counts as accepted by hb if all those nodes load the file and have quorum.
    */
   copy(contents: ConfigVariant): void {
     const { site } = this;

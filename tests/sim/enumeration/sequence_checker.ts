@@ -42,7 +42,10 @@ export class SequenceChecker {
   readonly #harm: HarmChecker;
   /** Nodes that shut down or were confirmed off, while the other nodes have kept quorum since. */
   readonly #knownOff = new Set<NodeName>();
-  /** Absent nodes that may have left the database running because of maintenance. */
+  /**
+   * The absent nodes on which the database may still run, because maintenance mode kept hb from
+   * stopping it.
+   */
   readonly #mayRun = new Set<NodeName>();
   /**
    * The nodes that have not reached their peers since their daemon started afresh. `wait_for_all`
@@ -174,9 +177,9 @@ export class SequenceChecker {
   }
 
   /**
-   * Updates the checker's record of an administrator's quorum override when a node starts. The
-   * override ends if the node on which it was set (`#proxy`) restarts. While it lasts, hb prevents
-   * split brain only if the starting node can reach that node.
+   * Handles the start of a node while an administrator has forced quorum on one node. The forced
+   * quorum ends if that same node restarts. If another node starts and may be unable to reach it,
+   * hb no longer guarantees to prevent a split brain.
    */
   #checkOverride(starting: NodeName): void {
     const { site } = this;
@@ -243,8 +246,8 @@ export class SequenceChecker {
    */
   #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
     const { admin } = this;
-    // A node that has missed the latest change may stop a resource despite that change, because a
-    // node stops its resources when it loses its lease.
+    // Allow a stop on a node that missed the latest change, such as maintenance mode. That node
+    // does not know of the change, so it stops its resources when it loses its lease.
     if (action === "stop" && this.#uninformed.has(node)) return null;
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]

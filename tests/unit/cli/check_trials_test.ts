@@ -169,7 +169,7 @@ Deno.test("a changed health check with role = promoted is tried only on the prom
   assertEquals(rig.triedOn, [n2]);
 });
 
-Deno.test("a dry run without quorum succeeds and warns that the check was not tried", async () => {
+Deno.test("without quorum, a --dry-run change of a health check succeeds, and warns that the check could not be tested", async () => {
   const rig = cluster({ nodes: 3 });
   for (const name of rig.names.slice(1)) rig.crash(name);
   rig.run(5000);

@@ -21,9 +21,9 @@ const execStart = (path: string, ignore = "no"): string =>
   `${LOADED}\nExecStart={ path=${path} ; argv[]=${path} -x ; ignore_errors=${ignore} ; pid=0 }`;
 
 /**
- * Returns whether a standby node is ready to start a systemd service for which `systemctl show`
- * prints `properties`. In them, DIR stands for a temporary directory, and DIR/shared is a mount
- * that the cluster manages.
+ * Returns the verdict on whether a standby node could start a systemd service. `properties` is the
+ * simulated output of `systemctl show`. In that text, DIR is replaced by a temporary directory, and
+ * DIR/shared is a mount that the cluster manages.
  */
 async function verdict(properties: string, ...lines: readonly string[]): Promise<string> {
   const directory = await Deno.realPath(await Deno.makeTempDir());

@@ -16,8 +16,8 @@ export interface ConfirmationRequirements {
   readonly quorum?: true;
   readonly dc?: true;
   /**
-   * Whether a quorum must save the change to disk. If no quorum saves it, the command fails with
-   * `required`, and only warns with `advised`.
+   * Set if a quorum of nodes must save the change to disk. The value decides what happens if they
+   * do not: "required" fails the command, and "advised" only prints a warning.
    */
   readonly save?: "required" | "advised";
   /** Requires a confirmation from every node that could accept a competing command. */

@@ -52,8 +52,8 @@ export class ArbiterVotePolicy {
     private readonly leadership: Leadership,
     now: Instant,
   ) {
-    // Peers may still count the arbiter's vote that the previous daemon process shared with them,
-    // so renew it without delay.
+    // Before this daemon restarted, it may have shared the arbiter's vote with its peers. They may
+    // still count that vote, so renew it immediately.
     this.#wanted = this.#mayLend && membership.hasArbiter(now);
     if (this.#wanted) this.#lentAt = now;
   }
@@ -67,8 +67,9 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * Returns the time until which the cluster may still count an arbiter vote that the previous
-   * daemon process obtained. The result is valid even if that process saved no lease file.
+   * Returns the time until which nodes may still count the arbiter's vote that this node held
+   * before its daemon restarted. The result is safe even if the previous daemon saved no lease
+   * file.
    */
   inheritedUntil(now: Instant): Instant | null {
     const { lease, inheritableLease: { arbiter } } = this.membership;
@@ -150,8 +151,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if this node has quorum, or would gain it with the arbiter's vote. If neither holds, the
-   * vote should stay free for another partition.
+   * True if this node has quorum, or would have it with the arbiter's vote. Otherwise it should not
+   * take the vote, which another partition may need.
    */
   #isVoteUseful(now: Instant): boolean {
     return this.leadership.lacksVote || this.membership.hasQuorumLease(now);

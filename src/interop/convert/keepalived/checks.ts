@@ -29,8 +29,8 @@ type Uses = readonly [Use, ...Use[]];
 
 export class TrackedCheckConverter {
   /**
-   * The names of the `ocf:hb:check` resources generated so far, keyed by the check's definition and
-   * its hosts.
+   * The names of the `ocf:hb:check` resources generated so far. Each key identifies a keepalived
+   * check by its definition and by the hosts that use it.
    */
   readonly #names = new Map<string, string>();
 

@@ -1,6 +1,6 @@
 /**
- * Warnings about resources that are exempt from the lease, as in maintenance mode, and so may keep
- * running on a node that has lost quorum.
+ * Warnings about resources that may keep running on a node that has lost quorum, for example
+ * because of maintenance mode.
  */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
@@ -17,8 +17,8 @@ export const warnOfResourcesLeftRunning = (snapshot: Snapshot): readonly Warning
 ];
 
 /**
- * Returns a warning if a majority has not yet acknowledged maintenance mode, because until then
- * this node still stops its resources if it loses quorum. Null otherwise.
+ * Returns a warning if a majority of nodes has not acknowledged maintenance mode yet, or else null.
+ * Until they have, this node still stops its resources when it loses quorum.
  */
 export const describeUnacknowledgedMaintenance = (
   { unacknowledged = [], node }: Snapshot,

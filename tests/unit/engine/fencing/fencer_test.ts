@@ -50,7 +50,7 @@ Deno.test("if the target's daemon restarts during a fence call, the result does 
   assertEquals(cluster.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
-Deno.test("with several fence devices, the result applies to the target's generation at the first device call", () => {
+Deno.test("if the target's daemon restarts between the calls of two fence devices, only its earlier generation counts as fenced", () => {
   const cluster = new FencingSimulation([pdu1, pdu2]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -115,7 +115,7 @@ Deno.test("a failed fence call is retried from another node until the device's r
   ]);
 });
 
-Deno.test("a fence device is called neither by the target nor by a node that is missing from the device's `from` list", () => {
+Deno.test("a fence device is called only by a node that is in its `from` list and is not the target", () => {
   const cluster = new FencingSimulation([{ ...ipmi, from: [n2, n3] }]);
   cluster.members = NODES;
   cluster.needs = [need(n2)];
@@ -371,7 +371,7 @@ Deno.test("fencing reports an error if no device is configured for the target", 
   assertEquals(cluster.fencer.progress[0]?.problem, "no fence device is configured for the node");
 });
 
-Deno.test("a node whose monitor of a fence device failed is the last choice to call that device", () => {
+Deno.test("a node that failed to monitor a fence device is chosen last to call that device", () => {
   const cluster = new FencingSimulation(
     [{ ...ipmi, monitor: 60_000 }],
     (_, by) => by === n1 ? fails("no route to host") : done(),

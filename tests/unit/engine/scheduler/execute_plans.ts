@@ -45,8 +45,8 @@ function done(
 }
 
 /**
- * Returns the cluster state after `actions` have succeeded. They belong to `plan`, whose sequence
- * number is `serial`.
+ * Returns the cluster state after the given actions have succeeded. `plan` lists all actions of the
+ * plan that they come from, and `serial` is that plan's sequence number.
  */
 function after(
   input: ScheduleInput,

@@ -86,7 +86,7 @@ Deno.test("a message is rejected if a required field is missing", () => {
   }));
 });
 
-Deno.test("a message with an unknown enum value is rejected, so a new value needs a new protocol level", () => {
+Deno.test("a message with an unknown enum value is rejected, so adding a value requires a new protocol version", () => {
   fc.assert(fc.property(messages.keepalive, messages.instruct, (keepalive, instruct) => {
     assertEquals(
       refusal(JSON.stringify({ ...HEADER, ...keepalive, phase: "dreaming" })),

@@ -86,8 +86,8 @@ function locationsOf(
 }
 
 /**
- * Pins a healthy unit to its node while its start elsewhere is blocked. A move that has already
- * begun continues.
+ * Keeps a healthy unit on its current node while it cannot start on any other node. A move that has
+ * already begun is not affected.
  */
 function pinWhileStartBlocked(
   unit: Unit,

@@ -120,8 +120,8 @@ export const isActiveStatus = ({ state, changing, migratedAway }: ResourceStatus
   (changing && state !== "unknown" && !migratedAway);
 
 /**
- * Whether the resource's agent has finished a start, promote or migration, and the operation now
- * waits only for the health check to pass. A stop may interrupt that wait.
+ * True if a start, promotion or migration is only waiting for the resource's health check to pass.
+ * The agent has already finished, so a stop may interrupt the wait.
  */
 export function isAwaitingHealthCheck(
   { resources, ordered }: ClusterNodeState,

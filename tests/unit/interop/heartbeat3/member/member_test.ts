@@ -64,7 +64,7 @@ for (const legacy of [false, true]) {
   });
 }
 
-Deno.test("auto_failback on: groups fail back when their crashed node returns", () => {
+Deno.test("with auto_failback on, groups move back to their preferred node when it returns after a crash", () => {
   const pair = started({ autoFailback: true });
   pair.crash(N1);
   pair.run(SOON + 500);
