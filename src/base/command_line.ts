@@ -6,8 +6,8 @@ import { getOwnProperty } from "./own.ts";
 import { ok, refuse, type Result } from "./result.ts";
 
 /**
- * `flag` takes no value, `value` requires one, and `maybe` takes the next argument unless that is
- * an option.
+ * Whether a command-line option has a value. A `flag` has none, and a `value` option requires one.
+ * A `maybe` option takes the next argument as its value, unless that argument is itself an option.
  */
 export type OptionKind = "flag" | "value" | "maybe";
 

@@ -77,7 +77,8 @@ const LITERAL = "\0";
 const unmark = (word: string): string => word.replace(LITERAL, "");
 
 /**
- * Splits `--out=dir` and `-fodir` into one word for each option and value. `parseArgs` would read
+ * Splits a combined argument into one word for each option and value. For example, `--out=dir`
+ * becomes `--out dir`, and `-fodir` becomes `-f -o dir`. Without this, `parseArgs` would read
  * `-odir` as four flags, `-f1` as `-f 1`, and `--no-out=dir` as `--out=dir`.
  */
 function separate(word: string, valued: readonly CommandOption[]): readonly string[] {

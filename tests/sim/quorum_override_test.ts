@@ -1,4 +1,7 @@
-/** Tests sequences of faults that follow a quorum override on the last surviving node of three. */
+/**
+ * Tests faults after `hb fence confirm --override-quorum`. That command gives quorum to the only
+ * surviving node of a three-node cluster.
+ */
 import { assertEquals } from "@std/assert";
 import { replaySequence } from "./enumeration/explore.ts";
 

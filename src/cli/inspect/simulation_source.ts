@@ -234,8 +234,8 @@ function suppose(
 }
 
 /**
- * Finds the resource's running instance on `node`. Anonymous clone instances are recorded without
- * their number.
+ * Finds the state entry that shows the resource running on `node`. The name is also tried without
+ * its instance number, because anonymous clone instances are recorded without one.
  */
 const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) =>
   facts.find((fact) =>

@@ -59,7 +59,10 @@ export interface Engine {
   mayClaimAddress(id: ResourceId, now: Instant): boolean;
   /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
-  /** Returns the cluster state, or null if this engine has no planner. */
+  /**
+   * Returns the cluster state from which plans are computed. Null in Heartbeat 3 mode, which has no
+   * planner.
+   */
   clusterState(now: Instant): ClusterState | null;
 }
 
@@ -84,8 +87,8 @@ export interface DriverHost {
   /** Saves the state. Resolves to null once it is on disk, or to the error. */
   persist(state: SavedState): Promise<string | null>;
   /**
-   * True if the next daemon process would trust the saved records of offline nodes. Those records
-   * state that a node is safely down and needs no fencing.
+   * The saved state records which offline nodes are safely down and need no fencing. Returns true
+   * if the next daemon process would trust those records.
    */
   keepsEntries(): boolean;
   /**
@@ -123,8 +126,8 @@ const MAX_TIMER_DELAY: Millis = 10;
 const STALLED = "this node stalled just before the call";
 
 /**
- * If more time than this has passed since the engine's last step, the process was paused. Executing
- * a step's effects never takes this long.
+ * The process counts as having been paused if more than this time has passed since the engine last
+ * ran. Executing the engine's effects never takes this long.
  */
 const STALE_AFTER: Millis = 500;
 

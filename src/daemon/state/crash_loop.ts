@@ -30,7 +30,10 @@ const MAX_WAIT: Millis = 30_000;
 
 /** The record that each run of the daemon leaves for the next one. */
 const LAST_RUN_SCHEMA = v.object({
-  /** When the run began, after any delay. */
+  /**
+   * When this run of the daemon began. If a crash loop delayed the start, this is the end of that
+   * delay.
+   */
   begun: narrowSchemaType<Instant>(v.pipe(v.number(), v.finite())),
   /** The number of consecutive runs before this one that ended soon after they began. */
   count: v.pipe(v.number(), v.integer()),
@@ -51,9 +54,9 @@ export interface DaemonStartDelay {
 export function daemonStartDelayAfter(last: LastDaemonRun | null, now: Instant): DaemonStartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
-  // The recorded start time includes the start delay, so it is in the future if the daemon exited
-  // during that delay. If it is more than `MAX_WAIT` in the future, the record is from another
-  // boot.
+  // A negative run time is possible: the recorded start time is the end of the start delay, and the
+  // daemon may have exited during that delay. A start time that is further ahead than the longest
+  // delay (`MAX_WAIT`) must be from another boot.
   if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
   if (lasted >= (last.why === null ? UNEXPLAINED_EARLY_EXIT : EARLY_EXIT)) {
     return { count: 0, wait: 0 };

@@ -44,7 +44,10 @@ export class SplitBrainRecorder {
    */
   readonly #promotedMax = new Map<UnitName, number>();
 
-  /** Returns `settings` with the split brains that have begun or ended since the last call. */
+  /**
+   * Records the split brains that have begun or ended since the last call. Returns the runtime
+   * settings with these records added.
+   */
   record(
     settings: Settings,
     view: RecorderView,

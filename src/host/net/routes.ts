@@ -143,7 +143,10 @@ function routeMessage(route: VipRoute, index: number | null): Bytes {
   );
 }
 
-/** Addresses reserved for documentation (RFC 5737, RFC 3849), which only a default route covers. */
+/**
+ * Addresses for finding the default route. They are reserved for documentation (RFC 5737, RFC
+ * 3849), so no other route should match them.
+ */
 const REMOTE: Readonly<Record<4 | 6, Bytes>> = {
   4: Uint8Array.of(203, 0, 113, 251),
   6: Uint8Array.of(0x20, 0x01, 0x0d, 0xb8, ...new Uint8Array(12).fill(0xfb)),

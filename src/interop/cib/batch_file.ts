@@ -77,9 +77,9 @@ export const formatTomlBatch = ({ base, text }: PcsBatchFile): string =>
   `${TOML_HEADER}${base}\n${text}`;
 
 /**
- * Encodes a batch file's metadata (`BatchFileBaseline` or `BatchConfigDigests`) as gzipped base64.
- * A `~` between all characters keeps a script's substitution, such as `s/30/60/`, from matching
- * inside it.
+ * Encodes the metadata of a `pcs -f` file as gzipped base64, with a `~` between all characters.
+ * Scripts often edit such a file with substitutions such as `s/30/60/`. The `~` keeps those from
+ * matching inside the metadata.
  */
 const encode = (stamp: XmlBatchFile["stamp"]): string =>
   [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");

@@ -65,8 +65,9 @@ export class RoundRunner implements Disposable {
     if (available) {
       await this.#eventually("the service runs despite the fault", () => this.#outage());
     }
-    // Before repairing the faults, wait until no resource runs on two nodes. The checker tolerates
-    // that state for a while, as a slow stop, so an early repair could hide a split brain.
+    // Before repairing the faults, wait until no resource runs on two nodes. The safety checker
+    // tolerates a brief overlap, because it may be only a slow stop. An early repair could
+    // therefore hide a real split brain.
     while (exclusion !== "none" && duplicatedResources(this.#placement).length > 0) {
       await this.#wait(POLL_INTERVAL);
     }
@@ -122,9 +123,11 @@ export class RoundRunner implements Disposable {
   }
 
   /**
-   * Returns null if one node runs the service and every node's status shows that. Otherwise returns
-   * the problem. It ends any maintenance mode or unmanage that `round` began, but never runs `hb
-   * cleanup`, which would hide a stuck cluster.
+   * Checks that one node runs the service and that every node's status shows this. Returns the
+   * problem, or null if there is none.
+   *
+   * If `round` enabled maintenance mode or made a resource unmanaged, this method undoes that. It
+   * never runs `hb cleanup`, which would hide a stuck cluster.
    */
   async #unhealthy(round: NemesisRound | null): Promise<Obstacle> {
     const names = this.hosts.map(({ name }) => name);

@@ -129,7 +129,8 @@ scenarioServedByN1(
 
 scenarioServedByN1("a node whose incoming packets are dropped does not cause a split brain", {
   needs: TC,
-  // A quarter of deadtime is available for stopping nginx, which is slow on a busy machine.
+  // Use a long deadtime. A node has only a quarter of deadtime to stop nginx, and stopping is slow
+  // on a busy machine.
   cluster: { deadtime: "6s", initdead: "8s" },
 }, async ({ lab, n1, n2, probe, holding }) => {
   // Drop n2's incoming packets. n1 learns from n2's heartbeats that n2 no longer hears it.

@@ -32,7 +32,10 @@ import {
   TIMING_SLACK,
 } from "./scenario.ts";
 
-/** Timers with which a restarted daemon returns within its lease, even on a busy machine. */
+/**
+ * Timeouts that are long enough for a daemon to restart before its lease expires, even on a busy
+ * machine.
+ */
 const ROLLING: ScenarioOptions = { cluster: { deadtime: "3s", initdead: "5s" } };
 const ROLLING_DEADTIME = 3000;
 /**

@@ -139,9 +139,9 @@ const PID_FILE_PATTERNS = [
 ];
 
 /**
- * Returns the candidate PID files of a service, the most likely first: those in its parameters, or
- * else its agent's defaults, and then the conventional paths in /run (Filesystem Hierarchy Standard
- * 3.0, 3.15).
+ * Returns the possible PID files of a service, the most likely first. The list begins with the
+ * files that the resource's parameters name or, if there are none, the agent's defaults. It ends
+ * with the conventional paths in /run (Filesystem Hierarchy Standard 3.0, 3.15).
  */
 export function pidFilesOf(
   { agent, params }: Pick<ResourceConfig, "agent" | "params">,

@@ -15,7 +15,10 @@ export interface LastReportInputs extends Pick<PublishedNodeState, "settings"> {
   readonly version: number;
 }
 
-/** The delta-encoded parts of a report: the changes since version `base`. */
+/**
+ * The parts of a node's report that are sent only as changes. `base` is the version of the earlier
+ * report to which the changes apply.
+ */
 export interface ReportDelta
   extends
     Pick<NodeReportDelta, "attributes" | "delays" | "fencing" | "readiness">,

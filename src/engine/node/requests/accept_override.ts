@@ -10,8 +10,8 @@ import type { Snapshot } from "../snapshot/snapshot.ts";
 type Parts = NodeParts & { readonly config: ClusterConfig };
 
 /**
- * Grants quorum to a partition that lacks it, on an operator's confirmation that `nodes` are off.
- * Returns null, or the reason for the refusal.
+ * Grants quorum to this partition after an operator has confirmed that `nodes` are powered off.
+ * Returns null on success, or the reason for refusing.
  */
 export function overrideQuorum(
   nodes: readonly NodeName[],
@@ -29,8 +29,9 @@ export function overrideQuorum(
 }
 
 /**
- * Returns a refusal if one of the nodes may be running. Heartbeats that could be replays count too,
- * because a node that receives nothing cannot prove that its heartbeats are fresh.
+ * Returns why one of `nodes` may still be running, or null if there is no such sign. Any heartbeat
+ * is a sign, even one that could be a replay. A running node that receives nothing cannot prove
+ * that its heartbeats are new.
  */
 function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
   const { self, membership, safeguards } = parts;

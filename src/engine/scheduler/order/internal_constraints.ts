@@ -76,8 +76,8 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
 const isInPromotable = (resource: Resource): boolean => cloneOf(resource)?.promotable === true;
 
 /**
- * Orders the unfencing of each allowed node after the resource's stop there and before its start
- * there.
+ * Adds this ordering on each node that may run the resource: stop the resource, unfence the node,
+ * start the resource.
  */
 function orderUnfencing(working: WorkingSet, resource: Primitive): void {
   for (const node of working.nodes) {
@@ -138,7 +138,10 @@ function orderGroup(working: WorkingSet, group: Group): void {
   }
 }
 
-/** Orders a member's actions between the group's pseudo actions, such as `start` and `running`. */
+/**
+ * Orders a group member's actions between the group's pseudo actions. For example, the member
+ * starts after the group's `start` and before the group's `running`.
+ */
 function orderAround(
   working: WorkingSet,
   group: Group,

@@ -84,7 +84,7 @@ function readSet(element: Element, members: Members): ParsedResourceSet {
   };
 }
 
-/** Returns the sets up to and including the first one that has an unknown member. */
+/** Truncates the list of resource sets after the first set that names a nonexistent resource. */
 export function setsUpToFirstUnknownMember(
   sets: readonly ParsedResourceSet[],
 ): readonly ParsedResourceSet[] {

@@ -203,9 +203,9 @@ const wanted = (nodes: readonly string[]): string =>
 const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
 
 /**
- * Determines both nodes' addresses on a ucast link if the local host is one of exactly two nodes:
- * its own address comes from the local interface, and the peer's from ha.cf. Null if that is not
- * possible.
+ * Determines both nodes' addresses on a ucast link. The local address comes from the local
+ * interface, and the peer's from ha.cf. This works only if the local host is one of exactly two
+ * nodes. Returns null if the addresses cannot be determined.
  */
 function addressesHere(
   interfaceName: string,

@@ -29,8 +29,8 @@ export function writeFailbackDelay(
   for (const { entry } of delays) if (!longest.includes(entry)) reporter.left(entry, reason);
   for (const { place: { nopreemptLine, ranks: [preferred] } } of byUnit) {
     if (nopreemptLine !== null || preferred === undefined) continue;
-    // Check only the preferred host's `preempt_delay`, because it controls failback. Another host's
-    // delay applies only after a check's weight has given that host the highest priority.
+    // Only the preferred host's `preempt_delay` controls failback, so check only that one. Another
+    // host's delay matters only if a check's weight gives that host the highest priority.
     const own = preferred.instance.directives.get("preempt_delay");
     if (delays.some(({ entry }) => entry === own)) continue;
     reporter.left(preferred.instance, `this instance fails back immediately, but ${reason}`);

@@ -88,8 +88,9 @@ export function agentOfPcsCommand(
 }
 
 /**
- * True if the clone's options include `notify=true`. The agent's default `notify` operation is
- * added only then, because hb warns about an operation that never runs.
+ * Returns true if the clone's options include `notify=true`. Only such a clone gets the agent's
+ * default `notify` operation. In other clones that operation would never run, and hb would warn
+ * about it.
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
@@ -109,7 +110,8 @@ export const readResourceCreateCommand: PcsCommandReader = (command, { config, a
     throwPcsError("specify only one of clone, promotable and --group");
   }
   const isCloned = parent !== undefined && parent.keyword !== "group";
-  // Without --future, pcs 0.10 and 0.11 give every `meta` clause to the primitive.
+  // Without --future, pcs 0.10 and 0.11 apply every `meta` clause to the primitive, even one that
+  // follows `clone`.
   const end = isCloned && options.has("--future") ? clauses.indexOf(parent) : clauses.length;
   const disabled = options.has("--disabled") ? ["target-role=Stopped"] : [];
   const meta = [...wordsOfClause(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];

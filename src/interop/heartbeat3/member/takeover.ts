@@ -20,7 +20,8 @@ export interface TakeoverProtocol {
   /** Hands these groups to the peer (hb_standby). Returns null, or the reason for a refusal. */
   give(what: GroupOwnership, now: Instant): string | null;
   /**
-   * Requests these groups from the peer (hb_takeover). Returns null, or the reason for a refusal.
+   * Asks the peer to hand over these resource groups, as Heartbeat's hb_takeover does. Returns null
+   * on success, or the reason for a refusal.
    */
   take(what: GroupOwnership): string | null;
   /** Stops all groups, then announces the shutdown to the peer with a `shutdone` message. */

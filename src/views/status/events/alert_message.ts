@@ -3,8 +3,8 @@ import { printable } from "../../../base/mod.ts";
 import type { Alert } from "./alert.ts";
 
 /**
- * An alert whose variables (`facts`) also include its time, such as Pacemaker's `timestamp`
- * variable.
+ * An alert that is ready to be sent. Its variables (`facts`) include the alert's time, for example
+ * in Pacemaker's `timestamp` variable.
  */
 type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
 

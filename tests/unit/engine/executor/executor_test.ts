@@ -38,7 +38,7 @@ Deno.test("a started resource is monitored at its interval until it is stopped",
   assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", null]);
 });
 
-Deno.test("the exit of a service's process during a monitor causes one more monitor", () => {
+Deno.test("a monitor is repeated once if the service's process exits while the monitor runs", () => {
   const rig = ExecutorRig.busy(A).tick(10_000);
   // The running monitor may have checked the service before its process exited.
   rig.executor.noteProcessExit(A.id, instant(10_001));
@@ -63,7 +63,7 @@ Deno.test("the exit of a service's process during a stop or a start causes no mo
   assertEquals(rig.begun, ["stop a", "start a"]);
 });
 
-Deno.test("a duplicate or outdated order from the DC is ignored", () => {
+Deno.test("a node ignores a duplicate or outdated action from the DC", () => {
   const rig = ExecutorRig.idle(A);
   rig.order("a", "start", 5).order("a", "start", 5).end(OK).order("a", "start", 5);
   rig.order("a", "stop", 4).order("a", "stop", 9, 0);
@@ -152,7 +152,7 @@ Deno.test("without a DC, a node continues with the other stops after a failed st
   assertEquals([rig.executor.stuck(), rig.executor.active()], [[B.id], [B.id]]);
 });
 
-Deno.test("stopping all resources without a DC cancels monitors and includes resources that are no longer configured", () => {
+Deno.test("when a node stops all its resources without a DC, it cancels monitors and also stops resources removed from the configuration", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.configure(A);
   rig.tick(10_000);

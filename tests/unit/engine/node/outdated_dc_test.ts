@@ -54,7 +54,7 @@ Deno.test("a DC that learns of a cluster.toml revision that it cannot install is
   assertEquals([[n2, n3].includes(rig.snapshot(n1).coordinator!), starts(rig, n1)], [true, 0]);
 });
 
-Deno.test("the only surviving node takes over although it cannot install the latest cluster.toml, if that revision only adds a comment", () => {
+Deno.test("the last surviving node takes over if the cluster.toml change that it could not install only adds a comment", () => {
   const rig = RecordRig.of({ nodes: 2 });
   rig.shutDown(n1);
   rig.host(n1).isConfigReadOnly = true;
@@ -66,7 +66,7 @@ Deno.test("the only surviving node takes over although it cannot install the lat
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("the only surviving node starts no resource while it cannot install the latest cluster.toml, and its status gives the reason", () => {
+Deno.test("the last surviving node starts no resources while it cannot update its cluster.toml, and its status says why", () => {
   const rig = withOutdatedN1(2);
   rig.startAll(n1);
   rig.crash(n2);

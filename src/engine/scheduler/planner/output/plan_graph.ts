@@ -53,8 +53,9 @@ export function updateGraphToMatchPlan(
 }
 
 /**
- * Inserts fencing actions before all other actions of the graph. It also adds the stops that
- * fencing implies for the resources that run on the fenced nodes in `current`.
+ * Inserts fencing actions before all other actions of the graph. Fencing a node implicitly stops
+ * its resources, so those stops are added too. `current` tells which resources run on the fenced
+ * nodes.
  */
 export function prependFencing(
   graph: WorkingSet,

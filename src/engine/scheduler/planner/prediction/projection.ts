@@ -1,4 +1,7 @@
-/** The DC's plan and its expected outcome, which the assessment of failover readiness uses. */
+/**
+ * Predicts the DC's next plan and the cluster state after it. hb uses this prediction to assess
+ * whether a failover would succeed.
+ */
 import type { ClusterState } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
 import { stateAfterActions } from "./state_after_plan.ts";

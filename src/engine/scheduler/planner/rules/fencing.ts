@@ -186,7 +186,8 @@ const hasPriorities = ({ config: { defaults, resources, groups, clones } }: Sche
     .some(({ priority = 0 }) => priority !== 0);
 
 /**
- * The number of resources that are active on the node. For an unclean node, its last report counts.
+ * Counts the resources that are active on the node. For an unclean node, the count is taken from
+ * the last report that it sent.
  */
 const runningOn = (node: ClusterNodeState, { config }: ScheduleInput): number =>
   config.resources.filter((resource) => {

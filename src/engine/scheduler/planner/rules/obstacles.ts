@@ -91,7 +91,10 @@ const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances =
   return new Map(unknown.toReversed().map((id) => [baseResourceId(id), id]));
 };
 
-/** The reason why this node's state prevents the resource from starting on any node, or null. */
+/**
+ * Checks whether the resource's state on `node` blocks its start everywhere, for example because
+ * that state is unknown. Returns the reason, or null if it does not.
+ */
 function clusterWideBlock(
   id: ResourceId,
   { state }: ResourceStatus,
@@ -130,8 +133,8 @@ const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly Blo
   });
 
 /**
- * In a cloned group with `notify`, blocks the start of every member if one member cannot start
- * anywhere because its state on some node is unknown.
+ * Applies to cloned groups with `notify`. If one member cannot start anywhere because its state on
+ * some node is unknown, this blocks the starts of all members.
  */
 function notifyCloneObstacles(
   { clone, members }: Unit,
