@@ -15,7 +15,7 @@ Deno.test("every future-version patch matches the current sources exactly once",
   assertEquals(unmatched, []);
 });
 
-Deno.test("the imports that the future-version patches add resolve to src/model/unknown_fields.ts", () => {
+Deno.test("the patches that simulate a future hb version add imports of src/model/unknown_fields.ts only", () => {
   const found = FUTURE_PATCHES.flatMap(({ file, put }) =>
     [...put.matchAll(/from "(\.[^"]+)"/g)].map(([, path = ""]) =>
       new URL(path, `file:///${file}`).pathname

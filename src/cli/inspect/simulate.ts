@@ -65,8 +65,8 @@ export const simulateCommand: Command = {
 };
 
 /**
- * Returns a copy of the CLI's I/O interface (`World`) in which the file name "running" stands for
- * the daemon's active configuration.
+ * Returns a copy of `world`, the CLI's I/O interface, with a changed `readFile`. Reading the file
+ * name "running" returns the daemon's active configuration.
  */
 const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,

@@ -51,8 +51,8 @@ function explainOne({ path, mode, uid, gid }: PathPermissions, self: ProcessUser
 }
 
 /**
- * Returns true if a user other than root or the user that hb runs as can read the file, which is
- * the last of the given path components.
+ * True if the file is readable by everyone, or by a group other than root's and hb's own.
+ * @param way the components of the file's path. The last one is the file itself.
  */
 export function isReadableByOthers(way: readonly PathPermissions[], self: ProcessUser): boolean {
   const { mode, gid } = way.at(-1) ?? { mode: 0, gid: null };

@@ -35,8 +35,8 @@ interface Head {
 
 export class HttpRequestReader {
   /**
-   * Fits the request line, the headers and the empty line after them. It grows only for a large
-   * body, which is rare.
+   * The receive buffer. It initially has room for the request line, the headers and the empty line
+   * after them. It grows only for a large body, which is rare.
    */
   #buffer = new Uint8Array(MAX_HEAD + 4);
   /**

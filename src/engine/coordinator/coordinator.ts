@@ -77,7 +77,10 @@ export interface CoordinatorDecision {
   readonly events: readonly Event[];
   /** The runtime settings, with finished moves and restarts removed. */
   readonly settings: Settings;
-  /** The nodes that were just confirmed as fenced, each with the generation that ended. */
+  /**
+   * The nodes whose fencing was just confirmed. Each entry also identifies the daemon run
+   * (generation) that the fencing ended.
+   */
   readonly ended: readonly EndedGeneration[];
 }
 
@@ -197,8 +200,8 @@ export class Coordinator {
     const cacheKey = this.#cacheKeyOf(known);
     if (this.#cleanups.hasNewRequest(settings, nodes)) this.#planner.retryNow(now);
     const awaitsCleanup = this.#cleanups.mustWait(view, nodes, view.config.deadtime, now);
-    // Do not plan if a node was just confirmed as fenced. `nodes` does not reflect that yet, so the
-    // plan would fence the node again.
+    // Skip planning if a node was just confirmed as fenced. The node states were computed before
+    // that confirmation, so a plan would fence the node again.
     const transition = awaitsCleanup || ended.length > 0 ? null : this.#planner.plan(
       cacheKey,
       () => nextScheduleInput(this.last, buildClusterState(known, nodes, this.memory)),

@@ -34,8 +34,8 @@ export interface ConfigValidationView {
 const REQUEST = { id: "give-file", what: "apply", login: null, force: false, withoutQuorum: false };
 
 /**
- * How long the nodes' results of validating a new cluster.toml (the give-file request) stay
- * available. They are kept even if another change is committed, because the client polls for them.
+ * How long each node's validation result for a new cluster.toml stays available. The client polls
+ * for these results, so they are kept even if another change is committed meanwhile.
  */
 const VERDICT_RETENTION = 60_000;
 

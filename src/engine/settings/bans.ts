@@ -30,10 +30,12 @@ export const bansIn = (settings: Settings, config: ClusterConfig): readonly Reso
     }));
 
 /**
- * Returns the current ID and resource of a stored ban. They differ from the stored ones only for a
- * ban by a DRBD fence handler, whose ID is PREFIX-RESOURCE-CLONE. If that clone was renamed, the
- * ban moves to the clone that now manages the DRBD resource, because the banned replica is still
- * outdated.
+ * Returns the ID and resource of a stored ban under the current configuration. Usually these are
+ * the stored values.
+ *
+ * The exception is a ban by a DRBD fence handler, whose ID is PREFIX-RESOURCE-CLONE. If that clone
+ * was renamed, the ban applies to the clone that now manages the DRBD resource. The banned replica
+ * is still outdated, whatever the clone is called.
  */
 function currentName(stored: BanName, config: ClusterConfig): BanName {
   const suffix = `-${stored.resource}`;

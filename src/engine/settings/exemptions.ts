@@ -1,6 +1,7 @@
 /**
- * Stores lease exemptions, the resources that a node may keep running after its lease expires, in
- * the runtime settings. See `node/safeguards/lease_exemption.ts` for the protocol.
+ * Stores each node's lease exemption in the runtime settings. A lease exemption lists the resources
+ * that the node may keep running after its lease expires. See `node/safeguards/lease_exemption.ts`
+ * for the protocol.
  *
  *     exemption/n1/0 = "db vip"      a long list continues in exemption/n1/1
  */

@@ -113,7 +113,8 @@ const HEARTBEAT = v.object({
   /** The highest epoch counter that the sender has ever seen. */
   highest: wholeNumberSchemaUpTo(MAX_EPOCH),
   /**
-   * The members and quorum of the sender's partition if it is the DC of `epoch`, otherwise null.
+   * If the sender is the DC, the members of its partition and whether that partition has quorum.
+   * Otherwise null.
    */
   leads: v.nullable(v.object({ members: v.array(node), quorum: v.boolean() })),
   configDigest: NAME_SCHEMA,
@@ -121,8 +122,8 @@ const HEARTBEAT = v.object({
   report: WHOLE_NUMBER_SCHEMA,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
-   * How long the sender has been listening for heartbeats without interruption. The sender may have
-   * forgotten any message that it received before that period.
+   * How long the sender has been listening for heartbeats without interruption. It may have
+   * forgotten messages that are older than this.
    */
   listening: duration,
   /**
@@ -164,8 +165,9 @@ export interface Heartbeat extends Infer<typeof HEARTBEAT> {}
 export type DcPartitionStatus = NonNullable<Heartbeat["leads"]>;
 
 /**
- * A short heartbeat, which repeats an earlier full one of the same generation with new counters. In
- * an idle cluster nearly all heartbeats are short. It needs protocol level 3.
+ * An abbreviated heartbeat. It refers to an earlier full heartbeat from the same daemon run, and
+ * carries only the updated counters. In an idle cluster, nearly all heartbeats have this form. It
+ * requires protocol level 3.
  */
 const SHORT_HEARTBEAT = v.object({
   kind: v.literal("beat"),
@@ -235,8 +237,8 @@ const ORDER = v.object({
 export interface DispatchedAction extends Infer<typeof ORDER> {}
 
 /**
- * The actions that the DC orders one generation of a node to run. They are resent until the node's
- * report acknowledges them.
+ * A message in which the DC tells a node to run resource actions. It is addressed to one run of
+ * that node's daemon. The DC resends each action until the node acknowledges it in a report.
  */
 const INSTRUCT = v.object({
   kind: v.literal("instruct"),
@@ -268,8 +270,9 @@ const ATTRIBUTE_WRITE = v.object({
 export interface AttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
 
 /**
- * Transient attributes that agents on the sender set for one generation of the receiver. They are
- * resent until the receiver's report lists them in `written`.
+ * A message that sets transient attributes on the receiving node, on behalf of agents on the
+ * sender. It is addressed to one run of the receiver's daemon. The sender resends it until the
+ * receiver's report confirms the writes (field `written`).
  */
 const WRITE = v.object({
   kind: v.literal("write"),
@@ -293,9 +296,8 @@ const WANT = v.object({
    */
   heartbeat: v.optional(v.boolean()),
   /**
-   * For each node that this request asks, the highest sequence number that the requester has
-   * received from it. The asked node can then tell whether its full report is already in transit.
-   * An older hb omits this field.
+   * The highest sequence number that the requester has received from each addressed node. That node
+   * can then tell whether its full report is already in transit. Older hb versions omit this field.
    */
   received: v.optional(recordByNameSchema(WHOLE_NUMBER_SCHEMA)),
 });

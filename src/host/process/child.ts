@@ -186,8 +186,8 @@ const WNOHANG = 1;
 const POLL_INTERVAL_MS = 1000;
 
 /**
- * Reaps child processes. It listens only while there are children, so that tests and commands can
- * exit.
+ * Collects the exit statuses of child processes. It listens for SIGCHLD only while children exist,
+ * so that it does not keep a test or command from exiting.
  */
 class Reaper {
   readonly #waiting = new Map<number, (status: number) => void>();

@@ -10,7 +10,9 @@ export interface ToolResult {
   readonly output: string;
 }
 
-/** How long a spawn is retried if the host lacks memory or descriptors. */
+/**
+ * How long hb keeps trying to start a program while the host is out of memory or file descriptors.
+ */
 const SPAWN_RETRY_LIMIT: Millis = 2000;
 
 /** Runs a utility. `name` is an absolute path, or is searched in `COMMAND_PATH`. */

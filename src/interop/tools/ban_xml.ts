@@ -9,8 +9,8 @@ const score = "-INFINITY";
 
 /**
  * Returns the bans to show in the CIB. A ban with a custom ID, such as DRBD's fencing constraint,
- * is hidden until a quorum has stored it, because it could still be lost. DRBD resumes writing as
- * soon as it finds its constraint in the CIB.
+ * is shown only once a quorum has stored it. DRBD resumes writing as soon as it sees its
+ * constraint, so by then the ban must be safe from loss.
  */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
   bans.filter((ban) => (!ban.unconfirmed || hasDefaultBanId(ban)) && !isBanLiftedFor(ban, node));

@@ -90,8 +90,8 @@ function lineOf(action: GraphAction, names: ResourceHistoryNames): string {
 }
 
 /**
- * Returns the key printed for a pseudo action. Like crm_simulate, it uses the name under which the
- * operation history records the resource, if there is one.
+ * Returns the name to print for a pseudo action. Like crm_simulate, it prefers the resource's name
+ * from the operation history.
  */
 function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
   const name = resource === null ? null : nameInOperationHistory(resource);

@@ -17,7 +17,8 @@ export class Etcd {
   }
 
   start(): void {
-    // A busy machine would otherwise delay etcd beyond the arbiter's timeout.
+    // Run etcd at real-time priority. Otherwise a busy machine could delay its replies beyond the
+    // arbiter's timeout.
     const [program = "", ...args] = this.#host.space.enter(withInheritedRealTimePriority([
       "etcd",
       `--data-dir=${this.#host.directory}/etcd`,

@@ -95,7 +95,7 @@ Deno.test("a cluster with one node and a witness has neither split brain nor fai
   assertEquals(summaryOf(one, "cut"), "exactly one");
 });
 
-Deno.test("no_quorum freeze and ignore permit a split brain, unless there is fencing", () => {
+Deno.test("without fencing, the no_quorum policies freeze and ignore can cause a split brain", () => {
   const policies = ["stop", "demote", "fence", "freeze", "ignore"] as const;
   const three = cluster({ nodes: 3 });
   const atMostOne = policies.map((noQuorum) =>
@@ -112,7 +112,7 @@ Deno.test("a failed stop blocks the resource without fencing, and leads to a fai
   assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
 });
 
-Deno.test("fencing does not prevent a split brain for a resource with requires = quorum, which does not wait for fencing", () => {
+Deno.test("a resource with requires = quorum does not wait for fencing, so fencing cannot protect it from a split brain", () => {
   const hasty = cluster({
     nodes: 2,
     more: [IPMI],

@@ -18,5 +18,5 @@ Deno.test("a change to the schema of state.json must either add only optional fi
     SAVED_STATE_SCHEMA,
   ));
 
-Deno.test("the lease file's schema changes only by optional fields", () =>
+Deno.test("a change to the schema of the lease file may only add optional fields", () =>
   assertSchema("lease", "/run/hb/lease", `form ${LEASE_FORM}`, INHERITED_LEASE_SCHEMA));

@@ -40,9 +40,10 @@ export interface OrderingUpdate {
 }
 
 /**
- * Applies one `ORDERING_FLAGS` flag to a pair of actions. If the resource (`whose`) is a group or
- * clone, the flag also applies to the actions of its children. Returns a `CHANGED_ACTION_BITS` mask
- * that shows which actions changed.
+ * Applies one ordering flag (`ORDERING_FLAGS`) to a pair of actions.
+ * @param whose the resource. If it is a group or clone, the flag also applies to its children's
+ * actions.
+ * @returns a mask of `CHANGED_ACTION_BITS` that shows which actions changed.
  */
 export function updateOrderedActions(
   s: FlagPropagation,
@@ -223,8 +224,8 @@ function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: Grap
 }
 
 /**
- * Applies a restart ordering: a required start makes the preceding stop required. In a group this
- * also stops the later members.
+ * Applies the ordering between the stop and the start of a restart. If the start is required, the
+ * stop becomes required too. In a group, this also stops the later members.
  */
 function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filter: number): void {
   const wanted = (filter & ACTION_FLAG_BITS.optional) !== 0 && !then.optional;

@@ -14,8 +14,9 @@ import {
 } from "./edited_file.ts";
 
 /**
- * Returns the name of each node's placeholder: the manual fence device that `addManualFencing`
- * writes for a node without a real one. `hb node add` writes such devices too.
+ * Maps each node to the name of its placeholder fence device, if it has one. A placeholder is a
+ * manual device for a node that has no real device yet. `addPlaceholderFenceDevices` and `hb node
+ * add` create them.
  */
 const placeholdersIn = (file: EditedConfigFile): ReadonlyMap<string, string> =>
   new Map(

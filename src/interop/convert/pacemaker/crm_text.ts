@@ -72,7 +72,10 @@ function attempt(command: CrmCommand): readonly [readonly Element[] | null, stri
   }
 }
 
-/** The CIB section of each element. `sectionOf` derives the others from their names. */
+/**
+ * Maps an element's name to its CIB section. For elements that are not listed here, `sectionOf`
+ * derives the section from the name.
+ */
 const SECTIONS: Readonly<Record<string, string>> = {
   node: "nodes",
   cluster_property_set: "crm_config",

@@ -62,7 +62,7 @@ export function writeMetaAttributes(
       ? { targetRole: "stopped" }
       : meta.migrationThreshold === 0
       ? { migrationThreshold: INFINITY }
-      : meta.requires === "unfencing" // In hb, every resource waits for unfencing.
+      : meta.requires === "unfencing" // `requires=unfencing` becomes `fencing`, because in hb every resource waits for unfencing anyway.
       ? { requires: "fencing" }
       : meta;
     for (const [key, value] of Object.entries(encodeMetaAttributes(converted))) {

@@ -201,8 +201,9 @@ const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): rea
 export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): readonly Instance[] {
   const unit = snapshot.units.find(({ name }) => name === clone.id);
   if (unit === undefined || clone.unique) return clone.instances;
-  // Build the display row of a stopped instance from a snapshot without the nodes that run the
-  // clone. Its state is then stopped, or unknown if one of the remaining nodes might run it.
+  // Build the row for a stopped instance. To do so, render the resource as if the nodes that run
+  // the clone did not exist. The row then shows "stopped", or "unknown" if another node might run
+  // the resource.
   const active = clusterRowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourceRowsIn)
     .flatMap(({ nodes }) => nodes);
   const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));

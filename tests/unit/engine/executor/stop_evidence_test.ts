@@ -21,7 +21,7 @@ for (const status of [2, 5]) {
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopped");
   });
 
-  Deno.test(`a stop that exits with ${status} blocks the resource until a working agent finds it stopped`, () => {
+  Deno.test(`if a stop exits with status ${status}, the resource stays blocked until a later probe finds it stopped`, () => {
     const rig = failedStop();
     assertEquals(rig.state("a"), "stopFailed");
     assertEquals(cleanedUp(rig).end(unavailable).state("a"), "failed");

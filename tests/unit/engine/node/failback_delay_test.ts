@@ -53,7 +53,7 @@ Deno.test("a failover and a standby do not wait for failback_delay", () => {
   }
 });
 
-Deno.test("only an attribute that a location rule reads restarts failback_delay", () => {
+Deno.test("a changed node attribute restarts the failback_delay timer only if a location rule uses that attribute", () => {
   for (const [name, expected] of [["load", FAILBACK], ["healthy", []]] as const) {
     const rig = failedOver(['[[location]]\nresource = "web"\nrule = "healthy eq 0"\nscore = -5']);
     rig.start(n1);

@@ -43,15 +43,18 @@ export function withOverlappingMoves(
  * before they stop on the old one.
  */
 interface Changes {
-  /** The start actions that are removed, because a healthy copy already runs on the node. */
+  /**
+   * The start actions to drop from the plan, because the resource is already running and healthy on
+   * their node.
+   */
   readonly done: ReadonlySet<ActionId>;
   /** The start actions that are moved before all stop actions. */
   readonly early: ReadonlySet<ActionId>;
   /** The stop actions that are moved after all start actions. */
   readonly late: ReadonlySet<ActionId>;
   /**
-   * The actions that must wait for the start actions that were moved forward (`early`). They are
-   * the unit's stop actions and their prerequisites.
+   * The stop actions of the moving resources, and the prerequisites of those stops. They must all
+   * wait for the start actions in `early`.
    */
   readonly held: ReadonlySet<ActionId>;
   readonly starts: readonly ActionId[];

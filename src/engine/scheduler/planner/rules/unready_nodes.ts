@@ -86,8 +86,8 @@ function bansFor(
   const isHealthy = nodes.some(({ resources }) =>
     isUnitFullyActive(wanted.map(({ id }) => resources?.[id]), false)
   );
-  // Do not move a healthy unit to a node that has just started until that node reports its first
-  // readiness result.
+  // A node that has just started has not yet checked whether it can start the resources. Do not
+  // move healthy resources there until it reports the result.
   if (isHealthy && target?.readiness?.state === "starting") {
     const why = `waiting for the readiness of ${target.name}`;
     return others.map(({ name }) => locationConstraintForNode(why, first.id, name, -INFINITY));
@@ -123,8 +123,10 @@ const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   });
 
 /**
- * Returns the units that banning the unready nodes would harm in one of two ways: the unit stays on
- * its node despite a requested move, or it goes to a node with worse connectivity.
+ * Returns the resources and groups that would be worse off if the unready nodes were banned. That
+ * means one of these:
+ * - It would stay on its node although a move was requested.
+ * - It would go to a node with worse connectivity.
  */
 function stranded(
   plain: WorkingSet,
