@@ -112,7 +112,10 @@ export class AlertDispatcher {
     });
   }
 
-  /** Returns null on success, or the reason for the failure. */
+  /**
+   * Delivers one alert by webhook, mail or program. Returns null on success, or the reason for the
+   * failure.
+   */
   #deliver(alert: AlertConfig, queued: QueuedAlert): Promise<string | null> {
     const { command, webhook, mail, timeout } = alert;
     if (webhook !== null) return this.#webhooks.post(alert, webhookBody(queued), queued.at);

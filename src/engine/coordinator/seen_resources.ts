@@ -18,7 +18,8 @@ export class ResourceChangeTracker {
   readonly #known = new Map<NodeName, Known>();
 
   /**
-   * A counter that increases whenever the node's resources change in a way that affects planning.
+   * Returns a version number for the node's resource states. It increases only for changes that
+   * affect planning.
    */
   revisionOf(
     { name, version, resources }: ObservedNodeState,

@@ -1,6 +1,7 @@
 /**
- * Implements `wait_for_all`, as in votequorum. After a cold start, a node has no quorum until all
- * nodes have been online together, because it cannot know what the absent nodes have done.
+ * Implements `wait_for_all`, as in Corosync's votequorum. After a cold start, a node has no quorum
+ * until all nodes have been online together. Before that, it cannot know what the absent nodes have
+ * done.
  */
 import type { NodeName } from "../../model/mod.ts";
 import { type AlivePeer, type Peer } from "./peer.ts";

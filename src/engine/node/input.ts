@@ -163,7 +163,8 @@ export type Request =
   /** An operator confirms that the node is off. */
   | { readonly kind: "fenceConfirm"; readonly node: NodeName }
   /**
-   * Confirms that the nodes are off. If this partition has no quorum, this node casts their votes.
+   * An administrator confirms that the listed nodes are off. If this partition lacks quorum, this
+   * node then counts their votes as its own.
    */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
   | ConfigFileRequest
@@ -237,8 +238,8 @@ export interface ClearBanRequest {
    */
   readonly id: string | null;
   /**
-   * The phase of a two-phase removal. It is used for a ban from all nodes except the listed ones,
-   * as DRBD's fence-peer handler creates; see lift_ban.ts.
+   * The phase of a two-phase removal of the ban; see lift_ban.ts. Two phases are used for a ban
+   * that applies to every node except those listed. DRBD's fence-peer handler creates such bans.
    */
   readonly stage?: "announce" | "commit" | undefined;
 }

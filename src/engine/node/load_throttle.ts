@@ -1,8 +1,9 @@
 /**
- * Limits the number of concurrent agents when the engine runs late.
+ * Limits the number of concurrent agents when the host is so loaded that the engine's timers fire
+ * late.
  *
- * Lateness is the time from the engine's deadline to its actual wake. Each delay halves the limit,
- * down to one agent. Each deadtime without a delay doubles it again.
+ * Each late wake-up halves the limit, down to one agent. The limit doubles again after each
+ * `deadtime` without a late wake-up.
  */
 import {
   type ClusterConfig,

@@ -207,7 +207,8 @@ export class Node {
           storeAttributeFromOperation(input, this.#parts.attributes, this.#parts.self),
           now,
         );
-        // Emit the agent's result before the events that it causes.
+        // Emit the agent's result now, so that it precedes the events that it causes in the rest of
+        // this step.
         const effects = executor.drain(now);
         this.#parts.readiness.noteResults(effects);
         return void this.#out.push(...effects);
@@ -590,7 +591,7 @@ export class Node {
     this.#adoptSettings(work.settings);
     safeguards.recordFenced(work.ended, now);
     this.#out.push(...this.#dispatch.dispatch(work.begun, now));
-    // A fencing has finished, which may unblock more starts.
+    // Plan again if a node has just been fenced, because starts may have been waiting for that.
     if (work.ended.length > 0) this.#coordinate(now);
   }
 

@@ -31,7 +31,10 @@ export const neverReplacer = (_key: string, value: unknown): unknown =>
 export const INHERITED_LEASE_SCHEMA = v.object({
   /** The generation of the daemon that saved the lease. */
   generation: GENERATION_SCHEMA,
-  /** The expiry of each peer's lease. A peer that is not listed granted none. */
+  /**
+   * When the lease that each peer granted to this node expires. Peers that granted no lease are
+   * omitted.
+   */
   peers: recordByNameSchema(EXPIRY, nameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
@@ -40,7 +43,10 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * no peer shared the vote.
    */
   lent: v.optional(v.nullable(EXPIRY), null),
-  /** True if the peer's heartbeats were overdue in a two-node cluster. */
+  /**
+   * For a two-node cluster only: true if the peer's heartbeats were overdue when the lease was
+   * saved.
+   */
   isPeerFailing: v.optional(v.boolean()),
   /**
    * The absent nodes whose votes this node counted as its own, because an administrator forced

@@ -41,8 +41,8 @@ type Reply = Effect & { readonly kind: "reply" };
 interface Entry {
   readonly setting: ToggleSetting;
   /**
-   * Whether the setting is on. Null if the command that changed it failed, but may still take
-   * effect.
+   * Whether the setting is on. Null if that is uncertain, because the command that changed it
+   * reported a failure but may still take effect.
    */
   readonly on: boolean | null;
 }

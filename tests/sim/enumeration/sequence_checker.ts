@@ -40,7 +40,10 @@ export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): 
 
 export class SequenceChecker {
   readonly #harm: HarmChecker;
-  /** Nodes that shut down or were confirmed off, while the other nodes have kept quorum since. */
+  /**
+   * The nodes that hb knows to be off, because they shut down or were confirmed off. This holds
+   * only while the other nodes keep quorum.
+   */
   readonly #knownOff = new Set<NodeName>();
   /**
    * The absent nodes on which the database may still run, because maintenance mode kept hb from
@@ -292,8 +295,8 @@ export class SequenceChecker {
       connected.some((name) => name === this.#proxy);
     if (!hasQuorum || isMembershipInDoubt) return false;
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
-    // Maintenance pauses the monitor, so hb must assume that a manually stopped database still runs
-    // on that node.
+    // Maintenance mode pauses the monitors, so hb cannot notice that the database was stopped by
+    // hand. It must assume that the database still runs there, and need not start it elsewhere.
     if (site.stoppedManually.values().some((name) => this.#isPausedOn(name))) return false;
     const isBlocking = (name: NodeName): boolean =>
       site.runners.includes(name) &&

@@ -9,13 +9,13 @@ import {
 } from "../../../src/base/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../model/hostile_text.ts";
 
-Deno.test("printable escapes control characters and keeps other Unicode text", () => {
+Deno.test("escapeUnprintable escapes control characters and keeps other Unicode text", () => {
   assertEquals(printable("a\nb\r\tc\x1b]0;t\x07\x9b2J"), "a\\nb\\r\\tc\\u001b]0;t\\u0007\\u009b2J");
   assertEquals(printable("\u202egnp.exe\u2028\ud800"), "\\u202egnp.exe\\u2028\\ud800");
   assertEquals(printable("Grüße, 漢字 🦀 \\n"), "Grüße, 漢字 🦀 \\n");
 });
 
-Deno.test("printable leaves no control characters and is idempotent", () => {
+Deno.test("escapeUnprintable leaves no control characters, and changes nothing when applied again", () => {
   fc.assert(fc.property(fc.oneof(hostileText, fc.string({ unit: "binary" })), (text) => {
     const shown = printable(text);
     assertNotMatch(shown, CONTROL_CHARACTERS);
@@ -24,7 +24,7 @@ Deno.test("printable leaves no control characters and is idempotent", () => {
   }));
 });
 
-Deno.test("printableJson round-trips the data and contains no control characters", () => {
+Deno.test("toEscapedJson returns JSON that has no control characters and parses back to the same data", () => {
   fc.assert(fc.property(fc.dictionary(hostileText, fc.array(hostileText)), (data) => {
     const json = printableJson(data, 2);
     for (const line of json.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
@@ -33,7 +33,7 @@ Deno.test("printableJson round-trips the data and contains no control characters
   assertEquals(printableJson(undefined), "null");
 });
 
-Deno.test("printableData escapes all strings and property names, and keeps other values", () => {
+Deno.test("escapeUnprintableInData escapes all strings and property names, and keeps other values", () => {
   const data: unknown = { "a\n": ["\x1b", 1, null, true, { b: "\t" }] };
   assertEquals(printableData(data), { "a\\n": ["\\u001b", 1, null, true, { b: "\\t" }] });
   const own = JSON.parse('{"__proto__": "\\n"}');

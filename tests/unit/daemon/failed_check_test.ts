@@ -50,8 +50,8 @@ Deno.test("an alert agent receives one alert for a failed health check", async (
   const directory = await Deno.makeTempDir();
   try {
     const agent = `${directory}/agent`;
-    // The agent fails on purpose, because `AlertDispatcher` calls back only on a failure, and the
-    // test waits for that call.
+    // The alert agent exits with 1 on purpose. The test needs to know when it has finished, and
+    // `AlertDispatcher` calls back only on a failure.
     const script =
       '#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc $CRM_alert_desc" >"$0.out"\nexit 1\n';
     await Deno.writeTextFile(agent, script, { mode: 0o755 });

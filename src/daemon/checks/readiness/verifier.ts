@@ -9,7 +9,10 @@ import type { PrivateRunDirectory } from "./private_run.ts";
 import { verifyResourcePrograms, verifyVipInterfaces } from "./verify.ts";
 
 const INTERVAL: Millis = 60_000;
-/** Interface events arrive in bursts. */
+/**
+ * The delay between a network interface event and the verification, so that a burst of events
+ * causes only one.
+ */
 const DEBOUNCE: Millis = 200;
 
 export class ReadinessVerifier {

@@ -59,8 +59,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if this node may share the arbiter's vote with its peers. That is never needed in a
-   * two-node cluster, because two connected nodes have a majority without the vote.
+   * True if this node may share the arbiter's vote with its peers. False in a two-node cluster,
+   * where two connected nodes already have a majority without that vote.
    */
   get #mayLend(): boolean {
     return this.membership.names.length > 1;
@@ -131,8 +131,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if the leases that peers have granted give this node a majority without the arbiter. A
-   * lease does not count if it is about to expire (see `MARGIN_FRACTION`).
+   * True if this node and the peers that have granted it a lease form a majority without the
+   * arbiter. Leases with less than `MARGIN_FRACTION` of their duration left do not count.
    */
   #hasMajorityWithoutArbiter(config: ClusterConfig, now: Instant): boolean {
     const voters = config.nodes.filter(({ name }) =>
@@ -168,9 +168,9 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if this node may request the arbiter's vote. A node that runs resources may do so
-   * immediately, to keep them running. Any other node must wait until a peer is off or has lost its
-   * lease, so that there is something to take over.
+   * True if this node may request the arbiter's vote. A node that runs resources may request it
+   * immediately, to keep them running. A node without resources needs it only for a takeover. It
+   * therefore waits until a peer is off or has lost its lease.
    */
   #mayRequest({ runs }: ArbiterVotePolicyInput, now: Instant): boolean {
     if (runs()) return true;

@@ -39,8 +39,8 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
     }
   }
   if (last === null) return;
-  // Fencing of the DC must not wait for shutdowns, because a shutdown may depend on stops that wait
-  // for that fencing.
+  // Order the DC's shutdown after the other shutdowns, but do not order its fencing after them.
+  // Those shutdowns may need stops that wait for the DC to be fenced, which would deadlock.
   if (last.task === "do_shutdown") {
     for (const shutdown of shutdowns) orderActions(shutdown, last, ORDERING_FLAGS.optional);
   }

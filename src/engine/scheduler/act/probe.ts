@@ -86,7 +86,8 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   else if (primitive.role === "promoted") probe.expects = OCF_EXIT_STATUS.promoted;
   const top = topLevelResourceOf(primitive);
   const whole = top.kind === "clone" ? top : primitive;
-  // An unrunnable probe blocks the start of an inactive resource, but does not stop an active one.
+  // If the probe cannot run, an inactive resource must not start. A resource that is already active
+  // keeps running.
   const blocks = !probe.runnable && primitive.runningOn.length === 0;
   const flags = blocks
     ? ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst

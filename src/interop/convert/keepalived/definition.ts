@@ -31,7 +31,10 @@ interface Kind {
   readonly blocks: readonly string[];
   readonly words: readonly string[];
   readonly defaultWeight: number;
-  /** Returns null if the block does not specify what to check. */
+  /**
+   * Converts the directives of the check's block to resource parameters. Returns null if they do
+   * not say what to check.
+   */
   readonly paramsOf: (directives: Directives, reporter: KeepalivedReporter) => Params | null;
 }
 

@@ -156,8 +156,8 @@ function reportRemainingSettings(configuration: CibConversionTracker, { element 
 }
 
 /**
- * Returns the ids of the groups and clones that directly contain a device. They may contain other
- * resources too.
+ * Returns the ids of the groups and clones that directly contain this fence device. Those groups
+ * and clones may contain other resources too.
  */
 function parentIdsOf(
   { root }: CibConversionTracker,
@@ -207,8 +207,8 @@ export const fixedPlugOf = (
     .find((value) => value.toLowerCase() !== "dynamic");
 
 /**
- * Returns the plug of each target node. Without a host list, a device whose fixed plug is named
- * after a node fences only that node.
+ * Maps each node that the device can fence to its plug (its outlet or virtual machine). If the
+ * device lists no hosts and its plug parameter is named after a node, it fences only that node.
  */
 function plugsOf(
   agent: string,

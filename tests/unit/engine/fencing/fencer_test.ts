@@ -41,7 +41,7 @@ Deno.test("a node that still needs fencing after it was fenced successfully is f
   assertEquals(cluster.calls.length, 2);
 });
 
-Deno.test("if the target's daemon restarts during a fence call, the result does not apply to its new generation", () => {
+Deno.test("if the target's daemon restarts during a fence call, the new daemon does not count as fenced", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -123,7 +123,7 @@ Deno.test("a fence device is called only by a node that is in its `from` list an
   assertEquals(cluster.calls, ["n3: ipmi reboot n2"]);
 });
 
-Deno.test("a node that is the only member of its partition fences itself only at an administrator's request", () => {
+Deno.test("a node that is alone in its partition fences itself only if an administrator requests it", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.members = [n1];
   cluster.needs = [need(n1)];
@@ -135,7 +135,7 @@ Deno.test("a node that is the only member of its partition fences itself only at
   assertEquals(cluster.calls, ["n1: ipmi reboot n1"]);
 });
 
-Deno.test("a fence call fails if the calling node is lost, even if the call later succeeds", () => {
+Deno.test("a fence call counts as failed if the node that runs the fence agent is lost, even if the agent later succeeds", () => {
   const cluster = new FencingSimulation([{ ...ipmi, from: [n3], retries: 1 }]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -205,7 +205,7 @@ Deno.test("the back-off between failed fencing rounds doubles up to a minute", (
   assertEquals(failures.length, 1);
 });
 
-Deno.test("once fencing is no longer needed, no further device is called, but a running call's result still counts", () => {
+Deno.test("when a node no longer needs fencing, no further fence device is called, but a call in progress can still complete the fencing", () => {
   const cluster = new FencingSimulation([device("slow", { delay: { [n2]: 5000 } })]);
   cluster.needs = [need(n2)];
   cluster.run(4000);

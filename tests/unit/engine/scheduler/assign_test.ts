@@ -122,7 +122,7 @@ Deno.test("the instance with the highest promotion score is promoted, unless it 
   assertEquals(roles(null), ["unpromoted", "unpromoted"]);
 });
 
-Deno.test("a node is banned at migration-threshold until the failures expire", () => {
+Deno.test("a resource is banned from a node when its fail count reaches migration-threshold, until the failures expire", () => {
   const at = (count: number, last: number | null) =>
     places(assigned(
       aCluster(

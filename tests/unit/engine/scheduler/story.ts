@@ -219,7 +219,10 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
   });
 }
 
-/** Configures as witnesses the nodes whose state is `witness`. */
+/**
+ * Makes the configuration match the node states: a node is configured as a witness exactly if its
+ * state is `witness`.
+ */
 export const withWitnesses = (input: ScheduleInput): ScheduleInput => {
   const isWitness = (name: NodeName) =>
     input.nodes.some((node) => node.name === name && node.standing === "witness");

@@ -163,8 +163,8 @@ function byMove(
   const from = activeNodes.filter(({ resources }) =>
     role === null || unit.members.some(({ id }) => resources?.[id]?.promoted === true)
   );
-  // Prefer the other nodes instead of banning the active one, so that the unit stays if no other
-  // node can run it.
+  // Give the other nodes a higher score instead of banning the current node. The unit then keeps
+  // running where it is if no other node can run it.
   const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
   // The move must not promote a replica with outdated data, whose promotion score is negative or
   // missing.
@@ -227,8 +227,9 @@ function byPingNodes(
 }
 
 /**
- * Returns location constraints that make a unit with a virtual IP prefer the nodes whose interface
- * has the best connectivity. No node is banned, so the unit stays if none of those can run it.
+ * Returns location constraints that make a unit prefer the nodes on which its virtual IP's
+ * interface has the best connectivity. The other nodes are not banned, so the unit stays in place
+ * if no preferred node can run it.
  */
 function byConnectivity(
   unit: Unit,

@@ -67,8 +67,8 @@ export function resourceStatusOn(
 }
 
 /**
- * Shared status objects for idle resources. They avoid allocations, because a plan queries each
- * status many times.
+ * One reusable status object for each state of a resource without a pending operation. Reusing them
+ * avoids allocations, because the planner queries each status many times.
  */
 const IDLE_STATUS: Readonly<Record<ResourceReport["state"], ResourceStatus>> = {
   unknown: { state: "unknown", ...IDLE },
@@ -98,8 +98,8 @@ function instancesOn(node: ClusterNodeState, base: ResourceId): readonly Resourc
 }
 
 /**
- * Caches the instance ids in each report by base id, to avoid scanning the report for every
- * resource.
+ * For each report, caches the instance ids of every clone (`db` maps to `db:0`, `db:1`). This
+ * avoids scanning the report once per resource.
  */
 const instances = new WeakMap<object, ReadonlyMap<ResourceId, readonly ResourceId[]>>();
 

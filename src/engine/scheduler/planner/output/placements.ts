@@ -55,8 +55,8 @@ const assignedNodeOf = (instance: Resource | undefined): NodeName | null =>
   (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
 
 /**
- * Returns the unit's target node in a partition without quorum. That is its current node if it may
- * keep running there, and otherwise null.
+ * Returns the node on which the unit will run while the partition has no quorum. That is its
+ * current node if it may keep running there. Otherwise returns null.
  */
 function nodeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
