@@ -124,8 +124,9 @@ async function readOwn(
 }
 
 /**
- * Builds the simulated cluster from the daemon's planner input. In Heartbeat 3 mode, which has no
- * planner, it uses the daemon's status and `file` instead.
+ * Builds the simulated cluster from the state that the running daemon uses for planning. A daemon
+ * in Heartbeat 3 mode does not plan, so its status and the configuration in `file` are used
+ * instead.
  */
 async function fetchCluster(
   file: string,

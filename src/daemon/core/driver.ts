@@ -213,8 +213,9 @@ export class Driver {
   }
 
   /**
-   * Asks the engine whether this node may claim a virtual IP. If the engine's deadline has passed,
-   * the engine is woken first, so that it sees the queued heartbeats.
+   * Asks the engine whether this node may restore or announce the resource's virtual IPs. If the
+   * engine's timer is overdue, the engine runs first, so that its answer reflects the queued
+   * heartbeats.
    */
   mayClaimAddress(id: ResourceId): boolean {
     if (this.#isTurning || this.#isOver) return false;

@@ -150,8 +150,9 @@ export class PingNodeMonitor {
 }
 
 /**
- * A reply to an old request is ignored. If this process was paused or the path is that slow, the
- * reply does not prove that the ping node is reachable now.
+ * Returns true if the ping request is at most two intervals old. A later reply is ignored, because
+ * it does not prove that the ping node is reachable now. Such a reply means that this process was
+ * paused or the network is very slow.
  */
 const isFresh = ({ config, at }: PendingEcho): boolean =>
   since(at, bootNow()) <= 2 * config.interval;

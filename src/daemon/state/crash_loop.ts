@@ -20,8 +20,8 @@ const EARLY_EXIT: Millis = 10_000;
 const UNEXPLAINED_EARLY_EXIT: Millis = 2000;
 
 /**
- * The number of consecutive crashes soon after startup that are tolerated before the next start is
- * delayed.
+ * How many times in a row the daemon may crash soon after its start and still restart immediately.
+ * Further restarts are delayed.
  */
 const MAX_IMMEDIATE_RESTARTS = 5;
 
@@ -120,7 +120,7 @@ export class CrashLoopBackoff {
     try {
       Deno.removeSync(this.#path);
     } catch {
-      // The file was probably never written.
+      // Ignore the error: the crash loop file was probably never written.
     }
   }
 

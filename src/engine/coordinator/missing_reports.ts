@@ -21,8 +21,8 @@ interface Wait {
   readonly since: Instant;
   readonly generation: number;
   /**
-   * The version of the last report received from the peer. The wait restarts whenever a newer
-   * report arrives, even if the peer already has a still newer one.
+   * The version of the last report received from the peer. Each newer report restarts the wait,
+   * even if that report is already outdated when it arrives.
    */
   readonly version: number | undefined;
 }

@@ -118,8 +118,8 @@ function startedTwice(
 }
 
 /**
- * How long the instance has been promoted. If its history shows no promotion, it is assumed to have
- * been promoted since its start.
+ * Returns how long the clone instance has been promoted. If its operation history contains no
+ * promotion, returns the time since the instance started.
  */
 function promotedFor({ history, startedFor }: ResourceReport, wall: WallTime): Millis {
   const promotion = history.findLast(({ action }) => action === "promote");

@@ -36,8 +36,8 @@ const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
   verdict: v.picklist(["passed", "failed", "unknown"]),
   detail: v.string(),
   /**
-   * The reason for accepting the configuration although the new health check did not pass. Null if
-   * the check passed, or if its failure rejects the configuration.
+   * Why the configuration is accepted even though its new health check did not pass a test run.
+   * Null in two cases: the check passed, or the configuration is rejected.
    */
   excuse: v.nullable(
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
@@ -164,8 +164,9 @@ function excuseFor(
   const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
   if (isNoWorse) return "alreadyFailing";
-  // The check could not run at all, for lack of a program, user or CA file. That rejects the
-  // configuration, even if the change also alters the service or the resource is unmanaged.
+  // The verdict "unknown" means that the check could not run, for example because its program, user
+  // or CA file is missing. Reject the configuration in that case, even if the service also changes
+  // or the resource is unmanaged.
   if (verdict === "unknown") return null;
   return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
 }

@@ -13,8 +13,8 @@ import type { BlockReason } from "./input.ts";
 export interface Transition {
   readonly actions: readonly PlannedAction[];
   /**
-   * The nodes to fence. Actions that wait for fencing are not in `actions`; they appear in the
-   * first plan after it succeeds.
+   * The nodes to fence. Actions that must wait for this fencing are left out of the plan. They
+   * appear in the first plan after the fencing has succeeded.
    */
   readonly fences: readonly PlannedFencing[];
   readonly blocked: readonly BlockedUnit[];
@@ -80,8 +80,8 @@ export interface BlockedUnit extends BlockReason {
 export interface Placement {
   readonly unit: UnitName;
   /**
-   * The node to which the unit is assigned, or null. For a clone, it is the node of one instance,
-   * preferably a promoted one.
+   * The node chosen for the resource, group or clone, or null if there is none. For a clone, it is
+   * the node of one instance, preferably a promoted one.
    */
   readonly node: NodeName | null;
   readonly candidates: readonly CandidateNode[];

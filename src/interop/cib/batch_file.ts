@@ -31,9 +31,9 @@ export interface PcsBatchFile {
 }
 
 /**
- * The digests that identify the configuration of a CIB that was printed to standard output. They
- * replace the copy of cluster.toml that a batch file embeds, because such output usually cannot
- * include that copy.
+ * Digests that identify the configuration from which hb generated a CIB. They are used if the CIB
+ * is printed to standard output. Unlike a `pcs -f` file, such output usually cannot embed a copy of
+ * cluster.toml.
  */
 export interface BatchConfigDigests {
   /**
@@ -46,8 +46,9 @@ export interface BatchConfigDigests {
 }
 
 /**
- * A record of what hb wrote to a batch file, by which later edits are detected. It holds the digest
- * of the original configuration, the digest of the embedded cluster.toml, and the XML as written.
+ * A record of what hb wrote to a `pcs -f` file, used to detect later edits. `base` is the digest of
+ * the original configuration. `source` is the digest of the embedded cluster.toml, and `written` is
+ * the XML.
  */
 export interface BatchFileBaseline {
   readonly base: string;

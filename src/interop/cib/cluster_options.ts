@@ -55,8 +55,8 @@ export function readClusterOptions(
 }
 
 /**
- * Parses `no-quorum-policy`. The value `suicide` falls back to `stop` unless fencing is enabled and
- * the partition has had quorum.
+ * Parses `no-quorum-policy`. The value `suicide` takes effect only if fencing is enabled and the
+ * partition has had quorum. In all other cases it is treated as `stop`.
  */
 function readNoQuorumPolicy(
   cib: Element,

@@ -36,7 +36,11 @@ export class SimulatedOperator {
     this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseResourceId(id)));
   }
 
-  /** Undoes standby, maintenance and unmanage, and cleans up only the failures that require it. */
+  /**
+   * Acts as the administrator after the faults. It ends standby and maintenance mode, and makes
+   * unmanaged resources managed again. It runs `hb cleanup` only for failures that hb does not
+   * recover from by itself.
+   */
   intervene(at?: NodeName): void {
     const { config, load, last } = this.context;
     const ask = (request: Request): void => this.#submit(request, at);

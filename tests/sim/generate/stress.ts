@@ -31,8 +31,8 @@ export function generateHarshRun(seed: number): RunSpec {
     load: "harsh",
     config: { ...config, links },
     networkConditions: { ...networkConditions, loss: random.pick([0, 0.1, 0.2, 0.3]) },
-    // Make stops faster, because this much clock drift leaves a node less time to stop its
-    // resources after it loses quorum.
+    // Make stops faster. With up to 5% clock drift, a node that loses quorum has less time to stop
+    // its resources.
     agentProfile: { ...agentProfile, slowestStop: Math.floor(agentProfile.slowestStop * 4 / 5) },
     hardware: {
       ...hardware,

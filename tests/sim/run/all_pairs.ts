@@ -1,6 +1,6 @@
 /**
- * Runs every pair of a permanent fault and a further event, and prints the pairs that violate a
- * guarantee.
+ * Simulates every combination of one permanent fault and one further event. Prints the combinations
+ * that violate one of hb's failover guarantees.
  */
 import {
   describePairCase,

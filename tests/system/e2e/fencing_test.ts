@@ -208,7 +208,7 @@ fencingScenario(
 );
 
 fencingScenario(
-  "the node that the fencing delay protects survives the fence race after a partition",
+  "after a partition, the node that has a fencing delay survives and its peer is fenced",
   {
     device: 'delay = { n1 = "3s" }',
   },

@@ -142,8 +142,8 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
 }
 
 /**
- * Asserts that the current version counts the future version's new message kinds as unknown, and
- * that neither node rejects any other message.
+ * Asserts that the node with the current version ignores the future version's new message kinds,
+ * and counts them as unknown. Neither node may reject any other message.
  */
 async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): Promise<void> {
   const refused = async (node: LabNode) =>

@@ -79,7 +79,7 @@ Deno.test("different cluster keys give different digests for the same configurat
   assert(!sameDigest(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
 });
 
-Deno.test("two nodes compute matching digests for the same configuration if they have a cluster key in common", () => {
+Deno.test("configuration digests from two nodes match if the nodes have the same configuration and share a signing key", () => {
   const steps = [[one], [one, two], [two, one], [two]] as const;
   const other = read(BASE.replace("10.1.0.100", "10.1.0.101"));
   for (const [at, mine] of steps.entries()) {

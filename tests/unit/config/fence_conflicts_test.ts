@@ -34,7 +34,7 @@ Deno.test("a fence plug that two nodes share is refused for each of them, unless
   assertEquals(refused('fence_apc nodes = { n1 = "1", n2 = "1" }\nallow_shared_plug = true'), "");
 });
 
-Deno.test("two [[fence]] tables count as one physical device unless their addresses differ", () => {
+Deno.test("two [[fence]] tables describe the same physical device if they have the same address", () => {
   const first = 'fence_apc nodes = { n1 = "1" }\nparams = { ip = "a", delay = 15 }';
   const second = (ip: string): string =>
     `fence_apc nodes = { n2 = "1" }\nparams = { ip = "${ip}" }`;

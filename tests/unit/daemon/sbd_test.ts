@@ -62,7 +62,7 @@ const CASES: readonly (readonly [expected: string, files: Files, device?: string
   ["power_timeout (8 s) must be longer", {}, `${DEVICE}\nparams.power_timeout = 8`],
 ];
 for (const [expected, files, device = DEVICE] of CASES) {
-  Deno.test(`the SBD check reports: ${expected}`, () =>
+  Deno.test(`the SBD check detects a faulty set-up and reports "${expected}"`, () =>
     onHost(files, async (root) => {
       const checked = await checkSbd(fencing(device).devices[0]!, N1, root);
       assertStringIncludes(checked.ok ? "ready" : checked.problem, expected);

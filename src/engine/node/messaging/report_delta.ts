@@ -25,8 +25,8 @@ export interface ReportDelta
     Pick<ReportMessage, "settings"> {
   readonly base: number;
   /**
-   * The value of the executor's counter of resource changes in the report that this delta is based
-   * on.
+   * The executor counts the changes to local resources. This is the value of that counter in the
+   * earlier report to which this delta applies.
    */
   readonly executor: number;
 }

@@ -111,7 +111,10 @@ function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode):
   triggerUnfencing(working, resource, node, "Device parameters changed");
 }
 
-/** Schedules a reload. A required stop or demote cancels the reload. */
+/**
+ * Schedules a reload of the resource. The reload is cancelled if the resource must be stopped or
+ * demoted anyway.
+ */
 function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   triggerUnfencing(working, resource, node, "Device parameters changed (reload)");
   if (!resource.managed || resource.failed) return;

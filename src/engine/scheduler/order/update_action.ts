@@ -41,8 +41,8 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
     const seenThen = s.stateOf(then);
     if (edge.seenFirst === seenFirst && edge.seenThen === seenThen && !counts) continue;
     const now = updateOne(s, edge, then);
-    // Store the two actions' version numbers from before the update, so that the edge is evaluated
-    // once more if the update changed either action.
+    // Record the versions that both actions had before the update. If the update changed either
+    // action, its version now differs, so the edge is evaluated again.
     edge.seenFirst = seenFirst;
     edge.seenThen = seenThen;
     changed = (changed & ~CHANGED_ACTION_BITS.first) | now;
@@ -103,7 +103,10 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
   return applyEdgeFlagsToActions(s, edge, then, firstFlags, thenFlags);
 }
 
-/** The node of an action. A group's start uses the node to which its members are assigned. */
+/**
+ * Returns the node on which an action runs. For a group's start, that is the node to which the
+ * group's members are assigned.
+ */
 function nodeOf(action: GraphAction): SchedulerNode | null {
   const { resource } = action;
   return resource?.kind === "group" && action.task === "start"

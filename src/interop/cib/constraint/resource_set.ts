@@ -21,9 +21,9 @@ export interface ParsedResourceSet extends ResourceSet {
 type Members = readonly (string | null)[];
 
 /**
- * Returns the resource sets of a constraint, or null if the `id-ref` of a set cannot be resolved.
- * As in Pacemaker, one unknown id prevents the expansion of all templates and tags in the
- * constraint.
+ * Returns the resource sets of a constraint, or null if a set's `id-ref` cannot be resolved. If any
+ * member id is unknown, no template or tag in the constraint is expanded. Pacemaker behaves the
+ * same way.
  */
 export function readResourceSets(
   reading: CibReadContext,
@@ -97,8 +97,8 @@ export type ResolvedConstraintReference =
   | { readonly kind: "several"; readonly set: ParsedResourceSet };
 
 /**
- * Resolves an attribute such as `rsc` to a resource, or to a set for a template or tag. Null if the
- * id is unknown.
+ * Resolves an id in a constraint, such as the value of its `rsc` attribute. A resource id gives
+ * that resource, and a template or tag gives a set of resources. Returns null if the id is unknown.
  */
 export function resolveConstraintReference(
   names: ConstraintReferences,

@@ -127,7 +127,7 @@ function write(
   table.set("kind", kind, from).set("interface", interfaceName, from);
 }
 
-/** The link that replaces the ucast lines of one interface. */
+/** The hb link that the converter has chosen for the `ucast` lines of one interface in ha.cf. */
 interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
@@ -188,8 +188,8 @@ function choose(
       `the peer, set kind = "ucast" and ${wanted(nodes)}`;
     return { kind: "bcast", fate: "left", text };
   }
-  // Suggest running hb convert on a node only for two-node clusters. With more nodes, that would
-  // identify only the local node's address.
+  // Running `hb convert` on a node detects only that node's address. That is enough for two nodes,
+  // so suggest it only for them.
   const finder = nodes.length > 2
     ? ""
     : ", or run hb convert on one of the nodes to detect the addresses";

@@ -72,7 +72,7 @@ Deno.test("a node ignores a duplicate or outdated action from the DC", () => {
   assertEquals(rig.begun, ["start a", "stop a"], "a later epoch begins its own serials");
 });
 
-Deno.test("an order from the DC is reported as finished when its operation ends, not when a preceding monitor ends", () => {
+Deno.test("a node reports the DC's action as finished when that action ends, not when an earlier monitor ends", () => {
   const rig = ExecutorRig.idle(A).order("a", "start", 5);
   assertEquals(rig.of("a").instruction?.finished, false);
   rig.end(OK);

@@ -17,8 +17,8 @@ function commit(rig: RecordRig, text: string): void {
 }
 
 /**
- * Returns a cluster that has disabled the resource while n1 was offline. n1 cannot update its
- * cluster.toml, which is read-only.
+ * Returns a cluster whose configuration was changed to disable the resource while n1 was offline.
+ * n1 cannot apply that change, because its cluster.toml is read-only.
  */
 function withOutdatedN1(nodes: number): RecordRig {
   const rig = RecordRig.of({ nodes });
@@ -50,7 +50,7 @@ Deno.test("a DC that learns of a cluster.toml revision that it cannot install is
   const rig = withOutdatedN1(3);
   rig.steps.length = 0;
   rig.powerCycle(n1, n2, n3);
-  // Both up-to-date nodes stand for DC, and either may win.
+  // n2 and n3 both have the latest configuration, so either may be elected DC.
   assertEquals([[n2, n3].includes(rig.snapshot(n1).coordinator!), starts(rig, n1)], [true, 0]);
 });
 

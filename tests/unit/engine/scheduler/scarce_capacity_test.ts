@@ -1,4 +1,7 @@
-/** Tests that with scarce capacity, replanning halfway gives the capacity to the same resource. */
+/**
+ * Tests two resources that compete for a node's capacity. If the DC computes a new plan halfway
+ * through the first one, the same resource must get the capacity.
+ */
 import { assertEquals } from "@std/assert";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";

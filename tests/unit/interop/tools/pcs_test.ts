@@ -187,7 +187,7 @@ Deno.test("pcs stores parameter values as strings and keeps them out of the hist
   }
 });
 
-Deno.test("pcs resource meta resets the runtime setting that would override the new value", async () => {
+Deno.test("pcs resource meta target-role=Started also undoes an earlier hb stop, which would override it", async () => {
   const cluster = new Cluster();
   cluster.scene = {
     ...TOOL_SNAPSHOT,
@@ -352,7 +352,7 @@ async function editedBatch(save: string, ...edits: readonly Substitution[]): Pro
 
 const APPENDED = '[[resource]]\nname = "new"\nagent = "ocf:test:App"\n';
 
-Deno.test("a sed-style edit of an XML batch file has the same effect as on plain TOML", async () => {
+Deno.test("a sed substitution on a saved CIB file changes cluster.toml as if it had been applied to cluster.toml directly", async () => {
   const edits: readonly Substitution[] = [
     [/10\.0\.0\.100/g, "10.0.0.101"],
     [/10\.0\.0\.100\/24/g, "10.0.1.1/16"],

@@ -64,7 +64,8 @@ function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeSta
 }
 
 /**
- * The report after a monitor failure. With `on_fail = "ignore"`, the fail count does not increase.
+ * Returns the resource's report as it would be after a failed monitor. With `on_fail = "ignore"`,
+ * the fail count does not increase.
  */
 function failed(
   report: ResourceReport,
