@@ -79,8 +79,8 @@ export interface FenceDeviceConfig {
   /** The device revokes storage access, and each target restores its own access with `on`. */
   readonly unfencing: boolean;
   /**
-   * If true, hb uses the device even if its configuration suggests that it would power off the
-   * wrong node (fence_conflicts.ts).
+   * If true, skip the safety check that refuses a device whose configuration suggests that it would
+   * power off the wrong node. See fence_conflicts.ts.
    */
   readonly allowSharedPlug: boolean;
 }

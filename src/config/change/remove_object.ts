@@ -75,9 +75,9 @@ export const dissolveGroupOrClone =
   };
 
 /**
- * Returns an edit that keeps the generated names of the remaining constraints unchanged after a
- * removal. The generated names of similar constraints differ only by a number, which a removal can
- * shift. The edit therefore writes the old name into each affected table.
+ * Returns an edit that preserves the names of the remaining constraints after a removal. hb
+ * generates names for unnamed constraints and numbers similar ones, so removing one can rename
+ * others. The edit prevents that by writing the old name into each affected table.
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
   composeTomlEdits(

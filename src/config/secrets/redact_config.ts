@@ -53,8 +53,8 @@ export function redactAgent(agent: AgentRef): AgentRef {
 }
 
 /**
- * Returns the function that rewrites the sensitive values of one object, such as a resource.
- * `agent` is the name of the object's agent, or empty if it has none.
+ * Creates a rewriter for the sensitive values of one configuration object, such as a resource.
+ * `agent` is the name of that object's agent, or an empty string if it has none.
  */
 type RewriteFor = (
   values: readonly SensitiveConfigValue[],

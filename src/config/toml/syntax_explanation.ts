@@ -207,8 +207,9 @@ function openedBefore(fault: TomlSyntaxError, lines: readonly string[]): number 
     if (text === "" || text.startsWith("#")) continue;
     if (!/^("[^"]*"|[\w.-]+)\s*=/.test(text)) continue;
     if ("fault" in tryParseToml(text)) return line;
-    // This line is valid, so stop searching, unless the error is at the end of the file. In that
-    // case the line may be part of an unterminated multi-line string.
+    // This line is valid TOML by itself, which normally ends the search. If the error is at the end
+    // of the file, keep searching, because the line may be inside an unterminated multi-line
+    // string.
     if (fault.line < lines.length) return null;
   }
   return null;

@@ -31,9 +31,10 @@ export class StartSequenceTracker {
   constructor(private readonly now: () => Millis) {}
 
   /**
-   * Records that an operation begins, and returns it. For the start of a stopped resource, it
-   * returns a copy with the time `staleBefore`. A systemd service that became active before that
-   * time is restarted instead of adopted.
+   * Records that an operation begins, and returns the operation to run. If it starts a stopped
+   * resource, the result has the added field `staleBefore`: the time at which the current sequence
+   * of starts began. A systemd service that was active before that time is restarted instead of
+   * adopted.
    */
   begin(operation: Operation): Operation {
     const { id, action, resource } = operation;

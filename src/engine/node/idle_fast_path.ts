@@ -30,7 +30,10 @@ const FULL_STEP_HEARTBEATS = 5;
 const ROUTINE = ["keepalive", "agents"];
 /** The names of the deadlines that move later whenever a peer's message arrives. */
 const PEER_TIMEOUTS = ["membership"];
-/** The kinds of input that may carry no new information. */
+/**
+ * The kinds of input that may leave an idle node unchanged, such as a repeated heartbeat or monitor
+ * result.
+ */
 const MAY_REPEAT: readonly Input["kind"][] = ["wake", "datagram", "agentFinished"];
 
 export class IdleFastPath {
@@ -39,19 +42,19 @@ export class IdleFastPath {
    * not idle.
    */
   #fullStepAt: Instant | null = null;
-  /** The earliest deadline that the fast path cannot handle. */
+  /** The earliest deadline that requires a full update of the node. */
   #due: Instant = NEVER;
   /**
-   * The earliest of the deadlines that cannot change while the node is idle, cached at the last
-   * full update.
+   * The earliest deadline other than those for heartbeats, agents and peer timeouts. Such deadlines
+   * cannot change while the node is idle, so the value is cached at each full update.
    */
   #others: Instant = NEVER;
   /** True if the heartbeat timer had expired when the current `Node.step` call began. */
   #wasDue = false;
   #hasNews = false;
   /**
-   * True if the datagrams of the current `Node.step` call contained no complete message for the
-   * engine. Null if no datagram has arrived in this call.
+   * True if datagrams arrived in the current `Node.step` call, but none completed a message that
+   * the engine must process. Null if no datagram has arrived yet.
    */
   #hasNoMessage: boolean | null = null;
   /**

@@ -28,14 +28,15 @@ export interface Datagram {
 
 export type Input =
   /**
-   * The time that `Node.deadline()` returned has come. If the wake-up is late, `queued` has the
-   * datagrams that arrived meanwhile, so that the engine reads them before it declares a peer dead.
+   * A timer wake-up at the time that `Node.deadline()` returned. If the wake-up is late, `queued`
+   * holds the datagrams that arrived in the meantime. The engine reads them first, so that it does
+   * not wrongly declare a peer dead.
    */
   | { readonly kind: "wake"; readonly queued?: readonly Datagram[] }
   | { readonly kind: "datagram" } & Datagram
   /**
-   * Several inputs from this host, processed in one `Node.step` call because each call visits every
-   * resource.
+   * Several local inputs, combined into one `Node.step` call. This saves time, because each call
+   * goes through all resources.
    */
   | { readonly kind: "batch"; readonly inputs: readonly Input[] }
   | { readonly kind: "agentFinished" } & FinishedOperation
@@ -90,7 +91,10 @@ export type Input =
     readonly request: Request;
     /** The requesting user, such as `alice (uid 1001)`. Absent if unknown. */
     readonly by?: string;
-    /** The reply waits for the other nodes' confirmation; see `requests/command_queue.ts`. */
+    /**
+     * If set, the reply to the request is delayed until the other nodes have confirmed it. See
+     * `requests/command_queue.ts`.
+     */
     readonly confirm?: true;
     readonly wall: WallTime;
   }
@@ -107,8 +111,8 @@ export type Input =
     readonly kind: "persisted";
     readonly problem: string | null;
     /**
-     * True if the disk may still have obsolete records of peers' shutdowns and fencings. That
-     * happens if both the write and the attempt to invalidate those records failed.
+     * True if the state file may still wrongly record running peers as shut down or fenced. That
+     * happens if the write failed and the old records could not be invalidated either.
      */
     readonly keepsEntries?: boolean;
   }

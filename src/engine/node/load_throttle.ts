@@ -21,8 +21,9 @@ import type { LoadThrottleView } from "./snapshot/snapshot.ts";
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
 
 /**
- * Thresholds for a late wake-up of the engine, as fractions of `keepalive`. The first logs a
- * warning, and the second halves the limit on concurrent agents.
+ * Thresholds for how late the engine may wake up, as fractions of `keepalive`. Beyond
+ * `WARN_FRACTION`, a warning is logged. Beyond `THROTTLE_FRACTION`, the limit on concurrent agents
+ * is halved.
  */
 const WARN_FRACTION = 0.5;
 const THROTTLE_FRACTION = 0.25;

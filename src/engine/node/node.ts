@@ -93,11 +93,11 @@ export class Node {
       lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
-      // In the phase "releasing", the node stops all its resources without orders from the DC. The
-      // executor then only waits for agents to exit, and needs no timer.
+      // While the node stops all its resources by itself (the phase "releasing"), the executor only
+      // waits for agents to exit. It needs no timer then.
       agents: () => lifecycle.phase === "releasing" ? NEVER : executor.deadline(),
-      // The DC may compute a plan in several stages. The next stage is due immediately, but runs
-      // after all other work that is due.
+      // The DC may compute a plan in several stages. This deadline makes the next stage run as soon
+      // as all other due work is done.
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });

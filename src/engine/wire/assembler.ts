@@ -59,8 +59,9 @@ export class FragmentAssembler {
   }
 
   /**
-   * The sequence numbers to request again for the latest incomplete message. Empty if there is no
-   * such message, and null if its remaining fragments may still be in transit.
+   * Returns the sequence numbers of the lost fragments of the latest incomplete message, so that
+   * they can be requested again. Returns an empty list if no message is incomplete. Returns null if
+   * the missing fragments may still be in transit.
    * @param highest the highest sequence number received.
    */
   lost(highest: number): readonly number[] | null {

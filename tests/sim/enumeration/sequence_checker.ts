@@ -63,8 +63,8 @@ export class SequenceChecker {
    */
   #isOutsideTable = false;
   /**
-   * True once a node of a two-node cluster has run alone while only its peer had an acknowledged
-   * change. Without a third vote, the node cannot know of that change.
+   * True once a node of a two-node cluster has run alone without knowing of a change that its peer
+   * had acknowledged. hb cannot prevent this without a third vote.
    */
   #hasRunUninformed = false;
   #mayHaveForked = false;

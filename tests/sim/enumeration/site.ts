@@ -30,7 +30,10 @@ const POLL: Millis = 100;
 
 export class SimulatedSite {
   readonly cluster: SimulatedCluster;
-  /** The configuration with the last acknowledged membership and fencing. */
+  /**
+   * The last configuration that hb acknowledged. It defines the cluster's current nodes and
+   * fencing.
+   */
   config: ClusterConfig;
   /** The hosts that are cut off from all others, with the functions that reconnect them. */
   readonly isolated = new Map<NodeName, readonly (() => void)[]>();

@@ -104,7 +104,7 @@ Deno.test("--force applies a changed health check that fails, with a warning", a
   }
 });
 
-Deno.test("a failing new health check only warns if the same change restarts the service", async () => {
+Deno.test("a new health check that fails is accepted with a warning if the same configuration change restarts the service", async () => {
   const rig = cluster();
   const edit = (text: string): string =>
     text.replace(ORIGINAL, url(81)).replaceAll("ocf:heartbeat:Dummy", "ocf:pacemaker:Dummy");

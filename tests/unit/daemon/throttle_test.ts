@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { instant } from "../../../src/model/mod.ts";
 import { Throttle } from "../../../src/daemon/http/throttle.ts";
 
-Deno.test("requests beyond the burst are delayed to the rate, and an idle period allows a new burst", () => {
+Deno.test("the rate limiter lets a burst of requests through, delays further ones, and allows a new burst after an idle period", () => {
   const throttle = new Throttle(10, 3);
   const take = (...times: readonly number[]) => times.map((now) => throttle.take(instant(now)));
   assertEquals(take(0, 0, 0, 0, 0, 50), [0, 0, 0, 100, 200, 250]);

@@ -159,8 +159,8 @@ export class ArbiterVotePolicy {
   }
 
   /**
-   * True if this node follows a DC, which then requests the arbiter's vote for the whole partition.
-   * If other members requested it too, they would only compete for it.
+   * True if another node is the DC and this node has a lease from it. The DC then requests the
+   * arbiter's vote for the whole partition. Requests by other members would only compete with it.
    */
   #isRequestedByDc(now: Instant): boolean {
     const { coordinator, coordinating } = this.leadership;

@@ -122,8 +122,8 @@ function chooseNode(
     const score = scores[preferred.index] as number;
     if (score >= highest && isEligibleNode(a, resource.allowed, preferred)) return preferred;
   }
-  // On a tie a resource stays on its current node. Globally unique clone instances skip this rule,
-  // because those that can stay have already been assigned.
+  // If the current node ties with the best score, the resource stays there. Instances of a globally
+  // unique clone skip this rule, because those that can stay were assigned earlier.
   const unique = resource.parent?.kind === "clone" && cloneOf(resource)?.unique === true;
   if (unique || highest <= 0 || a.usable[best.index] === 0 || current === null) return best;
   const stays = a.usable[current.index] === 1 && scores[current.index] === highest;

@@ -72,9 +72,9 @@ function scoreOfPrimitive(
 }
 
 /**
- * Whether the node's promotion score applies to this instance. It applies to the instance that is
- * active on the node or, if none is, to every instance that could run there. Source:
- * promotion_score_applies.
+ * Whether the promotion score that is set on the node applies to this clone instance. If an
+ * instance is active on the node, the score applies to that instance. Otherwise it applies to every
+ * instance that could run there. Source: promotion_score_applies.
  */
 function promotionScoreApplies(instance: Primitive, node: SchedulerNode): boolean {
   const isAllowed = (instance.allowed.scores[node.index] as number) >= 0;

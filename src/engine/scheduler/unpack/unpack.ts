@@ -35,8 +35,8 @@ export function unpackWorkingSet(input: SchedulerInput, collectScores = false): 
 }
 
 /**
- * Creates optional fencing actions for the unclean nodes that have been seen since the cluster
- * started. The fencing of nodes that were never seen (startup-fencing) is scheduled later.
+ * Creates optional fencing actions for unclean nodes. It skips nodes that have not been seen since
+ * the cluster started; their fencing (startup-fencing) is scheduled later.
  */
 function noteUnclean(working: WorkingSet): void {
   for (const node of working.nodes) {

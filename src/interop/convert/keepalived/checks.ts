@@ -17,7 +17,10 @@ import {
 } from "./priorities.ts";
 import type { VrrpCheckWeight, VrrpTrackedCheck } from "./tracked.ts";
 
-/** One reference to a check, with the weight that keepalived applies. */
+/**
+ * One place where keepalived.conf tracks a check, with the check's definition and its effective
+ * weight there.
+ */
 interface Use {
   readonly tracked: VrrpTrackedCheck;
   readonly definition: KeepalivedCheckDefinition;
@@ -95,7 +98,8 @@ export class TrackedCheckConverter {
     if (weightsDisabledBy !== undefined && weight.value !== 0 && kind !== "track_process") {
       if (
         kind === "track_script" ||
-        // keepalived treats a file with the default weight of 1 as unweighted.
+        // A tracked file has weight 1 by default, and keepalived treats that value as having no
+        // weight.
         (kind === "track_file" && weight.value !== 1) ||
         (kind === "track_interface" && weightsDisabledBy === "priority 255")
       ) {

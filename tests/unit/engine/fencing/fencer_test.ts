@@ -74,7 +74,7 @@ Deno.test("the next fencing level is tried if a device of the current level fail
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name, pdu2.name]]);
 });
 
-Deno.test("a reboot through several fence devices succeeds once all have cut the power, and then restores it", () => {
+Deno.test("a reboot through several fence devices counts as done once all have cut the power, and power is restored afterwards", () => {
   const cluster = new FencingSimulation(
     [pdu1, pdu2],
     ({ action }) => action === "on" ? fails("stuck") : done(),
@@ -309,7 +309,7 @@ Deno.test("a new DC waits for the previous DC's running call before it uses the 
   assertEquals(cluster.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
 });
 
-Deno.test("a manual fence device lets earlier fencing levels be retried, but prevents later levels from being tried", () => {
+Deno.test("while a manual fence device waits for confirmation, lower fencing levels are retried and higher levels are not tried", () => {
   const hand = device("hand", { level: 2, agent: { kind: "manual" } });
   const last = device("last", { level: 3 });
   const cluster = new FencingSimulation([ipmi, hand, last], () => fails("no route to host"));

@@ -108,7 +108,7 @@ Deno.test("anonymous clone instances stay on their current nodes, one per node",
   assertEquals(places(assigned(input)), ["r:0 n3", "r:1 n2"]);
 });
 
-Deno.test("the instance with the highest promotion score is promoted, unless it is negative or missing", () => {
+Deno.test("the clone instance with the highest promotion score is promoted, but none is if all scores are negative or missing", () => {
   const promotable = aClone("c", aPrimitive("r"), { promotable: true });
   const roles = (attribute: readonly [string, string] | null) => {
     const attributes = new Map(attribute === null ? [] : [attribute]);

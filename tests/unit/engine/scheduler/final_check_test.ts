@@ -22,8 +22,9 @@ const IDLE = cluster("n1:", "n2:");
 const MOVING = cluster("n1 standby: vip nginx", "n2:");
 
 /**
- * Runs the final safety check on `actions`, asserts that it reports an unsafe plan and that
- * `planViolations` notices this, and returns the ids of the remaining actions.
+ * Runs the planner's final safety check on `actions`, and returns the ids of the actions that it
+ * keeps. It asserts that the check finds the plan unsafe, and that `planViolations` reports one
+ * violation.
  */
 function remaining(actions: readonly PlannedAction[], input: ScheduleInput): readonly string[] {
   const plan = { actions, fences: [], blocked: [], placements: [] };

@@ -110,7 +110,7 @@ Deno.test("a short heartbeat triggers the retransmission of a lost full one, and
   }));
 });
 
-Deno.test("a short heartbeat that arrives after a newer full one requests no retransmission", () => {
+Deno.test("an outdated short heartbeat that arrives after a newer full heartbeat causes no retransmission request", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.receive(pair.send(message));

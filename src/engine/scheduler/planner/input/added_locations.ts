@@ -166,8 +166,8 @@ function byMove(
   // Give the other nodes a higher score instead of banning the current node. The unit then keeps
   // running where it is if no other node can run it.
   const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
-  // The move must not promote a replica with outdated data, whose promotion score is negative or
-  // missing.
+  // When the promoted role moves, prefer only instances that are eligible for promotion. A negative
+  // or missing promotion score may mean that the replica's data is outdated.
   return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
@@ -291,8 +291,9 @@ export function nodeWithFewerPingNodesThan(
 }
 
 /**
- * The location score for each additional ping node that a node reaches, up to four. The maximum
- * total exceeds all configured preferences, but not the score of an administrator's move.
+ * The location score that a node gains for each ping node that it reaches beyond the worst node, up
+ * to four. The highest total outweighs all configured preferences, but not an administrator's `hb
+ * move`.
  */
 const PING_NODE_SCORE: Score = INFINITY / 10;
 const MAX_PING_DIFFERENCE = 4;

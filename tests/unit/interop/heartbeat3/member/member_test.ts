@@ -130,7 +130,7 @@ Deno.test("a node in Heartbeat 3 mode restarts a service that has died", () => {
   assertEquals([pair.activeNodes(), pair.splitBrains], [OWN, []]);
 });
 
-Deno.test("after a partition heals, each node stops the peer's groups and the virtual IP is announced", () => {
+Deno.test("after a network partition heals, each node stops the groups that belong to its peer, and gratuitous ARP is sent for the virtual IP", () => {
   for (const legacy of [false, true]) {
     const pair = started({ legacy });
     pair.cut(true);
