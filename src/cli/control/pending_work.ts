@@ -42,8 +42,8 @@ export function describePendingWork(
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
   const { actions, fences, blocked } = computePlan(initialScheduleInput(picture));
-  // Count a temporarily blocked unit as pending work until the status shows it as blocked. The
-  // status does so only after the unit has been blocked for deadtime.
+  // A group, clone or resource that is temporarily blocked still counts as pending work. It stops
+  // counting once `hb status` shows it as blocked, which happens after deadtime.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));
   return [
     ...fences.map(({ node }) => `the fencing of ${node}`),

@@ -21,8 +21,9 @@ export const isHbPackageInstalled = async (world: World): Promise<boolean> =>
   await installPathExists(resourcesTargetUnitPath(PACKAGED_LAYOUT), world);
 
 /**
- * Returns an error if `hb install` would uninstall the RPM or deb, or install a different
- * executable beside it. Only the package manager may change a packaged hb.
+ * Checks `hb install` on a host where hb comes from an RPM or deb, which only the package manager
+ * may change. Returns an error for an uninstall, or for installing an executable that differs from
+ * the packaged one.
  */
 export async function describePackageConflict(
   world: World,

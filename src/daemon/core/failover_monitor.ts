@@ -23,7 +23,10 @@ const MAX_IMMEDIATE_SIZE = 100;
 
 export interface FailoverMonitorCallbacks {
   readonly input: () => FailoverPredictionInput;
-  /** Receives events only while this node is the DC, so that each alert is sent once. */
+  /**
+   * Reports a change of failover readiness. It is called only on the DC, so that the cluster sends
+   * each alert once.
+   */
   readonly report: (event: Event) => void;
   readonly warn: (text: string) => void;
 }

@@ -123,11 +123,11 @@ export class ArbiterLease {
   }
 
   /**
-   * Sets whether this node needs the vote. If so, it acquires the vote as soon as possible and
-   * renews it. Otherwise it releases the vote.
+   * Sets whether this node needs the arbiter's vote. If it does, it acquires the vote as soon as
+   * possible and keeps renewing it. If it does not, it releases the vote.
    *
-   * No node should request the vote while the nodes form a majority on their own. The first node
-   * that needs it then gets it immediately, without waiting for a dead node's lease to expire.
+   * Pass false while the nodes have a majority without the arbiter. The vote is then free when a
+   * node dies, so the survivor need not wait for the dead node's lease to expire.
    */
   want(wanted: boolean, now: Instant): readonly Event[] {
     if (wanted === this.#wanted) return [];

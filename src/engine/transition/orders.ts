@@ -46,9 +46,9 @@ export class InFlightActions {
   }
 
   /**
-   * Dispatches and returns the actions that have no pending prerequisites. If `limits` restricts
-   * concurrent actions, the resource that has waited longest since its last action goes first, so
-   * that none starves.
+   * Dispatches the plan's actions that have no pending prerequisites, and returns them. `limits`
+   * may allow only some of them to run. To avoid starvation, the resource whose last action was
+   * dispatched longest ago then goes first.
    */
   dispatch(transition: Transition, limits: ActionLimits = NO_LIMITS): readonly PlannedAction[] {
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);

@@ -47,8 +47,10 @@ export interface ReceivedDatagram {
   /** The sender's timestamp. Null for a duplicate or a fragment of an incomplete message. */
   readonly at: number | null;
   /**
-   * The decoded message. Null for a duplicate from another link, a fragment of an incomplete
-   * message, or a message to another generation.
+   * The decoded message. It is null in three cases:
+   * - The datagram is a duplicate from another link.
+   * - It is a fragment, and the message is still incomplete.
+   * - The message is addressed to another generation.
    */
   readonly message: Message | null;
   /** False for a duplicate of a datagram that already arrived over another path. */
@@ -70,7 +72,10 @@ export interface ReceivedDatagram {
   readonly lacks: readonly number[];
 }
 
-/** The receive state for a peer generation that has passed the replay check. */
+/**
+ * The state for receiving datagrams from one generation of a peer. It is created once that
+ * generation has been verified as live, and not a replay.
+ */
 interface VerifiedSender {
   readonly generation: number;
   /**
@@ -87,7 +92,10 @@ interface VerifiedSender {
   readonly assembler: FragmentAssembler;
   /** The datagrams whose retransmission this node has requested. */
   readonly requested: ReplayWindow;
-  /** The latest full heartbeat. Null if none has arrived yet. */
+  /**
+   * The peer's latest unabbreviated heartbeat, which is needed to expand its abbreviated ones. Null
+   * if none has arrived yet.
+   */
   whole: FullHeartbeat | null;
 }
 

@@ -12,7 +12,8 @@ export function readResourceMeta(pairs: NvPairs, health: HealthScores): Resource
       ? getOwnProperty(NORMAL, name) ?? value
       : value;
     const read = getOwnProperty(READERS, name)?.(normal, health);
-    // The current name of an attribute takes precedence over its deprecated name.
+    // If an attribute is set under both its current and its deprecated name, the value of the
+    // current name wins.
     meta = FORMER.has(name) ? { ...read, ...meta } : { ...meta, ...read };
   }
   return meta;

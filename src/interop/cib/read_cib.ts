@@ -168,8 +168,8 @@ function fencer(
 }
 
 /**
- * Returns all fail counts. If a resource has a failure with `on-fail=block` on a node, its fail
- * counts there are marked as `lasting` and never expire.
+ * Returns all fail counts in the CIB. A count is marked as `lasting`, and never expires, if its
+ * resource has a failure with `on-fail=block` on that node.
  */
 function failuresOf(
   failcounts: Failcounts,

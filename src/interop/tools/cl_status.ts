@@ -138,7 +138,8 @@ const withHeartbeatStatus = (outcome: ToolOutcome): ToolOutcome =>
   outcome === ToolExitStatus.disconnected ? Status.no : outcome;
 
 /**
- * Builds a sub-command that prints one property of a node: the bare value, or a sentence with `-m`.
+ * Builds a `cl_status` sub-command that prints one property of a node. It prints only the value by
+ * default, and a full sentence with the option `-m`.
  */
 function nodePropertyCommand(
   propertyOf: (name: string, snapshot: Snapshot) => string | null,

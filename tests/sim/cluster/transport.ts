@@ -8,8 +8,8 @@ import type { SimulatedCluster } from "./cluster.ts";
 import { TEST_LINK } from "./daemon.ts";
 
 /**
- * The kinds of datagram that a fault can select. `farewell` is a daemon's final heartbeat, and
- * `rest` is a later fragment of a long message.
+ * The kinds of datagram that a simulated fault can drop, delay or replay. `farewell` is a daemon's
+ * final heartbeat. `rest` is any fragment of a long message except the first.
  */
 export const DATAGRAM_KINDS = [
   "keepalive",
@@ -148,8 +148,8 @@ export class DatagramTransport {
   }
 
   /**
-   * Delivers a datagram. A suspended host loses it, and a paused virtual machine receives it after
-   * resuming.
+   * Delivers a datagram to its host. If the host is suspended, the datagram is lost. If the host is
+   * a paused virtual machine, the datagram arrives when it resumes.
    */
   #deliver(datagram: DatagramInFlight): void {
     const frozen = this.cluster.hosts.get(datagram.to)?.frozen ?? null;

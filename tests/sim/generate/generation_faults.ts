@@ -153,8 +153,9 @@ class FaultBursts {
   }
 
   /**
-   * Returns faults in which node A is isolated, and then reconnects to node B earlier than to node
-   * C. As A returns, single messages are lost or delayed, usually those from B to C.
+   * Returns the faults for a partition that heals unevenly. Node A is isolated, then reconnects to
+   * node B, and only later to node C. While A reconnects, single messages are lost or delayed,
+   * usually those from B to C.
    */
   #loseMessagesDuringHeal(at: number): readonly ScheduledFault[] {
     const { random } = this;

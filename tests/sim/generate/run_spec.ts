@@ -72,7 +72,8 @@ export function generateWorldRun(seed: number): RunSpec {
     networkConditions,
     agentProfile: {
       slowestStart: random.pick([20, 300]),
-      // A node must stop all its resources within a quarter of deadtime after a loss of quorum.
+      // Keep simulated stops fast. After a loss of quorum, a node has only a quarter of deadtime to
+      // stop all its resources.
       slowestStop: slowestStopFor(config, deadtime / 20),
       startFails: random.pick([0, 0, 0.1]),
       scores: [5, 10, 100],

@@ -1,9 +1,12 @@
 /**
- * Injects random faults into the clusters that guarantee no split brain: three nodes, two with a
- * witness, two with an arbiter, and two with fencing. Only the last also gets killed and frozen
- * daemons, because those need fencing.
+ * Injects random faults into each kind of cluster that guarantees no split brain:
+ * - three nodes
+ * - two nodes and a witness
+ * - two nodes and an arbiter
+ * - two nodes with fencing
  *
- * `HB_CHAOS_SECONDS` sets the duration, and `SEED` selects the faults.
+ * Daemons are killed and frozen only in the cluster with fencing, because only fencing makes those
+ * faults safe. `HB_CHAOS_SECONDS` sets the duration, and `SEED` selects the faults.
  */
 import { type Lab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import { SEED } from "../../support/seed.ts";

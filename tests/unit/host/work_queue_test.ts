@@ -45,7 +45,7 @@ Deno.test("a promise chain cannot extend the work queue's 10 ms time slice", asy
 });
 
 for (const stalls of ["a task", "the engine's step"]) {
-  Deno.test(`the engine can cancel a queued start after the process stalls during ${stalls}`, async () => {
+  Deno.test(`if the process stalls in ${stalls}, a queued resource start can still be cancelled before it runs`, async () => {
     const fixture = new Fixture();
     const lease = new AbortController();
     fixture.queue.beforeSlice = () => {

@@ -33,8 +33,9 @@ export function systemdScript({ action, signalsReadiness, staleBefore }: Operati
 }
 
 /**
- * Marker lines that the systemd scripts print for hb to parse. A human-readable line follows each
- * marker, because the last line of output is shown as the failure's reason.
+ * Marker lines that hb's systemctl shell scripts print for hb to parse. The scripts print a
+ * human-readable line after each marker, because hb shows the last line of output as the reason for
+ * a failure.
  */
 const NO_RESPONSE = "Responding=no";
 const RESTARTED_STRAY = "RestartedStray=yes";
@@ -231,9 +232,9 @@ const READY = `find_group && has_processes && exit 0
 `;
 
 /**
- * A shell snippet that verifies a start. A service that does not signal readiness must execute its
- * program and survive for 0.1 s. Until the exec, the main process runs one of systemd's
- * executables.
+ * A shell snippet that verifies that the systemd unit has started. A service that does not signal
+ * readiness must have executed its program and then survived for 0.1 s. To detect the exec, the
+ * snippet waits until the main process no longer runs one of systemd's executables.
  */
 const STARTED = `settle
 case $ActiveState,$Type in active,simple | active,exec | active,idle)

@@ -65,8 +65,8 @@ export const lowestDepthMonitor = (record: ResourceRecord): MonitorConfig | unde
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
 export function scheduleImmediateMonitor(record: ResourceRecord, now: Instant): void {
   const { running, state } = record;
-  // If an operation is in progress, monitor the resource after it ends. This is unnecessary after a
-  // start, which launches a new process anyway.
+  // If an operation is in progress, run the monitor after it ends. Skip the monitor if that
+  // operation is a start, because a start launches a new process anyway.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
   const first = lowestDepthMonitor(record);

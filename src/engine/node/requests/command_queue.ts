@@ -51,8 +51,9 @@ type Command = Input & { readonly kind: "request" };
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 /**
- * How long a command waits for a quorum of nodes to save its setting to disk. This limit applies
- * only to commands for which a late save is a warning, not an error.
+ * How long an administrator's command waits for a quorum of nodes to save its change to disk. After
+ * that, the command succeeds with a warning. The limit does not apply to commands that require the
+ * save.
  */
 const SAVE_WITHIN: Millis = 1000;
 const RETRY_AFTER: Millis = 250;
@@ -97,8 +98,8 @@ function requirementsOf(
         ...request.replaces === undefined ? {} : { allMembers: true },
       };
     case "fence":
-      // Without a DC, `acceptFence` will refuse the fencing request, so the request need not wait
-      // for any confirmation.
+      // A fencing request needs confirmation from the DC. If there is no DC, do not wait:
+      // `acceptFence` will refuse the request anyway.
       return leadership.coordinator === null ? null : { dc: true };
     case "fenceConfirm":
     case "overrideQuorum":

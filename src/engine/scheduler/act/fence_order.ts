@@ -46,8 +46,8 @@ function orderStarts(primitive: Primitive, fencing: GraphAction, node: Scheduler
       action.needs === "quorum" && action.task === "start" &&
       primitive.allowed.scores[node.index] !== SCORE_NOT_ALLOWED && !isKnown(primitive, node)
     ) {
-      // The resource's state on the node to be fenced is unknown, so it may be running there. Its
-      // start must wait for the fencing.
+      // The resource may be running on the node that will be fenced, because its state there is
+      // unknown. So it must not start anywhere before the fencing.
       orderActions(fencing, action, ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst);
     }
   }

@@ -48,8 +48,8 @@ export const insertColocationSortedByPrimary = (list: Colocation[], colocation: 
   insert(list, colocation, ({ primary }) => primary);
 
 /**
- * Inserts a colocation into the list of its primary resource. The list is sorted by dependent
- * resource, in the order in which the dependents' scores are added to the primary's scores.
+ * Inserts a colocation into a list that is sorted by dependent resource. Each primary resource has
+ * such a list. The scheduler adds the dependents' scores to the primary's scores in this order.
  */
 export const insertColocationSortedByDependent = (
   list: Colocation[],

@@ -57,8 +57,8 @@ export interface LrmOperation {
   readonly key: string;
   readonly onNode: string | null;
   /**
-   * True for a simulated history entry. It counts as having run with the currently configured
-   * parameters, so its digests are not compared.
+   * True if the entry was injected by a simulation and not read from the CIB. Such an operation is
+   * assumed to have used the configured parameters, so its digests are not compared.
    */
   readonly current?: boolean;
 }

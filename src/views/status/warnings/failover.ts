@@ -123,8 +123,8 @@ export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boo
 }
 
 /**
- * Returns the samples of the `hb_failover_ready` metric, one for each unit that is expected to fail
- * over.
+ * Returns the samples of the `hb_failover_ready` metric. There is one for each group, clone or
+ * standalone resource that is expected to fail over.
  */
 export const failoverMetricSamples = (document: StatusDocument): readonly MetricSample[] =>
   [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]

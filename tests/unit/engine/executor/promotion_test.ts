@@ -169,7 +169,7 @@ Deno.test("monitors receive the clone variables of the start, but not its notifi
   });
 });
 
-Deno.test("without a DC, a node demotes an instance first, and stops it even if the demotion fails", () => {
+Deno.test("a node that stops its resources without a DC demotes a promoted instance first, and stops it even if the demotion fails", () => {
   const rig = started(DB, true);
   rig.stopLocally([DB.id]);
   rig.end(OK);

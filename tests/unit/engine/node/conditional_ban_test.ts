@@ -50,7 +50,7 @@ Deno.test("if two nodes create a conditional ban with the same id concurrently, 
   }
 });
 
-Deno.test("a conditional ban that an isolated node could not replicate does not overwrite the one that the majority acknowledged", () => {
+Deno.test("a create-if-absent ban stored only on an isolated node does not overwrite the majority's ban when the partition heals", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const winners: NodeName[] = [];
   rig.onEffect = (node, effect) => {
@@ -77,7 +77,7 @@ Deno.test("`cibadmin -Q` omits a conditional ban that only this node has stored"
   assertEquals(await constraints(), configured);
 });
 
-Deno.test("a create-if-absent ban succeeds again with the same content, but is refused with the same id and other content", () => {
+Deno.test("repeating a create-if-absent ban succeeds, but a different ban with the same id is refused", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   assertEquals([submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))], [
     null,

@@ -155,7 +155,7 @@ Deno.test("a pre-notification is sent again if its content changes", () => {
   assertEquals(cluster.next(plan(other, ...rest)), ["notify pre-promote db on n1"]);
 });
 
-Deno.test("an operation that is planned again after it ended gets a new pre-notification", () => {
+Deno.test("if a finished clone operation is planned again, its pre-notification is sent again", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);

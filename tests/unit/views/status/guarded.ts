@@ -1,5 +1,6 @@
 /**
- * A cluster with every safeguard: two votes, a witness, fencing, an arbiter, watchdogs, ping nodes.
+ * Status fixtures for a cluster that uses every protection against split brain. It has a node with
+ * two votes, a witness, fencing, an arbiter, watchdogs and ping nodes.
  */
 import { pingName } from "../../../../src/model/mod.ts";
 import type { ArbiterView, FencingView, NodeView } from "../../../../src/engine/node/mod.ts";

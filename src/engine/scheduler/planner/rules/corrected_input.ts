@@ -23,8 +23,9 @@ import { locationConstraintForNode } from "../input/configured_input.ts";
 import { extractPlan } from "../output/read_plan.ts";
 
 /**
- * Corrects a plan that stops or demotes a resource because of a clone instance that cannot start or
- * be promoted yet. Returns null if no correction is needed.
+ * Returns a scheduler input that postpones clone instances that cannot start or be promoted yet.
+ * This keeps the plan from stopping or demoting other resources because of them. Returns null if
+ * the plan needs no such correction.
  *
  * Example: a web server is ordered after a database clone. The clone should get another instance,
  * but on a node whose state is unknown. Pacemaker would restart the web server in every plan.

@@ -104,10 +104,12 @@ function translate(
 }
 
 /**
- * Returns the members of the unit that must be banned from the node because its different
- * cluster.toml keeps it from starting them. A newly added resource gets no ban, because that would
- * move its group and its colocated resources away while the nodes load the file. `obstacles.ts`
- * prevents its start on such a node.
+ * Returns the resources of a group or clone that must be banned from a node whose cluster.toml
+ * differs from the DC's. These are the resources that the node cannot start with its file.
+ *
+ * A newly added resource gets no ban. A ban would move its group and its colocated resources away
+ * while the nodes are still loading the file. Instead, `obstacles.ts` only prevents its start on
+ * such a node.
  */
 export function membersBannedByConfigMismatch(
   { members }: Unit,
