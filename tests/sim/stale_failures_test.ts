@@ -8,8 +8,9 @@ import { generateFocusedRun } from "./generate/focused.ts";
 import { executeRun } from "./run/execute.ts";
 
 /**
- * Simulates a resource that dies and then fails to start on all nodes for a while, with no
- * `failure_timeout`. Returns the simulator's violation, or null.
+ * Simulates a resource that dies, and whose starts then fail on all nodes for a while.
+ * `failure_timeout` is off, so the failures never expire. Returns the invariant violation that the
+ * simulator found, or null.
  */
 function violationAfterFailedStarts(retryFailed: boolean): string | null {
   const spec = generateFocusedRun(1, "cuts");

@@ -45,8 +45,8 @@ export const WAIT_OPTIONS: readonly CommandOption[] = [
 const POLL: Millis = 50;
 
 /**
- * A waiting command runs the planner, to detect an idle cluster, only after this delay. Most
- * commands finish sooner and so avoid loading the planner.
+ * How long a command waits before it starts to check whether the cluster has run out of actions.
+ * That check needs the scheduler's code. Most commands finish sooner, and so never have to load it.
  */
 const FAST_PATH: Millis = 250;
 
@@ -276,8 +276,8 @@ async function isIdle(
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
   const answer = await fetchClusterState(given, world);
-  // Without quorum the fetched cluster state is stale, so treat it as unknown. A failed fetch is
-  // ignored here, because the next status query will report the unreachable daemon.
+  // Treat the cluster state as unknown if this node has no quorum, because it is then stale. Do the
+  // same if the fetch failed. The next status query will report an unreachable daemon.
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;
@@ -309,8 +309,9 @@ function explainIdle(
 }
 
 /**
- * Returns the request's progress. Without quorum, a cluster-wide request counts as waiting, because
- * the local status cannot show whether it succeeded.
+ * Returns the request's progress according to the status. If this node has no quorum, its status
+ * cannot show whether a cluster-wide request succeeded. Such a request then counts as still
+ * waiting.
  */
 function progressOf({ judge, isLocal }: AwaitedRequest, document: StatusDocument): RequestProgress {
   const isolated = describeMissingQuorum(document.snapshot);

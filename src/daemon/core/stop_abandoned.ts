@@ -23,8 +23,9 @@ import {
 } from "./paths.ts";
 
 /**
- * The wait for the agents' meta-data is short, because the peers are about to take over. If an
- * agent is slower, its resources are stopped with its last saved timeouts.
+ * The timing of the queries for the agents' meta-data, in milliseconds. The wait is short, because
+ * the peers are about to take over. If an agent does not answer in time, its resources are stopped
+ * with the timeouts saved earlier.
  */
 const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
 
@@ -84,8 +85,8 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
         "node may start them",
     );
   }
-  // The store gets a dummy generation and unlock function, because the caller holds the directory
-  // lock and the generation file must stay unchanged.
+  // Pass a dummy generation, because the generation file must stay unchanged. Pass a dummy unlock
+  // function, because the caller holds the directory lock and releases it itself.
   const store = new StateStore(paths.state, 0, () => {}, true, paths.copies);
   const problem = saved && await store.save({ ...saved, resources: stop.saved() });
   if (problem !== null) logger.warning(problem);

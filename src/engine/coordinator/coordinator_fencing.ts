@@ -54,8 +54,8 @@ export interface EndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
   /**
-   * True if the node was fenced only by a watchdog or by storage fencing. Resources in maintenance
-   * mode may then still run on it.
+   * True if the node was fenced only by a watchdog or by cutting off its storage, not by a power
+   * device. Resources that are in maintenance mode may then still be running on it.
    */
   readonly mayBeRunning?: boolean;
 }
@@ -70,9 +70,9 @@ export class CoordinatorFencing {
   readonly #fencer: Fencer;
   readonly #sent = new Set<number>();
   /**
-   * Administrators' fence requests that were reported as failed, by target node. The node may be
-   * off nevertheless. If hb fences that node later, it uses the requested action, so that a reboot
-   * does not undo a requested power-off.
+   * The administrators' fence requests that were reported as failed, by target node. Such a node
+   * may have been powered off anyway. If hb later fences it for its own reasons, it uses the
+   * administrator's action, so that a reboot cannot undo the power-off.
    */
   readonly #unconfirmed = new Map<
     NodeName,
@@ -123,8 +123,8 @@ export class CoordinatorFencing {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {
-      // A node that is still reachable one deadtime after the failed fence request was not powered
-      // off.
+      // Forget a failed fence request if its node is still reachable one deadtime later. The node
+      // was evidently not powered off.
       if (view.isReachable(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
     }
     const meant = fences.map((need) => {

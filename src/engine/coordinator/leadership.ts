@@ -60,8 +60,8 @@ export class Leadership {
   hadQuorum = false;
   coordinating: Coordinator | null = null;
   /**
-   * The DC and the time at which this node last had quorum. It is reset to null once the loss of
-   * quorum has been logged.
+   * When this node last had quorum, and which node was the DC then. It becomes null once the loss
+   * of quorum has been logged.
    */
   #lastQuorum: { readonly dc: NodeName; readonly at: Instant } | null = null;
   /**
@@ -205,8 +205,8 @@ export class Leadership {
   }
 
   /**
-   * Whether this node must yield to another host with the same name. The host that had quorum first
-   * stays.
+   * Whether this node must stay out of the cluster because another host uses the same node name. Of
+   * the two hosts, the one that had quorum first remains a member.
    */
   #losesToDuplicate(now: Instant): boolean {
     const hasDuplicate = this.membership.identity.hasDuplicate(this.membership.deadtime, now);
@@ -292,7 +292,7 @@ export class Leadership {
       const leads = this.mutualPeers().find(({ name }) => name === this.coordinator)?.keepalive
         .leads;
       this.#members = leads?.members ?? [];
-      // The DC may not list this node as a member yet.
+      // Use the DC's member list without this node, whether or not the DC already lists it.
       const others = this.#members.filter((name) => name !== this.self);
       return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
     }
@@ -389,8 +389,8 @@ export class Leadership {
   }
 
   /**
-   * Discards the evidence that unreachable nodes have lost their leases. It was based on the old
-   * vote counts, so a change of the quorum configuration invalidates it.
+   * Forgets which unreachable nodes are known to have lost their leases. Call it when the quorum
+   * configuration changes, because that knowledge was based on the old vote counts.
    */
   resetAbsences(): void {
     this.absences.clear();

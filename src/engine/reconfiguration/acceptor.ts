@@ -45,7 +45,10 @@ interface Checked {
 
 export class ConfigPaxosAcceptor {
   #checked: Checked | null = null;
-  /** The id of the proposed revision whose temporary copy of cluster.toml may exist on disk. */
+  /**
+   * The ID of the proposed revision for which a temporary cluster.toml may have been written to
+   * disk. Null if there is none.
+   */
   #staged: string | null;
 
   constructor(

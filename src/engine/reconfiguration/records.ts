@@ -52,8 +52,8 @@ const REVISION_CONTENT_SCHEMA = v.object({
   /** The most recent committed revisions before this one, oldest first. */
   ancestors: v.array(REVISION_ANCESTOR_SCHEMA),
   /**
-   * The revision number from which the history is complete. `ancestors` has every committed
-   * revision from that number up to this revision.
+   * The revision number from which `ancestors` has no gaps. Every committed revision between that
+   * number and this revision is listed there.
    */
   completeFrom: WHOLE_NUMBER_SCHEMA,
   /**
@@ -67,7 +67,10 @@ const REVISION_CONTENT_SCHEMA = v.object({
    * test run before the commit. `--force`, which sets `expects` to null, has the same effect.
    */
   forceChecks: v.optional(v.boolean()),
-  /** True if every node that voted for this revision had already loaded its text from disk. */
+  /**
+   * True if every node that voted for this revision had already loaded the same cluster.toml from
+   * its own disk.
+   */
   fromDisk: v.optional(v.boolean()),
 });
 export interface RevisionContent extends Infer<typeof REVISION_CONTENT_SCHEMA> {}
@@ -80,7 +83,10 @@ export const PROPOSAL_REGISTER = new ReplicatedJsonRegister(
   "proposal",
   v.object({ node: nameSchema<NodeName>(), entry: v.nullable(REVISION_ENTRY_SCHEMA) }),
 );
-/** The revision that was accepted in Paxos phase 2, stamped with its ballot. */
+/**
+ * The replicated value that stores the cluster.toml revision accepted in Paxos phase 2. Its logical
+ * timestamp is the Paxos ballot.
+ */
 export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<RevisionEntry>(
   "accepted",
   REVISION_ENTRY_SCHEMA,
@@ -165,8 +171,8 @@ export const committedRevisionId = (settings: Settings): string | null =>
   COMMITTED_REVISION_REGISTER.read(settings)?.id ?? null;
 
 /**
- * Returns the revision that was accepted but is not committed yet, or null. A quorum may have
- * chosen it, so no other revision may take its place.
+ * Returns the cluster.toml revision that was accepted in Paxos but is not committed yet, or null. A
+ * majority may already have accepted it, so no other revision may replace it.
  */
 export function undecidedRevision(settings: Settings): RevisionEntry | null {
   const entry = ACCEPTED_REVISION_REGISTER.read(settings);

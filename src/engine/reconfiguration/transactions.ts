@@ -83,8 +83,8 @@ export interface ConfigRevisionsView {
    */
   readonly uncommitted?: string;
   /**
-   * The node that was offline when the two-node cluster gained a third vote. It may still apply the
-   * two-node rule and claim quorum alone.
+   * The node that was offline while a two-node cluster gained a third vote. It may still believe
+   * that there are only two votes, and so claim quorum on its own.
    */
   readonly twoNodePeer?: NodeName;
 }
@@ -162,8 +162,8 @@ export class ConfigTransactions {
   }
 
   /**
-   * Whether the loaded revision was applied with `--without-quorum` to remove permanently lost
-   * nodes. Its activation cannot wait for their agreement.
+   * Whether the loaded cluster.toml was applied with `--without-quorum`, which serves to remove
+   * permanently lost nodes. It must then become active without waiting for those nodes to agree.
    */
   get overridesQuorum(): boolean {
     const head = COMMITTED_REVISION_REGISTER.read(this.#replica.settings);

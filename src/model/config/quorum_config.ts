@@ -27,8 +27,8 @@ export const QUORUM_CONFIG_KEYS = [
 /** The values of the quorum configuration that vote counting needs. */
 export interface QuorumConfig {
   /**
-   * The hash that identifies this quorum configuration. Nodes compare it to decide whose votes
-   * count. If it is null, every node's vote counts.
+   * The hash of this quorum configuration. A peer's vote counts only if the peer advertises the
+   * same hash, or advertises none. If this is null, all votes count.
    */
   readonly digest: string | null;
   readonly nodes: readonly Pick<NodeConfig, "name" | "votes">[];

@@ -43,8 +43,8 @@ export function generateOutageRun(seed: number): RunSpec {
   const incidents = Array.from({ length: 2 }, () => random.pick(OUTAGES));
   const isLate = random.chance(0.25);
   const spec = generateIncidentRun(random, seed, isLate ? [powerLoss, ...incidents] : incidents);
-  // In some runs, the standby nodes lack the agent at their first probe, and it is installed before
-  // the active node fails.
+  // In some runs, the resource agent is missing on the standby nodes when they first probe the
+  // resource. The agent is then installed before the active node fails.
   const nodes = spec.config.nodes.slice(1).map(({ name }) => name);
   const missing: Fault = { kind: "agentMissing", nodes, resource: WEB, for: PAUSE / 2 };
   const faults = [

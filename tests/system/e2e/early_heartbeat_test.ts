@@ -1,6 +1,6 @@
 /**
- * A daemon that restarts after a kill sends a heartbeat even before it reads its files (the early
- * heartbeat), and then keeps the generation number that it used in that heartbeat.
+ * Tests the early heartbeat: a daemon that restarts after being killed sends one heartbeat before
+ * it reads its files. It must then continue with the generation number of that heartbeat.
  *
  * In these tests, a UDP listener replaces n3's daemon and captures n1's messages.
  */

@@ -61,7 +61,7 @@ Deno.test("each node can apply changes to options, groups, attributes, monitors 
   ]);
 });
 
-Deno.test("diffConfigs reports a resource as redefined if its agent or parameters change, but not if its parameters are only reordered", () => {
+Deno.test("diffConfigs reports a resource as redefined if its agent or parameter values change, but ignores the parameters' order", () => {
   const params = (text: string): Partial<ClusterShape> => ({
     resource: { vip: ['agent = "ocf:heartbeat:Dummy"', `params = { ${text} }`] },
   });

@@ -37,7 +37,7 @@ Deno.test("mergeSettings is commutative, associative and idempotent", () => {
   }));
 });
 
-Deno.test("a newly written setting wins over every setting that its node has seen, in either merge order", () => {
+Deno.test("a new write to a setting wins over all earlier values that the writing node has seen, whatever the merge order", () => {
   fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
     const mine = writeSetting(seen, key, "on", nodeName("n2"), wall);

@@ -77,8 +77,9 @@ export async function drbdHandlerToolsProblem(
 }
 
 /**
- * Returns the Pacemaker commands that a DRBD handler needs and that are not symlinks to hb. A
- * handler is a shell command, so it can set its own PATH.
+ * Returns the Pacemaker commands that a DRBD handler needs, but that do not resolve to hb. They are
+ * looked up in the PATH that the handler's shell command sets, or else in the kernel's default
+ * PATH.
  */
 async function missingTools(command: string, runTool: RunTool): Promise<readonly string[]> {
   const path = /(?:^|\s)PATH=([^\s;]+)/.exec(command)?.[1]?.replace("$PATH", KERNEL_PATH) ??

@@ -92,7 +92,10 @@ export class TransientAttributes {
     return { ...this.of(node), ...this.#dampening.published(node) };
   }
 
-  /** Updates the result of `dampenedOf`. */
+  /**
+   * Feeds the nodes' current attributes into the dampening timers. Values whose delay has passed
+   * become visible to the scheduler through `dampenedOf`.
+   */
   dampen(nodes: readonly { readonly name: NodeName }[], now: Instant): void {
     for (const { name } of nodes) {
       this.#dampening.observe(name, this.of(name), this.#delaysOf(name), now);
@@ -217,8 +220,8 @@ export class TransientAttributes {
 }
 
 /**
- * Returns the serial number of the last applied attribute write, or 0 if that write came from
- * another generation of the sending node.
+ * Returns the serial number of the last attribute write that was applied from a peer. Returns 0 if
+ * no write from the peer's given generation has been applied.
  */
 const lastSerialOf = (last: LastAppliedAttributeUpdate | undefined, generation: number): number =>
   last?.generation === generation ? last.serial : 0;

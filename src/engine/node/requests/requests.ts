@@ -136,8 +136,8 @@ function acceptOne(
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);
     case "ban": {
-      // DRBD's ban lists the hosts that are exempt from it, which may include replicas outside the
-      // cluster. Those names are not checked against the configured nodes.
+      // A ban from DRBD applies to all hosts except the listed ones. That list may include replicas
+      // outside the cluster, so its names need not all be configured nodes.
       const exemptsNode = request.except &&
         request.nodes.some((node) => unknownNode(node, view) === null);
       const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));

@@ -29,8 +29,8 @@ export interface NotificationFacts {
 }
 
 /**
- * Collects the data for a clone notification: each instance's current role, and also its planned
- * actions if `withActions` is set.
+ * Collects the data for a clone notification. It always includes each instance's current role. If
+ * `withActions` is true, it includes the instances' planned actions too.
  */
 export function collectNotificationFacts(
   resource: Resource,

@@ -53,8 +53,8 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
 
 interface Activity {
   /**
-   * The node that counts as the resource's current node, even if it runs on several (see
-   * `currentNodeOf`). Null if it is inactive.
+   * The node on which the resource runs, or null if it is inactive. If it runs on several nodes,
+   * `currentNodeOf` picks one.
    */
   readonly current: SchedulerNode | null;
   readonly nodes: number;
@@ -119,8 +119,9 @@ function recoveryInPlace(
 }
 
 /**
- * Creates the actions that stop the resource on its current node and restore its role on the
- * assigned node. They are optional unless a restart is needed. Source: schedule_restart_actions.
+ * Creates the actions of a restart: stop the resource on its current node, and bring it back to its
+ * role on the assigned node. The actions are marked optional unless a restart is really needed.
+ * Source: schedule_restart_actions.
  */
 function restart(
   steps: RoleChangeContext,

@@ -108,7 +108,7 @@ Deno.test("a node that rejoined after a clean shutdown is fenced if it hangs, ev
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("if the peers' disks are full, a node that returns after a shutdown still gets resources, and is still fenced if it hangs", () => {
+Deno.test("even if its peers cannot save their state, a node that rejoins after a shutdown gets resources, and is fenced if it hangs", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
@@ -116,7 +116,7 @@ Deno.test("if the peers' disks are full, a node that returns after a shutdown st
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("a node that rejoins gets no resources until a peer has recorded on disk that it is back", () => {
+Deno.test("a rejoining node gets no resources until a peer has saved its return to disk", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   rig.host(n2).disk.busyUntil = later(rig.now, 60_000);
@@ -138,7 +138,7 @@ Deno.test("fencing that causes a loss of quorum is not reported as ineffective",
   assertEquals([rig.fenced, alarms], [[n2], []]);
 });
 
-Deno.test("in a two-node cluster, a rebooted node fences its absent peer even if it had recorded the peer's clean shutdown", () => {
+Deno.test("in a two-node cluster, a node that starts alone fences its missing peer, even if that peer had shut down cleanly", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = false"], more: FENCING });
   rig.shutDown(n1, n2);
   rig.startAll(n1);
@@ -186,7 +186,7 @@ Deno.test("an added node that has never started is not fenced, even after restar
   assertEquals([rig.snapshot(n1).nodes.length, rig.fenced, rig.active], [3, [], [n1]]);
 });
 
-Deno.test("after a daemon restart, wait_for_all does not wait for a peer that was confirmed off, but after a reboot it does", () => {
+Deno.test("wait_for_all skips a peer that was confirmed off after a daemon restart, but waits for it again after a reboot", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = true"], more: MANUAL });
   rig.crashPermanently(n1);
   rig.settle();

@@ -260,8 +260,8 @@ function colocationCheckFor(
 }
 
 /**
- * Blocks a start or promote if the resource may already be at its instance limit on other nodes,
- * and the plan does not stop or demote it there first.
+ * Blocks a start or promote that could leave the resource active or promoted on more nodes than
+ * allowed. An instance that the plan stops or demotes beforehand does not count.
  */
 function instanceLimitBlock(
   action: PlannedAction,

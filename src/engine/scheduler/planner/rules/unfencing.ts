@@ -27,12 +27,12 @@ export const tasksBlockedUntilUnfenced = (
   );
 
 /**
- * Returns the bans that keep units off nodes that still need unfencing. A unit is never banned from
- * a node on which it is already active.
+ * Returns the location bans that keep resources off nodes that still need unfencing. A resource is
+ * never banned from a node on which it is already active.
  *
- * - If the node's unfencing is blocked, all other units are banned.
- * - If it is only pending, only units that run elsewhere are banned. A stopped unit waits instead,
- *   so that it starts on its preferred node.
+ * - If the node's unfencing is blocked, all other resources are banned from it.
+ * - If unfencing is only pending, only resources that run elsewhere are banned. A stopped resource
+ *   waits for the unfencing instead, so that it can start on its preferred node.
  */
 export const unfencingBans = (
   { nodes, units }: ScheduleInput,
