@@ -108,7 +108,7 @@ interface ExclusionReasons {
     node: NodeName;
     /** The resource's last operation and its result, or null if they are unknown. */
     last: { readonly action: string; readonly meaning: string } | null;
-    /** The exit reason that the agent gave. */ said: string;
+    said: string; // The exit reason that the agent gave.
   };
   /** The named constraint bans the resource from the node. */
   constraint: { resource: ResourceId; node: NodeName; name: string };
