@@ -103,8 +103,9 @@ const isMembershipChanging = ({ document: { snapshot } }: ClusterObservation): b
   );
 
 /**
- * Returns the extra time to wait if a running promotable clone has no promoted instance: two
- * monitor intervals, in which its agent may still set a promotion score.
+ * Returns how much longer to wait for a promotion. If a running promotable clone has no promoted
+ * instance, this is two monitor intervals, because its agent may still set a promotion score.
+ * Otherwise it is 0.
  */
 function promotionDelay(
   { document: { snapshot }, state: picture }: ClusterObservation,

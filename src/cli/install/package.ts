@@ -41,9 +41,11 @@ export async function describePackageConflict(
 }
 
 /**
- * Removes the `files` of an earlier `hb install`, which would hide the package's files. The old
- * executable becomes a symlink, because a running daemon executes that path when it reloads, and
- * drop-ins and scripts may name it. The steps are ordered so that a failed run can be repeated.
+ * Removes the `files` of an earlier `hb install`, which would hide the files of the RPM or deb.
+ *
+ * The old executable is replaced by a symlink to the packaged one. Its path must keep working: a
+ * running daemon executes it on reload, and drop-ins and scripts may name it. The steps are ordered
+ * so that a failed run can be repeated.
  */
 export async function replaceStandaloneInstall(
   job: InstallJob,

@@ -58,9 +58,9 @@ export const pingAddressesOf = ({ address, addresses }: PingDraft): readonly str
   address ? [address] : (addresses ?? []).flatMap((each) => each ?? []);
 
 /**
- * Returns a ping node's times, with defaults. `interval` defaults to keepalive, but at least 1 s,
- * to spare hosts outside the cluster. `deadping` defaults to deadtime, but at least three
- * intervals, because a reply may be lost.
+ * Returns the times of a [[ping]] table, with these defaults:
+ * - `interval` is keepalive, but at least 1 s, to limit the load on hosts outside the cluster.
+ * - `deadping` is deadtime, but at least three intervals, because a reply may be lost.
  */
 export function pingTimesWithDefaults(
   draft: Pick<PingDraft, "interval" | "deadping">,

@@ -27,8 +27,8 @@ import { type RestartHint, takeRestartHint } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /**
- * The generation, links and lock that a restarted daemon keeps after it has sent its first
- * heartbeat ahead of the rest of its startup.
+ * A restarted daemon sends its first heartbeat before the rest of its startup. This is what it
+ * keeps from that step: its generation, the open links and the lock on the state directory.
  */
 export interface EarlyHeartbeat {
   /** This daemon's generation, which is already reserved on disk. */

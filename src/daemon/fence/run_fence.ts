@@ -96,9 +96,9 @@ export async function runFenceOperation(
   if (
     isSbdDevice(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)
   ) {
-    // "Already OFF" means that fence_sbd found the poison pill of an interrupted call, and did not
-    // wait for sbd's msgwait. The node may still run, so wait out the operation's timeout, which
-    // exceeds msgwait.
+    // fence_sbd prints "Already OFF" if it finds a poison pill that an interrupted call left on the
+    // disk. It then returns without waiting for sbd's msgwait, so the node may still be running.
+    // Wait until the operation's timeout instead, which is longer than msgwait.
     await new Promise((resolve) =>
       setTimeout(resolve, Math.max(0, operation.timeout - since(start, bootNow())))
     );

@@ -20,15 +20,18 @@ import {
 import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "./arbiter_request.ts";
 
 /**
- * The vote counts for this fraction of `ttl`, from when the request was sent. Another node waits a
- * whole `ttl` after it sees the lease expire, which leaves a quarter for stopping resources. A
- * clock drift of 0.1%, more than any working clock has, uses 1/250 of that quarter.
+ * How long a node counts the arbiter's vote after it sent the request, as a fraction of `ttl`.
+ * Another node waits a whole `ttl` after it sees the lease expire. That leaves a quarter of `ttl`
+ * for stopping resources.
+ *
+ * Clock drift is negligible here. Even 0.1%, more than any working clock has, uses only 1/250 of
+ * that quarter.
  */
 const VALID_FRACTION = 0.75;
 
 /**
- * The lease is renewed after this fraction of `ttl`, which leaves time for a second attempt if the
- * first one times out.
+ * The interval at which a node renews the arbiter's vote, as a fraction of `ttl`. It leaves time
+ * for a second attempt if the first one times out.
  */
 const RENEW_FRACTION = 0.2;
 

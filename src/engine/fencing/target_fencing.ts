@@ -85,9 +85,9 @@ export class TargetFencing {
   }
 
   /**
-   * Updates the need for fencing. Null means that the target no longer needs it, but running calls
-   * still finish. An administrator's request skips the delay, and causes failures to be logged
-   * again.
+   * Updates the request to fence the target. Null withdraws the request, but running device calls
+   * still finish. A new request from an administrator skips the delay. It also resets the last
+   * error, so that a repeated error is logged again.
    */
   want(need: NodeToFence | null, now: Instant): void {
     this.#isWanted = need !== null;

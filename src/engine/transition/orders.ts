@@ -117,8 +117,9 @@ export class InFlightActions {
   }
 
   /**
-   * Abandons the actions dispatched to a node that no longer follows this DC, if they were last
-   * sent at or before `before`. The node would reject them as too old.
+   * Abandons old actions that were dispatched to a node that no longer follows this DC. An action
+   * is old if it was last sent no later than the time `before`. The node would reject such an
+   * action if it still arrived.
    */
   giveUp(node: NodeName, before: Instant): void {
     for (const [key, entry] of this.#inFlight) {

@@ -79,14 +79,15 @@ export interface ReceivedDatagram {
 interface VerifiedSender {
   readonly generation: number;
   /**
-   * The sequence number at which the peer's generation passed the replay check. Only later
-   * datagrams are accepted.
+   * The sequence number of the datagram that proved that this peer generation is live, and not a
+   * replay. Only later datagrams are accepted.
    */
   readonly from: number;
   readonly window: ReplayWindow;
   /**
-   * A replay window for each link. Relayed datagrams use the key "", because they do not show that
-   * a link to the sender works.
+   * The sequence numbers already received on each link, for detecting replays. Datagrams that
+   * another node relayed are tracked under the key "". They must not count as evidence that a link
+   * to the sender works.
    */
   readonly perPath: Map<LinkName | "", ReplayWindow>;
   readonly assembler: FragmentAssembler;
@@ -199,8 +200,8 @@ export class MessageCodec {
    * Encodes a message into signed datagrams with consecutive sequence numbers. Returns null if the
    * message exceeds the size limit.
    *
-   * @param mayRefer whether a heartbeat may be abbreviated to a reference to the last full
-   * heartbeat. Pass true only if all recipients have received that full heartbeat.
+   * @param mayRefer true to allow an abbreviated heartbeat, which refers to the last full one
+   * instead of repeating it. Pass true only if all recipients have received that full heartbeat.
    */
   write(addressed: AddressedMessage, mayRefer = false): readonly Uint8Array[] | null {
     const { level } = this;
@@ -269,8 +270,8 @@ export class MessageCodec {
   }
 
   /**
-   * Trusts this generation of the sender, which has passed the replay check, for datagrams after
-   * `seq`.
+   * Starts to trust this generation of a peer, for datagrams with a sequence number above `seq`.
+   * Call it once the generation has been verified as live, and not a replay.
    */
   admit(from: NodeName, generation: number, seq: number): void {
     const window = new ReplayWindow(seq);
@@ -315,8 +316,8 @@ export class MessageCodec {
     >;
     const nothing = { ...NOTHING, ...sign };
     const isNew = pathWindow.accept(seq);
-    // A datagram that was only delayed arrives twice after a retransmission request, and is not a
-    // replay.
+    // Do not treat a duplicate as a replay if this node requested its retransmission. The original
+    // may only have been delayed, so both copies can arrive.
     const isRequested = sender.requested.has(seq);
     if (!isNew && !isRequested) return refuse("replayed");
     const isRead = !sender.window.accept(seq, envelope.mark);
@@ -346,8 +347,9 @@ export class MessageCodec {
   }
 
   /**
-   * Reads a datagram from a sender that has not passed the replay check. Small messages are still
-   * reassembled, because one may be the heartbeat with which the sender passes.
+   * Reads a datagram from a sender that has not been verified as live, so the datagram may be a
+   * replay. Fragments of small messages are still reassembled, because verifying the sender
+   * requires one of its heartbeats.
    */
   #readUnverified(envelope: Envelope, hops: number): Result<ReceivedDatagram, RejectReason> {
     const { from, generation, seq, parts } = envelope;

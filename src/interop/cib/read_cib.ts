@@ -90,8 +90,9 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
   const unfencing = usesUnfencing(reading.configuration);
   const options = readClusterOptions(cib, readClusterProperties(reading), unfencing);
   const nodes = readNodes(reading, cib, options);
-  // Copy the nodes before interpreting the operation histories, which can mark nodes as unclean.
-  // The scheduler marks them itself, in the order in which it processes the failures.
+  // Copy the nodes now, because reading the operation histories below can mark them as unclean. The
+  // scheduler needs them unmarked: it marks them itself, in the order in which it processes the
+  // failures.
   const nodeInputs = nodes.map(toNodeInput);
   const resources = readCibResources(reading, options);
   const states = childrenOf(childOf(cib, "status"), "node_state");

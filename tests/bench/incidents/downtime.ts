@@ -7,8 +7,9 @@ import type { ProbeResponse } from "../../../src/cli/demo/lab/probe.ts";
  */
 const MIN_GAP = 100;
 /**
- * The shortest gap between two responses, in milliseconds, that counts as an outage. A busy machine
- * causes shorter gaps continually; they add to the downtime but do not postpone the recovery time.
+ * The shortest gap between two responses that counts as an outage, in milliseconds. A busy machine
+ * causes shorter gaps all the time. Those still add to the total downtime, but the service counts
+ * as recovered despite them.
  */
 const MIN_OUTAGE = 1000;
 

@@ -123,8 +123,10 @@ class FaultBursts {
   }
 
   /**
-   * Returns faults in which node A shuts down and returns. Node B then restarts while partitioned
-   * from A, and receives a replay of the heartbeat that announced A's shutdown.
+   * Returns the faults for this scenario:
+   * - Node A shuts down and starts again.
+   * - Node B restarts while it is partitioned from A.
+   * - B receives a replay of the heartbeat that announced A's shutdown.
    */
   #replayFinalHeartbeat(at: number): readonly ScheduledFault[] {
     const gone = this.#node;

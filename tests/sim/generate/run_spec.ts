@@ -28,8 +28,9 @@ export interface RunSpec {
   readonly load: ScheduledLoad;
   readonly seed: number;
   /**
-   * The cluster configuration. If the run has several versions of cluster.toml (`files`), this one
-   * has the hosts of all versions and their longest timers.
+   * The cluster configuration. A run may use several versions of cluster.toml (see `files`). This
+   * field then combines them: it has the hosts of all versions, and the longest value of each
+   * timer.
    */
   readonly config: ClusterConfig;
   /**

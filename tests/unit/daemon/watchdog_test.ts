@@ -268,7 +268,7 @@ softdogTest(
   },
 );
 
-Deno.test("a watchdog that does not support magic close counts as armed only if its driver has nowayout set", () => {
+Deno.test("a watchdog that disarms whenever it is closed counts as armed only if its driver has nowayout set", () => {
   for (const nowayout of [false, true]) {
     const fixture = new WatchdogFixture().configure();
     Object.assign(fixture.traits, { survivesClose: false, nowayout });

@@ -8,8 +8,8 @@ import { ExternalCheck, type ExternalCheckIo } from "./external_check.ts";
 import { externalCheckTargets, nodeRunningServiceAndVip } from "./targets.ts";
 
 /**
- * The minimum time between two rounds of external checks. Each round takes an engine snapshot,
- * whose cost grows with the number of resources.
+ * The minimum time between two rounds of testing services through their virtual IPs. Each round
+ * copies the engine's state, and that cost grows with the number of resources.
  */
 const MIN_PAUSE: Millis = 2000;
 const CONCURRENCY = 8;

@@ -65,8 +65,8 @@ interface Waiting {
   readonly needs: ConfirmationRequirements;
   readonly arrived: Instant;
   /**
-   * The number that identifies the readiness check (whether nodes could start the resources) that
-   * the command waits for, or null.
+   * The id of the readiness check that the command waits for, or null. That check asks every node
+   * whether it could start the resources.
    */
   readonly verification: number | null;
 }
@@ -81,8 +81,9 @@ const REQUIRED: ConfirmationRequirements = { quorum: true, save: "required" };
 const ADVISED: ConfirmationRequirements = { quorum: true, save: "advised" };
 
 /**
- * Returns the confirmations from other nodes that a request needs. Returns null if the request must
- * also work on an isolated node, or has its own confirmation protocol.
+ * Returns what other nodes must confirm for this request, such as quorum or a save to disk. Returns
+ * null if the request need not wait. Such a request either must work on an isolated node, or has
+ * its own confirmation protocol.
  */
 function requirementsOf(
   request: Request,

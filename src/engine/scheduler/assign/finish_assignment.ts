@@ -11,8 +11,9 @@ import type { Score } from "../../../model/mod.ts";
 import { addNodeCapacity, consumeCapacity } from "./utilization.ts";
 
 /**
- * A flag change listener that does nothing. During assignment, flags are not yet propagated between
- * actions, so changes need no tracking.
+ * A listener that ignores changes to an action's flags, such as `optional` and `runnable`. It is
+ * used while resources are assigned to nodes, when such changes need not be propagated to other
+ * actions yet.
  */
 const untracked: FlagChangeListener = () => {};
 
@@ -67,8 +68,8 @@ function stop(resource: Primitive, because: string | null): void {
 }
 
 /**
- * Makes the primitive's stop required, and makes its start and monitors unrunnable. Monitors for
- * the role `stopped` are exempt.
+ * Changes the primitive's planned actions so that it stops. Its stop becomes required, and its
+ * start and monitors become unrunnable. Monitors for the role `stopped` stay runnable.
  */
 function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
   for (const action of actions) {

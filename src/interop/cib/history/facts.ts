@@ -180,8 +180,9 @@ function compareWith(state: HistoryReplayState, entry: LrmOperation): DigestComp
 const DEFINING: ReadonlySet<string> = new Set(["monitor", "start", "promote", "migrate_from"]);
 
 /**
- * Compares the digests of the operations since the last start with the configuration. A required
- * restart takes precedence over a reload.
+ * Returns whether a configuration change requires a restart of the resource, a reload, or nothing.
+ * It compares the configuration with the parameter digests recorded since the last start. A restart
+ * takes precedence over a reload.
  */
 function definitionOf(
   { primitive, node, interpreter: { digests } }: HistoryReplayState,

@@ -57,8 +57,8 @@ export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Pro
   return retryUntilTimeout(options, call, async (elapsed) => {
     const current = await currentScope(ban, call);
     if (current === undefined) return "the daemon does not respond";
-    // The ban is gone on this node, for example after an earlier attempt. The peers must still
-    // confirm its removal.
+    // This node no longer has the ban, for example because an earlier attempt removed it. Still
+    // wait for a quorum of nodes to confirm the removal.
     if (current === null) return await confirm();
     if (!haveSameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
       return failTool(

@@ -43,8 +43,9 @@ export const filterFencingByNode = (node: NodeName | null, fencing: FencingView)
   };
 
 /**
- * Renders the fence devices for `hb status -m`. `node` is the fencing target by which the list was
- * already filtered, or null; it appears only in the message for an empty list.
+ * Renders the list of fence devices for `hb status -m`.
+ * @param node the fencing target by which the caller has filtered the devices, or null. It is used
+ * only in the message for an empty list.
  */
 export function fenceDevicesSection(
   screen: StatusRenderInput,

@@ -68,7 +68,7 @@ Deno.test("a create-if-absent ban stored only on an isolated node does not overw
   for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
 });
 
-Deno.test("`cibadmin -Q` omits a conditional ban that only this node has stored", async () => {
+Deno.test("`cibadmin -Q` omits a create-if-absent ban that has not reached the other nodes", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const constraints = () => hb(rig, N3, "tool cibadmin -Ql -o constraints");
   const configured = await constraints();
@@ -93,7 +93,7 @@ Deno.test("a ban that exceeds the size limit of a runtime setting is refused, an
   assertEquals(submitRequest(rig, N2, onlyOn(N2)), null);
 });
 
-Deno.test("a fence-peer handler's ban on promotion survives if its clone is removed from the configuration and added again", () => {
+Deno.test("a ban on promoting a DRBD clone survives removing the clone from cluster.toml and adding it again", () => {
   const plain = { nodes: 2, alone: ["drbd"] };
   const cloned = { ...plain, more: ['[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true'] };
   const rig = Rig.settled(cloned);

@@ -156,7 +156,7 @@ for (const after of [0, 300, 3000, 4900]) {
   });
 }
 
-Deno.test("a two-node cluster's survivor restarts and stops its resources before a returning peer, which cannot hear it, takes over", () => {
+Deno.test("if a returning peer stops hearing the restarted active node, that node stops its resources before the peer takes over", () => {
   const rig = survivor({}, "power loss");
   const doubles = rig.splitBrainsDuring(() => {
     restart(rig, 500);
@@ -170,7 +170,7 @@ Deno.test("a two-node cluster's survivor restarts and stops its resources before
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("the saved lease of a two-node cluster's survivor is not valid once the cluster has three nodes", () => {
+Deno.test("a lease that a node saved while alone in a two-node cluster is not valid after the cluster grows to three nodes", () => {
   const { lease } = survivor({}).host(N1).runtime;
   const rig = new LossyRig(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
   rig.host(N1).runtime.lease = lease;

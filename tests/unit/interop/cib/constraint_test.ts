@@ -92,7 +92,7 @@ Deno.test("an order with score 0 is optional, and an order on a template becomes
   );
 });
 
-Deno.test("the id of a cloned primitive resolves to its clone only if the primitive has an operation history", () => {
+Deno.test("a constraint on a cloned primitive applies to the clone only if the primitive has an operation history", () => {
   const location = '<rsc_location id="l" rsc="i" node="node1" score="5"/>';
   const named = (status: string) =>
     constraintsOf(location, status).locations.map(({ resource }) => resource);

@@ -103,8 +103,8 @@ function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] 
 const isMandatory = ({ kind }: { readonly kind: string }): boolean => kind === "mandatory";
 
 /**
- * Returns dependency pairs that link the resources of a set constraint in a ring, so that each
- * transitively depends on all others.
+ * Makes all resources of a set constraint depend on each other, directly or indirectly. It returns
+ * pairs in which each resource depends on the previous one, and the first depends on the last.
  */
 function ringOf(sets: readonly ResourceSet[]): readonly (readonly [string, string])[] {
   const names = sets.flatMap(({ resources }) => resources);
