@@ -172,8 +172,8 @@ function measure(events: readonly RecordedEvent[]): Measured {
   const decision = next === undefined || dead === undefined ? null : next.wall - dead.wall;
   return {
     silence: dead?.event.kind === "peerDead" ? dead.event.silent : null,
-    // Discard the measurement if the first action came 5 s or more after the node was declared
-    // dead. Such an action is assumed to be unrelated to the failover.
+    // Use the measured scheduling time only if it is below 5 s. An action that came later after the
+    // node was declared dead is assumed to be unrelated to the failover.
     decision: decision !== null && decision < 5000 ? decision : null,
     fence,
     starts,

@@ -75,8 +75,8 @@ export function describeStopDeadlineCondition(
 
 function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit): boolean {
   if (isIpAddressAgent(agent) || overlap) return false;
-  // A clone that is not promotable is meant to run on several nodes, so only a promotable clone
-  // needs exclusive access to its data.
+  // Among clones, only promotable ones need exclusive access to their data. Other clones are meant
+  // to run on several nodes at once.
   if (clone !== null) return clone.meta.promotable === true;
   return STATEFUL.test(agent.type) || STATEFUL.test(id);
 }

@@ -39,7 +39,7 @@ export class DefaultRouteMonitor {
     }, POLL_INTERVAL);
   }
 
-  /** True if the default route used this interface, and the host has none now. */
+  /** True if the host has lost its default route, and that route last used this interface. */
   isLost(version: Version, place: NetworkInterface): boolean {
     const route = this.#routes.get(version);
     return route?.interface === place.name && route.isLost;

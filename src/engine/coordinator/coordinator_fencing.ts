@@ -182,8 +182,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * The time of the next fencing timer. A fence device call that is already due needs no timer,
-   * because the DC makes that call after its next plan.
+   * The next future time at which fencing has work to do, or `NEVER`. A fence device call that is
+   * already due is left out, because the DC makes it after computing its next plan.
    */
   deadline(now: Instant): Instant {
     const due = this.#fencer.deadline();
@@ -217,8 +217,8 @@ function withoutCompletedRequests(
 const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
 
 /**
- * Returns the nodes to fence: those that administrators requested and those in the plan. The plan's
- * fencing needs quorum or `no_quorum = "ignore"`.
+ * Returns the nodes to fence. Nodes that administrators requested are always included. Nodes from
+ * the plan are included only with quorum, or with `no_quorum = "ignore"`.
  */
 function needsFrom(
   fences: readonly PlannedFencing[],

@@ -272,8 +272,8 @@ export class Leadership {
   }
 
   /**
-   * Whether the current election follows the clean shutdown of the DC. Such an election is not
-   * logged as a loss of quorum unless it lasts for deadtime.
+   * Whether the current election was caused by a clean shutdown of the DC, and began less than
+   * deadtime ago. Such an election is not logged as a loss of quorum.
    */
   #isPlannedElection(now: Instant): boolean {
     const last = this.#lastQuorum;
@@ -300,8 +300,9 @@ export class Leadership {
       this.membership.isMutual(name) && this.membership.hasLeaseFrom(name, now)
     );
     this.#members = [this.self, ...following];
-    // The DC keeps quorum while its own lease lasts, because no other node can have taken over.
-    // Resources therefore keep running while a restarted member rejoins.
+    // Even if the DC lacks the votes, it keeps quorum until its own lease expires. That is safe,
+    // because no other node can take over earlier. It keeps resources running while a restarted
+    // member rejoins.
     const counted = hasQuorum(this.membership.votes(following, now));
     this.coordinating.hasQuorum = counted ||
       (this.coordinating.hasQuorum && this.membership.hasQuorumLease(now));
@@ -381,8 +382,8 @@ export class Leadership {
   }
 
   /**
-   * On the DC, whether the node is absent: its lease expired long enough ago that it has stopped
-   * its resources.
+   * Whether a node's lease expired so long ago that the node must have stopped its resources.
+   * Meaningful only on the DC.
    */
   isAbsent(name: NodeName): boolean {
     return this.absences.isLeaseExpired(name);

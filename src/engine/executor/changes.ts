@@ -42,6 +42,9 @@ export class LocalResourceChangeTracker {
   }
 }
 
-/** Whether all changed resources have an operation in progress, and no resource was removed. */
+/**
+ * True if no resource was removed, and every resource that changed still has an operation in
+ * progress.
+ */
 export const hasOnlyPendingOperations = ({ records, gone }: Changed): boolean =>
   gone.length === 0 && records.every((record) => pendingActionOf(record) !== null);

@@ -52,9 +52,9 @@ function canBegin(record: ResourceRecord): boolean {
 }
 
 /**
- * Whether a running probe is about to show if the instance is promoted, and so must be demoted
- * before its stop. Returns false if an earlier probe produced no result, so that the stop does not
- * wait forever.
+ * Whether the stop must wait for a running probe. The probe will show if the instance is promoted,
+ * in which case it must be demoted first. Returns false if an earlier probe gave no result, so that
+ * the stop cannot wait forever.
  */
 const isProbingRole = (record: ResourceRecord): boolean =>
   isPromotable(record) && !record.promoted && pendingActionOf(record) === "probe" &&

@@ -76,8 +76,9 @@ const REVISION_CONTENT_SCHEMA = v.object({
 export interface RevisionContent extends Infer<typeof REVISION_CONTENT_SCHEMA> {}
 
 /**
- * The current Paxos proposal, stamped with its ballot. `entry` is null if the round only completes
- * a revision that was already accepted.
+ * The replicated value that stores the current Paxos proposal for cluster.toml. Its logical
+ * timestamp is the ballot. `entry` is null if the round proposes nothing new, and only finishes a
+ * revision that was already accepted.
  */
 export const PROPOSAL_REGISTER = new ReplicatedJsonRegister(
   "proposal",

@@ -64,8 +64,8 @@ export interface ConfigRevisionsView {
   /** The last committed revision that each node has tried to install. */
   readonly installs: readonly (Omit<RevisionInstallRecord, "id"> & { readonly node: NodeName })[];
   /**
-   * The latest configuration changes that were requested on this node. `number` is that of the
-   * proposed revision.
+   * The most recent configuration changes that were requested on this node. Each has the revision
+   * number that it proposed, in `number`.
    */
   readonly changes: readonly (Pick<ConfigChangeOutcome, "state" | "why"> & {
     readonly id: string;
@@ -78,8 +78,8 @@ export interface ConfigRevisionsView {
   })[];
   readonly discarded: SavedRevision["discarded"];
   /**
-   * The reason why the cluster.toml that this node has loaded is not committed. Absent if it is
-   * committed, or is about to be.
+   * Why the cluster has not committed the cluster.toml that this node has loaded. Absent if the
+   * file is committed, or is about to be.
    */
   readonly uncommitted?: string;
   /**

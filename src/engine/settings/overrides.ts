@@ -102,9 +102,9 @@ export type RuntimeOverride =
   | { readonly kind: "nodeMaintenance"; readonly node: NodeName; readonly value: true | null };
 
 /**
- * Writes a runtime setting that overrides cluster.toml, such as a target role. It gets a new
- * last-writer-wins timestamp even if its value is unchanged, so that it wins over an earlier
- * command that has not reached this node yet.
+ * Writes a runtime setting that overrides cluster.toml, such as a target role. The setting gets a
+ * new timestamp even if its value is unchanged. It thereby wins over any earlier command that has
+ * not been replicated to this node yet.
  */
 export const setRuntimeOverride: SettingWriter<[wish: RuntimeOverride]> = (
   settings,
@@ -117,7 +117,8 @@ export const setRuntimeOverride: SettingWriter<[wish: RuntimeOverride]> = (
     case "managed":
       return SETTING_KINDS.managed.write(settings, [override.name], override.value, ...now);
     case "restart":
-      // A restart request is cleared automatically, so an unchanged value needs no new timestamp.
+      // Unlike the other settings, a restart request gets no new timestamp if its value is
+      // unchanged. It needs none, because hb clears the request automatically.
       return SETTING_KINDS.restart.change(settings, [override.name], override.value, ...now);
     case "maintenance":
       return SETTING_KINDS.maintenance.write(settings, [], override.value, ...now);

@@ -20,8 +20,8 @@ const DEADTIME: Millis = 2000;
 const INITDEAD: Millis = 6000;
 const START_TIMEOUT: Millis = 10_000;
 /**
- * The pause between two incidents, long enough that the first cannot justify a resource stop during
- * the second.
+ * The pause between two simulated incidents. It is long enough that a resource stop during the
+ * second incident cannot be blamed on the first.
  */
 const PAUSE: Millis = 30_000;
 /** The longest back-off before hb retries a failed start, and a margin. */

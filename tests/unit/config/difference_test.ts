@@ -42,7 +42,7 @@ Deno.test("diffConfigs lists added and removed nodes, and reports a changed node
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
-Deno.test("each node can apply changes to options, groups, attributes, monitors and the arbiter's timeout without waiting for its peers", () => {
+Deno.test("changes to options, groups, attributes, monitors and the arbiter's timeout need no agreement between the nodes", () => {
   const { together, atOnce } = change({
     groups: ["web: vip", "db: nginx"],
     cluster: ["batch_limit = 3"],

@@ -43,7 +43,7 @@ Deno.test("wait_for_all defaults to true only for two nodes with fencing and no 
   assertEquals(waits(`${PAIR}${IPMI}[fencing]\nenabled = false\n`), false);
 });
 
-Deno.test("by default, a fence device can be used by every node, and can fence every node with the node's name as the plug", () => {
+Deno.test("by default, every node may use a fence device, and the device can fence every node under that node's own name", () => {
   const device = parseConfig(BASE + IPMI, "").config?.fencing.devices[0];
   assertEquals(device?.targets as unknown, { n1: "n1", n2: "n2", n3: "n3" });
   assertEquals(device?.from as readonly string[], ["n1", "n2", "n3"]);

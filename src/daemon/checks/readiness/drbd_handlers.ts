@@ -57,8 +57,9 @@ function optionsOf(name: string, dump: string): DrbdOptions | null {
 }
 
 /**
- * Returns null if DRBD's fence-peer handlers would find hb's `cibadmin` and related commands, or
- * else the problem. Pacemaker's packages replace hb's symlinks without a warning.
+ * Checks that DRBD's fence-peer handlers would find hb's versions of `cibadmin` and related
+ * commands. Returns an error message, or null if they would. The check is needed because
+ * Pacemaker's packages silently overwrite hb's symlinks.
  */
 export async function drbdHandlerToolsProblem(
   name: string,

@@ -62,7 +62,9 @@ export class TransientAttributes {
     this.generation = generation;
   }
 
-  /** This node's own attributes; the same object until one changes. */
+  /**
+   * This node's own transient attributes. The same object is returned until an attribute changes.
+   */
   get own(): AttributeValues {
     return this.#own;
   }
@@ -132,8 +134,8 @@ export class TransientAttributes {
     const oldDelay = getOwnProperty(this.#delaysOf(node), name) ?? 0;
     const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
     if ((getOwnProperty(known, name) ?? null) === value && keepsDelay) return null;
-    // This write replaces any pending write of the same attribute, so it inherits that write's
-    // dampening delay.
+    // If no delay is given, take the dampening delay from a pending write of the same attribute.
+    // This write replaces that one, so its delay would otherwise be lost.
     const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
     const write = { serial: this.#serial + 1, name, value, delay };
     const excess = exceededLimit(known, write);

@@ -197,8 +197,9 @@ function acceptOne(
 }
 
 /**
- * True if a resource agent sets a value that is already stored, as agents do in every monitor. Such
- * a write is skipped, whereas an administrator's is stored with a new timestamp.
+ * True if a resource agent is setting a value that is already stored, which agents do in every
+ * monitor. hb skips such a write. The same write by an administrator is stored with a new
+ * timestamp.
  */
 const isRepeatedByAgent = (
   { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },

@@ -28,8 +28,8 @@ export function resourcesToLeaveRunning(
 }
 
 /**
- * Returns the resources that may stop only after `resources` have stopped, because of groups and
- * mandatory order constraints.
+ * Returns the resources that `resources` depend on, through groups or mandatory order constraints.
+ * They must keep running until `resources` have stopped.
  */
 function dependenciesOf(
   resources: ReadonlySet<ResourceId>,

@@ -90,8 +90,8 @@ function abortPartialMigration(primitive: Primitive, migrating: boolean): boolea
 }
 
 /**
- * Whether the resource is active on more than one node. Offline and unclean nodes count only if the
- * resource requires fencing.
+ * Whether the resource is active on more than one node. Copies on offline or unclean nodes are
+ * counted only if the resource requires fencing before it is recovered.
  */
 const isMultiplyActive = (primitive: Primitive, { nodes, clean }: Activity): boolean =>
   (needsFencing(primitive) ? nodes : clean) > 1;

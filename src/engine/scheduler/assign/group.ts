@@ -44,9 +44,10 @@ export function assignGroup(
 }
 
 /**
- * Moves the group's colocations to its members. The first member gets those in which the group is
- * the dependent, because the other members follow it. The last member gets those in which the group
- * is the primary.
+ * Transfers a group's colocations to its members:
+ * - If the group is placed relative to another resource, the colocation goes to the first member.
+ *   The other members follow that one.
+ * - If another resource is placed relative to the group, it goes to the last member.
  */
 function moveColocationsToMembers(group: Group): void {
   const [first, ...others] = group.children;

@@ -1,9 +1,10 @@
 /**
- * Keeps the interchangeable instances of an anonymous clone on their current nodes. If an instance
- * runs on the node that was assigned to another instance, the two exchange assignments.
+ * Keeps the instances of an anonymous clone on their current nodes, which is possible because they
+ * are interchangeable. If one instance runs on the node that was assigned to another, the two swap
+ * their assignments.
  *
- * Pacemaker would instead move the instances, one per transition. hb cannot do the same: it
- * computes a new plan after every action, so the moves would never end.
+ * Pacemaker would instead move the instances, one per transition. In hb those moves would never
+ * end, because it computes a new plan after every action.
  */
 import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../state/mod.ts";
 

@@ -48,7 +48,7 @@ for (const [what, shape, change] of CHANGES) {
 
   for (const turn of ["only the active node", "only the other nodes", "all"] as const) {
     for (const wait of [0, 300, 3000]) {
-      Deno.test(`${what} is safe if loaded by ${turn} ${wait} ms before the active node is isolated`, () => {
+      Deno.test(`isolating the active node is safe if ${what} was loaded ${wait} ms earlier (loaded by: ${turn})`, () => {
         const cluster = new ReconfigurationRig(shape);
         const names = {
           "only the active node": [cluster.activeNode],
@@ -237,7 +237,7 @@ const ARBITER = {
 };
 
 for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
-  Deno.test(`changing the arbiter to ${other?.key ?? "none"} causes no split brain if a node that missed the change boots during a partition`, () => {
+  Deno.test(`there is no split brain if a node misses a change of the arbiter to ${other?.key ?? "none"} and then boots during a partition`, () => {
     const cluster = new ReconfigurationRig(
       { nodes: 2, ...WEB },
       2,

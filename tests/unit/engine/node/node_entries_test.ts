@@ -129,7 +129,7 @@ Deno.test("a rejoining node gets no resources until a peer has saved its return 
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("fencing that causes a loss of quorum is not reported as ineffective", () => {
+Deno.test("if the cluster loses quorum by fencing a node, hb does not warn that the node survived the fencing", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n3);
   rig.sendRequest(n1, { kind: "fence", node: n2, action: "off" });

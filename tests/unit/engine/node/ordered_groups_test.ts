@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { n1, ServiceRig } from "./service_rig.ts";
 
-Deno.test("a prerequisite keeps running while a failed stop blocks the rest of its dependent group", () => {
+Deno.test("if a group fails to stop, the group that it depends on keeps running", () => {
   const rig = new ServiceRig({
     nodes: 3,
     groups: ["base: fs db prefer n1", "app: vip web prefer n1"],

@@ -119,7 +119,7 @@ Deno.test("each override is read back as written, and a null value removes it", 
   assertEquals(isInMaintenance(none, N2), false);
 });
 
-Deno.test("repeating a command raises its setting's last-writer-wins counter, even if the value is unchanged", () => {
+Deno.test("repeating a command gives its runtime setting a newer timestamp, even if the value is unchanged", () => {
   assertStrictEquals(
     withOverrides({}, { kind: "maintenance", value: null })["maintenance"]?.value,
     null,

@@ -44,8 +44,8 @@ export interface FilteredActions {
   readonly actions: readonly PlannedAction[];
   readonly blocked: readonly BlockedUnit[];
   /**
-   * The units whose start is blocked by a colocation, in the order in which they were found. The
-   * order matters, because a unit may be blocked by an earlier unit in the list.
+   * The resources, groups and clones that a colocation keeps from starting, in the order of
+   * discovery. The order matters, because one entry may be blocked by an earlier one.
    */
   readonly separated: readonly ColocationBlock[];
 }
@@ -91,9 +91,9 @@ export function removeUnsafePlannedActions(
   if (waits.length > 0) {
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
-    // Delay the actions that wait for a health check, unless that would also remove the start of
-    // the check itself from the plan. The check and the actions would then wait for each other
-    // forever.
+    // Postpone the actions that must wait for a health check. Do not do so if that would also
+    // postpone the start that the check depends on. The check could then never run, and the actions
+    // would wait forever.
     if (waits.every(({ start }) => start === undefined || remaining.has(start))) {
       left = delayed.left;
       separated = [...separated, ...delayed.separated];
@@ -108,8 +108,9 @@ export function removeUnsafePlannedActions(
 }
 
 /**
- * Removes the refused actions and their dependents. It repeats until nothing changes, because each
- * removal may violate another colocation.
+ * Removes the actions in `refused`, and all actions that depend on them. A removal can make a
+ * remaining start violate a colocation. Such starts are removed too, repeatedly, until none is
+ * left.
  */
 function withoutRefused(
   actions: readonly PlannedAction[],
@@ -144,8 +145,8 @@ function withoutRefused(
 }
 
 /**
- * Removes the notifications for operations that will not run. Such an operation was either filtered
- * out or never planned, like a stop with `on_fail = "block"`.
+ * Removes the clone notifications about operations that will not run. Either the operation was
+ * removed from the plan, or it was never planned, like a stop under `on_fail = "block"`.
  */
 function withoutNeedlessNotifications(
   actions: readonly PlannedAction[],
