@@ -32,10 +32,12 @@ export const buildArbiterConfig = (
   };
 
 /**
- * Returns the TTL of the arbiter's etcd lease and the request timeout, with defaults. A node counts
- * the arbiter's vote for ¾ of the TTL, which outlasts an etcd leader election (two seconds). A node
- * that has lost the vote stops its resources in the last quarter. etcd accepts only whole seconds
- * as a TTL.
+ * Returns the arbiter's `ttl` and request `timeout`, with defaults filled in.
+ *
+ * The default `ttl` is at least 5 s. A node counts the arbiter's vote for ¾ of `ttl`, which then
+ * outlasts an etcd leader election (two seconds). The last quarter is the time for stopping
+ * resources after losing the vote. The default is rounded up because etcd accepts only whole
+ * seconds.
  */
 export function arbiterLeaseTimes(
   { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,

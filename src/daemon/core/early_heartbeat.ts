@@ -33,7 +33,7 @@ import { readTextSync } from "../../host/file/text_file.ts";
 export interface EarlyHeartbeat {
   /** This daemon's generation, which is already reserved on disk. */
   readonly generation: number;
-  /** When the heartbeat was sent. It was datagram 1 of this generation. */
+  /** When the daemon sent its first heartbeat, which has the sequence number 1. */
   readonly at: Instant;
   /** The open links. They buffer incoming datagrams until the daemon listens. */
   readonly links: Links;

@@ -9,8 +9,9 @@ const COMMAND_TIMEOUT: Millis = 20_000;
 const IO_TIMEOUT = 3;
 
 /**
- * Checks that this host's sbd daemon would act on the device's poison pill in time, and returns
- * that daemon or the problem. Never rejects. `root` is a prefix for system paths.
+ * Checks that this host's sbd daemon would react in time to a poison pill from the fence device.
+ * Returns the sbd process on success, or a description of the problem. Never rejects.
+ * @param root a prefix for system paths such as /proc.
  */
 export async function checkSbd(
   device: FenceDeviceConfig,

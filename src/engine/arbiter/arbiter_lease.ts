@@ -36,13 +36,16 @@ const VALID_FRACTION = 0.75;
 const RENEW_FRACTION = 0.2;
 
 /**
- * The arbiter's store keeps an unrenewed lease for this fraction of `ttl`. The vote may safely
- * count for longer, because other nodes wait a whole `ttl` after the expiry. This value only
- * decides how soon they begin to wait.
+ * How long the arbiter's store keeps a lease that is not renewed, as a fraction of `ttl`. The owner
+ * may safely count the vote for longer than this, because other nodes wait a whole `ttl` after the
+ * lease expires. This value only decides when that wait begins.
  */
 const STORE_TTL_FRACTION = 0.5;
 
-/** A node that does not need the vote checks the arbiter's health at this fraction of `ttl`. */
+/**
+ * The interval at which a node polls the arbiter's health while it does not need the vote, as a
+ * fraction of `ttl`.
+ */
 const POLL_FRACTION = 0.5;
 
 /**
@@ -197,8 +200,9 @@ export class ArbiterLease {
   }
 
   /**
-   * The time until which the vote counts, which may be in the past. No other node can acquire the
-   * vote until a quarter of `ttl` later. Null if this node does not have the vote.
+   * The time until which this node may count the arbiter's vote, or null if it does not have the
+   * vote. The time may be in the past. Other nodes cannot acquire the vote until a quarter of `ttl`
+   * after it.
    */
   get until(): Instant | null {
     return this.#wanted ? this.#until : null;

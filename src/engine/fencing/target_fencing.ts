@@ -1,4 +1,7 @@
-/** Fences one target node in rounds, with exponential back-off between them. */
+/**
+ * Fences one node. Each attempt is a "round": one pass through the node's fencing levels. Failed
+ * rounds are retried with exponential back-off.
+ */
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type Event,

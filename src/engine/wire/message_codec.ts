@@ -61,13 +61,13 @@ export interface ReceivedDatagram {
    */
   readonly refused: DecodeError | null;
   /**
-   * Whether a different datagram had the same sequence number, which means that two hosts send as
-   * this generation.
+   * True if a different datagram from this sender had the same generation and sequence number. That
+   * reveals two hosts with the same identity, such as a cloned virtual machine.
    */
   readonly isTwin: boolean;
   /**
-   * If this is a short heartbeat whose full heartbeat was lost, the sequence numbers to request
-   * again.
+   * The sequence numbers of lost datagrams that this node should request again. It is non-empty
+   * only for an abbreviated heartbeat that refers to a full heartbeat that never arrived.
    */
   readonly lacks: readonly number[];
 }
@@ -189,8 +189,8 @@ export class MessageCodec {
   }
 
   /**
-   * Reserves and returns the sequence number of the heartbeat that was sent during startup, before
-   * this codec existed.
+   * Accounts for the heartbeat that the daemon sent at startup, before this codec existed. Advances
+   * the sequence counter past it, and returns that heartbeat's sequence number.
    */
   noteEarlyHeartbeat(): number {
     return this.#seq += 1;
@@ -237,8 +237,8 @@ export class MessageCodec {
   }
 
   /**
-   * The sequence numbers to request from a node whose report is missing or incomplete; see
-   * `FragmentAssembler.lost`.
+   * Returns the sequence numbers of lost datagrams that the node should retransmit. Call this if
+   * the node's report is missing or incomplete. See `FragmentAssembler.lost`.
    */
   lostFrom(node: NodeName): readonly number[] | null {
     const sender = this.#senders.get(node);

@@ -127,7 +127,7 @@ Deno.test("a failed feed is reported, and feeding continues until the device rec
   assertEquals(fixture.takeLog(), ["fed", ARMED]);
 });
 
-Deno.test("a driver with nowayout causes a warning when it is armed and when it is disarmed", () => {
+Deno.test("a watchdog driver with nowayout causes one warning when hb arms it, and another when hb tries to disarm it", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.traits.nowayout = true;
   fixture.watchdog.feed();

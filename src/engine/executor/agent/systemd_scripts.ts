@@ -61,8 +61,8 @@ const SYSTEMD_RUNS = `[ -d /run/systemd/system ] || {
 `;
 
 /**
- * Runs a systemd job. If systemctl loses its connection, the job's result is unknown, so the job is
- * repeated. That is harmless.
+ * Shell functions that run a systemctl job, such as a start or stop. If systemctl loses its
+ * connection to systemd, the result is unknown. The job is then repeated, which is harmless.
  */
 const RUN_JOB = `no_answer() {
   echo ${NO_RESPONSE}
@@ -180,7 +180,7 @@ const FUNCTIONS = `${SYSTEMD_RUNS}${RUN_JOB}${READ_STATE}${CONTROL_GROUP}`;
  *
  * `may_be_active` spawns no process, so an ordinary start does not query systemd. It checks the
  * unit's control group, and the symlink in /run/systemd/units that exists while a unit is active,
- * even without processes. Both have the unit's real name, so only an alias always needs the query.
+ * even without processes. Neither is found under an alias, so an alias always needs the query.
  */
 const restartIfStale = (time: Millis): string =>
   `may_be_active() {

@@ -211,8 +211,8 @@ export class CommandQueue {
     const changed = Object.entries(runtimeSettings.settings).filter(([key, one]) =>
       one !== before[key]
     );
-    // A command that the administrator repeats changes no setting. It must still wait for the
-    // disks, because the setting from the first attempt may not be saved yet.
+    // A repeated command changes no setting, because its first attempt already did. It must still
+    // wait until the nodes have saved that setting to disk, which may not have happened yet.
     const isRepeated = changed.length === 0 && waiting.needs.save === "required";
     if (problem !== null || (changed.length === 0 && !isRepeated)) return [reply(command, problem)];
     const changes = isRepeated ? before : Object.fromEntries(changed);

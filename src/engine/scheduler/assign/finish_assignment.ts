@@ -80,8 +80,8 @@ function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
 }
 
 /**
- * Unassigns and stops a resource because a resource that it depends on will not run on its node.
- * Returns false if it was not assigned to any node.
+ * Removes a resource's node assignment and plans to stop it. Call this if a resource that it
+ * depends on will not run on the same node. Returns false if it had no assignment.
  */
 export function unassignAndStop(resource: Resource, touch: FlagChangeListener): boolean {
   if (resource.kind !== "primitive") {

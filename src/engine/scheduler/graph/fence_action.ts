@@ -66,8 +66,9 @@ export const canFence = (working: WorkingSet, node: SchedulerNode): boolean =>
   (working.quorum || working.input.options.noQuorumPolicy === "ignore" || node.online);
 
 /**
- * Schedules the unfencing of `node`. If `node` is null or unusable, it unfences all nodes on which
- * the fence device `resource` is allowed. Source: trigger_unfencing.
+ * Schedules the unfencing of `node`. If `node` is null, offline, unclean or shutting down, it
+ * instead unfences every usable node that may run the fence device `resource`. Source:
+ * trigger_unfencing.
  */
 export function triggerUnfencing(
   working: WorkingSet,

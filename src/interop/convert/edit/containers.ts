@@ -39,7 +39,11 @@ function primitivesOf(file: EditedConfigFile, id: string): readonly string[] {
   return kind === "group" ? asTomlStringList(table["members"]) : [id];
 }
 
-/** If `id` is cloned, its constraints and preferred nodes move to the clone, as hb requires. */
+/**
+ * Adapts the resource or group `id` to being cloned, and does nothing if it is not cloned. Its
+ * constraints and preferred nodes move to the clone, as hb requires. Any hb:vip resource in it
+ * becomes IPaddr2.
+ */
 export function adaptToEnclosingClone(file: EditedConfigFile, id: string): void {
   const clone = file.cloneAround(id);
   if (clone === undefined) return;

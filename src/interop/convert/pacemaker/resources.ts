@@ -198,8 +198,9 @@ export class ResourceConverter {
   }
 
   /**
-   * Reports a group or clone of which no member became a resource. If it contained fence devices,
-   * it is reported as unnecessary rather than as unconvertible.
+   * Tells the user that a group or clone is omitted, because none of its members became a resource.
+   * If it contained fence devices, it is reported as not needed. Otherwise it is reported as not
+   * convertible.
    */
   #leaveEmpty(element: Element): null {
     const isOfFences = [...descendantsOf(element)].some(isFenceDevice);

@@ -40,9 +40,9 @@ export async function storeBan(
 }
 
 /**
- * The time limit for lifting a DRBD fencing ban. DRBD's unfence handler checks only once that the
- * disks are up to date. After a long delay that check may be stale, and the ban may be needed
- * again.
+ * The time limit for removing a ban that DRBD's fence-peer handler created. DRBD's unfence handler
+ * checks that the disks are up to date, but only once, before it requests the removal. After a long
+ * delay they may be outdated again, so the ban must stay.
  */
 const LIFT_TIMEOUT: Millis = 5000;
 

@@ -80,7 +80,7 @@ Deno.test("a resource that is not promotable counts as started if its monitor re
   assertEquals(summary(rig), ["started", false, 0]);
 });
 
-Deno.test("an instance counts as promoted after a failed promotion, and as demoted after a failed demotion unless on_fail is block", () => {
+Deno.test("a failed promotion leaves the instance promoted; a failed demotion leaves it unpromoted, unless on_fail is block", () => {
   assertEquals(summary(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
   assertEquals(summary(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
   const blocked = dummyResource("db", { monitors: MONITORS, onFail: { demote: "block" } });
@@ -148,7 +148,7 @@ Deno.test("a failed notification changes neither the state nor the fail count", 
   assertEquals([...summary(rig), rig.of("db").instruction?.finished], ["started", false, 0, true]);
 });
 
-Deno.test("monitors receive the clone variables of the start, but not its notification variables", () => {
+Deno.test("a monitor gets the same clone meta attributes as the preceding start, but none of its notify_* variables", () => {
   const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING);
   const meta = { clone: "1", notify_start_uname: "n1" };
   rig.order("db", "start", 1, 1, meta);

@@ -129,7 +129,7 @@ Deno.test("no post-notification is sent after a failed operation or to a clone i
   assertEquals(gone.next(plan()), []);
 });
 
-Deno.test("a pending post-notification is sent after the nodes were briefly unreachable", () => {
+Deno.test("a clone's post-notification that is pending while the nodes are unreachable is sent once they report again", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);

@@ -6,9 +6,9 @@ import type { ClusterConfig } from "../../../../model/mod.ts";
 import { withColocatedResources } from "./configured_input.ts";
 
 /**
- * The given resources and units, plus all that constraints connect to them directly or indirectly.
- * With a placement strategy this includes every resource, because any of them may have to free
- * capacity.
+ * Returns the given names, plus every resource, group and clone that constraints connect to them,
+ * directly or indirectly. If a placement strategy is configured, it returns all resources, because
+ * any of them may have to move to free capacity.
  */
 export function constraintClosureOf(
   config: ClusterConfig,

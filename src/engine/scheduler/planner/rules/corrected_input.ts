@@ -82,10 +82,12 @@ function promotedRolePinOf(
 }
 
 /**
- * Corrects a plan in which a live migration and another action wait for each other. For example, a
- * virtual machine must migrate after a web server starts, but the server needs the machine's
- * capacity on the old node. Pacemaker abandons such a plan halfway. hb stops the machine, starts
- * the server, and then starts the machine. Returns null if there is no such deadlock.
+ * Returns a scheduler input that avoids a deadlock between a live migration and another action.
+ * Returns null if the plan has no such deadlock.
+ *
+ * Example: a virtual machine must migrate after a web server starts, but the web server needs the
+ * capacity that the machine still uses. Pacemaker abandons such a plan halfway. hb disables the
+ * migration: it stops the machine, starts the web server, and then starts the machine.
  */
 export function withoutCircularMigrations<Input extends SchedulerInput>(
   working: WorkingSet,

@@ -1,12 +1,13 @@
 /**
- * The planner's rules for a node whose cluster.toml differs from the DC's, as during a rollout.
+ * The planner's rules for a node whose cluster.toml differs from the DC's. This happens while a new
+ * file is distributed to the nodes.
  *
- * Excluding such a node would prevent restarts and failovers for the whole rollout, even if the
- * files differ in one timeout. Instead, the node runs the resources that both files define, each by
- * its own definition. It cannot probe or run the other resources.
+ * Such a node is not excluded. That would prevent restarts and failovers until all nodes have the
+ * file, even if only one timeout differs. Instead, the node may run the resources that both files
+ * define, using the definitions in its own file. It cannot probe or run the other resources.
  *
- * A node that has not installed the committed revision starts nothing, because its definitions are
- * known to be superseded. Its running resources keep running.
+ * One exception is a node that has not installed the version that the cluster committed. It starts
+ * nothing, because its definitions are known to be outdated. Its running resources keep running.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import {
@@ -29,8 +30,9 @@ export const lacksResourceDefinition = (
 ): boolean => !sameConfig && resources?.[id] === undefined;
 
 /**
- * Whether the node cannot start the resource until an administrator acts, because its cluster.toml
- * lacks the resource or it failed to install the current revision.
+ * Whether the node's cluster.toml keeps it from starting the resource until an administrator acts.
+ * Either the file lacks the resource, or the node failed to install the cluster's current version
+ * of the file.
  */
 export const configPreventsStart = (node: ClusterNodeState, id: ResourceId): boolean =>
   lacksResourceDefinition(node, id) ||
@@ -58,8 +60,8 @@ export const isExpectedToProbe = ({ standing, sameConfig, resources }: ClusterNo
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /**
- * Adapts the reports of nodes whose cluster.toml differs from the DC's, so that later stages can
- * treat them like any other report.
+ * Rewrites the resource reports of nodes whose cluster.toml differs from the DC's, so that they fit
+ * the DC's file. The rest of the planner can then treat all reports alike.
  */
 export function withReportsAdaptedToDcConfig(input: ScheduleInput): ScheduleInput {
   if (input.nodes.every(({ sameConfig }) => sameConfig)) return input;
@@ -82,19 +84,22 @@ function translate(
     const [id, report] of Object.entries(node.resources ?? {}) as [ResourceId, ResourceReport][]
   ) {
     if (Object.hasOwn(definitions, baseResourceId(id))) {
-      // Hide the definition's digest, so that a difference from the DC's definition causes no
-      // restart. The node would only restart the resource with its own definition again.
+      // Remove the digest of the resource's definition from the report. Otherwise the DC would see
+      // that it differs from its own and restart the resource. That is pointless, because the node
+      // would use its own definition again.
       reports[id] = { ...report, definition: null };
       continue;
     }
     if (report.definition !== null) foreign.push(report.definition);
-    // A resource that the DC does not know may come from a newer cluster.toml that adopts a running
-    // service. Hide it, so that it is not stopped as an orphan.
+    // The node reports a resource that the DC's cluster.toml lacks. The node may have a newer file
+    // that adds an already running service. In that case omit the resource from the report, so that
+    // the DC does not stop it as an orphan.
     const mayBeNew = node.standing === "online" && lastActiveNode(id, input) === undefined;
     if (!mayBeNew) reports[id] = report;
   }
-  // The node's cluster.toml may define this resource under another name. Give the resource an
-  // unknown state, because it would otherwise seem absent and its group would move.
+  // A resource that the node does not report may exist in its cluster.toml under another name. If
+  // the node reports an identical definition, mark the resource's state as unknown. Otherwise the
+  // resource would seem absent, and its group would move.
   for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
     if (!Object.hasOwn(reports, id) && foreign.some((other) => sameDigest(digest, other))) {
       reports[id] = { ...STOPPED_RESOURCE_REPORT, state: "unknown" };

@@ -256,8 +256,8 @@ export class HeartbeatPair {
     if (action === "stop") runs.delete(id);
     if (action === "announce") this.host(self).announcedAt = this.now;
     const isQuestion = action === "probe" || action === "monitor";
-    // Monitoring a stopped resource returns the LSB code 3. The resource a1 uses the agent hb:vip,
-    // so it returns the OCF code 7 instead.
+    // A monitor of a stopped resource returns "not running". That is the OCF code 7 for a1, which
+    // uses the agent hb:vip, and the LSB code 3 for the others.
     return isQuestion && !runs.has(id) ? id === "a1" ? 7 : 3 : 0;
   }
 }
