@@ -31,7 +31,8 @@ export interface Command {
    */
   readonly operands: string;
   /**
-   * The minimum number of operands, for a command in which an option can replace required operands.
+   * The minimum number of operands. Set it if an option can replace operands that the usage shows
+   * as required.
    */
   readonly fewest?: number;
   /** The command's one-line description in the help. It starts with a verb and has no full stop. */

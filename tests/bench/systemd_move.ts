@@ -1,8 +1,11 @@
 /**
- * `deno task bench systemd [MOVES]` measures the client's downtime in three setups: a planned move
- * with hb as the manual configures it, a planned move with Pacemaker, and a plain stop and start of
- * the same systemd unit. Each setup has its own booted hosts. The setups take turns, so that the
- * machine's load affects all equally.
+ * `deno task bench systemd [MOVES]` measures a client's downtime in three setups:
+ * - a planned move with hb, configured as in the manual;
+ * - a planned move with Pacemaker;
+ * - a plain stop and start of the same systemd service.
+ *
+ * Each setup has its own booted hosts. The setups take turns, so that the machine's load affects
+ * them all equally.
  */
 import { assert } from "@std/assert";
 import {

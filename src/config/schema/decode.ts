@@ -350,8 +350,8 @@ function refuseKey(
 }
 
 /**
- * Returns a hint for an unknown key: hb's name for another program's key, or else a similarly
- * spelled key of this table.
+ * Returns a hint for an unknown key. If the key belongs to another cluster manager, the hint names
+ * hb's equivalent. Otherwise it suggests a similarly spelled key from `known`.
  */
 function hintFor(key: string, known: readonly string[]): string {
   const foreign = known.includes(key.toLowerCase()) ? null : foreignKeyHint(key);

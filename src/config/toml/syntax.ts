@@ -20,14 +20,15 @@ import { buildTomlTree, type TableTree } from "./tree.ts";
 const MAX_LENGTH = 4_000_000;
 const MAX_PROBLEMS = 20;
 /**
- * The limit on the total number of values parsed, including repeated parses. The file is parsed
- * again after each syntax error, so a large file reports fewer errors at a time.
+ * The maximum number of TOML values that are parsed for one file, summed over all attempts. The
+ * file is parsed again after each syntax error. Fewer errors are therefore reported at a time for a
+ * large file.
  */
 const VALUES_PARSED = 400_000;
 
 /**
- * The name of a dummy table. Its header replaces that of a duplicate table, so that the duplicate's
- * keys are ignored.
+ * The name of a dummy TOML table. If a table is defined twice, the second header is replaced with
+ * this name. The keys below that header are then ignored.
  */
 const SET_ASIDE = "set aside";
 

@@ -42,8 +42,8 @@ interface Timing {
   /** How long `load` waits for the agents' meta-data before it uses fallback timeouts. */
   readonly wait: Millis;
   /**
-   * The interval for repeating failed queries. systemd units are also queried again, because they
-   * may have been edited.
+   * The interval at which failed meta-data queries are retried. The properties of systemd units are
+   * reread at the same interval, because the unit files may have been edited.
    */
   readonly repeat: Millis;
 }
@@ -58,7 +58,10 @@ export class AgentTraitsCache {
   readonly #traits = new Map<string, AgentTraits>();
   /** Each agent's last valid meta-data, which is also saved on disk. */
   readonly #saved = new Map<string, AgentTraits>();
-  /** The agents whose last query is overdue or has failed, with the warning that was logged. */
+  /**
+   * Maps each agent whose last meta-data query failed or is overdue to the warning that was logged
+   * for it.
+   */
   readonly #failed = new Map<string, string>();
   /**
    * The promise of the latest read or write of the meta-data cache file. Each access waits for the

@@ -70,8 +70,9 @@ export class Reloader {
   }
 
   /**
-   * Warns that a reload changed health checks without trying them first. A reload cannot try them,
-   * because one node cannot reject a file that the others load separately.
+   * Warns if a reload has changed health checks, because the new checks were not tested beforehand.
+   * A reload cannot test them first: each node loads the file separately, so one node could not
+   * reject it for all.
    */
   #warnOfUntriedChecks(before: ClusterConfig | null): void {
     const changed = before && this.#loaded ? changedHealthChecks(before, this.#loaded) : [];

@@ -49,9 +49,10 @@ export class DaemonServices {
 
   /**
    * @param turn passes an input to the engine.
-   * @param post does the same for inputs that may arrive for all resources together.
+   * @param post passes an input to the engine too. It is for inputs that may arrive in a burst, one
+   * for each resource.
    * @param log writes a message to the log.
-   * @param runtime a directory that survives the daemon, but not a reboot.
+   * @param runtime a directory whose content survives a daemon restart, but not a reboot.
    */
   constructor(
     private readonly self: NodeName,

@@ -18,9 +18,9 @@ export interface PartitionView {
 }
 
 /**
- * Whether acknowledgements from `nodes` are enough for a change. A majority of all nodes is always
- * enough. Fewer nodes may have quorum through the arbiter or the two-node rule, but those extra
- * votes store no data. In that case, `nodes` must include every connected node.
+ * Whether a change is safely stored once `nodes` have acknowledged it. A majority of all nodes is
+ * always enough. Fewer nodes can have quorum too, through the arbiter's vote or in a two-node
+ * cluster. The missing votes store no data, so every connected node must then have acknowledged.
  */
 export function isAcknowledgementQuorum(
   nodes: readonly NodeName[],

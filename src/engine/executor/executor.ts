@@ -247,8 +247,8 @@ export class Executor {
   }
 
   /**
-   * Marks started resources as unmonitored while their monitors are paused. If `isInDoubt` later
-   * returns true for an unmonitored resource, that resource is probed once.
+   * Marks started resources as unmonitored while their monitors are paused for maintenance. Such a
+   * resource is probed once if `isInDoubt` returns true for it, because another node runs it too.
    */
   verifyUnmonitored(isInDoubt: (id: ResourceId) => boolean): void {
     for (const record of this.#records.values()) {
@@ -311,8 +311,9 @@ export class Executor {
   }
 
   /**
-   * Clears the failed probes and starts of these resources, because the cause is gone: a failing
-   * readiness check now passes, or a network interface has regained its carrier.
+   * Clears the failed probes and starts of these resources. Call it when the cause of the failures
+   * is gone. For example, a check of the node's ability to start them passes again, or an interface
+   * regains its carrier.
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {
@@ -406,8 +407,9 @@ export class Executor {
     const succeeded =
       interpretOutcome(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
-    // Decide whether the service may still be starting. This is possible if a daemon restart
-    // interrupted its start, or after a demotion or reload, which may restart the service.
+    // Decide whether the service may still be starting up. That is possible if a probe finds it
+    // after a daemon restart interrupted its start. It is also possible after a demotion or reload,
+    // which may restart the service.
     const mayBeStarting = done.action === "probe"
       ? record.runningAs !== null && record.startedAt === null
       : done.action === "demote" || done.action === "reload";

@@ -11,12 +11,15 @@ import { type CloneSettings, resourceInstancesOf } from "./clone_traits.ts";
 
 export interface ExecutorSettings {
   /**
-   * Every resource that this node can run, each with the traits of its clone, or null if it is not
-   * cloned.
+   * Every resource that this node can run, paired with the settings of its clone. The settings are
+   * null if the resource is not cloned.
    */
   readonly instances: readonly (readonly [ResourceConfig, CloneSettings | null])[];
   readonly agents: AgentTraitsMap;
-  /** No probe runs until the agents' meta-data is known, because it provides the timeouts. */
+  /**
+   * True once the agents' meta-data is known. No probe runs before that, because the meta-data
+   * provides the timeouts.
+   */
   readonly areAgentsKnown: boolean;
   readonly startFailureIsFatal: boolean;
   readonly retryFailed: boolean;

@@ -6,15 +6,16 @@ import { earliest, type Instant, later, type Millis, since } from "../../model/m
 import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
 /**
- * A node that has the arbiter's vote can let its peers count that vote too. They may count it for
- * only this fraction of the node's remaining arbiter lease, because clock rates may differ by 10%.
+ * A safety factor for sharing the arbiter's vote. The node that holds the vote lets its peers count
+ * it too, but only for this fraction of its remaining arbiter lease. The margin allows for clock
+ * rates that differ by 10%.
  */
 export const ARBITER_VOTE_SHARING_FRACTION = 0.88;
 
 export interface LeaseParams {
   /**
-   * The duration of a lease, counted from when this node sent the message that the peer
-   * acknowledged.
+   * The duration of a lease. When a peer acknowledges a message, the lease runs from the time at
+   * which this node sent that message.
    */
   readonly lease: Millis;
   /**
@@ -82,8 +83,8 @@ export const takeoverTimerStart = ({ echoedSentAt, graceSince, isolatedAt }: Ali
   Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
 
 /**
- * In a two-node cluster, the end of the lease that an isolated peer grants. Null if the peer is not
- * isolated.
+ * In a two-node cluster, a peer whose heartbeat declares it isolated grants this node a lease.
+ * Returns the end of that lease, or null if the peer does not declare itself isolated.
  */
 export function isolationLeaseEnd(peer: Peer, lease: Millis): Instant | null {
   if (peer.kind !== "alive" || peer.isolatedAt === null) return null;

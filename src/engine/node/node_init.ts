@@ -39,7 +39,7 @@ export interface NodeInit extends ResumedConfig {
   readonly agents: AgentTraitsMap | null;
   /** The host's processor count, which determines the default limit on concurrent agents. */
   readonly processors: number;
-  /** For random delays, which should differ between nodes. */
+  /** The source of random delays. Each node should get different values. */
   readonly random: Random;
   readonly now: Instant;
   readonly wall: WallTime;

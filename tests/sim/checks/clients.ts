@@ -41,8 +41,8 @@ export class AvailabilityChecker {
   readonly #service: ResourceConfig;
   readonly #group: readonly ResourceId[];
   /**
-   * For each availability condition, the last time at which it was either satisfied or impossible
-   * for any host to satisfy.
+   * For each availability condition, the last time at which it held. A condition also counts as
+   * holding while no host is able to satisfy it.
    */
   readonly #metAt = new Map<string, Instant>();
   #startFailedAt = -Infinity;

@@ -121,8 +121,9 @@ function drawFaults(
 }
 
 /**
- * The longest stall of a daemon on a busy host while no agent runs, in milliseconds. Each running
- * agent adds the same time again. With four agents, a stall can thus last a quarter of deadtime.
+ * The longest time, in milliseconds, for which an overloaded host stalls its daemon while no agent
+ * runs. Each running agent adds this time once more. With four agents, a stall can last a quarter
+ * of deadtime.
  */
 const MAX_STALL = 50;
 

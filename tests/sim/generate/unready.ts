@@ -1,6 +1,6 @@
 /**
- * Adds faults to a run that make a resource's preflight command fail on a node, shortly before each
- * existing fault.
+ * Adds one extra fault shortly before each fault of a simulation run. The extra fault makes a node
+ * fail its check of whether it could start a resource (the preflight command).
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { ScheduledFault } from "../faults/fault.ts";

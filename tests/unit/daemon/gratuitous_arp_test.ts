@@ -30,7 +30,7 @@ function addressOf(onSend: () => void): VipAddress {
   };
 }
 
-Deno.test("periodic gratuitous ARP is sent only while the isAllowed callback returns true", async () => {
+Deno.test("periodic gratuitous ARP is sent only while the node is allowed to announce the address", async () => {
   const announcer = new GratuitousArpSender();
   let sentCount = 0;
   const address = addressOf(() => sentCount += 1);

@@ -73,8 +73,9 @@ export function acceptBan(
   const ban = existing ?? { resource, id: banId };
   if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
   const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
-  // If the ban is being lifted, first write its removal locally. The new ban then gets a higher
-  // logical timestamp than a removal that another node may have committed meanwhile.
+  // If a removal of this ban is in progress, record the removal locally before setting the ban
+  // again. Another node may already have committed that removal. The extra write gives the new ban
+  // a higher logical timestamp, so that the ban wins.
   const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
   // Refuse a ban whose value is too long, because peers would reject every report that contains it.

@@ -20,8 +20,8 @@ export const CHANGED_ACTION_BITS = { nothing: 0, first: 1, then: 2 } as const;
 const MAX_UPDATE_DEPTH = 150;
 
 /**
- * The cached flags of a group's or clone's action on a node. They are valid as long as the action's
- * version number (`FlagPropagation.stateOf`) equals `state`.
+ * The cached flags of a group's or clone's action on a node. `state` is the action's version number
+ * at the time of caching. The entry is valid until that number changes.
  */
 interface CachedFlags {
   readonly node: SchedulerNode | null;

@@ -112,8 +112,10 @@ export interface NodeScores {
 export interface ScorePart {
   readonly node: string;
   /**
-   * The origin of the score: `move` for an administrator's move, `stay` for hb pinning the resource
-   * to its node, `group` for another member of its group. Absent for all other origins.
+   * The origin of the score. Absent for origins other than these:
+   * - `move`: an administrator's request to move the resource;
+   * - `stay`: hb keeps the resource on its current node;
+   * - `group`: another member of the resource's group.
    */
   readonly kind?: "move" | "stay" | "group";
   readonly name: string;

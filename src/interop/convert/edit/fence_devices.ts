@@ -31,8 +31,8 @@ export interface FenceDeviceEntry {
   /** The keys of the device's [[fence]] table, except `nodes` and `level`. */
   readonly keys: TomlTable;
   /**
-   * Maps each target node to its plug on the fence device. The next field maps each target node to
-   * its fencing level.
+   * Maps each node that the device can fence to its plug on the device. `levels` maps the same
+   * nodes to their fencing levels.
    */
   readonly plugs: ReadonlyMap<string, string>;
   readonly levels: ReadonlyMap<string, number>;

@@ -28,8 +28,9 @@ import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
 
 /**
- * Two timeouts copied from Heartbeat: the wait before starting groups if both nodes start together,
- * and the wait for the peer's reply in a handover.
+ * Two timeouts with the same values as in Heartbeat. `START_DELAY` is the wait before groups are
+ * started if both nodes start together. `REPLY_TIMEOUT` is the wait for the peer's reply while
+ * groups are handed over.
  */
 const START_DELAY: Millis = 10_000;
 const REPLY_TIMEOUT: Millis = 10_000;
@@ -40,8 +41,9 @@ const REPLY_TIMEOUT: Millis = 10_000;
  */
 const UNOWNED_GROUP_DELAY: Millis = 3000;
 /**
- * After a network partition heals, a peer that runs Heartbeat stops its duplicate groups within
- * seconds. If it does not, this node stops its own copies after this timeout.
+ * How long both nodes may run the same resource groups after a network partition heals. A peer that
+ * runs Heartbeat normally stops its copies within seconds. After this timeout, this node stops its
+ * own copies instead.
  */
 const SPLIT_BRAIN_TIMEOUT: Millis = 10_000;
 
@@ -69,7 +71,10 @@ export class HandshakeTakeover implements TakeoverProtocol {
   #theirs: GroupOwnership = NO_GROUPS;
   #isPartnerSettled = false;
   #handover: Handover | null = null;
-  /** Groups taken over from an unreachable peer, which may still run them. */
+  /**
+   * The resource groups that this node took over while its peer was unreachable. The peer may still
+   * be running them.
+   */
   #taken: GroupOwnership = NO_GROUPS;
   /**
    * True if this node took over groups after the peer's failure or shutdown, and must return them
@@ -314,8 +319,8 @@ export class HandshakeTakeover implements TakeoverProtocol {
   }
 
   /**
-   * Starts the groups that prefer this node if they have no owner, and stops groups that both nodes
-   * own.
+   * Repairs two kinds of disagreement with the peer. If neither node owns the groups that prefer
+   * this node, this node starts them. If both nodes own a group, this node stops it.
    */
   #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
     const both = this.#held & ownershipFromPeerView(this.#theirs);

@@ -8,7 +8,7 @@ const VIP = resourceId("vip");
 const mayClaim = (rig: Rig, node = n1, delay = 0): boolean =>
   rig.daemons.get(node)!.node.mayClaimAddress(VIP, later(rig.host(node).clock.at(rig.now), delay));
 
-Deno.test("only the active node may claim a virtual IP, and it may do so again after a daemon restart", () => {
+Deno.test("only the active node may restore or announce a virtual IP, and it regains that right after a daemon restart", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals([mayClaim(rig), mayClaim(rig, n2)], [true, false]);
   rig.kill(n1);
@@ -17,7 +17,7 @@ Deno.test("only the active node may claim a virtual IP, and it may do so again a
   assert(rig.until(() => mayClaim(rig), 1000) !== null);
 });
 
-Deno.test("a node may not claim a virtual IP once its stop has begun", () => {
+Deno.test("a node may not restore or announce a virtual IP once it has begun to stop that resource", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   rig.sendInput(n1, {
     kind: "request",
@@ -40,7 +40,7 @@ Deno.test("a node may not claim a virtual IP without quorum", () => {
   assertEquals([n1, n2, n3].map((node) => rig.runsOn(node).includes(VIP)), [true, false, false]);
 });
 
-Deno.test("a daemon that was paused for too long may not claim a virtual IP, even before it processes any input", () => {
+Deno.test("a daemon that was paused for too long may not restore or announce a virtual IP, even before it processes any input", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals(mayClaim(rig, n1, rig.config.deadtime), false);
   rig.crash(n2);

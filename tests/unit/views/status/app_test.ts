@@ -164,7 +164,7 @@ Deno.test("/standby returns 200 only on a healthy node that does not run the gro
   assertEquals(await statusOf(healthyCluster, "/standby/web"), 503);
 });
 
-Deno.test("/standby returns 503 at the migration threshold or if the node is in standby", async () => {
+Deno.test("/standby returns 503 if the fail count has reached the migration threshold, or if the node is in standby mode", async () => {
   const banned = statusDocumentOf({
     units: [unitViewOf(
       webResourcesOn(

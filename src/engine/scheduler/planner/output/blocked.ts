@@ -25,8 +25,8 @@ import { withNextRetryTime } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 /**
- * Returns the units that the plan cannot bring to their wanted state, each with one reason. A
- * permanent reason takes precedence over a temporary one.
+ * Returns the resources, groups and clones that the plan cannot bring to their desired state. Each
+ * gets one reason. A permanent reason is preferred to a temporary one.
  */
 export function blockedUnits(
   working: WorkingSet,
@@ -96,8 +96,8 @@ const duplicatesOutOfReach = (
     : [];
 
 /**
- * Returns the reasons that currently block a start or promotion of the unit, or keep it on its
- * current node because it cannot start elsewhere.
+ * Returns the reasons why a resource, group or clone may not be started or promoted now. If it
+ * stays on its node only because a start elsewhere is blocked, returns the reasons for that too.
  */
 function heldByObstacles(
   instances: readonly Primitive[],
