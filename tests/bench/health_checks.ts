@@ -119,7 +119,8 @@ function cpuTime(node: LabNode): number {
       // utime, stime, cutime and cstime, in ticks of 10 ms: proc(5).
       for (const field of fields.slice(11, 15)) ticks += Number(field);
     } catch {
-      // The process has just exited, and its time has moved to its parent.
+      // The process has just exited, so its CPU time now counts under its parent. Start the sum
+      // again.
       return cpuTime(node);
     }
   }

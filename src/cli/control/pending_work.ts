@@ -16,8 +16,8 @@ import {
 import { operationsInProgress } from "../target.ts";
 
 /**
- * The cluster at one moment: its status, and its state as input for the planner. That state is null
- * in Heartbeat 3 mode, which has no planner.
+ * The cluster at one moment, in two forms. `document` is its status, and `state` is the input for
+ * the planner. `state` is null in Heartbeat 3 mode, which has no planner.
  */
 export interface ClusterObservation {
   readonly document: StatusDocument;

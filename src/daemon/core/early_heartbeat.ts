@@ -73,8 +73,9 @@ export function sendEarlyHeartbeat(
 }
 
 /**
- * The data that the previous daemon left for this daemon's first heartbeat, with the signing key
- * and the lock on the state directory. No other daemon can use that data any more.
+ * Everything that a restarted daemon needs to send its first heartbeat: the data that the previous
+ * daemon left, and the signing key. It also holds the lock on the state directory, so no other
+ * daemon can use that data.
  */
 export interface ClaimedRestartHint {
   readonly hint: RestartHint;
@@ -83,8 +84,9 @@ export interface ClaimedRestartHint {
 }
 
 /**
- * Locks the state directory, then reads and deletes the data that the previous daemon left for the
- * first heartbeat. Returns null if that data is missing or out of date.
+ * Takes over the data that the previous daemon left in /run for this daemon's first heartbeat. It
+ * locks the state directory, then reads and deletes the data. Returns null if the lock fails, or if
+ * the data is missing or out of date.
  */
 export function claimRestartHint(
   options: DaemonOptions,

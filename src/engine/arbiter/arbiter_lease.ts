@@ -55,8 +55,9 @@ const POLL_FRACTION = 0.5;
 const RETRY_EVERY: Millis = 250;
 
 /**
- * The daemon aborts a request to the arbiter after `timeout`. If no result has arrived after this
- * multiple of `timeout`, the request counts as failed.
+ * The engine treats a request to the arbiter as failed if it has no result after this multiple of
+ * the configured `timeout`. This is a fallback, because the daemon itself aborts the request after
+ * one `timeout`.
  */
 const RESPONSE_TIMEOUT_FACTOR = 2;
 
@@ -292,9 +293,11 @@ export class ArbiterLease {
   }
 
   /**
-   * Stops counting the arbiter's vote and returns the request that releases it. Returns a read
-   * instead if this node is not the owner, or if the previous daemon process may still rely on the
-   * vote.
+   * Stops counting the arbiter's vote, and returns the request that releases it. In two cases it
+   * returns a read request instead:
+   * - This node does not own the vote.
+   * - The node's previous daemon acquired the vote, and the time for which it relied on it has not
+   *   passed.
    */
   #release(id: number, record: ArbiterRecord | undefined, now: Instant): ArbiterRequest {
     const isInherited = this.#isInherited(now);

@@ -35,8 +35,8 @@ import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
 const FIRST_BACKOFF: Millis = 2000;
 const MAX_BACKOFF: Millis = 60_000;
 /**
- * The pause after successful fencing, in which all nodes learn of it. If fencing is still requested
- * after the pause, the node is fenced again.
+ * The pause after a node was fenced successfully, which gives all nodes time to learn of the
+ * fencing. If fencing is still requested after the pause, the node is fenced again.
  */
 const PAUSE_AFTER_SUCCESS: Millis = 10_000;
 
@@ -308,10 +308,10 @@ type SelfReset =
 const WATCHDOG_MARGIN = 1.25;
 
 /**
- * Decides whether the target's own watchdog must have reset it by now.
- * @param unreachableFor how long the target has been absent, or null if it is not.
- * @param after the time from the start of the absence to the reset, or null if no watchdog resets
- * it.
+ * Decides whether the fencing target's own watchdog must have reset it by now.
+ * @param unreachableFor how long the target has been unreachable, or null if it is reachable.
+ * @param after how long the watchdog takes to reset an unreachable target. Null if no watchdog
+ * would reset it.
  */
 function selfReset(unreachableFor: Millis | null, after: Millis | null): SelfReset {
   if (after === null) {

@@ -1,6 +1,6 @@
 /**
- * Tracks the orders (actions that the DC has dispatched) of one epoch, each until its node
- * acknowledges it and reports the result.
+ * Tracks the actions that the DC has dispatched to nodes during its epoch. A dispatched action is
+ * called an order. It is tracked until its node has reported the result.
  */
 import {
   compareEpochs,
@@ -86,8 +86,8 @@ export class InFlightActions {
       if (entry.node !== node) continue;
       const seen = resources[entry.order.resource]?.instruction ?? null;
       if (seen === null) {
-        // A node forgets a removed resource as soon as it has stopped, so no report shows the
-        // result.
+        // If the resource was removed from the configuration, the node stops reporting it once it
+        // has stopped. No report will then show the action's result, so end the action here.
         const isGone = resources[entry.order.resource] === undefined;
         const isStop = entry.order.action === "stop";
         if (isStop ? isGone || entry.acknowledged : isGone && entry.acknowledged) this.#end(key);
@@ -146,8 +146,9 @@ export class InFlightActions {
 }
 
 /**
- * Whether a stop or demotion may replace a running start, promotion or migration. The planner
- * schedules one only while the running operation waits for a health check.
+ * Whether the `wanted` action may interrupt the one that is running. Only a stop or demotion may,
+ * and only if a start, promotion or migration is running. The planner requests this only while the
+ * running action waits for a health check.
  */
 const interrupts = (
   wanted: DispatchedActionName,

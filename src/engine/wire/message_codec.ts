@@ -1,6 +1,7 @@
 /**
- * Converts one node's messages to signed datagrams and back. It handles fragmentation, replay
- * protection and short heartbeats.
+ * Converts one node's messages to signed datagrams and back. It fragments long messages and rejects
+ * replays. It also abbreviates a heartbeat in which only counters have changed; this is called a
+ * short heartbeat.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type {
@@ -119,9 +120,9 @@ export class MessageCodec {
    */
   readonly #unverifiedAssemblers = new Map<NodeName, FragmentAssembler>();
   /**
-   * The last full heartbeat from a sender that has not passed the replay check yet. It is kept
-   * because the sender may pass the check with this heartbeat, and its later short heartbeats then
-   * refer to it.
+   * The last unabbreviated heartbeat from a sender that has not been verified as live yet. If that
+   * sender is then verified, this heartbeat is needed to expand its following abbreviated
+   * heartbeats.
    */
   #candidate:
     | { readonly from: NodeName; readonly generation: number; readonly whole: FullHeartbeat }
@@ -260,8 +261,8 @@ export class MessageCodec {
   }
 
   /**
-   * Trusts, without a new replay check, the peer generations that the previous daemon process
-   * trusted since the same boot.
+   * Restores the trusted peer generations after a daemon restart within the same boot. The previous
+   * daemon has already verified them as live, so they need no new verification.
    */
   admitInherited(lastReceived: Readonly<Record<NodeName, LastReceivedMessage>>): void {
     for (const [name, { generation, seq }] of Object.entries(lastReceived)) {

@@ -20,8 +20,8 @@ export function readResourceMeta(pairs: NvPairs, health: HealthScores): Resource
 }
 
 /**
- * The value of each meta attribute if it is set to the keyword `default`. These values ignore
- * `rsc_defaults`.
+ * The built-in value of each meta attribute. It applies if the attribute is set to the keyword
+ * `default`, even if `rsc_defaults` has another value.
  */
 const NORMAL: Readonly<Record<string, string>> = {
   "is-managed": "true",

@@ -33,8 +33,8 @@ const GUARDS: readonly (readonly [nodes: number, lines: readonly string[]])[] = 
 ];
 
 /**
- * The three-node cluster layouts. They are used by the workloads that need a third node to reach
- * both sides of a partition.
+ * The cluster configurations that have three nodes. Some simulator workloads use only these,
+ * because they need a third node that reaches both sides of a partition.
  */
 const THREE = GUARDS.slice(0, 2);
 

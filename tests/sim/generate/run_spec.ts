@@ -115,9 +115,9 @@ function drawCluster(random: Random): ClusterConfig {
 }
 
 /**
- * Returns true if hb guarantees to prevent split brain under every fault of this run. Each version
- * of cluster.toml in the run must give that guarantee, because any of them can be active, or two
- * during joint consensus.
+ * Returns true if hb guarantees that no fault of this simulator run causes a split brain. Every
+ * version of cluster.toml in the run must give that guarantee. Any of them can be active, and two
+ * can be during joint consensus.
  */
 export function forbidsSplitBrain(spec: RunSpec): boolean {
   const { config, files = [config] } = spec;

@@ -126,8 +126,9 @@ export function executeRun(
 }
 
 /**
- * Returns the time of the last fault. For a snapshot rollback, a cloned host or a node that
- * receives no heartbeats, this is the time at which the fault ends.
+ * Returns the time at which the last fault is over. Most faults count with their start time. Three
+ * kinds count with their end time: a snapshot rollback, a cloned host, and a node that receives no
+ * heartbeats.
  */
 const endOf = (faults: RunSpec["faults"]): number =>
   Math.max(

@@ -14,8 +14,8 @@ import { externalCheckTargets, nodeRunningServiceAndVip } from "./targets.ts";
 const MIN_PAUSE: Millis = 2000;
 const CONCURRENCY = 8;
 /**
- * The maximum number of failed checks in this node's report. It is limited because every report
- * repeats them.
+ * The maximum number of failed virtual IP checks that this node includes in its report to the DC.
+ * The limit keeps reports small, because every report repeats the list.
  */
 const MAX_REPORTED = 16;
 

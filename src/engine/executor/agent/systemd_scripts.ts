@@ -93,9 +93,12 @@ const PROPERTIES: readonly string[] = [
 ];
 
 /**
- * `read_state` sets `state` and one variable for each property. `settle` repeats it until the unit
- * is not in transition. A unit with a job is in transition, too: between the two halves of
- * `systemctl restart` it is inactive.
+ * Shell functions that read the state of the systemd unit.
+ *
+ * - `read_state` puts the output of `systemctl show` in `$state`, and sets one variable for each
+ *   property.
+ * - `settle` calls `read_state` until the unit is not changing state and has no pending job. The
+ *   job matters because a unit looks inactive in the middle of `systemctl restart`.
  */
 const READ_STATE = `read_state() {
   while :; do

@@ -257,8 +257,9 @@ export class CommandQueue {
   }
 
   /**
-   * True if too few nodes are reachable for quorum, so that a command fails immediately. A command
-   * waits for an election or for the daemon's start, but not for a partition to heal.
+   * True if too few nodes are reachable to form a quorum. A command then fails immediately, instead
+   * of waiting for the partition to heal. False during a DC election or the daemon's startup, for
+   * which a command does wait.
    */
   #lacksQuorum(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;

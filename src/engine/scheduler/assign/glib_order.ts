@@ -51,8 +51,9 @@ const copies = new WeakMap<Int32Array, number>();
 const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[]>();
 
 /**
- * Records that `copy` is a copy of `scores`. Pacemaker keeps scores in a GLib hash table, whose
- * iteration order can change with each copy; `nodesInHashTableOrder` reproduces that.
+ * Records that the array `copy` was copied from the node scores `scores`. Pacemaker keeps node
+ * scores in a GLib hash table, and each copy can change its iteration order.
+ * `nodesInHashTableOrder` needs the number of copies to reproduce that order.
  */
 export function recordScoreTableCopy(scores: Int32Array, copy: Int32Array): void {
   copies.set(copy, (copies.get(scores) ?? 0) + 1);

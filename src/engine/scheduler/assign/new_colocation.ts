@@ -41,8 +41,8 @@ const roleOf = (role: Role | null): Role | null =>
   role === "started" || role === "unknown" ? null : role;
 
 /**
- * Inserts a colocation into the list of its dependent resource. The list is sorted by primary
- * resource, in the order in which the primaries are assigned to nodes.
+ * Inserts a colocation into a list that is sorted by primary resource. Each dependent resource has
+ * such a list. The scheduler assigns the primaries to nodes in this order.
  */
 export const insertColocationSortedByPrimary = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
@@ -134,9 +134,12 @@ export const dependentInfluencesPrimary = (
 type ColocationEffect = "nothing" | "location" | "role";
 
 /**
- * Returns what the colocation can still affect: the location of an unassigned dependent, or the
- * role of an assigned promotable instance. With `preview`, both resources may still be unassigned.
- * Source: pcmk__colocation_affects.
+ * Returns what the colocation can still change for its dependent resource: its location, its role,
+ * or nothing. The location can change until the dependent is assigned to a node. After that, only
+ * the role of a promotable instance can. Source: pcmk__colocation_affects.
+ *
+ * @param preview true to skip the requirement that the primary is assigned and the dependent is
+ * not.
  */
 export function colocationEffectOf(
   dependent: Resource,

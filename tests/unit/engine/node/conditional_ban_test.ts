@@ -33,7 +33,7 @@ const send = (rig: Rig, node: NodeName): void =>
 const allowed = (rig: Rig, node: NodeName): readonly NodeName[] | undefined =>
   engineOf(rig, node).snapshot(rig.now).bans?.[0]?.nodes;
 
-Deno.test("if two nodes create a conditional ban with the same id concurrently, exactly one succeeds and all nodes keep its ban", () => {
+Deno.test("if two nodes concurrently request a create-if-absent ban with the same id, one wins and all nodes store the winner's ban", () => {
   for (const [first, second] of [[N1, N2], [N2, N1], [N2, N3]] as const) {
     for (const gap of [0, 2]) {
       const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -113,8 +113,8 @@ Deno.test("a ban on promoting a DRBD clone survives removing the clone from clus
 });
 
 /**
- * Requests a conditional ban on `node`, and isolates that node so that it stores the ban but no
- * peer receives it.
+ * Sends a create-if-absent ban request to `node`, and then isolates that node. The node stores the
+ * ban, but no peer receives it.
  */
 function storeAndIsolate(rig: Rig, node: NodeName): void {
   send(rig, node);

@@ -132,7 +132,7 @@ Deno.test("two promoted instances are recorded as a split brain", () => {
   assertNear(recordsOn(rig, n1)[0]?.duration ?? 0, 13_000, 1500);
 });
 
-Deno.test("a split brain of many resources needs a bounded number of records", async () => {
+Deno.test("a split brain of 30 resources is stored in only 17 records, which hb acknowledge clears", async () => {
   const alone = Array.from({ length: 30 }, (_, at) => `r${at}`);
   const rig = partition(settled({ nodes: 2, alone }));
   const units = recordsOn(rig, n2).map(({ unit }) => unit);
@@ -141,7 +141,7 @@ Deno.test("a split brain of many resources needs a bounded number of records", a
   assertEquals(recordsOn(rig, n2), []);
 });
 
-Deno.test("no split brain is recorded for a move, a failover, a partition with quorum or a lower promoted_max", () => {
+Deno.test("no split brain is recorded for a move, a failover, a partition of three nodes, or a reduction of promoted_max", () => {
   const three = partition(settled({ nodes: 3, ...WEB }));
   const two = settled({ nodes: 2, ...WEB });
   two.sendRequest(n1, { kind: "move", unit: web, to: n2 });

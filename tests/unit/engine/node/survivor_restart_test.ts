@@ -113,7 +113,7 @@ Deno.test("a restarted daemon hands its resources over if the peer's heartbeats 
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("a daemon restart just after a one-way link failure or an isolation still leads to a failover without a split brain", () => {
+Deno.test("failover causes no split brain if the active node's daemon restarts just after a one-way link failure or its isolation", () => {
   for (const isIsolated of [false, true]) {
     for (const delay of [0, 500, 1000, 1300]) {
       const rig = pair(SETUPS[isIsolated ? "a ping node" : "no safeguards"]!);

@@ -65,8 +65,10 @@ const withNodes = (
 });
 
 /**
- * Asserts that the simulation of `input` has the same plan as the daemon computes from `known`, and
- * returns the number of actions.
+ * Asserts that `hb simulate` and the daemon compute the same plan. Returns the number of actions in
+ * it.
+ * @param input the cluster state for the simulation.
+ * @param known the cluster state for the daemon's planner.
  */
 function assertSamePlan(input: ScheduleInput, known = input): number {
   const simulation = simulated(input);
@@ -143,7 +145,7 @@ Deno.test("the simulation matches the daemon's plan with failures, resources act
   );
 });
 
-Deno.test("the simulation matches the daemon's plan if an ordering constraint depends on an action that is not in the plan", () => {
+Deno.test("hb simulate matches the daemon's plan if an order constraint refers to an action outside the plan", () => {
   assert(assertSamePlan(randomCluster(253788772)!) > 0);
 });
 

@@ -44,7 +44,7 @@ Deno.test("Nagios reports a warning for an unreachable peer while the service ru
   );
 });
 
-Deno.test("a resource that failed on two nodes counts as a split brain only if it was started there, not if only probes failed", () => {
+Deno.test("a resource that is failed on two nodes is reported as a split brain if it was started on both, but not after failed probes alone", () => {
   const says = (...actions: readonly ("start" | "probe" | "stop")[]) => {
     const history = actions.map((action) =>
       operationEntry({ action, status: 1, meaning: "error" })

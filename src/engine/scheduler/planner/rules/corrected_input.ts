@@ -61,9 +61,11 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
   actions.filter(({ task, inPlan }) => task === "start" && inPlan);
 
 /**
- * Returns a location constraint that keeps the promoted role on its current node while the
- * replacement instance cannot be promoted. Returns no constraint if the demote has already begun,
- * because the new promotion then waits only for that demote to finish.
+ * Returns a location constraint that keeps the promoted role on its current node. It is needed if
+ * the plan demotes this instance in favour of one that cannot be promoted yet.
+ *
+ * Returns no constraint if the demotion has already begun. The other instance then only waits for
+ * it to finish.
  */
 function promotedRolePinOf(
   { resource, node, task, inPlan }: GraphAction,

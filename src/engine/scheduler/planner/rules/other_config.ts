@@ -53,8 +53,9 @@ export const startsBlockedByOutdatedConfig = (
   );
 
 /**
- * Whether the node can be expected to probe its resources. A node whose cluster.toml differs from
- * the DC's may never do so, but one that is joining and has not sent a report yet is assumed to.
+ * Whether the node can be expected to probe its resources. This requires that it has the same
+ * cluster.toml as the DC. A joining node that has not sent a report yet is assumed to have the same
+ * file.
  */
 export const isExpectedToProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);

@@ -19,8 +19,8 @@ interface Probe {
   readonly resource: ResourceId;
   readonly node: NodeName;
   /**
-   * True if dependent resources on all nodes must wait for this probe. False if only those on the
-   * probed node must wait.
+   * True if the resource's dependents on every node must wait for this probe before they stop.
+   * False if only the dependents on the probed node must wait.
    */
   readonly affectsAllNodes: boolean;
 }
