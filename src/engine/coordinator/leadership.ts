@@ -292,7 +292,8 @@ export class Leadership {
       const leads = this.mutualPeers().find(({ name }) => name === this.coordinator)?.keepalive
         .leads;
       this.#members = leads?.members ?? [];
-      // Use the DC's member list without this node, whether or not the DC already lists it.
+      // Remove this node from the DC's member list. `presentVotes` always adds this node's own
+      // vote, even if the DC does not list it yet.
       const others = this.#members.filter((name) => name !== this.self);
       return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
     }
