@@ -54,9 +54,9 @@ export const recordByNameSchema = <Value, Name extends string = string>(
   );
 
 /**
- * The field schemas that differ between network messages and the saved state. They are strict for a
- * peer's message, which is rejected if it is invalid. They are lenient for the saved state, to
- * recover as much of it as possible.
+ * The schemas of the fields that are validated differently in network messages and in the saved
+ * state. For messages they are strict, so that an invalid message is rejected. For the saved state
+ * they are lenient, so that as much as possible is recovered.
  */
 export interface FieldSchemas {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;

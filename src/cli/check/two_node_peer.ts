@@ -1,6 +1,6 @@
 /**
- * Warns if the checked file's split-brain guarantees do not hold yet, because a node of the running
- * cluster still uses the earlier two-node configuration.
+ * Warns if a node of the running cluster still uses an earlier two-node configuration. Until that
+ * node has the new configuration, the split-brain guarantees that `hb check` prints do not hold.
  */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { isTwoNodeCluster } from "../../model/mod.ts";

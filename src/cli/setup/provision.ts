@@ -160,8 +160,8 @@ async function needsExecutable(host: SetupHost): Promise<boolean> {
 }
 
 /**
- * Returns the text of the keys file for all hosts: `supplied`, or else a file that an interrupted
- * setup left on the hosts, or else a new key.
+ * Returns the text of the keys file to install on all hosts. It uses `supplied` if given. Otherwise
+ * it reuses a keys file that an interrupted setup left on the hosts, or generates a new key.
  */
 export async function chooseClusterKeys(
   hosts: readonly SetupHost[],

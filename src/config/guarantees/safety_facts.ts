@@ -21,7 +21,10 @@ export interface ConfigSafetyProperties {
   /** The total number of votes, including the arbiter's. */
   readonly votes: number;
   readonly arbiter: boolean;
-  /** True if the loss of some node leaves a quorum only with the arbiter's vote. */
+  /**
+   * True if there is a node after whose loss the remaining nodes need the arbiter's vote for
+   * quorum.
+   */
   readonly needsArbiter: boolean;
   /**
    * True for two nodes with one vote each, of which the survivor keeps quorum (corosync's
@@ -42,8 +45,8 @@ export interface ConfigSafetyProperties {
   /** True if a node that loses quorum resets itself immediately, without waiting for its stops. */
   readonly panics: boolean;
   /**
-   * The first node whose loss leaves no quorum, and the number of votes that remain. Null if there
-   * is no such node.
+   * The first node without which the others have no quorum, and the number of votes that the others
+   * have. Null if quorum survives the loss of any one node.
    */
   readonly indispensable: { readonly node: NodeName; readonly left: number } | null;
   /**
@@ -57,13 +60,17 @@ export interface ConfigSafetyProperties {
   /** True if the watchdog resets the node before the takeover even if the hung daemon is killed. */
   readonly watchdogInTimeAfterKill: boolean;
   /**
-   * The watchdog timeout must be less than this to reset a hung node before its peers take over. It
-   * is deadtime minus keepalive, because the last heartbeat can be one interval old.
+   * The upper limit for the watchdog timeout. With a shorter timeout, a hung node is reset before
+   * its peers take over. The limit is deadtime minus keepalive, because the node's last heartbeat
+   * may be one interval old when it hangs.
    */
   readonly latestWatchdog: Millis;
   readonly waitForAll: boolean;
   readonly deadtime: Millis;
-  /** The first resource whose stop has `on_fail = "ignore"`, or null. */
+  /**
+   * The name of the first resource that ignores a failed stop (`on_fail = "ignore"`), or null if
+   * there is none.
+   */
   readonly ignoresStop: string | null;
 }
 
@@ -83,8 +90,8 @@ export type FencingEffectiveness =
   | { readonly kind: "none"; readonly why: string; readonly remedy: string };
 
 /**
- * How fencing is confirmed. A cluster is rated by the weakest method that any of its nodes relies
- * on.
+ * The method that confirms that a node has been fenced. The cluster's guarantees depend on the
+ * least reliable method that any node uses.
  */
 export type FenceConfirmationMethod = "device" | "operator" | "sbd" | "watchdog";
 

@@ -182,9 +182,8 @@ export function tableReader<S extends TableSchema>(
     const values = Object.entries(schema).map(([key, field]) => {
       const entry = tree.entries.get(key);
       if (entry !== undefined) return [key, field.read(entry.value, { what: key, problems })];
-      // The table has an unknown key that is probably a misspelling of this one, and that has
-      // already been reported. Treat this key as invalid, so that its default causes no further
-      // errors.
+      // This key is absent, but an unknown key that looks like a misspelling of it was already
+      // reported. Treat it as invalid, because its default value could cause further errors.
       if (meant.has(key)) return [key, undefined];
       if ("value" in field.absent) return [key, field.absent.value];
       problems.error(tree.at, `Cannot use ${title}: ${key} is missing; add ${field.absent.add}`);

@@ -156,8 +156,8 @@ export class AgentTraitsCache {
     if (outcome === null) return this.#use(name, await readScript(resource, host));
     const metadata = metadataFromOutcome(resource.agent, outcome);
     if (!metadata.ok) {
-      // If an OCF agent exits without printing meta-data, it gets the default timeouts rather than
-      // the long provisional ones.
+      // An OCF agent that exits without valid meta-data gets hb's default timeouts. Other failures
+      // get long provisional timeouts until a query succeeds.
       const hasNone = outcome.kind === "exited" && resource.agent.class === "ocf";
       return this.#fallBack(name, metadata.problem, !hasNone);
     }

@@ -61,9 +61,9 @@ export class Reloader {
   }
 
   /**
-   * Reloads cluster.toml for a cluster-wide configuration change. Unlike SIGHUP, it never switches
-   * to a new executable, because all nodes would upgrade at once. A failure is not shown in the
-   * status, because the caller restores the previous file.
+   * Reloads cluster.toml for a cluster-wide configuration change. Unlike a reload by SIGHUP, it
+   * never switches to a new hb executable. That would upgrade all nodes at the same time. A failure
+   * is not shown in the status, because the caller restores the previous file.
    */
   apply(): Promise<string | null> {
     return this.#enqueue(() => this.#run({ mayUpgrade: false }));
@@ -116,8 +116,8 @@ export class Reloader {
   async #load(): Promise<string | null> {
     const { config: path, node } = this.options;
     const files = await readClusterFiles(path, node, "reload");
-    // Loading is a separate task in the work queue, so that a heartbeat can be sent between parsing
-    // a large file and applying it.
+    // Apply the configuration in a separate task of the work queue. Parsing a large file is slow,
+    // and this lets a heartbeat be sent in between.
     if (files.ok) {
       const problem = await workQueue.run("change", () => this.target.load(files.value));
       if (problem === null) this.#loaded = files.value.config;

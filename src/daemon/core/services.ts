@@ -148,8 +148,8 @@ export class DaemonServices {
   }
 
   /**
-   * Applies a new configuration to all services except the arbiter client. That client is
-   * configured separately, because during a change it must serve both the old and the new
+   * Applies a new configuration to all services except the arbiter client. The arbiter client is
+   * configured separately. During a configuration change, it must work for both the old and the new
    * configuration.
    */
   configure(config: ClusterConfig): void {

@@ -184,8 +184,8 @@ function sentBy(senders: readonly string[]): readonly BpfInstruction[] {
 type SocketOption = readonly [level: number, option: number, value: Bytes];
 
 /**
- * The options that join an IPv4 group (ip(7)). They exclude this host's own datagrams and the
- * groups that other programs have joined.
+ * Returns the socket options that join an IPv4 multicast group (ip(7)). With them, the socket
+ * receives neither this host's own datagrams nor those for groups that other programs have joined.
  */
 function ipv4Group(group: number, ttl: number, at: NetworkInterface): readonly SocketOption[] {
   // Build a `struct ip_mreqn`.

@@ -175,8 +175,8 @@ export class Executor {
   }
 
   /**
-   * Reports an action that the DC has ordered as finished without executing it, so that the DC
-   * plans again.
+   * Declines an action that the DC has ordered. The action is not executed, but is reported as
+   * finished so that the DC plans again.
    */
   decline(id: ResourceId, instruction: OrderId): void {
     const record = this.#records.get(id);
@@ -383,7 +383,10 @@ export class Executor {
     this.#workload.submit(operation);
   }
 
-  /** Runs an operation for the health checks, concurrently with the resource's own operation. */
+  /**
+   * Runs a health check's operation and returns its id. It may run at the same time as the
+   * resource's own operation.
+   */
   #runForHealthCheck(operation: Operation): number {
     this.#effects.push({ kind: "runAgent", operation });
     return operation.id;
@@ -488,7 +491,7 @@ export class Executor {
     if (record.next !== null) {
       const next = record.next;
       record.next = null;
-      // Run the queued action only if the resource still has a definition. It has none if it was
+      // Skip the queued action if the resource no longer has a definition. That happens if it was
       // removed from the configuration and has just stopped.
       if ((record.config ?? record.runningAs) !== null) return this.#execute(record, next);
     }

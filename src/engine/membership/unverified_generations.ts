@@ -12,8 +12,8 @@ interface UnverifiedGeneration {
   readonly direct: boolean;
   readonly lastReceivedAt: Instant;
   /**
-   * The time at which this generation was found to be running while another generation of the same
-   * node was alive. That suggests two hosts with one name. Null if it has not happened.
+   * When this daemon generation was found running while another generation of the same node was
+   * alive. That suggests that two hosts use the same node name. Null if no such overlap was seen.
    */
   readonly duplicateSince: Instant | null;
   /**
@@ -52,8 +52,8 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Records that this generation proved to be running while another generation of the same node is
-   * alive.
+   * Records that two daemon generations of one node are running at the same time. `generation` is
+   * the one that is not trusted yet.
    */
   noteDuplicate(node: NodeName, generation: number, now: Instant): void {
     this.#change(

@@ -45,8 +45,9 @@ export type NodeVote = TransactionVote & { readonly node: NodeName };
 
 export interface PaxosRoundResult {
   /**
-   * "unknown" means that the round was aborted after the revision was accepted, so a later round
-   * may still commit it. "validated" is the success of a `checkOnly` round.
+   * The result of the Paxos round. "unknown" means that the round was aborted after the new
+   * cluster.toml was accepted, so a later round may still commit it. "validated" means that a dry
+   * run succeeded.
    */
   readonly state: "committed" | "validated" | "refused" | "conflict" | "unknown";
   readonly why: string;
@@ -61,8 +62,8 @@ export interface PaxosRound {
    */
   readonly entry: RevisionEntry | null;
   /**
-   * If true, the round ends without a commit as soon as all online nodes have validated the
-   * revision.
+   * If true, the Paxos round is a dry run. It ends without a commit once all online nodes have
+   * validated the new cluster.toml.
    */
   readonly checkOnly?: boolean;
   readonly withoutQuorum?: boolean;

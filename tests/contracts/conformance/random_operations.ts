@@ -77,8 +77,10 @@ export function randomFailCounts(
 }
 
 /**
- * Values for `op-digest`: Pacemaker's digest of an operation without parameters, its digest of a
- * recurring operation with a 20 s timeout, and a digest that matches neither.
+ * The values of `op-digest` in a generated history:
+ * - `once`: Pacemaker's digest of an operation without parameters;
+ * - `recurring`: its digest of a recurring operation with a 20 s timeout;
+ * - `other`: a digest that matches neither.
  */
 const DIGESTS = {
   once: "f2317cad3d54cec5d7d7aa7d0bf35cf8",

@@ -23,7 +23,7 @@ export class ArbiterStore {
 
   /**
    * The node that holds the arbiter's vote, or null if none does. If the nodes use several etcd
-   * keys for the vote, this is the holder of the first key that has one.
+   * keys for the vote, the first key that is held counts.
    */
   get holder(): string | null {
     return [...this.#votes.values()].find(({ holder }) => holder !== null)?.holder ?? null;

@@ -230,9 +230,10 @@ const pairsOf = (
   );
 
 /**
- * Returns the configuration with a random one of `kinds` applied to each resource: "address" makes
- * it a virtual IP, "overlap" lets it run on two nodes while it moves, and "plain" leaves it
- * unchanged.
+ * Returns the configuration with a random change from `kinds` applied to each resource:
+ * - "address" makes the resource a virtual IP;
+ * - "overlap" lets it run on both nodes during a move;
+ * - "plain" leaves it unchanged.
  */
 export function withOverlaps(
   config: ClusterConfig,

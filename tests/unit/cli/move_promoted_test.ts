@@ -36,7 +36,7 @@ const roleChanges = (rig: Rig): readonly string[] =>
     )
   );
 
-Deno.test("hb move without a node promotes the instance with the next best score", async () => {
+Deno.test("hb move without a target node promotes the clone instance with the next best promotion score", async () => {
   const rig = cluster("10", "5", "10");
   assertMatch(await hb(rig, n1, "move dbs"), /^\[0\] dbs .* on n3/);
   rig.run(3000);

@@ -54,7 +54,7 @@ function logOf(agent = "ocf:test:db") {
       .map(({ level, text }) => level + text.slice(text.indexOf(":")));
 }
 
-Deno.test("a successful monitor logs each agent warning once an hour, and a failed monitor logs all agent output", () => {
+Deno.test("an agent's warning is logged once an hour while its monitor succeeds, but all output is logged if the monitor fails", () => {
   const run = logOf();
   const output = (lag: number): string => `INFO: checking\nplain\nWARNING: lag ${lag}`;
   assertEquals(run("monitor", 0, output(1)), ["warning: lag 1"]);
@@ -76,7 +76,7 @@ Deno.test("exceeding the rate limit for agent output is reported once, and monit
   assertEquals(run("stop", 0, "done", 5), ["info: done"]);
 });
 
-Deno.test("built-in agents log no output for a probe, and log the output of a successful start as a warning", () => {
+Deno.test("the output of a built-in agent is not logged for a probe, but is logged as a warning for a successful start", () => {
   assertEquals(logOf("systemd:db")("probe", 0, "ActiveState=active"), []);
   assertEquals(logOf("hb:vip")("probe", 7, "not assigned"), []);
   assertEquals(logOf("hb:vip")("start", 0, "no route"), ["warning: no route"]);

@@ -86,8 +86,9 @@ export function acceptBan(
   }
   if (validateOnly) return ok(settings);
   const current = existing === undefined || isBanLiftedFor(existing, self) ? null : existing;
-  // Refuse unless the ban has the scope that the client expects. The new scope is accepted too,
-  // because a client repeats a request if it does not know whether the first attempt succeeded.
+  // Refuse the request if the existing ban differs from the one that the client means to replace.
+  // Accept it if the existing ban already equals the requested one. A client repeats a request if
+  // it does not know whether the first attempt succeeded.
   if (
     replaces !== undefined && !haveSameBanScope(current, replaces) &&
     !haveSameBanScope(current, scope)

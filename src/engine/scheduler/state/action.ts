@@ -26,13 +26,14 @@ export class GraphAction {
   /** The action was selected for the plan. */
   inPlan = false;
   /**
-   * True if hb's planner added the action after the scheduler ran, for example to stop an extra
-   * copy after a split brain.
+   * True if the action was added after the Pacemaker-compatible scheduler had run. An example is
+   * the stop of a duplicate resource after a split brain.
    */
   added = false;
   /**
-   * True for the stop on the source node of a live migration that has already reached its target (a
-   * dangling migration). Such a stop does not imply a start.
+   * True if this action stops a resource on the source node of a live migration that has already
+   * reached its target. Pacemaker calls that a dangling migration. No start needs to follow such a
+   * stop.
    */
   dangling = false;
   /**

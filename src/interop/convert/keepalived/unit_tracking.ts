@@ -48,8 +48,9 @@ const tracksPrimary = ({ host, statement }: VrrpInstance): boolean =>
     ?.some(({ keyword }) => keyword === "dont_track_primary");
 
 /**
- * Writes a location rule that bans nodes whose interface has no carrier. Otherwise an unplugged
- * node would consider its peers dead and start the virtual IP.
+ * Writes a location rule that bans the virtual IP from nodes whose interface has no carrier.
+ * Without the rule, a node with an unplugged cable would consider its peers dead and start the
+ * virtual IP.
  */
 export function writeNoCarrierBanRule(
   { routers }: VrrpUnit,

@@ -146,7 +146,7 @@ Deno.test("/active returns 503 as soon as a group member is stopping", async () 
   assertEquals(await statusOf(stopping, "/active/web"), 503);
 });
 
-Deno.test("/active returns 503 while only part of the group is started", async () => {
+Deno.test("the HTTP endpoint /active returns 503 while only some members of the group are started", async () => {
   const half = statusDocumentOf({
     units: [
       unitViewOf([
@@ -158,7 +158,7 @@ Deno.test("/active returns 503 while only part of the group is started", async (
   assertEquals(await statusOf(half, "/active/web"), 503);
 });
 
-Deno.test("/standby returns 200 only on a healthy node that does not run the group", async () => {
+Deno.test("the HTTP endpoint /standby returns 200 only on a healthy node that is not running the group", async () => {
   assertEquals(await statusOf(activeOnPeer, "/standby"), 200);
   assertEquals(await statusOf(activeOnPeer, "/standby/web"), 200);
   assertEquals(await statusOf(healthyCluster, "/standby/web"), 503);

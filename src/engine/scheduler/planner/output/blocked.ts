@@ -67,8 +67,8 @@ export function blockedUnits(
 }
 
 /**
- * The block reason for a resource that cannot be stopped because its node does not accept actions
- * at present.
+ * Builds the reason for a blocked resource that cannot be stopped yet, because its node currently
+ * accepts no actions.
  */
 const outOfReach = (resource: string, node: string): BlockReason => ({
   reason: { kind: "outOfReach", resource, node },
@@ -180,8 +180,8 @@ const notProbed = (
   );
 
 /**
- * Returns a temporary block reason if one of the unit's actions waits for a running operation. hb
- * plans again when that operation ends.
+ * Given the planned actions that wait for a running operation, returns a temporary reason why their
+ * resource is blocked. hb plans again when that operation ends.
  */
 const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockReason[] => {
   if (first === undefined) return [];
