@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { applyPatch, FUTURE_PATCHES } from "./future_version.ts";
 
-Deno.test("every future-version patch matches the current sources exactly once", () => {
+Deno.test("every patch that simulates a future hb version matches exactly one place in the current sources", () => {
   const texts = new Map<string, string>();
   const unmatched = FUTURE_PATCHES.filter((patch) => {
     const { file } = patch;

@@ -73,9 +73,9 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
 }
 
 /**
- * Derives the guarantee for one fault. Storage fencing only revokes disk access and leaves the node
- * running. A cluster that uses it may therefore get no better guarantee than a cluster without
- * fencing.
+ * Derives the guarantee for one kind of fault. A cluster with storage fencing may get the same
+ * guarantee as one without fencing, because storage fencing only revokes disk access and leaves the
+ * node running.
  */
 function judge(
   fault: Fault,

@@ -110,8 +110,8 @@ export class Coordinator {
   }
 
   /**
-   * The units that cannot start or move. A unit is omitted if the cause is expected to clear by
-   * itself.
+   * The resources, groups and clones that cannot start or move. Those whose problem is expected to
+   * clear by itself are left out at first.
    */
   get blocked(): readonly BlockedUnit[] {
     return this.#blocked;

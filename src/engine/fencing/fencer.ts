@@ -53,7 +53,9 @@ export class Fencer {
     for (const result of this.#calls.confirm(node, report)) this.#take(result);
   }
 
-  /** Fails the calls of a node that is no longer a member. */
+  /**
+   * Marks as failed all fence device calls that were assigned to a node that has left the cluster.
+   */
   drop(node: NodeName): void {
     for (const result of this.#calls.drop(node)) this.#take(result);
   }
@@ -91,8 +93,8 @@ export class Fencer {
   }
 
   /**
-   * The time at which the fencer's `want` method must be called again, even if its inputs have not
-   * changed.
+   * The time of the next fencing timeout or retry. The DC must call `want` again at that time, even
+   * if nothing else has changed.
    */
   deadline(): Instant {
     const targets = [...this.#targets.values()];

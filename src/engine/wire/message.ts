@@ -36,9 +36,12 @@ export const NODE_GENERATION_SCHEMA = v.object({ node, generation: GENERATION_SC
 export interface NodeGeneration extends Infer<typeof NODE_GENERATION_SCHEMA> {}
 
 /**
- * The sender's lifecycle phase. A `starting` node waits for its peers, a `ready` node may become
- * DC, and `left` marks a generation's final heartbeat. `releasing` (stopping all resources) is
- * spelled `lettingGo` on the wire, for compatibility.
+ * The sender's lifecycle phase:
+ * - `starting`: it waits for its peers.
+ * - `ready`: it may become DC.
+ * - `releasing`: it is stopping all resources. For compatibility, this is sent as `lettingGo`.
+ * - `leaving`: it is shutting down.
+ * - `left`: this is the daemon's last heartbeat.
  */
 const PHASE = v.pipe(
   v.picklist(["starting", "ready", "lettingGo", "leaving", "left"]),
@@ -58,11 +61,11 @@ const PEER_ECHO = v.object({
    * not renew that daemon's lease, and is used only to detect replayed messages.
    */
   alive: v.boolean(),
-  /** Whether the sender receives that node's datagrams directly, without a relay. */
+  /** True if the acknowledged node's datagrams reach the sender directly, without a relay. */
   direct: v.boolean(),
   /**
-   * Whether two hosts have sent under this node name and generation, as after the cloning of a
-   * virtual machine.
+   * True if the sender has received messages from two hosts with the same node name and generation.
+   * This happens if a running virtual machine is cloned.
    */
   twins: v.boolean(),
 });
@@ -106,7 +109,10 @@ const duration = v.pipe(v.number(), v.minValue(0));
 const HEARTBEAT = v.object({
   kind: v.literal("keepalive"),
   phase: PHASE,
-  /** The latest epoch that this generation of the sender has accepted, or null. */
+  /**
+   * The latest epoch that the sender has accepted since its daemon started, or null if there is
+   * none.
+   */
   epoch: v.nullable(EPOCH_SCHEMA),
   /** The DC that the sender follows, which may be itself. Null if it follows none. */
   coordinator: v.nullable(node),
@@ -154,8 +160,8 @@ const HEARTBEAT = v.object({
   /** True if the sender cannot install the latest configuration revision. Absent otherwise. */
   lacksRevision: v.optional(v.boolean()),
   /**
-   * True if the sender, a node of a two-node cluster, receives neither heartbeats nor ping replies.
-   * The sender thereby promises not to claim quorum alone for one deadtime.
+   * Used in two-node clusters. True if the sender receives neither heartbeats nor ping replies. By
+   * setting it, the sender promises not to claim quorum alone for the next deadtime.
    */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb version and protocol levels. */
@@ -197,7 +203,10 @@ const BLOCKED = v.object({
 });
 export interface BlockedUnit extends Infer<typeof BLOCKED> {}
 
-/** The sender's report, as a delta from version `base`. If `base` is 0, it is the full report. */
+/**
+ * A message with the sender's report. It contains only the changes since the report version in the
+ * field `base`. If `base` is 0, it contains the full report.
+ */
 const REPORT = v.object({
   kind: v.literal("report"),
   base: WHOLE_NUMBER_SCHEMA,
@@ -208,7 +217,10 @@ const REPORT = v.object({
      * marks a deleted attribute.
      */
     attributes: recordByNameSchema(v.nullable(BOUNDED_TEXT_SCHEMA)),
-    /** Null if unchanged since `base`, because the fencing report is long and seldom changes. */
+    /**
+     * The fencing part of the report, or null if it has not changed since the report that this
+     * delta is based on. It is long and seldom changes.
+     */
     fencing: v.nullable(NODE_REPORT_SCHEMA.entries.fencing),
   }),
   /** Resources that are no longer in the report. */
@@ -229,8 +241,8 @@ const ORDER = v.object({
   resource: nameSchema<ResourceId>(),
   action: DISPATCHED_ACTION_NAME_SCHEMA,
   /**
-   * The values that OCF agents receive as `OCF_RESKEY_CRM_meta_NAME`, usually none. For a
-   * notification they list all affected resources and nodes.
+   * Extra values for the OCF agent, which receives each as the variable `OCF_RESKEY_CRM_meta_NAME`.
+   * Usually there are none. For a clone notification, they list all affected resources and nodes.
    */
   meta: recordByNameSchema(v.pipe(v.string(), v.maxLength(MAX_RESOURCE_INSTANCES * 100))),
 });
@@ -291,8 +303,8 @@ const WANT = v.object({
   /** The sequence numbers of the lost datagrams. If empty, the full report is requested. */
   lost: v.optional(v.pipe(v.array(WHOLE_NUMBER_SCHEMA), v.maxLength(MAX_RESEND_SEQS)), []),
   /**
-   * Requests an immediate heartbeat instead of the report. An older hb ignores this field and sends
-   * its report.
+   * If true, the receiver should send a heartbeat at once instead of its report. Older hb versions
+   * ignore this field and send the report.
    */
   heartbeat: v.optional(v.boolean()),
   /**

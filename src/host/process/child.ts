@@ -234,8 +234,9 @@ class Reaper {
 const reaper = new Reaper();
 
 /**
- * Reaps the children that this process had before `reexec`, which would otherwise remain zombies. A
- * kernel without CONFIG_PROC_CHILDREN does not list them (proc(5)).
+ * Reaps the child processes that the daemon started before it re-executed itself. Otherwise they
+ * would remain zombies. This needs a kernel with CONFIG_PROC_CHILDREN, which lists them in /proc
+ * (proc(5)).
  */
 export function reapInheritedChildren(): void {
   const text = readTextSync("/proc/thread-self/children");

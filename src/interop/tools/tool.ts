@@ -103,8 +103,9 @@ export interface ToolCall extends ToolDependencies {
 }
 
 /**
- * A tool's result: an exit status, or a request that the caller run hb commands or edit the
- * configuration. A tool returns such a request before it has printed or changed anything.
+ * The result of a Pacemaker-compatible command. It is an exit status, or work for the caller to do:
+ * hb commands to run, or a configuration edit to apply. A command that returns work must not have
+ * printed or changed anything yet.
  */
 export type ToolOutcome = number | HbCommands | ConfigEditRequest;
 export type Tool = (call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;

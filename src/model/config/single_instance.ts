@@ -1,4 +1,7 @@
-/** Selects the resources for which hb looks for copies that run outside of its control. */
+/**
+ * Lists the resources that must run on only one node. hb checks whether any of them also runs
+ * outside of its control.
+ */
 import { type ClusterConfig, isWitness } from "./cluster.ts";
 import type { NodeName, ResourceId } from "../names.ts";
 import { unitsOf } from "./unit.ts";

@@ -38,8 +38,8 @@ export const isKnownToRunNoResources = ({ stopEvidence, witness }: NodeView): bo
   stopEvidence === "fenced" || (stopEvidence === "neverEligible" && !witness);
 
 /**
- * Returns a message that names the unreachable nodes which may still run resources in their own
- * partition. Null if there are none, or if a majority, fencing or an arbiter rules that out.
+ * Returns a message about unreachable nodes that may still be running resources. Returns null if
+ * there are no such nodes, or if a majority, fencing or an arbiter protects the cluster.
  */
 export function describePossibleSplitBrain(
   { nodes, quorum, fencing, arbiter }: Snapshot,

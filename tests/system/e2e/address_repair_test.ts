@@ -63,54 +63,58 @@ scenario(
   },
 );
 
-scenario("a virtual IP waits for the carrier and the host's address, and stays secondary", {
-  nodes: 1,
-  cluster: { groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS }] },
-}, async (lab) => {
-  const n1 = lab.node(1);
-  const [cable] = n1.cables;
-  const own = `${cable?.address}/24 dev eth0`;
-  const addresses = () => n1.shell("ip -4 -o address show eth0");
-  const shows = (pattern: RegExp) =>
-    until(
-      `eth0 has ${pattern}`,
-      EVENTUAL_TIMEOUT_MS,
-      async () => pattern.test(await addresses()),
-      addresses,
-    );
-  const waits = (why: string) =>
-    until(
-      why,
-      EVENTUAL_TIMEOUT_MS,
-      async () => (await Deno.readTextFile(n1.logFile)).includes(why),
-    );
-  const secondary = new RegExp(`${SERVICE_ADDRESS}/24 .* secondary`);
-  const promotion = "/proc/sys/net/ipv4/conf/eth0/promote_secondaries";
-  await n1.shell(`echo 0 | tee ${promotion} ${promotion.replace("eth0", "all")}`);
+scenario(
+  "a virtual IP is added only once the interface has a carrier and the host's own address, and it stays a secondary address",
+  {
+    nodes: 1,
+    cluster: { groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS }] },
+  },
+  async (lab) => {
+    const n1 = lab.node(1);
+    const [cable] = n1.cables;
+    const own = `${cable?.address}/24 dev eth0`;
+    const addresses = () => n1.shell("ip -4 -o address show eth0");
+    const shows = (pattern: RegExp) =>
+      until(
+        `eth0 has ${pattern}`,
+        EVENTUAL_TIMEOUT_MS,
+        async () => pattern.test(await addresses()),
+        addresses,
+      );
+    const waits = (why: string) =>
+      until(
+        why,
+        EVENTUAL_TIMEOUT_MS,
+        async () => (await Deno.readTextFile(n1.logFile)).includes(why),
+      );
+    const secondary = new RegExp(`${SERVICE_ADDRESS}/24 .* secondary`);
+    const promotion = "/proc/sys/net/ipv4/conf/eth0/promote_secondaries";
+    await n1.shell(`echo 0 | tee ${promotion} ${promotion.replace("eth0", "all")}`);
 
-  await cable?.unplug();
-  n1.start();
-  await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
-  await waits("Virtual IP waiting: eth0 has no carrier");
-  assertEquals((await addresses()).includes(SERVICE_ADDRESS), false);
-  await cable?.plug();
-  await shows(secondary);
+    await cable?.unplug();
+    n1.start();
+    await n1.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS);
+    await waits("Virtual IP waiting: eth0 has no carrier");
+    assertEquals((await addresses()).includes(SERVICE_ADDRESS), false);
+    await cable?.plug();
+    await shows(secondary);
 
-  await n1.shell("ip address flush dev eth0");
-  await waits("Virtual IP waiting: eth0 has lost the host's own address");
-  await pause(1500);
-  assertEquals(await addresses(), "");
-  await n1.shell(`ip address add ${own}`);
-  await shows(secondary);
+    await n1.shell("ip address flush dev eth0");
+    await waits("Virtual IP waiting: eth0 has lost the host's own address");
+    await pause(1500);
+    assertEquals(await addresses(), "");
+    await n1.shell(`ip address add ${own}`);
+    await shows(secondary);
 
-  // A DHCP lease expires and is granted again. The new lease must keep its lifetime.
-  await n1.shell(`echo 1 >${promotion}; ip address del ${own}; echo 0 >${promotion}
+    // A DHCP lease expires and is granted again. The new lease must keep its lifetime.
+    await n1.shell(`echo 1 >${promotion}; ip address del ${own}; echo 0 >${promotion}
     ip address add ${own} valid_lft 600 preferred_lft 600`);
-  await shows(secondary);
-  assertMatch(await addresses(), /^\d+: eth0 +inet 10\.77\.0\.1\/24 scope global dynamic/);
-  assertEquals(await n1.shell(`cat ${promotion}`), "0\n");
-  assertEquals((await n1.status())?.events.filter(({ event }) => event.kind === "failures"), []);
-});
+    await shows(secondary);
+    assertMatch(await addresses(), /^\d+: eth0 +inet 10\.77\.0\.1\/24 scope global dynamic/);
+    assertEquals(await n1.shell(`cat ${promotion}`), "0\n");
+    assertEquals((await n1.status())?.events.filter(({ event }) => event.kind === "failures"), []);
+  },
+);
 
 scenario("virtual IPs are restored on lo and on an interface that has no host address", {
   nodes: 1,

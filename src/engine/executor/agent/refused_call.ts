@@ -22,8 +22,9 @@ export interface RefusedToolCall extends Infer<typeof REFUSED_TOOL_CALL_SCHEMA> 
 const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
 
 /**
- * Describes a refused call for the log, with secrets redacted. @param secrets the secret values in
- * the resource's parameters.
+ * Describes, for the log, an agent's call of a Pacemaker command that hb refused. Secrets are
+ * redacted.
+ * @param secrets the secret values in the resource's parameters.
  */
 export function describeRefusedToolCall(
   { command, status, errors }: RefusedToolCall,

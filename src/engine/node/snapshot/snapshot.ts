@@ -159,7 +159,8 @@ export interface NodeView {
   /** The planner's node state, which is more detailed than `standing`. */
   readonly state: NodeState;
   /**
-   * The evidence that an offline node has stopped its resources, except those listed in `mayRun`.
+   * For an offline node, the evidence that its resources have stopped. It does not cover the
+   * resources in the field `mayRun`.
    */
   readonly stopEvidence?: StopEvidence;
   /** Resources that may still run on the node although it is offline. Absent if there are none. */
@@ -274,7 +275,10 @@ export interface NodeAttributes {
   readonly utilization: Readonly<Record<string, string>>;
 }
 
-/** This node's scheduling delays, and the resulting limit on concurrent agents. */
+/**
+ * How late this node's daemon has been running, and the resulting limit on the number of concurrent
+ * agents.
+ */
 export interface LoadThrottleView {
   /** The longest time by which the daemon's engine ran late in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
@@ -308,7 +312,10 @@ export interface UnitView extends DesiredState {
   readonly isGroup: boolean;
   /** Null if the unit is not a clone. */
   readonly clone: CloneView | null;
-  /** The nodes on which the unit, or an instance of it, is fully active (`isUnitFullyActive`). */
+  /**
+   * The nodes on which this resource or group, or an instance of this clone, is fully active. See
+   * `isUnitFullyActive`.
+   */
   readonly holders: readonly NodeName[];
   /** The first node in `holders`, as a convenience for scripts. Null if the unit is not active. */
   readonly holder: NodeName | null;

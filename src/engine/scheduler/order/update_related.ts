@@ -207,8 +207,9 @@ function updatePair(
 const stateOf = (action: GraphAction): number => ownActionFlags(action) | (action.pseudo ? 8 : 0);
 
 /**
- * Applies an asymmetrical ordering: if `first` is unrunnable, so is `then`, unless its resource is
- * already in the wanted state.
+ * Applies an asymmetrical ordering. If the action `first` is unrunnable, the action `then` becomes
+ * unrunnable too. The exception is an optional start or stop whose resource is already in that
+ * state.
  */
 function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: GraphAction): void {
   const { resource, task } = then;

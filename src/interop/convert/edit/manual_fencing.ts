@@ -1,8 +1,9 @@
 /**
- * Adds and removes placeholder fence devices. Setup guides create one fence device per node in
- * separate commands, but an active configuration needs a device for every node. A manual device is
- * the placeholder until the node gets its own. Until then, as in Pacemaker, a failover from that
- * node waits for an administrator.
+ * Adds and removes placeholder fence devices.
+ *
+ * Setup guides create the fence devices one node at a time, but hb requires a device for every
+ * node. So each node without a real device gets a manual one as a placeholder. As in Pacemaker, a
+ * failover from such a node waits for an administrator.
  */
 import { addManualFencing, nameOfNeededManualFenceDevice } from "../../../config/mod.ts";
 import {

@@ -84,8 +84,8 @@ function maxPauseAfter({ kind }: Event): Millis {
 }
 
 /**
- * How long an incident stays open after the DC has scheduled an action. The action may run on
- * another node, so the local history shows nothing until it ends.
+ * How long an incident stays open after the DC has scheduled an action. If the action runs on
+ * another node, the local event history has no entry until the action ends.
  */
 const REMOTE_ACTION_WAIT: Millis = 30_000;
 /**
@@ -116,8 +116,8 @@ export function narrateIncidents(
 }
 
 /**
- * Returns when the occurrence that an event reports began: the start of an operation, or a dead
- * peer's last heartbeat. For other events this is the event's own time.
+ * Returns the time at which an event really began. For a completed operation, that is its start.
+ * For a dead peer, it is the peer's last heartbeat. For any other event, it is the recorded time.
  */
 function beginOf({ wall, event }: RecordedEvent): WallTime {
   if (event.kind === "peerDead") return wall - (event.silent ?? 0);
@@ -386,8 +386,9 @@ const isStart = ({ event }: RecordedEvent): boolean =>
   event.kind === "operation" && event.good && event.action === "start";
 
 /**
- * Returns the incident's last successful start, whose time approximates the time of recovery.
- * Returns undefined if the DC has recorded the recovery itself, in a `serves` event.
+ * Returns the last successful start in the incident, as an estimate of when the service recovered.
+ * Returns undefined if no estimate is needed, because the DC recorded the recovery as a `serves`
+ * event.
  */
 const lastStart = (incident: readonly RecordedEvent[]): RecordedEvent | undefined =>
   incident.some(({ event }) => event.kind === "serves") ? undefined : incident.findLast(isStart);

@@ -89,7 +89,7 @@ Deno.test("retry_failed = false, on_fail and a ban each prevent retries", () => 
   }
 });
 
-Deno.test("a failed stop still blocks the resource after failure_timeout and after a change of its definition", () => {
+Deno.test("a resource whose stop failed stays blocked, even after failure_timeout expires or its definition changes", () => {
   const shape = { ...LONE, defaults: ['failure_timeout = "5s"'] };
   const rig = failOn(new ServiceRig(shape).boot(), [n1], "stop", MISSING);
   rig.sendRequest(n1, { kind: "standby", node: n1, on: true });

@@ -48,7 +48,7 @@ function lost(
 const unknown = ({ remarks }: ConversionResult) =>
   remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
-Deno.test("hb convert cites every line of the sample Heartbeat configurations, either in cluster.toml or in a conversion message", () => {
+Deno.test("hb convert mentions every line of the sample Heartbeat files, in the generated cluster.toml or in a message", () => {
   assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);
 });
 

@@ -39,7 +39,7 @@ export function withOverlappingMoves(
 }
 
 /**
- * How a unit's actions must be reordered, so that its `overlap` resources start on the new node
+ * The changes to a planned move that let resources with `overlap = true` start on the new node
  * before they stop on the old one.
  */
 interface Changes {
@@ -221,8 +221,8 @@ function stopOf(
 }
 
 /**
- * Whether an operation that changes the state of one of the unit's members is pending on any node.
- * The plan after it may contain another start.
+ * True if any node has a pending operation that changes the state of this resource, or of a member
+ * of this group. Once that operation ends, the next plan may contain another start.
  */
 const isChanging = ({ members }: Unit, { nodes }: ScheduleInput): boolean =>
   nodes.some((node) => members.some((member) => resourceStatusOn(node, member).changing));

@@ -38,8 +38,8 @@ export function* runSchedulerAvoidingUnreadyNodes(
 ): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
   const plain = yield* runSchedulerInStages(live, true);
   if (input.nodes.every((node) => nodeReadinessComparisonKey(node) === "")) return [live, plain];
-  // Do not ban nodes for units that an administrator has moved to a specific node. When the move
-  // was accepted, that node was either ready or the administrator forced the move.
+  // Skip resources that an administrator has moved to a specific node. hb accepted that move
+  // because the node was ready, or because the administrator forced it.
   const directed = withColocatedResources(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
@@ -109,8 +109,10 @@ const stays = ({ assignedTo, runningOn }: Primitive): boolean =>
   assignedTo !== null && runningOn.includes(assignedTo);
 
 /**
- * Compares the plan that bans the unready nodes (`trial`) with the plan that does not (`plain`).
- * Returns the resources that the bans would stop, move or leave unpromoted.
+ * Returns the resources that would be stopped, moved or left unpromoted if the unready nodes were
+ * banned.
+ * @param plain the plan without those bans.
+ * @param trial the plan with them.
  */
 const degraded = (plain: WorkingSet, trial: WorkingSet): readonly string[] =>
   [...plain.byId].flatMap(([id, before]) => {

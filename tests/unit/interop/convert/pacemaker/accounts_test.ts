@@ -69,7 +69,7 @@ const FILES: readonly InputFile[] = [
   { name: "corosync.conf", text: COROSYNC },
 ];
 
-Deno.test("randomly mutated CIB, crm and corosync files convert to well-formed TOML, and each conversion message has a text and a line number", () => {
+Deno.test("converting randomly mutated Pacemaker files gives well-formed TOML, and every message has a text and a line number", () => {
   const anyFile = fc.constantFrom(...FILES).chain(({ name, text }) =>
     mutatedText(text).map((other) => ({ name, text: other.toWellFormed() }))
   );
