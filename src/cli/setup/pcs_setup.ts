@@ -95,8 +95,8 @@ async function planCluster(
 }
 
 /**
- * Resolves `name` to one of the host's addresses. The lookup runs on all hosts, because a host
- * often resolves its own name to a loopback address.
+ * Resolves `name` to one of the addresses of `host`. The name is looked up on all `hosts`, because
+ * the host itself often resolves its own name to a loopback address.
  */
 async function resolve(
   name: string,

@@ -182,8 +182,10 @@ function explainTarget({ directory }: CheckContext, name: string): string | null
 }
 
 /**
- * Returns an error message if a constraint gives a resource's role or action twice, or uses a
- * promotion role or action on a resource that is not promotable. Otherwise returns null.
+ * Validates the role or action that a constraint gives for a resource. Returns an error message in
+ * these cases, and otherwise null:
+ * - It is given twice, both after a colon and in a separate key.
+ * - It concerns promotion or demotion, but the resource is not promotable.
  */
 function explainRoleOrAction(
   { directory }: CheckContext,

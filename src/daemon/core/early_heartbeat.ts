@@ -135,8 +135,8 @@ const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbea
   listening: 0,
   succeeds,
   lent: null,
-  // The quorum configuration is omitted. Until the next heartbeat, peers keep using the quorum
-  // configuration that this node's previous daemon advertised.
+  // This first heartbeat does not advertise the node's quorum configuration (`terms`). Until the
+  // next heartbeat, peers keep using the one that the previous daemon advertised.
   terms: null,
   keys: null,
   isolated: false,

@@ -105,8 +105,8 @@ export class ArbiterLease {
   #reportedHeld = false;
 
   /**
-   * @param inheritedUntil the time until which the previous daemon process on this node may have
-   * relied on the arbiter's vote, or null if it never did.
+   * @param inheritedUntil the time until which this node's previous daemon may have counted the
+   * arbiter's vote. Null if it never had the vote.
    */
   constructor(
     config: ArbiterConfig,
@@ -155,8 +155,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Handles a response from the arbiter's store. A late response to an earlier request is ignored,
-   * because the next read shows that request's effect.
+   * Handles a response from the arbiter's store. A late response to an earlier request is ignored.
+   * That is safe, because the next read of the store shows whether that request took effect.
    */
   answered(id: number, answer: ArbiterAnswer, now: Instant): readonly Event[] {
     if (this.#pending?.request.id !== id) return [];
@@ -238,9 +238,9 @@ export class ArbiterLease {
   }
 
   /**
-   * Handles the vote's record as read from the store. If the store expired this node's lease early,
-   * the vote still counts for its full duration, because other nodes wait a whole `ttl` before they
-   * acquire it.
+   * Handles the record of the arbiter's vote that the store has returned. The record may show that
+   * the store expired this node's lease too early. The node still counts the vote for its full
+   * duration. That is safe, because other nodes wait a whole `ttl` after an expiry.
    */
   #onRecord(record: ArbiterRecord, now: Instant): void {
     this.#own = null;

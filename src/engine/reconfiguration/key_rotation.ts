@@ -21,8 +21,9 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The fingerprints of the keys that each reachable node accepts, its signing key first. Null if the
- * node does not advertise them.
+ * Pairs each reachable node with the fingerprints of the cluster keys that it accepts. The first
+ * fingerprint is that of the key with which the node signs. The list is null if the node does not
+ * advertise its keys.
  */
 export type AdvertisedKeys = readonly (readonly [NodeName, readonly string[] | null])[];
 
@@ -33,7 +34,10 @@ export class KeyRotation {
   #old: readonly ClusterKey[] = [];
   #signing: ClusterKey;
   #keyless: readonly NodeName[] = [];
-  /** The time since which no node has signed with an old key. Null while a node still does. */
+  /**
+   * The time at which all nodes had stopped signing with old keys. Null while any node still uses
+   * one.
+   */
   #rotatedAt: Instant | null = null;
   readonly #known = new WeakMap<ClusterKey, string>();
 

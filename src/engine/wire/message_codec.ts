@@ -39,8 +39,9 @@ export interface ReceivedDatagram {
   readonly generation: number;
   readonly seq: number;
   /**
-   * Whether the sender's generation has passed the replay check (`MessageCodec.admit`). If not, the
-   * datagram does not show that the sender is alive, and only its acknowledgements are used.
+   * Whether the sender's generation has been verified as live (see `MessageCodec.admit`). If false,
+   * the datagram may be a replay. It then does not show that the sender is alive, and only its
+   * acknowledgements are used.
    */
   readonly verified: boolean;
   /** The number of relays that forwarded the datagram. 0 if it came directly. */
@@ -106,8 +107,9 @@ interface VerifiedSender {
  */
 const PARTS_LIMIT = 16_384;
 /**
- * The maximum number of fragments in a message from a sender that has not passed the replay check
- * yet. A heartbeat in the largest cluster needs half as many.
+ * The maximum number of fragments in a message whose sender has not been verified as live yet. Only
+ * heartbeats are needed from such a sender. The limit is twice what a heartbeat needs in the
+ * largest cluster.
  */
 const UNVERIFIED_PARTS_LIMIT = 48;
 
@@ -160,8 +162,8 @@ export class MessageCodec {
   }
 
   /**
-   * Switches to a new generation of this node. Peers must pass the replay check again, and messages
-   * to the old generation are ignored.
+   * Switches to a new generation of this node, and stops trusting all peers. Each peer must again
+   * be verified as live, and not a replay. Messages addressed to the old generation are ignored.
    */
   begin(generation: number): void {
     this.#senders.clear();
@@ -170,8 +172,8 @@ export class MessageCodec {
   }
 
   /**
-   * Switches to a new generation of this node. Unlike `begin`, it keeps trusting the peers that
-   * have passed the replay check.
+   * Switches to a new generation of this node, but keeps trusting the peers that are already
+   * verified. To stop trusting them, call `begin` instead.
    */
   continueAs(generation: number): void {
     this.generation = generation;
@@ -305,8 +307,8 @@ export class MessageCodec {
     }
     const sender = this.#senders.get(from);
     if (sender?.generation !== generation) return this.#readUnverified(envelope, hops);
-    // The datagram is older than the one with which its sender passed the replay check, so it is
-    // delayed or replayed.
+    // Reject a datagram that is not newer than the one that proved its sender to be live. It is
+    // either delayed or a replay.
     if (seq <= sender.from) return refuse("unproven");
     if (sender.window.conflictsWithSeen(seq, envelope.mark)) {
       return ok({ ...NOTHING, from, generation, seq, hops, verified: true, isTwin: true });

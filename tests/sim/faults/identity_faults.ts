@@ -43,8 +43,8 @@ export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait
     host.powered = true;
     host.imposedBootId = boot;
     host.runtime.lease = lease;
-    // The generation counter is not restored, because the next generation comes from the wall
-    // clock.
+    // Do not roll back the generation counter. A real host takes its next generation from the wall
+    // clock, so it still gets a higher one after a rollback.
     host.runtime.saved = runtimeSaved;
     host.disk.saved = saved;
     host.disk.config = config;
@@ -102,8 +102,8 @@ export function startClonedHost(cluster: SimulatedCluster, name: NodeName, wait:
   cluster.host(name).wasCloned = true;
   Object.assign(host.disk, disk);
   host.file = cluster.host(name).file;
-  // Real generation numbers follow the wall clock, so the original host's next generation must be
-  // higher than the clone's.
+  // Make sure that the original host's next generation is higher than the clone's. That is so on
+  // real hosts, where generation numbers come from the wall clock.
   disk.generation += 1;
   host.imposedBootId = "boot of the clone";
   cluster.clones.set(clone, name);

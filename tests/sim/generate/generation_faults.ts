@@ -205,8 +205,10 @@ class FaultBursts {
   }
 
   /**
-   * Two nodes are partitioned from each other. The witness, which reaches both, is suspended and
-   * then reaches only one of them.
+   * Returns the faults for this scenario:
+   * - Two nodes are partitioned from each other, but both still reach the witness.
+   * - The witness is suspended for a while.
+   * - When it resumes, it reaches only one of the two nodes.
    */
   #suspendWitness(at: number): readonly ScheduledFault[] {
     const { random } = this;

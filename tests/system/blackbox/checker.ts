@@ -8,8 +8,9 @@ import { duplicatedResources, type ObservedPlacement } from "./kernel.ts";
 import { WORKLOAD_RESOURCES } from "./plan.ts";
 
 /**
- * The milliseconds for which a resource may run on two nodes while one of them is still stopping
- * it. A stop takes 0.3 s, so a longer overlap is a split brain even under load.
+ * How long a resource may run on two nodes while one of them is still stopping it, in milliseconds.
+ * A stop normally takes 0.3 s. An overlap beyond this limit therefore counts as a split brain, even
+ * on a busy machine.
  */
 export const SLOW_STOP_TOLERANCE_MS = 8000;
 

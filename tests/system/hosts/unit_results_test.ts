@@ -28,7 +28,7 @@ const runs = async (host: BootedHost, mark: number): Promise<boolean> =>
   (await host.run("pgrep", "-f", `^[a-z/]+ ${mark}$`)).code === 0;
 
 hostScenario(
-  "a slow systemd service gets its own stop timeout, and a service that cannot start after a move returns to its previous node",
+  "a slow systemd service may use its own stop timeout, and a service that fails to start after a move goes back",
   {},
   async ({ n1, n2 }) => {
     await n1.shell("mkdir -p /opt && cp /bin/sleep /opt/app");

@@ -204,13 +204,13 @@ esac
 `;
 
 /**
- * A shell snippet that starts the systemd unit, and prints a hint if systemd's start limit refused
- * the start. hb's drop-in disables that limit (`daemon/agent/unit_overrides.ts`), but another
- * drop-in can override it.
+ * A shell snippet that starts the systemd unit. It prints a hint if systemd refused the start
+ * because of the unit's start rate limit. hb's drop-in disables that limit
+ * (`daemon/agent/unit_overrides.ts`), but another drop-in can enable it again.
  *
- * After such a refusal, systemd's `Result` property may still show an earlier failure. The snippet
- * therefore also treats a state change from "failed" to "failed" as a refusal. The only other cause
- * of that change is `Result=resources`.
+ * After such a refusal, systemd's `Result` property may still show an earlier failure. So the
+ * snippet also assumes a refusal if the unit went from "failed" directly to "failed" again. The
+ * only other cause of that transition is `Result=resources`, which the snippet excludes.
  */
 const START = `run_job || {
   read_state
@@ -227,9 +227,9 @@ const START = `run_job || {
 `;
 
 /**
- * A shell snippet that verifies the start of a unit that signals readiness. The start job has
- * already waited for the service, so it only checks for processes, which detects a start that an
- * unmet condition skipped.
+ * A shell snippet that verifies the start of a systemd unit that signals readiness. systemd has
+ * already waited for that signal, so the snippet only checks that the unit has processes. It has
+ * none if systemd skipped the start because of an unmet condition.
  */
 const READY = `find_group && has_processes && exit 0
 `;
@@ -259,9 +259,12 @@ exit 7
 `;
 
 /**
- * During a host shutdown, systemd has its own stop job for the unit, which waits for hb to exit
- * (`daemon/agent/unit_overrides.ts`), and hb's stop is merged into that job. To prevent a deadlock,
- * this loop removes the job's ordering as soon as a shutdown begins.
+ * A background shell loop that prevents a deadlock when hb stops a systemd unit during a host
+ * shutdown.
+ *
+ * At shutdown, systemd queues its own stop job for the unit, and that job waits for hb to exit
+ * (`daemon/agent/unit_overrides.ts`). hb's stop request is merged into the job, so hb would wait
+ * for itself. The loop therefore removes the job's ordering as soon as a shutdown begins.
  */
 const UNBLOCK_AT_SHUTDOWN = `while :; do
   [ "$(systemctl is-system-running)" != stopping ] ||
@@ -299,8 +302,9 @@ exit 0
 `;
 
 /**
- * Prints the unit's state. `Survivor` is added by hb and names a process that outlived its unit.
- * The state is read twice to rule out a concurrent start.
+ * A shell snippet that prints the systemd unit's properties. If the unit is down but one of its
+ * processes still runs, it also prints `Survivor=PID`. Before it does, it reads the state again to
+ * rule out a concurrent start.
  */
 const MONITOR = `is_orphaned() { is_down && find_group && has_survivors; }
 settle

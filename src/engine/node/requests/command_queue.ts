@@ -45,8 +45,9 @@ import { needsFreshReadiness } from "../readiness/planned_move.ts";
 type Command = Input & { readonly kind: "request" };
 
 /**
- * The time limits for a command to reach a quorum of nodes, and for the daemon to reply to it. Both
- * count from the command's arrival. The client waits 10 s for the reply.
+ * Two time limits for an administrator's command, both counted from its arrival. The daemon must
+ * reach a quorum of nodes within `CONTACT_WITHIN`, and reply within `REPLY_WITHIN`. The client
+ * waits 10 s for the reply.
  */
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
@@ -104,8 +105,8 @@ function requirementsOf(
       return leadership.coordinator === null ? null : { dc: true };
     case "fenceConfirm":
     case "overrideQuorum":
-      // Confirming that a node is off requires that node's last generation. Only the peers may know
-      // it, so wait for their reports.
+      // A confirmation that a node is off must name that node's last generation. This node may not
+      // know that generation, so wait for the peers' reports.
       return { reports: true, ...leadership.quorum.held && { save: "advised" } };
     case "standby":
       if (request.node !== self) return ADVISED;

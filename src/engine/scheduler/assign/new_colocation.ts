@@ -10,8 +10,10 @@ import { INFINITY, type Role } from "../../../model/mod.ts";
 import { orderTasks } from "../graph/mod.ts";
 
 /**
- * The arguments of `newColocation`. By default a colocation applies to all roles and matches nodes
- * by name, and `influence` is the dependent's `critical` meta attribute.
+ * The description of a colocation to add. The optional fields have these defaults:
+ * - The colocation applies to all roles.
+ * - `nodeAttribute` is the node's name.
+ * - `influence` is the value of the dependent resource's `critical` meta attribute.
  */
 interface ColocationSpec extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
   readonly dependentRole?: Role | null;
@@ -122,9 +124,11 @@ function gaining(role: Role | null): readonly string[] {
 }
 
 /**
- * Whether the dependent's location preferences affect the primary's placement. If the colocation's
- * `influence` is false, they do so only while the primary is inactive. For a clone, pass the
- * instance as `primary`. Source: pcmk__colocation_has_influence.
+ * Whether the location preferences of a colocation's dependent resource affect where its primary
+ * resource runs. They always do if the colocation's `influence` is true. If it is false, they do
+ * only while the primary is not running.
+ *
+ * For a clone, pass the instance as `primary`. Source: pcmk__colocation_has_influence.
  */
 export const dependentInfluencesPrimary = (
   colocation: Colocation,

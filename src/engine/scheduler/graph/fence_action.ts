@@ -92,9 +92,11 @@ export function triggerUnfencing(
 const isUsable = (node: SchedulerNode): boolean => node.online && !node.unclean && !node.shutdown;
 
 /**
- * Orders an action after the unfencing of its node, and schedules that unfencing if the node was
- * never unfenced. This applies to resources with requires = "unfencing", and to fence devices,
- * whose agents often cannot determine their state before the node is unfenced. Source:
+ * Orders an action after the unfencing of its node. Also schedules the unfencing if the node was
+ * never unfenced.
+ *
+ * This applies only to resources with requires = "unfencing" and to fence devices. A fence agent
+ * often cannot determine its device's state before the node is unfenced. Source:
  * pcmk__order_vs_unfence.
  */
 export function orderAfterUnfencing(

@@ -97,9 +97,9 @@ export const isMaskedProbeFailure = (entry: LrmOperation): boolean =>
     entry.execution === EXECUTION_STATUS.notInstalled);
 
 /**
- * Returns a negative number if `one` ran before `other`. Entries are compared by call id on the
- * same node, and by time across nodes. A pending operation has no call id, so its transition number
- * decides.
+ * Compares two operation history entries, and returns a negative number if `one` ran before
+ * `other`. Entries of the same node are compared by call id, and entries of different nodes by
+ * time. A pending operation has no call id, so it is compared by transition number.
  */
 export function compareHistoryEntries(
   one: LrmOperation,

@@ -28,9 +28,9 @@ import { isNodeUp } from "../queries.ts";
 const MAX_WARNINGS = 5;
 
 /**
- * Returns the predicted failover of each unit that is not pinned to its node. The prediction can be
- * older than the snapshot, so it is dropped if the unit no longer exists or already runs on the
- * predicted target.
+ * Returns the failover prediction for each group, clone or standalone resource that is not pinned
+ * to its node. The predictions can be older than the rest of the status. So one is dropped if its
+ * resource no longer exists, or already runs on the predicted target node.
  */
 function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailover[] {
   const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));

@@ -182,7 +182,7 @@ Deno.test("a node that stops its resources without a DC demotes a promoted insta
   assertEquals(failsToDemote.begun, ["demote db", "stop db"]);
 });
 
-Deno.test("a stop cancels a promotion, and the instance counts as failed and promoted until it stops", () => {
+Deno.test("a stop cancels a running promotion, and the instance is reported as failed and promoted until the stop finishes", () => {
   const rig = started().order("db", "promote").order("db", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);

@@ -85,7 +85,7 @@ for (const name of ["no safeguards", "a ping node"]) {
 }
 
 for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fencing"]) {
-  Deno.test(`daemon restarts around the time when the crashed peer is declared dead keep the resources running, with ${name}`, () => {
+  Deno.test(`resources keep running if the daemon restarts around the time when its crashed peer is declared dead, with ${name}`, () => {
     for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;
@@ -100,7 +100,7 @@ for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fenc
   });
 }
 
-Deno.test("a restarted daemon hands its resources over if the peer's heartbeats resume before deadtime but the peer still cannot hear this node", () => {
+Deno.test("a restarted active node that hears its peer, but is not heard by it, hands over its resources without a split brain", () => {
   const rig = pair({});
   const doubles = rig.splitBrainsDuring(() => {
     rig.network.cut(N1, N2);
@@ -144,7 +144,7 @@ Deno.test("the surviving node keeps its resources if its restarted daemon stalls
 });
 
 for (const after of [0, 300, 3000, 4900]) {
-  Deno.test(`the surviving node keeps its resources if the peer boots ${after} ms after its daemon restart`, () => {
+  Deno.test(`the active node keeps its resources if its peer boots ${after} ms after the active node's daemon has restarted`, () => {
     const rig = survivor({});
     restart(rig, 500);
     rig.run(after);

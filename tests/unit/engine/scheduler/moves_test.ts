@@ -79,7 +79,7 @@ function arrives(seed: number, which: number, picks: readonly number[]): boolean
 const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-Deno.test("a move that succeeds if each plan is executed completely also succeeds with replanning after each action", () => {
+Deno.test("replanning after every action does not prevent a move that succeeds when each plan runs to its end", () => {
   let arrived = 0;
   const options = fuzzRuns(100);
   fc.assert(

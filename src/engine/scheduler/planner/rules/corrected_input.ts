@@ -43,7 +43,10 @@ export function deferBlockedCloneInstances<Input extends SchedulerInput>(
   return { ...input, deferredInstances: forgone, constraints: { ...constraints, locations } };
 }
 
-/** Whether this is a required but unrunnable start or promote of an assigned clone instance. */
+/**
+ * Whether the action is a start or promotion of a clone instance that the plan needs but cannot run
+ * yet. The instance must already be assigned to a node.
+ */
 const isWaiting = ({ resource, node, task, optional, runnable }: GraphAction): boolean =>
   (task === "start" || task === "promote") && !optional && !runnable && node !== null &&
   resource?.kind === "primitive" && cloneOf(resource) !== null;
