@@ -55,8 +55,8 @@ export interface SystemIo {
   /** The runtime versions, e.g. `deno 2.9.6, v8 15.0`. */
   readonly runtime: string;
   /**
-   * Installs a handler for uncaught errors and unhandled rejections. `report` prints the error and
-   * returns the exit status.
+   * Installs a handler for uncaught errors and unhandled promise rejections. The callback `report`
+   * must print the error and return hb's exit status.
    */
   readonly onStray: (report: (error: unknown) => number) => void;
   readonly environment: (name: string) => string | undefined;

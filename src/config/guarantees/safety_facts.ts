@@ -57,7 +57,10 @@ export interface ConfigSafetyProperties {
   readonly fencing: FencingEffectiveness;
   /** True if the watchdog resets a hung node before its peers take over. */
   readonly watchdogInTime: boolean;
-  /** True if the watchdog resets the node before the takeover even if the hung daemon is killed. */
+  /**
+   * True if the watchdog resets a hung node before its peers take over, even if the hung daemon is
+   * killed in the meantime.
+   */
   readonly watchdogInTimeAfterKill: boolean;
   /**
    * The upper limit for the watchdog timeout. With a shorter timeout, a hung node is reset before
@@ -135,8 +138,9 @@ function indispensableOf(
 }
 
 /**
- * Returns true if the nodes can split in two so that neither side has quorum, or only a side of
- * witnesses has it. The arbiter's vote can go to either side.
+ * Returns true if the cluster can split into two partitions of which neither can run resources.
+ * That happens if neither has quorum, or if the one with quorum contains only witnesses. The
+ * arbiter's vote may go to either partition.
  */
 function isHalvable({ nodes, arbiter }: ClusterConfig, votes: number): boolean {
   if (nodes.length < 2) return false;

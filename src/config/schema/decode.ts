@@ -15,7 +15,7 @@ import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.
 export interface TomlValueReader<Value> {
   (tree: TomlTree, reading: TomlReadContext): Value | undefined;
   /**
-   * Encodes the value for cluster.toml. Absent if the value has the same representation in TOML and
+   * Converts a decoded value back to TOML. Absent if the value looks the same in cluster.toml and
    * in `ClusterConfig`.
    */
   readonly write?: Writer;

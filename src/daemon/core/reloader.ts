@@ -12,8 +12,8 @@ import { ReloadRequests } from "./reload_requests.ts";
 export interface ReloadTarget {
   logger(): Logger;
   /**
-   * Executes the installed hb executable if it was updated. Returns null if it was not, or else the
-   * reason why the upgrade failed.
+   * Replaces this process with the installed hb executable if that file was updated. Returns null
+   * if there is no update, or the reason if the upgrade fails.
    */
   upgrade(beforeExec: () => void): Promise<string | null>;
   /** Passes valid files to the engine. Returns null, or the reason why the engine refused them. */

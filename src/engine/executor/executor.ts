@@ -186,8 +186,8 @@ export class Executor {
   }
 
   /**
-   * Begins the next stops and demotions while this node stops its resources without a DC. Resources
-   * that match `spared` keep running.
+   * Begins the next stops and demotions, when this node must stop its resources without orders from
+   * a DC. Resources for which `spared` returns true keep running.
    * @returns true once no resource is left to stop.
    */
   stopLocally(order: readonly StopStep[], spared: ResourceFilter): boolean {

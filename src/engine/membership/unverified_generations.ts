@@ -112,8 +112,9 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Returns the acknowledgements that this node's heartbeats send to peer generations that have not
-   * passed the replay check. Each peer's latest generation comes first.
+   * Returns the acknowledgements to put in this node's heartbeat for peers whose messages might
+   * still be replays. There is one for each such daemon generation, with a peer's newest generation
+   * first.
    */
   echoes(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>
@@ -129,8 +130,8 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Returns each peer's latest generation that has not passed the replay check. When this list
-   * changes, this node sends a heartbeat immediately.
+   * Returns, for each peer, the newest daemon generation whose messages might still be replays.
+   * When this list changes, this node sends a heartbeat immediately.
    */
   latest(): readonly (readonly [NodeName, number])[] {
     return [...this.#known].flatMap(([node, [one]]) =>

@@ -25,8 +25,8 @@ export interface NodeInit extends ResumedConfig {
   /** The version of hb and the protocol levels that it supports. */
   readonly release: Release;
   /**
-   * When `daemon/core/early_heartbeat.ts` sent this generation's first datagram. Absent if it sent
-   * none.
+   * When the daemon sent its first heartbeat, if it did so early in its start-up, before the engine
+   * existed. See `daemon/core/early_heartbeat.ts`.
    */
   readonly earlyHeartbeatAt?: Instant;
   /** The state that the previous daemon process saved, or null. */

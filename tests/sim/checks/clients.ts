@@ -32,8 +32,8 @@ const SAMPLE_INTERVAL: Millis = 100;
  */
 const RECOVERY: Millis = 3000;
 /**
- * The extra health check intervals that hb may take to detect a failure, beyond the `fall`
- * consecutive failed checks.
+ * hb normally detects a failure after `fall` consecutive failed health checks. The availability
+ * check allows it this many additional check intervals.
  */
 const SPARE_INTERVALS = 2;
 
@@ -95,8 +95,8 @@ export class AvailabilityChecker {
     const active = [...cluster.hosts.values()]
       .filter(({ running }) => this.#group.every((member) => running.has(member)));
     this.#expect(`${id} runs nowhere`, active.length > 0 || able.length === 0);
-    // A host whose service is still starting slowly counts as serving, because it will become ready
-    // without hb's help.
+    // A host counts as serving even while its service is still starting, because the service will
+    // become ready without any action by hb.
     const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
     this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
     cluster.at(later(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));

@@ -26,8 +26,8 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "restart": ["active"],
   "reboot": ["peer"],
   "crash": ["active"],
-  // Only the peer is made to hang. With fencing, a hang of the active node is already tested at the
-  // end of every sequence.
+  // Apply a hang only to a node other than the active one. With fencing, every fault sequence
+  // already ends with a hang of the active node.
   "hang": ["peer"],
   "partition": ["active"],
   "fill": ["active", "behind"],
@@ -60,8 +60,8 @@ export function filterStepsByRole(
     behind: site.absent[0] ?? peer,
   };
   return steps.filter(({ name, node }) => {
-    // Skip the step that frees disk space if the previous step filled that disk, because nothing
-    // was written in between.
+    // Do not free a disk directly after filling it. No write happens between the two steps, so the
+    // full disk would have no effect.
     if (name === `free:${node}` && last === `fill:${node}`) return false;
     const roles = TARGETS[name.split(":")[0] ?? ""];
     return roles?.some((role) => node === null || nodes[role] === node) ?? true;

@@ -34,9 +34,9 @@ export function generateAddressRemovalRun(seed: number): RunSpec {
 }
 
 /**
- * Simulates the removal of a virtual IP by taking away a running resource, and lets the daemon try
- * to restore it after `delay`. Unlike in the real daemon, a stop of the resource does not cancel
- * that attempt.
+ * Simulates another program removing a virtual IP. A running resource on the node stands in for the
+ * address. The daemon tries to restore it after `delay`. The real daemon cancels that attempt if
+ * the resource is stopped, but the simulated one does not.
  */
 export function removeAddress(
   cluster: SimulatedCluster,

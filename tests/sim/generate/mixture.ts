@@ -26,8 +26,8 @@ const KINDS: readonly Kind[] = [
 ];
 
 /**
- * Optional additions to a generated cluster.toml. The defaults keep known seeds of the `mixture`
- * workload reproducible.
+ * Options for generating a random cluster.toml. With the default options, known seeds of the
+ * simulator workload `mixture` keep generating the same files.
  */
 export interface MixtureOptions {
   readonly policies: readonly string[];

@@ -71,8 +71,9 @@ async function exampleFor(lab: Lab): Promise<string> {
 initdead = "5s"\nkeys = "${lab.directory}/keys"`,
     )
     .replace(links, `[[link]]\nkind = "ucast"\ninterface = "eth0"\naddresses = { ${addresses} }\n`)
-    // Equalize the agent's promotion scores. Otherwise the DRBD instance that starts last, and so
-    // already sees its peer, gets a higher score that overrides `prefer`.
+    // Give the DRBD instances equal promotion scores. By default, the instance that starts last
+    // gets a higher score, because it already sees its peer. That score would override the
+    // preferred node.
     .replace("{ drbd_resource", '{ adjust_master_score = "0 10 10000 10000", drbd_resource')
     .replace('"witness"', '"n3"')
     .replaceAll(/"node(\d)"/g, '"n$1"')

@@ -16,7 +16,7 @@ import {
 import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 hostScenario(
-  "the RPM and the deb replace a running hb install, and removal hands the service over",
+  "the RPM and the deb install over a running hb, and removing the package moves the service to the other node",
   { deadtime: "10s", initdead: "20s" },
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;

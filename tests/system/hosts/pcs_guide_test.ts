@@ -9,7 +9,7 @@ import { prepareHostsForPcs, runPcs } from "./pcs_hosts.ts";
 import { bareHostScenario } from "./host_scenario.ts";
 
 bareHostScenario(
-  "the pcs commands of Red Hat's guide, starting with pcs host auth, create a web cluster that fails over",
+  "the pcs commands in Red Hat's guide set up a web cluster from scratch, and that cluster fails over",
   async (lab) => {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];

@@ -56,7 +56,7 @@ Deno.test("hb attribute fails for an unknown attribute or node, and for invalid 
   assertEquals((await typed("attribute n1 site south --delete")).code, 64);
 });
 
-Deno.test("hb tool passes its arguments unchanged to the tool, and rejects an unknown tool", async () => {
+Deno.test("the command hb tool passes its arguments unchanged to the imitated tool, and rejects an unknown tool name", async () => {
   assertEquals((await typed("tool crm_node -l")).said, ["1 n1 member", "2 n2 member"]);
   assertEquals((await typed("tool crm_attribute -N n1 -n site -Gq")).said, ["north"]);
   const set = await typed("tool crm_attribute -N n1 -n db -l reboot -v -INFINITY");

@@ -115,7 +115,8 @@ async function simulatePlacement(text: string, ...supposed: readonly string[]): 
 }
 
 /**
- * Adds the node attributes that agents would set at run time: promotion scores and connectivity.
+ * Returns the cluster.toml with the node attributes that agents would set at run time, such as
+ * promotion scores and ping connectivity.
  */
 const withAgentAttributes = (text: string): string =>
   /promotable = true/.test(text)

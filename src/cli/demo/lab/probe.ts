@@ -14,8 +14,9 @@ const INTERVAL = 10;
 const REQUEST_TIMEOUT = 250;
 
 /**
- * If the client wakes up more than this late, it was stalled itself, for example on a busy
- * hypervisor. It sent no requests during the stall, so that time does not count as downtime.
+ * The delay, in milliseconds, above which a late timer means that the HTTP client itself was
+ * stalled, for example by a busy hypervisor. The client sends no requests during a stall, so that
+ * time does not count as downtime.
  */
 const STALL_THRESHOLD = 100;
 

@@ -33,7 +33,10 @@ export interface FailoverBlocker {
   readonly node: NodeName | null;
   /** The cause, as a clause for a message to administrators. */
   readonly reason: string;
-  /** The fix, as a clause that usually ends with a command. */
+  /**
+   * Tells the administrator how to make the failover possible. It is part of a message, and usually
+   * ends with a command to run.
+   */
   readonly remedy: string;
   /** Present if the failover is prevented by a node whose cluster.toml lacks the resource. */
   readonly isConfigMismatch?: true;

@@ -42,8 +42,9 @@ export class FlagPropagation {
   /** The number of flag changes within each group or clone, by resource index. */
   readonly #resources: Uint32Array;
   /**
-   * For each action id, the value of `clock` at the last evaluation of its orderings that changed
-   * no flag. The evaluation is skipped while `clock` still has that value.
+   * For each action id, the value of `clock` when the action's orderings were last evaluated
+   * without changing a flag. If `clock` still has that value, no flag has changed since, so the
+   * evaluation is skipped.
    */
   readonly #settled: Float64Array;
   readonly #wholeFlags = new Map<GraphAction, CachedFlags>();

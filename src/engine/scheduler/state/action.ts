@@ -91,8 +91,8 @@ export class GraphAction {
   }
 
   /**
-   * For an action that needs only some of its predecessors (`requiresAny`): how many must be
-   * runnable (`count`), and how many have been found runnable (`runnable`).
+   * Counters for an action that needs only some of its predecessors to be runnable. `count` is how
+   * many it needs. `runnable` is how many have been found runnable so far.
    */
   get requiredBefore(): { count: number; runnable: number } {
     return this.#requiredBefore ??= { count: 0, runnable: 0 };

@@ -17,8 +17,8 @@ export function banFenceDeviceFromNode(
 ): void {
   const device = readFenceDevice(file, id);
   const from = usersOf(file, id).filter((name) => name !== node);
-  // A node never fences itself. If only one node may still use the device, remove that node from
-  // the nodes that the device fences.
+  // A node never fences itself. So if only one node may still use the device, the device can no
+  // longer fence that node. Remove it from the device's targets.
   const [user = "", ...others] = from;
   const plugs = new Map(device.plugs);
   const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);

@@ -9,9 +9,9 @@ import type { VrrpTrackedCheck } from "./tracked.ts";
 import type { SyncGroup, VrrpUnit } from "./unit.ts";
 
 /**
- * Returns all checks that a VRRP instance or sync group tracks. keepalived's implicit checks of the
- * interfaces are included only if several interfaces are in use. With one interface, the rule that
- * `writeNoCarrierBanRule` writes replaces them.
+ * Returns all checks that a VRRP instance or sync group tracks. keepalived also tracks interfaces
+ * implicitly. Those checks are included only if several interfaces are in use. With one interface,
+ * a location rule that bans nodes without a carrier replaces them.
  */
 export function checksTrackedBy(
   { routers, groups }: VrrpUnit,

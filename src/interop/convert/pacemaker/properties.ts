@@ -28,7 +28,10 @@ const score = (value: string): TomlValue => toTomlScore(value);
 
 const ACTION = word({ ...same("reboot", "off"), poweroff: "off" });
 
-/** The parsers of the properties that have a key in cluster.toml. `keyOf` returns that key. */
+/**
+ * Maps each Pacemaker property that has an equivalent key in cluster.toml to the parser of its
+ * value.
+ */
 const CARRIED: Readonly<Record<string, Reader>> = {
   "no-quorum-policy": word({
     ...same("stop", "freeze", "ignore", "demote", "fence"),

@@ -1,5 +1,5 @@
 /**
- * Heartbeat's takeover protocol for `auto_failback on` and `off`. Each node advertises the resource
+ * Implements Heartbeat's takeover protocol for `auto_failback on` and `off`. Each node lists the
  * groups that it owns, and whether its state is stable. Once both nodes are stable, each starts the
  * groups that prefer it if they have no owner. Groups move from one node (the giver) to the other
  * (the taker) by these messages:
@@ -53,8 +53,8 @@ const FAILED_START_HANDOVER_DELAY: Millis = 30_000;
 type Stage = "waiting" | "starting" | "undecided" | "settled" | "leaving" | "left";
 
 /**
- * A handover of resource groups between the two nodes, while it is in progress. `what` is the set
- * of groups, from the point of view of the node that gives them up.
+ * The state of a handover of resource groups from one node (the giver) to the other (the taker).
+ * `what` is the set of groups, in which "local" and "foreign" are relative to the giver.
  */
 type Handover =
   | {

@@ -33,7 +33,7 @@ Deno.test("a node may not restore or announce a virtual IP once it has begun to 
   assertEquals(rig.until(() => mayClaim(rig), 1000), null);
 });
 
-Deno.test("a node may not claim a virtual IP without quorum", () => {
+Deno.test("a node without quorum may not restore or announce a virtual IP", () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   for (const peer of [n2, n3]) rig.network.cut(n1, peer);
   assert(rig.until(() => !mayClaim(rig), 10_000) !== null);

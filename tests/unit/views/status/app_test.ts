@@ -66,7 +66,7 @@ Deno.test("/ returns the HTML page to a browser", async () => {
   assertMatch(await response.text(), /^<!DOCTYPE html>/);
 });
 
-Deno.test("every HTTP response names when and on which node it was generated, and forbids caching and framing", async () => {
+Deno.test("every HTTP response states the time and node of its origin, and forbids caching and embedding in frames", async () => {
   const paths = [
     "/",
     "/livez",

@@ -170,8 +170,9 @@ function mayMoveIn(input: ScheduleInput) {
 }
 
 /**
- * Sorts running units first, so that they are assigned first. A stopped unit whose last node is
- * online counts as running, because it may be halfway through a plan.
+ * Sorts running resources first, so that the scheduler assigns them to nodes first. A stopped
+ * resource counts as running if its last active node is online. It may be stopped only because a
+ * plan is half executed.
  */
 function runningFirst(
   resources: readonly ResourceInput[],

@@ -22,7 +22,10 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
 
-/** Maps each action that starts or promotes a resource on a node to the actions that undo it. */
+/**
+ * Maps each kind of action that activates or promotes a resource to the kinds of action that
+ * reverse it.
+ */
 const UNDONE_BY: Partial<Record<DispatchedActionName, readonly DispatchedActionName[]>> = {
   start: ["stop", "migrate_to"],
   migrate_from: ["stop", "migrate_to"],
@@ -94,8 +97,9 @@ function violationsIn(
 }
 
 /**
- * Whether `node` conflicts with an action on another node. It conflicts with a start if it may
- * already run the resource, and with a promotion if it may already run the promoted instance.
+ * Whether the resource's state on `node` conflicts with an action that is planned on another node.
+ * A start conflicts if `node` may already run the resource. A promotion conflicts if `node` may
+ * already run the promoted instance.
  */
 function mayConflict(
   { kind, resource }: PlannedAction,
