@@ -49,8 +49,8 @@ export function parseArguments(
   const lists = new Map<string, readonly string[]>();
   for (const { name, value: placeholder, many } of valued) {
     const given = parsed[name] as readonly string[];
-    // `parseArgs` returns "" for a missing value. An empty argument that the user typed cannot be
-    // confused with that, because hb adds a marker prefix (`LITERAL`) to it before parsing.
+    // An empty string means that the option's value is missing. An empty value that the user typed
+    // looks different, because hb prefixes it with `LITERAL` before parsing.
     if (given.some((value) => value === "" || isOption(unmark(value)))) {
       return refuse(`--${name} needs a value: --${name} ${placeholder}`);
     }

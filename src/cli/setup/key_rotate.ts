@@ -146,8 +146,8 @@ function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | nul
 }
 
 /**
- * Waits until every node has loaded the keys file of this round of the key rotation, because only
- * then is the next round safe.
+ * Waits until every node has loaded the keys file from this round of the key rotation. The next
+ * round is not safe before then.
  */
 async function verifyRound(
   round: number,

@@ -47,8 +47,8 @@ export function secretsForDiagnosticReport(
 }
 
 /**
- * Returns the possible command lines in a value, each split into words. Agents do not declare which
- * parameters are commands, so every parameter is treated as one.
+ * Returns the command lines that a configuration value may contain, each split into words. Agents
+ * do not declare which parameters hold commands, so any parameter is treated as a command line.
  */
 const commandsIn = ({ mark, words }: SensitiveConfigValue): readonly (readonly string[])[] =>
   mark === "command" ? [words] : words.map((word) => word.trim().split(/\s+/));

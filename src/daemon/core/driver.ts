@@ -111,8 +111,8 @@ export interface DriverHost {
 }
 
 /**
- * The maximum time between clock readings. It is needed because timers do not count time during
- * which the host is suspended.
+ * The longest timer that the main loop sets. Timers stop while the host is suspended, so the loop
+ * reads the clock at least this often to notice a suspend.
  */
 const MAX_TIMER: Millis = 1000;
 
@@ -176,8 +176,8 @@ export class Driver {
   }
 
   /**
-   * Queues an input so that the engine processes it in one step with other queued inputs. Use it
-   * for inputs that all resources may produce at the same time.
+   * Queues an input, so that the engine processes it in one batch with other queued inputs. Use it
+   * for inputs that many resources may produce at once.
    */
   post(input: Input): void {
     this.#posted.push(input);
@@ -345,9 +345,10 @@ export class Driver {
   }
 
   /**
-   * Wakes the engine after the process was paused. Returns the pending effects that are still
-   * valid, followed by the engine's new effects. Pending messages, watchdog feeds and fencing
-   * actions are dropped as stale. So are agent operations that the engine now cancels.
+   * Runs the engine after this process was paused, and decides which pending effects to keep.
+   * Pending messages, watchdog feeds and fencing actions are outdated, and are dropped. Agent
+   * operations that the engine now cancels are dropped too. Returns the remaining effects, followed
+   * by the engine's new ones.
    */
   #reconsider(effects: readonly Effect[]): Effect[] {
     if (effects.some(({ kind }) => kind === "exit")) {
@@ -392,8 +393,8 @@ export class Driver {
   }
 
   /**
-   * True if this process was paused since the last step, so that the engine must be woken before
-   * further effects.
+   * Returns true if this process was paused after the engine last ran. The engine must then run
+   * again before any more of its effects are executed.
    */
   #isStale(): boolean {
     const now = this.world.now();

@@ -102,5 +102,8 @@ function hasToken(request: Request, token: string): boolean {
   return timingSafeEqual(digestOf(given), digestOf(token));
 }
 
-/** Hashing gives both values the same length, which a constant-time comparison needs. */
+/**
+ * Hashes a token. Hashes of tokens all have the same length, which a constant-time comparison
+ * requires.
+ */
 const digestOf = (text: string): Uint8Array => createHash("sha256").update(text).digest();

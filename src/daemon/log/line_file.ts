@@ -2,7 +2,10 @@
 import { createFileIfMissing } from "../../host/file/new_file.ts";
 import { LineWriter } from "./line_writer.ts";
 
-/** Readable by the administrators' group only: agents may print secrets. */
+/**
+ * The permissions of log files. Only the owner and the administrators' group may read them, because
+ * agents may print secrets.
+ */
 const FILE_MODE = 0o640;
 
 /**

@@ -48,8 +48,9 @@ export interface DaemonStartDelay {
 }
 
 /**
- * Returns how long a daemon that starts `now` must wait. Also returns the number of consecutive
- * runs, including `last`, that exited soon after their start.
+ * Computes the crash loop delay for a daemon that starts at `now`. `last` is the record of the
+ * previous run. The result also counts the consecutive runs, up to that one, that exited soon after
+ * their start.
  */
 export function daemonStartDelayAfter(last: LastDaemonRun | null, now: Instant): DaemonStartDelay {
   if (last === null) return { count: 0, wait: 0 };

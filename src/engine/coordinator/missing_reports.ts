@@ -48,8 +48,8 @@ export class MissingReportDetector {
   }
 
   /**
-   * Updates the list of peers whose reports are overdue. No timer is needed, because this method is
-   * called for each heartbeat from such a peer.
+   * Updates the list of peers that send heartbeats but whose reports are overdue. It needs no
+   * timer, because each of those heartbeats triggers a call.
    */
   update(now: Instant): readonly Event[] {
     const { names, deadtime } = this.membership;

@@ -32,7 +32,7 @@ interface RecorderView extends Pick<ClusterStateSources, "config" | "wallSeconds
 
 interface Duplicates {
   readonly nodes: readonly NodeName[];
-  /** How long the instances have been active together. */
+  /** How long the resource has been active on several nodes at once. */
   readonly together: Millis;
 }
 

@@ -77,8 +77,9 @@ interface PlannedTrial extends ProposedHealthCheck, ChangedHealthCheck {
 }
 
 /**
- * Returns the new or changed health checks in the proposed cluster.toml `text` that this node can
- * try: those whose resource runs here in the check's role.
+ * Returns the new or changed health checks that this node can test-run. `text` is the proposed
+ * cluster.toml. A check can be test-run if its resource runs on this node, in the role that the
+ * check applies to.
  */
 export function selectTestableHealthChecks(
   text: string,

@@ -94,7 +94,9 @@ export interface CandidateNode {
    * resource counts as a group of one.
    */
   readonly room: number;
-  /** The reason why not all members may run on the node, or null if they may. */
+  /**
+   * Why the node cannot run the resource, or cannot run every member of the group. Null if it can.
+   */
   readonly against: Reason | null;
   readonly total: Score;
   readonly parts: readonly PlacementScorePart[];
@@ -102,8 +104,8 @@ export interface CandidateNode {
 
 export interface PlacementScorePart {
   /**
-   * The origin of this part of the score. `move` is an administrator's move, and `stay` pins the
-   * unit to its node because its start elsewhere is blocked.
+   * The source of this part of a node's score. `move` comes from an administrator's move command.
+   * `stay` keeps the resource on its current node, because its start on another node is blocked.
    */
   readonly kind: "move" | "stay" | "other";
   readonly name: string;

@@ -90,8 +90,8 @@ export function setDefaultRouteSource(index: number, source: number): Result<boo
 }
 
 /**
- * The routing protocol number of hb's routes. It is unassigned, so a deletion cannot match one of
- * the host's own routes.
+ * The routing protocol number with which hb marks its routes. No routing protocol uses this number,
+ * so hb cannot delete one of the host's own routes by mistake.
  */
 const RTPROT_HB = 104;
 const RT_SCOPE_LINK = 253;

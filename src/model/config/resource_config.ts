@@ -76,8 +76,8 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
    */
   timeouts: byAction(duration),
   /**
-   * The `on_fail` policy for each action, as set by the resource or by [defaults.operation]. The
-   * key `monitor` applies to the ordinary monitor.
+   * The `on_fail` policy for each action, from the resource or from [defaults.operation]. The
+   * `monitor` entry applies to the default monitor, which has depth 0 and no role.
    */
   onFail: v.optional(byAction(ON_FAIL), {}),
   /**

@@ -13,8 +13,10 @@ import {
 import { runFaultPair } from "./fault_pair.ts";
 
 /**
- * Runs the fault pairs and returns the exit status. `named` is a cluster type from
- * `GUARANTEE_COLUMNS`, `all`, or `TYPE:N` to print the trace of case N.
+ * Simulates pairs of faults and returns the exit status. `named` selects the cases:
+ * - a cluster type from `GUARANTEE_COLUMNS` runs the cases of that type;
+ * - `all` runs those of every type;
+ * - `TYPE:N` prints the trace of case N.
  */
 export function runAllFaultPairs(named: string, sampled: number | null): number {
   const [column, number] = named.split(":");

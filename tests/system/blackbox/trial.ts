@@ -106,8 +106,8 @@ export class RoundRunner implements Disposable {
   }
 
   /**
-   * Returns null if a node runs the whole service and its status is correct for all online nodes.
-   * Otherwise returns the problem.
+   * Checks that some node runs the whole service, and that `hb status` there describes all online
+   * nodes correctly. Returns the problem, or null if there is none.
    */
   async #outage(): Promise<Obstacle> {
     let obstacle: Obstacle = formatPlacement(this.#placement);

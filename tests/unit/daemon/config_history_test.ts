@@ -46,7 +46,7 @@ Deno.test("the history is bounded by count and size, but keeps the latest revisi
   assertEquals([...Deno.readDirSync(rig.directory)].length, 1);
 });
 
-Deno.test("a failed write of a configuration revision is logged, and is retried when the next revision is saved", async () => {
+Deno.test("if saving a configuration revision fails, hb logs the error and retries when it saves the next revision", async () => {
   using rig = new HistoryRig();
   const history = rig.open();
   Deno.mkdirSync(`${rig.directory}/2.json.new/obstacle`, { recursive: true });

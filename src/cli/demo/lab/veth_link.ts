@@ -6,7 +6,7 @@ import type { LinuxNamespaceSet } from "./namespace.ts";
 export interface LabNetwork {
   /** The bridge's name: `sw0`. */
   readonly bridge: string;
-  /** The first three octets of its addresses: `10.77.0`. */
+  /** The first three octets of the network's IP addresses, such as `10.77.0`. */
   readonly prefix: string;
 }
 

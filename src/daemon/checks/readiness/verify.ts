@@ -70,7 +70,8 @@ export async function verifyResourcePrograms(
     const drbd = drbdResourceOf(resource);
     if (drbd !== null) problem ??= await once(JSON.stringify(drbd), () => verifyDrbdTools(drbd));
     if (problem === null && preflight !== undefined) {
-      // With `overlap`, the service must be able to start without its virtual IP.
+      // A resource with `overlap` must be able to start before its virtual IP has moved. Its
+      // preflight command therefore runs without the virtual IPs.
       problem = await once(
         JSON.stringify([preflight, overlap]),
         async () =>

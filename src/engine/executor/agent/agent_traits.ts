@@ -205,9 +205,9 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
 }
 
 /**
- * Whether a reload, without a restart, can change a resource's definition from `old` to `wanted`.
- * The built-in virtual IP agent can reload every parameter, and does not touch the parts that are
- * unchanged.
+ * Returns true if a reload can change the resource's configuration from `old` to `wanted`, so that
+ * no restart is needed. The built-in virtual IP agent can reload every parameter, and leaves
+ * unchanged addresses in place.
  */
 export function canReloadDefinition(
   old: ResourceConfig,

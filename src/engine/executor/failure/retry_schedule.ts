@@ -69,8 +69,8 @@ export function retryStatusOf(
 }
 
 /**
- * Returns the time at which the resource's retry advances from "waiting" to "due", or from "due" to
- * "overdue".
+ * Returns when the retry of a failed resource enters its next stage. The stages are "waiting",
+ * "due" and "overdue". Returns `NEVER` if there is no next stage.
  */
 export function retryStageEndsAt(record: ResourceRecord, isEnabled: boolean): Instant {
   const schedule = scheduleOf(record, isEnabled);

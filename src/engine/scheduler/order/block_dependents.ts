@@ -5,9 +5,9 @@ import { clearActionFlag, findLatestResourceAction, forEachNewestFirst } from ".
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
- * If `action` is an unrunnable start or promote, this function also makes the resources that depend
- * on its resource through a mandatory colocation unrunnable. It does nothing if another instance of
- * the resource can still be started or promoted.
+ * Propagates an unrunnable start or promote along mandatory colocations. The resources that must
+ * run with the action's resource become unrunnable too. Nothing happens if another instance of that
+ * resource can still be started or promoted.
  */
 export function blockColocationDependents(s: FlagPropagation, action: GraphAction): void {
   const { resource, task, runnable } = action;

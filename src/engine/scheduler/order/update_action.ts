@@ -22,8 +22,8 @@ import {
 import { applyEdgeFlagsToActions } from "./update_edge.ts";
 
 /**
- * Evaluates once each ordering that ends at the action `then`, and immediately propagates any flag
- * change to the neighboring actions.
+ * Evaluates each ordering in which the action `then` comes second, once. If that changes an
+ * action's flags, the change is propagated immediately to the actions before and after it.
  */
 export function updateActionForOrderings(s: FlagPropagation, then: GraphAction): void {
   const wasRunnable = then.runnable;
@@ -66,8 +66,8 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
 const allFlags = (action: GraphAction): number => ownActionFlags(action) | (action.shown ? 8 : 0);
 
 /**
- * Resets the count of an action's runnable predecessors. It applies to an action that needs only
- * some of its predecessors to be runnable.
+ * Some actions are runnable once a minimum number of their predecessors are. This resets the count
+ * of runnable predecessors for such an action.
  */
 function beginCount(then: GraphAction): void {
   then.requiredBefore.runnable = 0;
@@ -123,9 +123,9 @@ function cancel(s: FlagPropagation, action: GraphAction): void {
 }
 
 /**
- * Returns the action that `then` must really wait for. If `first` belongs to a group or clone, that
- * is its completion action (such as `running` for `start`) or the end of its post-notifications;
- * otherwise it is `first`. Source: action_for_ordering.
+ * For the ordering "`first`, then `then`", returns the action that marks the end of `first`. For a
+ * primitive, that is `first` itself. For a group or clone, it is the completion action, such as
+ * `running` for `start`, or the end of the post-notifications. Source: action_for_ordering.
  */
 function completionActionFor(first: GraphAction, then: GraphAction): GraphAction {
   const { resource } = first;

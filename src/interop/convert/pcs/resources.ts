@@ -219,8 +219,8 @@ export const readResourceCloneCommand: PcsCommandReader = (command, context) => 
   const agent = currentAgent(command, context);
   const { timeouts = {}, onFail = {} } = config.resources.find((resource) => resource.id === id) ??
     {};
-  // Add the agent's default promote, demote and notify operations. `pcs resource create` omitted
-  // them, because the resource was not cloned yet.
+  // Add the agent's default promote, demote and notify operations. `pcs resource create` left them
+  // out, because the resource was not yet a clone at that time.
   const missing = (agent === undefined ? [] : defaultOperationsOfAgent(agent, true)).filter((
     { name = "" },
   ) =>

@@ -32,7 +32,10 @@ export interface TakeoverProtocol {
   readonly isAtRest: boolean;
   /** True once all groups have stopped and the shutdown was announced to the peer. */
   readonly hasLeft: boolean;
-  /** The groups that the peer owns, from the peer's point of view. */
+  /**
+   * The resource groups that the peer owns. In this value, "local" and "foreign" are relative to
+   * the peer, not to this node.
+   */
   readonly theirs: GroupOwnership;
 }
 

@@ -18,8 +18,9 @@ const descendants = (root: Element): readonly Element[] => [
 ];
 
 /**
- * Adds a numeric suffix to duplicate ids and updates the references. In a collision, resources keep
- * their id in preference to constraints, and constraints in preference to other elements.
+ * Makes all ids unique by adding numeric suffixes, and updates the references to them. If two ids
+ * collide, the element of higher rank keeps its id. Resources rank highest, then constraints, then
+ * all other elements.
  */
 export function withUniqueIds(configuration: Element): Element {
   const owners = descendants(configuration).filter(({ name, attributes }) =>

@@ -207,7 +207,7 @@ Deno.test("a monitor that is removed while it runs is not rescheduled", () => {
   assertEquals(rig.executor.deadline(), 11_000);
 });
 
-Deno.test("without a DC, a node demotes a resource that was removed from the configuration during its promotion", () => {
+Deno.test("without a DC, a node still demotes a resource that was deleted from the configuration while it was being promoted", () => {
   const rig = ExecutorRig.idle(A).order("a", "promote").configure().end(OK).clear();
   assertEquals([rig.stopLocally(), rig.begun], [false, ["demote a"]]);
 });

@@ -29,7 +29,10 @@ class Cluster {
   text = TOOL_CONFIG;
   scene = TOOL_SNAPSHOT;
   readonly files = new Map<string, string>();
-  /** The edits, hb commands and waits of the last pcs command. */
+  /**
+   * A log of what the last pcs command did: its configuration edits, the hb commands that it ran,
+   * and its waits.
+   */
   effects: string[] = [];
   queries = 0;
 
@@ -293,7 +296,7 @@ const COMMENTED = TOOL_CONFIG.replace(
   '[cluster] # a -- b --> --- -\\- ü\ndeadtime = "7s"',
 );
 
-Deno.test("pushing any format of pcs batch file preserves cluster.toml's comments, hb-specific keys and passwords", async () => {
+Deno.test("pcs cluster cib-push keeps the comments, hb-specific keys and passwords in cluster.toml, whatever format the file has", async () => {
   const sources: readonly ((cluster: Cluster) => unknown)[] = [
     (cluster) => cluster.pcs("cluster cib f"),
     (cluster) => cluster.pcs("cluster cib f --config"),
@@ -452,7 +455,7 @@ const devicesOf = ({ config }: Cluster): readonly string[] =>
     `${name} ${Object.entries(targets).map((pair) => pair.join(":"))} level ${level} from ${from}`
   );
 
-Deno.test("a fence device created with port=NODE fences only that node, and the other nodes get manual fencing", async () => {
+Deno.test("pcs stonith create with port=NODE makes a device for that node only, and the other nodes get manual fencing", async () => {
   const cluster = new Cluster();
   assertMatch(await cluster.pcs("stonith create a fence_x port=n1"), /n2 has no fence device yet/);
   const first = "a n1:n1 level 1 from n1,n2";

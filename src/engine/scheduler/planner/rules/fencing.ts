@@ -164,10 +164,12 @@ export const unitsBlockedByFencing = (
 };
 
 /**
- * The fencing delay that decides the fence race in an even split. This partition delays fencing a
- * node that runs more resources than its own nodes do, so that those resources survive. In a tie,
- * the first node in the configuration survives. If resources have priorities, the scheduler
- * computes the delay instead (Pacemaker: priority-fencing-delay).
+ * Returns how long to wait before fencing `target` when the cluster has split into equal halves.
+ * The delay decides which half wins the fence race.
+ *
+ * This half waits if `target` runs more resources than each of its own nodes, so that those
+ * resources survive. In a tie, the first node in the configuration survives. If resources have
+ * priorities, the scheduler computes the delay instead (Pacemaker: priority-fencing-delay).
  */
 function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
   const { nodes, config: { fencing: { priorityDelay } } } = input;
