@@ -45,9 +45,11 @@ interface ActiveNodeBounds {
   /** True if the resource keeps running or fails over automatically. */
   readonly atLeastOne: boolean;
   /**
-   * The precondition of the guarantee, as a clause that follows "if". Null if there is none. An
-   * unmet precondition usually causes an outage. It can cause a split brain only in three cases: an
-   * unarmed watchdog, a slow stop, or one-way links between two nodes.
+   * The condition under which the guarantee holds, as a clause that follows "if". Null if there is
+   * none.
+   *
+   * If the condition is not met, the usual result is an outage. A split brain is possible only with
+   * an unarmed watchdog, a slow stop, or one-way links between two nodes.
    */
   readonly provided: string | null;
   /** The reason for the guarantee, as a clause that follows "because". */

@@ -92,8 +92,8 @@ export class VipInterfaceMonitor {
       });
       const isOn = placed.length === vips.length;
       const watched = this.#watched.get(id) ?? this.#watch(id, isOn);
-      // An interface that comes back is reported only after `deadtime`, in case it flaps. One that
-      // appears for the first time is reported immediately.
+      // If an interface comes back up, report it only after `deadtime`, because it may be flapping.
+      // If it is up for the first time, report it at once.
       watched.isOn.update(isOn, isOn && watched.wasEverOn ? config.deadtime : 0);
       watched.wasEverOn ||= isOn;
       this.#updateConnectivity(id, watched, isOn ? placed : [], config);
@@ -190,8 +190,8 @@ class Debounced<Value> {
   constructor(private readonly report: (value: Value) => void, public reported: Value | null) {}
 
   /**
-   * Sets the value, which is reported `delay` after it last changed. Another call with the same
-   * value can only shorten the delay.
+   * Sets the value. It is reported once it has been unchanged for `delay`. Repeating the call with
+   * the same value can shorten the wait, but never extends it.
    */
   update(value: Value, delay: Millis): void {
     if (value === this.seen && delay >= this.#delay) return;

@@ -287,8 +287,8 @@ export class Coordinator {
   }
 
   /**
-   * Updates the last active node of each resource. Without quorum they are all forgotten, because
-   * another DC may then start resources.
+   * Updates the record of where each resource was last active. Without quorum, it clears that
+   * record, because a DC in another partition may start the resources.
    */
   #updateLastActiveNodes(
     { config, quorum, settings }: CoordinatorInput,
@@ -313,8 +313,8 @@ export class Coordinator {
   }
 
   /**
-   * Returns the blocked units to report. A unit with a transient cause is included only after it
-   * has been blocked for `patience`.
+   * Selects the blocked resources, groups and clones to report. If the cause is temporary, it is
+   * reported only after it has lasted for the duration `patience`.
    */
   #reportableBlocks(
     blocked: readonly BlockedUnit[],
@@ -349,8 +349,8 @@ export class Coordinator {
 }
 
 /**
- * Whether a unit only waits for a running start, stop or probe. Such a unit is not reported as
- * blocked, because the operation has its own timeout.
+ * True if the resources are only waiting for a start, stop or probe that is in progress. They are
+ * then not reported as blocked, because that operation has its own timeout.
  */
 const isUnderWay = (reason: Reason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||
@@ -362,8 +362,8 @@ const limitsOf = ({ options }: ClusterConfig): ActionLimits => ({
 });
 
 /**
- * A node's resource states, for building clone notifications. Empty for an offline node. Null for
- * an unreachable node, which is not notified.
+ * Returns a node's resource states, from which clone notifications are built. For an offline node,
+ * the result is empty. For an unreachable node it is null, and that node gets no notification.
  */
 function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] | null {
   if (node === undefined || node.standing === "offline") return {};

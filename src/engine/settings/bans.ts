@@ -60,9 +60,9 @@ export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
 ) => SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
 
 /**
- * Updates a ban like `setBan`, but never supersedes a later command. The write with the highest
- * counter wins. This function only increments the ban's counter, whereas a command sets it from the
- * current time.
+ * Updates a ban like `setBan`, but without overriding a later command from an administrator. Among
+ * conflicting writes, the one with the highest counter wins. A command derives its counter from the
+ * current time, whereas this function only adds 1.
  */
 export function amendBan(
   settings: Settings,

@@ -124,7 +124,7 @@ const HEARTBEAT = v.object({
    */
   leads: v.nullable(v.object({ members: v.array(node), quorum: v.boolean() })),
   configDigest: NAME_SCHEMA,
-  /** The version of the sender's own report. */
+  /** The version number of the sender's latest report. */
   report: WHOLE_NUMBER_SCHEMA,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
@@ -138,9 +138,9 @@ const HEARTBEAT = v.object({
    */
   succeeds: v.nullable(GENERATION_SCHEMA),
   /**
-   * The remaining time for which peers may count the arbiter's vote, which the sender holds,
-   * towards their own quorum. It applies only to peers that the sender considers alive. Null if the
-   * sender does not have the vote or no node needs it.
+   * If the sender holds the arbiter's vote, how much longer its peers may count that vote towards
+   * their own quorum. Only peers that the sender considers alive may do so. Null if the sender does
+   * not hold the vote, or if no node needs it.
    */
   lent: v.optional(v.nullable(duration), null),
   /** The sender's quorum configuration. Null if its version does not send one. */
@@ -153,8 +153,8 @@ const HEARTBEAT = v.object({
   /** Peers whose heartbeats reach the sender but whose reports do not. Absent if there are none. */
   missingReports: v.optional(v.array(node)),
   /**
-   * The absent nodes whose votes the sender counts as its own, because an administrator has
-   * overridden quorum. The field is omitted if there are none.
+   * Present if an administrator has overridden quorum. It lists the absent nodes whose votes the
+   * sender counts as its own.
    */
   proxyFor: v.optional(v.array(node)),
   /** True if the sender cannot install the latest configuration revision. Absent otherwise. */

@@ -61,8 +61,8 @@ export interface SpawnedChild {
 export const SHELL_PATH = "/bin/sh";
 
 /**
- * The descriptor of a pipe on which the child's shell waits until the daemon has reset the child's
- * priority.
+ * The child's file descriptor for a pipe from the daemon. The child's shell blocks on this pipe
+ * until the daemon has lowered the child's priority.
  */
 const GATE_FD = 3;
 /**

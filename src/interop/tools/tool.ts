@@ -26,8 +26,9 @@ export interface ToolDependencies {
    */
   readonly status: (ifStopped?: string) => Promise<Result<StatusDocument, string>>;
   /**
-   * Fetches the text of the active configuration, including secrets, or the reason why it is
-   * unavailable. Null inside the daemon, where parsing a large file would delay heartbeats.
+   * Fetches the text of the active configuration, including secrets, or returns why it is
+   * unavailable. This function is null if the command runs inside the daemon, where parsing a large
+   * file would delay heartbeats.
    */
   readonly config: (() => Promise<Result<string, string>>) | null;
   /**
@@ -144,7 +145,10 @@ export async function withClusterStatus<End extends ToolOutcome>(
     : failTool(call, ToolExitStatus.disconnected, document.problem);
 }
 
-/** Returns an outcome that repeats the call as `hb tool`, in a process outside the daemon. */
+/**
+ * Returns a request to run the same command again as `hb tool NAME ARGS…`, in a process outside the
+ * daemon.
+ */
 export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommands => ({
   hb: [["tool", name, ...args]],
 });

@@ -87,9 +87,9 @@ export interface ResourceSet {
 export interface OrderSetConstraint {
   readonly id: string;
   /**
-   * The position of this constraint among the plain order constraints (those without sets): the
-   * number of them that precede it. Absent if it follows all of them. The position matters because,
-   * if several constraints order the same two actions, the first one wins.
+   * The number of order constraints without resource sets that come before this constraint. Absent
+   * if all of them do. The position matters if several constraints order the same two actions,
+   * because the first one wins.
    */
   readonly ordersBefore?: number;
   readonly sets: readonly ResourceSet[];

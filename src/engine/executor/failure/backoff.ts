@@ -14,8 +14,8 @@ export interface Backoff {
   readonly at: Instant;
   readonly wall: WallTime;
   /**
-   * True if the resource's health check has passed on another node since this failure. A retry on
-   * this node then uses the short delay.
+   * True if the resource's health check has passed on another node since this failure. hb then
+   * retries on this node after `shortRetryDelay` instead of `longRetryDelay`.
    */
   readonly passedElsewhere: boolean;
 }

@@ -75,7 +75,10 @@ export interface Snapshot {
   /** Null if no arbiter is configured. */
   readonly arbiter: ArbiterView | null;
   readonly configDigest: string;
-  /** The protocol level that this node sends: the highest that all nodes are known to support. */
+  /**
+   * The version (level) of hb's network protocol in which this node sends. It is the highest one
+   * that all nodes are known to support.
+   */
   readonly level: number;
   readonly config: ConfigChangeStatus;
   /** Each node's validation result for the cluster.toml that was last distributed, or null. */
@@ -133,12 +136,12 @@ export interface ExpiringSettingView {
 }
 
 /**
- * This node's phase.
- * - starting: it waits for its peers, for at most initdead.
- * - joined: it follows a DC.
- * - apart: it has no DC.
- * - releasing: it stops its resources without a DC.
- * - leaving: it shuts down and hands its resources over.
+ * The lifecycle phase of the local node:
+ * - `starting`: it is waiting for its peers, for at most `initdead`.
+ * - `joined`: it has a DC.
+ * - `apart`: it has no DC.
+ * - `releasing`: it is stopping its resources on its own, without a DC.
+ * - `leaving`: it is shutting down, and handing its resources over to other nodes.
  */
 export type NodePhase = "starting" | "joined" | "apart" | "releasing" | "leaving";
 
@@ -300,8 +303,8 @@ export interface LinkView {
 interface DesiredState {
   readonly targetRole: Exclude<Role, "unknown"> | null;
   /**
-   * If false, hb neither starts nor stops the resource. Maintenance mode implies that, and also
-   * pauses the monitors.
+   * False if hb must neither start nor stop the resource. Maintenance mode has the same effect, and
+   * also pauses the monitors.
    */
   readonly managed: boolean;
   readonly maintenance: boolean;
@@ -310,7 +313,7 @@ interface DesiredState {
 export interface UnitView extends DesiredState {
   readonly name: UnitName;
   readonly isGroup: boolean;
-  /** Null if the unit is not a clone. */
+  /** The clone settings, or null for a group or standalone resource. */
   readonly clone: CloneView | null;
   /**
    * The nodes on which this resource or group, or an instance of this clone, is fully active. See

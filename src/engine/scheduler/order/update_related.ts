@@ -33,9 +33,12 @@ export interface OrderingUpdate {
    * `ACTION_FLAG_BITS`.
    */
   readonly flags: number;
-  /** The `ACTION_FLAG_BITS` bits that may be changed. */
+  /**
+   * The action flags, such as optional and runnable, that this update may change. It is a mask of
+   * `ACTION_FLAG_BITS`.
+   */
   readonly filter: number;
-  /** A single `ORDERING_FLAGS` flag. */
+  /** The kind of ordering to apply, as exactly one of the `ORDERING_FLAGS`. */
   readonly type: number;
 }
 

@@ -83,8 +83,8 @@ function readOne(name: string, value: string): ResourceMeta {
 }
 
 /**
- * Finds the `ResourceMeta` field for a meta attribute's name by parsing the attribute with sample
- * values. Every known meta attribute accepts at least one of the samples.
+ * Parses the meta attribute `name` with a few sample values, to find out which `ResourceMeta` field
+ * it sets. Every known meta attribute accepts at least one of the samples.
  */
 const readSample = (name: string): ResourceMeta =>
   Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));

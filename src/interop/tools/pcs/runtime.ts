@@ -77,8 +77,8 @@ const forNodes = (...verb: readonly string[]): PcsRuntimeCommand =>
       // over.
       const isForced = options.has("--force") || options.has("--all");
       const force = verb[0] === "standby" && isForced ? ["--force"] : [];
-      // Pass --no-wait for all but the last node. Otherwise resources would move to a node that is
-      // about to enter standby too.
+      // Wait only after the last node's command. Waiting after each node would move resources to a
+      // node that is about to enter standby too.
       return nodes.map((
         node,
         at,

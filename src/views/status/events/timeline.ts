@@ -355,9 +355,9 @@ class Reasons {
 type Serves = Extract<Event, { kind: "serves" }>;
 
 /**
- * Returns the outage that ends when a unit becomes active (a `serves` event), or null if no earlier
- * event shows an interruption.
- * @param previousNode the node that ran the unit before.
+ * Returns the outage that ended with the given `serves` event, which records that a resource or
+ * group is active again. Returns null if no earlier event shows an interruption.
+ * @param previousNode the node on which it ran before.
  */
 function outageBefore(
   before: readonly Entry[],
@@ -407,8 +407,8 @@ function endingWith(
 }
 
 /**
- * Returns when and how this event interrupted the group, clone or standalone resource that consists
- * of `resources`. Null if it did not.
+ * If this event interrupted the service that `resources` provide, returns the time and a
+ * description of the interruption. Otherwise returns null.
  */
 function interruptionBy(
   one: Entry,

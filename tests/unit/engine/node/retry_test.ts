@@ -64,7 +64,7 @@ Deno.test("hb does not retry a failed start while the resource runs elsewhere, b
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("a retry moves a running service only after the long back-off", () => {
+Deno.test("a retry that must move a running service happens only after the long retry delay", () => {
   const rig = failing({ nodes: 2, groups: ["web: db nginx prefer n1"] });
   assertEquals(new Set(rig.during(4 * MINUTE)), new Set(["start nginx n2", "stop nginx n2"]));
   failOn(rig, [n2]).during(2 * MINUTE);

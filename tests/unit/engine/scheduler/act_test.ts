@@ -21,8 +21,8 @@ const MONITOR = { name: "monitor", interval: 10_000, role: null };
 const FENCING = { ...DEFAULT_CLUSTER_OPTIONS, fencingEnabled: true, watchdogFencing: true };
 
 /**
- * Runs the action creation stages with the test resource `r` assigned to the node `place`, or to no
- * node if that is null.
+ * Runs the scheduler stages that create actions for the test resource `r`.
+ * @param place the node to which `r` is assigned, or null for no node.
  */
 function act(input: SchedulerInput, place: string | null): WorkingSet {
   const working = unpackWorkingSet(input);
@@ -88,7 +88,7 @@ Deno.test("a move is a stop and a start, or a live migration with allow-migrate"
   assertEquals(moving.map(({ task }) => task), ["stop", "start", "migrate_to", "migrate_from"]);
 });
 
-Deno.test("a multiply active resource stops everywhere, or only on the other nodes with stop_unexpected", () => {
+Deno.test("a resource that is active on two nodes stops on both, but with stop_unexpected only on the unexpected node", () => {
   const facts = [aFact("r", "n1"), aFact("r", "n2")];
   const plan = (meta: Parameters<typeof aPrimitive>[1]) =>
     needed(act(aCluster(TWO, [aPrimitive("r", meta)], facts), "n1"));
@@ -111,7 +111,7 @@ Deno.test("a changed definition causes a restart, or a reload if the agent suppo
   assertEquals(plan("reload"), ["reload-agent n1"]);
 });
 
-Deno.test("fencing implies the stop on an unclean node, and the start waits for the fencing", () => {
+Deno.test("fencing an unclean node replaces the stop there, and the start elsewhere waits for the fencing", () => {
   const nodes = [aNode("n1", { online: false, unclean: "it is lost" }), aNode("n2", { dc: true })];
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const working = act(aCluster(nodes, [aPrimitive("r")], facts, { options: FENCING }), "n2");

@@ -26,8 +26,8 @@ const converted = (files: readonly InputFile[]): ConversionResult =>
   convertConfigFiles(files, (count) => new Uint8Array(count).fill(7), null);
 
 /**
- * Returns the non-comment input lines that neither the generated cluster.toml nor a remark cites,
- * in the form `ha.cf:12`.
+ * Returns the input lines that the conversion lost, in the form `ha.cf:12`. A line is lost if
+ * neither the generated cluster.toml nor a message mentions it. Comment lines are ignored.
  */
 function lost(
   files: readonly InputFile[],

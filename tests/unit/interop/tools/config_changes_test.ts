@@ -62,7 +62,7 @@ Deno.test("a refused command names the cause and changes nothing", async () => {
   }
 });
 
-Deno.test("a crm configuration edit also resets the runtime setting that would override the new value", async () => {
+Deno.test("a crm configuration edit also removes any runtime setting that would override the edited value", async () => {
   const wishes = {
     ...statusDocumentOf({}).snapshot.wishes,
     maintenance: true,

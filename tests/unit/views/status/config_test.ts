@@ -52,7 +52,7 @@ Deno.test("the warning about a pending configuration change names no node if no 
   ]);
 });
 
-Deno.test("if no node is known to delay a configuration change, the DC says that it is about to take effect, and other nodes advise asking the DC", () => {
+Deno.test("if no node is known to delay a configuration change, the DC reports it as imminent, and other nodes refer to the DC", () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
     "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
     "nodes have not, run hb status on the DC, n2",

@@ -143,9 +143,11 @@ function inNewOrder(
 }
 
 /**
- * Adds stop actions for the unneeded extra copies of resources that allow `overlap`, which may run
- * on two nodes during a move. A healthy copy stops only after the unit has started on another node,
- * unless the plan already stops part of the unit on the copy's node.
+ * Adds stop actions for the unneeded extra copies of resources with `overlap = true`. Such
+ * resources may run on two nodes during a move.
+ *
+ * A healthy copy normally stops only after the starts on the other node. It does not wait for them
+ * if the plan already stops part of its group on its node.
  */
 function withStops(
   plan: readonly PlannedAction[],

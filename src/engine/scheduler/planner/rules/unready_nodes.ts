@@ -62,8 +62,8 @@ export function* runSchedulerAvoidingUnreadyNodes(
 }
 
 /**
- * A comparison key for the part of a node's readiness that affects plans. Empty if the node is
- * fully ready.
+ * Returns a string that summarizes which resources the node is not ready to start. It changes only
+ * if plans may be affected. It is empty if the node is ready for all resources.
  */
 export const nodeReadinessComparisonKey = (
   { readiness }: Pick<ClusterNodeState, "readiness">,
