@@ -53,8 +53,8 @@ interface Events {
   peerDead: { node: NodeName; silent: Millis | null };
   peerLeft: { node: NodeName };
   /**
-   * Two hosts use the name `node`. The first remains a member, and `generation` identifies the
-   * other.
+   * Two hosts use the same node name. The host that was seen first remains a member. `generation`
+   * identifies the daemon on the second host.
    */
   sameName: { node: NodeName; generation: number };
   /**
@@ -187,8 +187,8 @@ interface Events {
    */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /**
-   * These units could not fail over now. `why` gives the reason for the first of them. Only the DC
-   * reports this event.
+   * The listed units could not fail over if their active node failed now. `why` is the reason for
+   * the first unit. Only the DC emits this event.
    */
   failoverImpossible: { units: readonly string[]; why: string };
   /** Failover is possible again for all units. `units` lists those that were affected. */

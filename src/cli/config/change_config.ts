@@ -82,8 +82,8 @@ interface Prepared {
   /** The cluster status before the configuration change. */
   readonly document: StatusDocument;
   /**
-   * The exit status that --dry-run or --check returns if all new health checks pass. Absent if the
-   * change is to be applied.
+   * Set only for --dry-run or --check, which preview the change without applying it. It is the exit
+   * status to return if all new health checks pass.
    */
   readonly previewStatus?: number;
 }

@@ -27,8 +27,8 @@ export function parseForOption({ values }: ParsedArgs): Result<Millis | null, st
 }
 
 /**
- * Returns the request field `lasts` for the --for duration. Without --for the field is omitted,
- * because an older daemon does not know it.
+ * Returns the part of a request that tells the daemon how long a runtime setting lasts. It is empty
+ * if --for was not given, because an older daemon does not know the `lasts` field.
  */
 export const expiryRequestField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };

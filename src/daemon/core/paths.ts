@@ -81,8 +81,8 @@ const systemdDirectory = (variable: string): string | undefined =>
   Deno.env.get(variable)?.split(":")[0] || undefined;
 
 /**
- * Describes where agents are installed and how they reach the daemon. `paths` is null if there is
- * no daemon.
+ * Builds the settings that resource agents need on this host: their directories and the daemon's
+ * socket. `paths` is null if agents run without a daemon.
  */
 export const buildAgentHost = (
   cluster: string,

@@ -35,8 +35,8 @@ const RESTART_HINT_SCHEMA = v.object({
   links: v.array(LINK_CONFIG_SCHEMA),
   encrypt: v.optional(v.boolean(), false),
   /**
-   * The metadata of cluster.toml and the keys file, with which the next daemon detects that they
-   * have changed.
+   * The file metadata of cluster.toml and of the keys file. After a restart, the daemon uses it to
+   * detect whether either file has changed.
    */
   config: FILE_MARK_SCHEMA,
   keys: FILE_MARK_SCHEMA,
@@ -56,8 +56,9 @@ export function writeRestartHint(directory: string, hint: RestartHint): void {
 }
 
 /**
- * Reads and deletes the file that the previous daemon left for this daemon's first heartbeat.
- * Returns null if it is missing, invalid, from another version, or cannot be deleted.
+ * Reads and deletes the restart hint, a file that lets a restarted daemon send its first heartbeat
+ * immediately. Returns null if the file is missing, is invalid, comes from another hb version or
+ * cannot be deleted.
  */
 export function takeRestartHint(directory: string, version: string): RestartHint | null {
   const path = pathIn(directory);

@@ -57,7 +57,7 @@ export class FenceExecutor {
   #wallOffset = 0;
   #report: FencingReport | null = null;
 
-  /** @param saved the fence attempts that the previous daemon process on this node recorded. */
+  /** @param saved the fence attempts that this node's daemon recorded before it restarted. */
   constructor(
     private readonly self: NodeName,
     private fencing: FencingConfig,

@@ -51,9 +51,9 @@ export function withOnlyPowerOffLevels(fencing: FencingConfig, target: NodeName)
 }
 
 /**
- * Builds the steps of one fencing level. With several devices, a reboot becomes "all off, then all
- * on", because a node with two power supplies would stay up if they were cycled one after the
- * other.
+ * Builds the steps of one fencing level. With several devices, a reboot first turns all of them off
+ * and then turns all of them on. A node with two power supplies would stay up if they were cycled
+ * one at a time.
  */
 function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): FenceLevel {
   const asked = devices.map((device) => ({ device, action: actionOf(device, action) }));
@@ -81,10 +81,10 @@ export const hasFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
- * Whether this fence attempt alone proves that its target was fenced: it succeeded, its level has
- * no other device, and it needs no `status` check.
+ * Whether one fence attempt is enough to prove that its target was fenced. The attempt must have
+ * succeeded, on the only device of its level, and must need no `status` check.
  *
- * A new DC then need not fence the target again, which may already be booting.
+ * With this proof, a new DC does not fence the target again while the target may be booting.
  */
 export function provesTargetFenced(
   { devices }: FencingConfig,

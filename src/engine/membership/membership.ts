@@ -159,8 +159,9 @@ export class Membership {
   }
 
   /**
-   * Records that two hosts send under the same node name and generation, as after the cloning of a
-   * virtual machine. This node's next heartbeat notifies both, and each begins a new generation.
+   * Records that two hosts send with the same node name and generation, for example after a virtual
+   * machine was cloned. This node's next heartbeat tells both hosts about the conflict. Each of
+   * them then starts a new generation.
    */
   noteClonedHost(name: NodeName): readonly Event[] {
     const peer = this.peer(name);
@@ -336,8 +337,8 @@ export class Membership {
   }
 
   /**
-   * Excludes a pause of this process from the timeouts, so that it does not count against the
-   * peers.
+   * Extends the timeouts of all peers and links by the time for which this daemon was paused. The
+   * pause then cannot make a peer appear dead.
    */
   discountPause(length: Millis, now: Instant): void {
     for (const [node, peer] of this.#peers) {
@@ -348,7 +349,10 @@ export class Membership {
     this.links.discountPause(length, now);
   }
 
-  /** Forgets all peers and leases after a long pause, as if the daemon had just started. */
+  /**
+   * Forgets all peers and leases, as if the daemon had just started. Called after this daemon was
+   * suspended for a long time.
+   */
   resetAfterPause(now: Instant): void {
     this.#startedAt = now;
     for (const node of this.names) this.#peers.set(node, { kind: "unseen", dead: false });
@@ -440,8 +444,8 @@ export class Membership {
   }
 
   /**
-   * Counts the votes of this node and `members`. `arbiter` decides whether the arbiter's vote
-   * counts.
+   * Counts the votes of this node and of `members`. The arbiter's vote is included if `arbiter` is
+   * true.
    */
   votes(members: readonly NodeName[], now: Instant, arbiter = this.hasArbiter(now)): VoteCount {
     return this.#majority.votes(members, arbiter, now);
@@ -455,7 +459,10 @@ export class Membership {
     return this.#majority.presentVotes(members, this.hasArbiter(now));
   }
 
-  /** The fraction of all votes that these nodes have. They need not include this node. */
+  /**
+   * Returns the fraction of the cluster's votes that `nodes` hold. The list need not include the
+   * local node.
+   */
   shareOf(nodes: readonly NodeName[]): number {
     return this.#majority.shareOf(nodes);
   }

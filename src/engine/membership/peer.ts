@@ -16,8 +16,8 @@ import type { ClockOffset } from "./message_age.ts";
 export type Peer = UnseenPeer | AlivePeer | UnreachablePeer;
 
 /**
- * A peer that has sent no heartbeat since this node started. `dead` is set once `initdead` has
- * passed.
+ * A peer from which no heartbeat has arrived since this node started. `dead` becomes true when the
+ * startup timeout (`initdead`) expires.
  */
 export interface UnseenPeer {
   readonly kind: "unseen";
@@ -48,8 +48,8 @@ export interface AlivePeer {
   /** The estimated offset between the peer's clock and this node's. */
   readonly offset: ClockOffset | null;
   /**
-   * When the heartbeats of the peer's current generation began, or resumed after a gap longer than
-   * a lease.
+   * The start of the current unbroken series of heartbeats from the peer. It is reset if the peer
+   * restarts, or is silent for longer than the lease duration.
    */
   readonly aliveSince: Instant;
   /**
@@ -71,19 +71,19 @@ export interface AlivePeer {
    */
   readonly seq: number;
   /**
-   * When this node sent the latest message that the peer has acknowledged, or null. The lease
-   * starts at this time, not when the acknowledgement arrives, so network delay can only shorten
-   * it.
+   * The send time of this node's latest message that the peer has acknowledged, or null. The lease
+   * from the peer starts at this time. Network delay can therefore shorten the lease, but never
+   * extend it.
    */
   readonly echoedSentAt: Instant | null;
   /**
-   * Whether the peer receives this node's heartbeats: its latest heartbeat acknowledged a message
-   * that was at most one lease old.
+   * Whether the peer receives this node's heartbeats. True if its latest heartbeat acknowledged a
+   * message that this node had sent within the lease duration.
    */
   readonly hearsUs: boolean;
   /**
-   * When the peer last sent a heartbeat that declared it isolated, which happens only in a two-node
-   * cluster. Null if it never has.
+   * When the peer last sent a heartbeat to report that it reaches neither this node nor any ping
+   * node. Null if it never has. Only two-node clusters use this.
    */
   readonly isolatedAt: Instant | null;
 }

@@ -1,6 +1,6 @@
 /**
- * This node's copy of the replicated Paxos state for changes to cluster.toml, and the cluster state
- * that the proposer, acceptor and installer read.
+ * This node's copy of the Paxos state with which the nodes agree on changes to cluster.toml. It
+ * also exposes the cluster state to the code that proposes, accepts and installs those changes.
  */
 import type { Leadership } from "../coordinator/mod.ts";
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";

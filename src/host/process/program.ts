@@ -93,8 +93,9 @@ export async function runProgram(
 }
 
 /**
- * Describes why a program failed, or returns null if it succeeded. @param timedOut the text for a
- * timeout.
+ * Describes why a program failed, or returns null if it succeeded.
+ *
+ * @param timedOut the message to return if the program timed out.
  */
 export function describeProgramFailure(outcome: AgentOutcome, timedOut: string): string | null {
   if (outcome.kind === "notSpawned") return outcome.why;
@@ -141,8 +142,8 @@ trap 'kill -USR2 $$' EXIT
 exec "$program" "$@"`;
 
 /**
- * The exit status of hb's wrapper shell script if it could not execute any candidate program: 128 +
- * SIGUSR2.
+ * The exit status that shows that a program could not be executed. The shell script that launches
+ * programs then kills itself with SIGUSR2 (signal 12).
  */
 const NOT_BEGUN = 128 + 12;
 

@@ -24,7 +24,7 @@ export interface BanScope extends Infer<typeof BAN_SCOPE_SCHEMA> {}
 
 export const RESOURCE_BAN_SCHEMA = v.object({
   id: v.string(),
-  /** A resource, group or clone. */
+  /** The name of the banned resource, group or clone. */
   resource: v.string(),
   /**
    * The ban's ID and resource name as stored in the runtime settings. Present only if the clone has
@@ -46,8 +46,8 @@ export const banAppliesToNode = ({ nodes, except }: BanScope, node: NodeName): b
   nodes.includes(node) !== except;
 
 /**
- * True if the ban is about to be lifted and `node` is not one of the banned nodes. `node` must then
- * stop relying on the ban to keep the resource off the other nodes.
+ * True if the ban is about to be removed and does not apply to `node`. That node must then stop
+ * assuming that the ban keeps the resource off the banned nodes.
  */
 export const isBanLiftedFor = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !banAppliesToNode(ban, node);

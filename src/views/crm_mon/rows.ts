@@ -94,8 +94,8 @@ export interface CloneRow {
   readonly max: number;
   readonly instances: readonly (ResourceRow | GroupRow)[];
   /**
-   * Nodes without an instance of the clone, grouped by reason. Shown if clone-max allows more
-   * instances than are running normally.
+   * The nodes that run no instance of the clone, grouped by reason. They are shown only if fewer
+   * than clone-max instances are running normally.
    */
   readonly without: readonly LabelledNodeList[];
   /**

@@ -75,8 +75,9 @@ function remedyFor(objection: Reason): string | null {
 }
 
 /**
- * Returns a known defect that would make the unit fail on the node, such as a failed health check,
- * or null. The planner still uses such a node as a last resort.
+ * Returns a known problem that would make the unit fail on this node, such as a failed health
+ * check. Returns null if there is none. The planner still uses a node with such a problem as a last
+ * resort.
  */
 export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverBlocker | null {
   const { name, attributes, readiness, resources } = node;

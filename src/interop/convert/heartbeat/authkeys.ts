@@ -9,7 +9,10 @@ import { type ConversionTask, findInputFile } from "../task.ts";
 interface AuthkeysLine {
   /** The first word of the line: `auth` or a key number. */
   readonly first: string;
-  /** The second word: the selected key number after `auth`, otherwise the key's method. */
+  /**
+   * The second word of the authkeys line. On an `auth` line, it is the number of the selected key.
+   * On a key line, it is the signing method.
+   */
   readonly second: string;
   /** The secret. Heartbeat reads only its first word. */
   readonly secret: string;

@@ -5,7 +5,11 @@ import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
 import type { HaCfSettings } from "./ha_cf.ts";
 import { readHaCfDuration } from "./times.ts";
 
-/** @param times the keepalive and deadtime of the converted cluster. */
+/**
+ * Converts the ping directives of ha.cf to [[ping]] tables.
+ *
+ * @param times the keepalive and deadtime of the converted cluster.
+ */
 export function convertPings(
   settings: HaCfSettings,
   draft: ConvertedConfigBuilder,

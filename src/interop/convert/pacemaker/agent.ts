@@ -48,8 +48,8 @@ export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> 
 /**
  * Writes the `agent` and `params` keys of a converted resource.
  *
- * @param alone true if an IPaddr2 resource may be converted to hb:vip. That requires that it is not
- * a template, is not cloned and does not set OCF_CHECK_LEVEL.
+ * @param alone whether an IPaddr2 resource may be replaced by the built-in agent hb:vip. It is
+ * false for a template, a clone, or a resource that sets OCF_CHECK_LEVEL.
  */
 export function writeAgentAndParams(
   configuration: CibConversionTracker,
@@ -61,8 +61,8 @@ export function writeAgentAndParams(
   const agent = formatCibAgent(element);
   const agentAttributes = ["class", "provider", "type"];
   if (agent === null) return;
-  // A resource with an unsupported agent stays in the file, so that its dependents cannot start
-  // without it.
+  // Keep a resource in the generated cluster.toml even if hb does not support its agent. If it were
+  // dropped, the resources that depend on it could start without it.
   const unsupported = corosyncAgentProblem(agent);
   if (unsupported !== null) {
     configuration.task.account.gathered("left", configuration.of(element, "type"), unsupported);

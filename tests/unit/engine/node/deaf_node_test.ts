@@ -98,7 +98,7 @@ Deno.test("a disconnected active node stops before the standby takes over", () =
   takesOver(rig, N2, DEADTIME + 200);
 });
 
-Deno.test("the active node keeps serving if the standby loses its ping node first and its peer much later", () => {
+Deno.test("the active node keeps its resources if the standby cannot reach the ping node, and much later receives no packets at all", () => {
   const rig = pair(PING);
   losePing(rig, N2);
   rig.run(LONG);
@@ -106,7 +106,7 @@ Deno.test("the active node keeps serving if the standby loses its ping node firs
   keepsServing(rig, N1);
 });
 
-Deno.test("either daemon can restart while the standby is isolated", () => {
+Deno.test("the active node keeps its resources if either daemon restarts while the standby receives no packets", () => {
   const rig = pair(PING);
   dropInput(rig, N2);
   for (const name of rig.names) {
@@ -201,8 +201,8 @@ Deno.test("restarting the active node's daemon does not extend its lease if the 
 });
 
 /**
- * Records n1's heartbeats while it receives nothing. The returned function replays them to n2 in a
- * loop.
+ * Blocks all packets to n1 and records the heartbeats that n1 sends meanwhile. Returns a function
+ * that replays them to n2 in a loop.
  */
 function record(rig: Rig): (duration: number) => void {
   dropInput(rig, N1);

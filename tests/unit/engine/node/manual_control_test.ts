@@ -62,7 +62,7 @@ for (const [dependency, shape, expected] of DEPENDENCIES) {
   }
 }
 
-Deno.test("a loss of quorum does not stop the group members that precede a failed stop", () => {
+Deno.test("if a group member fails to stop, the members before it keep running even after the node loses quorum", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   rig.host(n1).agentFaults.set("stop db", "fails");
   command(rig, { kind: "standby", node: n1, on: true }, 1000);
@@ -124,7 +124,7 @@ for (
 }
 
 for (const event of ["shuts down", "crashes", "reboots"]) {
-  Deno.test(`a manually moved resource is adopted on its new node when its old node, which is in maintenance, ${event}`, () => {
+  Deno.test(`a resource that was moved by hand off a node in maintenance stays on its new node when the old node ${event}`, () => {
     const rig = movedManually([n1]);
     if (event === "shuts down") rig.sendInput(n1, { kind: "leave" });
     else if (event === "crashes") rig.crash(n1);

@@ -111,7 +111,7 @@ function randomPausesAndLinkFailures(seed: number): readonly string[] {
   });
 }
 
-Deno.test("with three or more nodes, random pauses and link failures never cause a second start of a resource that runs on an unpaused node", () => {
+Deno.test("with three or more nodes and random pauses and link failures, no node starts a resource that an unpaused node is running", () => {
   for (let seed = 1; seed <= 60; seed += 1) {
     assertEquals(randomPausesAndLinkFailures(seed), [], `seed ${seed}`);
   }

@@ -58,7 +58,7 @@ Deno.test("the history of active nodes leaves a gap between distant snapshots, a
   assertEquals(spans(record(seen, alone, 310))?.at(-1), [310, 310, null]);
 });
 
-Deno.test("the history of active nodes keeps at most 200 time spans and 24 hours, and tolerates a clock set back", () => {
+Deno.test("the history of active nodes is limited to 200 time spans and 24 hours, even if the clock is set back", () => {
   let seen = record([], runsOn(n1), 0);
   for (let turn = 1; turn < 500; turn++) seen = record(seen, runsOn(turn % 2 ? n2 : n1), turn * 10);
   assertEquals(seen[0]?.spans.length, 200);
