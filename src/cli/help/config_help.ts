@@ -52,8 +52,8 @@ export function describeConfigKey({ about, form, usual, needed }: KeyReference):
 }
 
 /**
- * Lists the keys of a cluster.toml table that are documented under an earlier table, as pairs of
- * that table's header and the key names.
+ * Lists the keys of a cluster.toml table that the help has already described for an earlier table.
+ * Each pair holds the earlier table's header and the comma-separated key names.
  */
 export function keysDocumentedElsewhere(
   { keys }: TableReference,

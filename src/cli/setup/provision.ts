@@ -57,8 +57,8 @@ export async function planHostProvisioning(
 }
 
 /**
- * Groups the steps of all hosts into three phases (install hb, stop the services, start hb), so
- * that no service stops before hb is installed on every host.
+ * Groups the setup steps of all hosts into three phases: install hb, stop the services, and start
+ * hb. No service therefore stops before hb is installed on every host.
  */
 export const groupStepsIntoPhases = (
   provisions: readonly HostProvisioningSteps[],

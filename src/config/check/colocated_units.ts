@@ -118,8 +118,9 @@ export function colocationPairsOf(
 }
 
 /**
- * Returns the colocated pairs within one set. A positive score links adjacent members; with a
- * negative score, each member avoids all earlier ones.
+ * Returns the pairs of resources that a colocation set relates. With a positive score, each member
+ * is paired with the next. With a negative score, each member is paired with all earlier ones,
+ * which it must avoid.
  */
 function pairsWithinSet(
   { resources, sequential }: ResourceSet,

@@ -216,8 +216,8 @@ function startedUnfenced(config: ClusterConfig): string | null {
 }
 
 /**
- * Returns how fencing is confirmed on each of the node's fencing levels. All devices on a level
- * must succeed, so the level counts as having the most reliable method among its devices.
+ * Returns the method that confirms fencing on each of the node's fencing levels. All devices on a
+ * level must succeed. A level is therefore as reliable as its most reliable device.
  */
 function proofsOf(
   node: NodeName,

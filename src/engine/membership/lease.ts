@@ -32,9 +32,9 @@ export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseP
   switch (peer.kind) {
     case "alive":
       if (peer.echoedSentAt !== null) return later(peer.echoedSentAt, lease);
-      // Use the lease inherited from the previous daemon process, but limit it to one lease
-      // duration. The inherited lease can be unlimited if this peer was offline when the lease was
-      // saved.
+      // The peer has acknowledged nothing yet, so use the lease inherited from the previous daemon
+      // process. Limit it to one lease duration. It can be unlimited if this peer was offline when
+      // the lease was saved.
       return earliest(inheritedUntil, later(peer.aliveSince, lease));
     case "unseen":
       return peer.dead ? none : inheritedUntil;
@@ -64,8 +64,8 @@ export function peerMayTakeOver(
 }
 
 /**
- * A link counts as one-way once the peer has kept sending for this fraction of a lease without
- * acknowledging a new message.
+ * The fraction of a lease after which a link counts as one-way. The peer must have kept sending for
+ * that long without acknowledging any new message of this node.
  */
 const ONE_WAY_FRACTION = 2 / 3;
 

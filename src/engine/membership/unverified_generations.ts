@@ -1,7 +1,7 @@
 /**
- * Tracks the peer generations that are not trusted yet, because their messages may be replays. This
- * node ignores the content of those messages, but still acknowledges them. A peer then proves that
- * it is really running by acknowledging this node's reply.
+ * Tracks the peers' daemon generations that are not trusted yet, because their messages may be
+ * replays. This node ignores the content of such messages, but still acknowledges them. If the peer
+ * acknowledges that reply in turn, it has proved that it is really running.
  */
 import { type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { PeerEcho } from "../wire/mod.ts";
@@ -64,11 +64,11 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Returns the generation of a second host that uses the node's name, or null. Each generation is
-   * returned only once.
+   * Detects a second host that uses the same node name. Returns that host's daemon generation, only
+   * once, or null.
    *
-   * The first host must be known to be alive at the same time. It is if it has acknowledged a
-   * message that this node sent after it found the second host running.
+   * Both hosts must be known to be alive at the same time. The proof is that the first host
+   * acknowledged a message that was sent after the second host was found running.
    * @param echoedSentAt when this node sent the message that the first, trusted host has
    * acknowledged.
    */

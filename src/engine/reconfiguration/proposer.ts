@@ -160,8 +160,9 @@ export class Proposer {
   }
 
   /**
-   * Withdraws a proposal whose proposer has failed. The DC also starts a round to commit a revision
-   * that was accepted but not committed.
+   * Cleans up after a Paxos round whose proposer has failed. If that round left a cluster.toml
+   * accepted but not committed, the DC starts a new round to commit it. Otherwise the proposal is
+   * withdrawn.
    */
   #recover(now: Instant): void {
     const { replica } = this;

@@ -133,8 +133,9 @@ const notWhole = (unit: Unit, { any, whole }: ActiveHosts): string | null =>
 type Plan = NonNullable<Node["lastPlan"]>;
 
 /**
- * Reports a unit that does not run where the plan places it, unless the plan lists it as blocked or
- * a stopped target role explains it.
+ * Describes the problem if a resource, group or clone does not run where the plan places it.
+ * Returns null if the plan lists it as blocked, or if a target role "stopped" may explain why it is
+ * down.
  */
 function notAsPlanned(
   unit: Unit,
@@ -144,7 +145,8 @@ function notAsPlanned(
   const { name, clone } = unit;
   const at = placements.find((each) => each.unit === name)?.node ?? null;
   const isBlocked = blocked.some((each) => each.unit === name);
-  // A unit may also be down because it depends on a resource whose target role is stopped.
+  // Accept a resource that runs nowhere if any target role is "stopped", because it may depend on
+  // the stopped resource.
   if (isBlocked || (anyStopped(input) && any.length === 0)) return null;
   if (at === null) return `${name} has no place, runs on ${any.join(" ")}, and nobody says why`;
   if (clone === null && !whole.includes(at)) {
@@ -158,7 +160,10 @@ function notAsPlanned(
     : null;
 }
 
-/** Returns true if a constraint refers to the unit, and so may prevent its promotion. */
+/**
+ * Returns true if any constraint names this resource, group or clone. Such a constraint may be the
+ * reason why no instance is promoted.
+ */
 const isConstrained = ({ name }: Unit, { config }: Plan["input"]): boolean =>
   [...config.locations, ...config.colocations].some(({ resource }) => resource === name) ||
   config.colocations.some((one) => one.with === name) ||

@@ -33,8 +33,8 @@ export interface MixtureOptions {
   readonly policies: readonly string[];
   readonly onFail: readonly string[];
   /**
-   * Extra lines for the `[cluster]` table. Likewise, the field `nodes` has extra lines for each
-   * node, and `more` has lines for the end of the file.
+   * Extra lines for the `[cluster]` table. `nodes` has the extra lines for each `[[node]]` table.
+   * `more` has the lines to append to the file.
    */
   readonly cluster: readonly string[];
   readonly nodes: Readonly<Record<string, readonly string[]>>;

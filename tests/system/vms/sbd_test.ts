@@ -22,7 +22,7 @@ async function links(guest: Guest, state: "up" | "down"): Promise<void> {
 }
 
 scenario(
-  "with sbd.toml, a node is fenced only if it runs sbd, and the service fails over after a power failure",
+  "with the example sbd.toml, a node can be fenced only while sbd runs on it, and a power failure causes a failover",
   {},
   async (lab) => {
     await writeHostNameWebPages(lab.guests);

@@ -129,7 +129,7 @@ const withAgentAttributes = (text: string): string =>
     : text.replaceAll("attributes = {", "attributes = { pingd = 100,");
 
 for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
-  Deno.test(`config/${name} guarantees exactly one active node in a partition, and has no warning`, () => {
+  Deno.test(`config/${name} has no warning, and guarantees exactly one active node during a network partition`, () => {
     const text = Deno.readTextFileSync(new URL(name, folder));
     const { config, problems } = parseConfig(text, name);
     assertEquals(problems.map(formatProblem), []);

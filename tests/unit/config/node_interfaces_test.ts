@@ -37,7 +37,7 @@ Deno.test("links and virtual IPs can use a different interface on each node", ()
   assertEquals(parseConfig(printConfig(config), "printed").config, config);
 });
 
-Deno.test("invalid per-node interfaces and virtual IP parameters are rejected", () => {
+Deno.test("the configuration check rejects invalid per-node interface names and invalid virtual IP parameters", () => {
   for (
     const [link, params, expected] of [
       ['interfaces = { n1 = "eth0" }', VIP, "no interface for n2"],

@@ -67,7 +67,7 @@ Deno.test("an agent's warning is logged once an hour while its monitor succeeds,
   ]);
 });
 
-Deno.test("exceeding the rate limit for agent output is reported once, and monitors have a separate limit", () => {
+Deno.test("one warning is logged when agent output exceeds its rate limit, and monitor output has a separate limit", () => {
   const run = logOf();
   const flood = Array.from({ length: 300 }, (_, n) => `ERROR: x${"y".repeat(n)}`).join("\n");
   assertEquals(run("monitor", 0, flood).length, 21);

@@ -31,13 +31,16 @@ export interface UnitFailover {
 export interface FailoverBlocker {
   /** The node that cannot take over the unit; null if the problem affects the whole cluster. */
   readonly node: NodeName | null;
-  /** The cause, as a clause for a message to administrators. */
+  /** Says why the failover is prevented. It is worded as part of a message to administrators. */
   readonly reason: string;
   /**
    * Tells the administrator how to make the failover possible. It is part of a message, and usually
    * ends with a command to run.
    */
   readonly remedy: string;
-  /** Present if the failover is prevented by a node whose cluster.toml lacks the resource. */
+  /**
+   * Set if a node cannot take over the resource because the resource is missing from that node's
+   * cluster.toml.
+   */
   readonly isConfigMismatch?: true;
 }

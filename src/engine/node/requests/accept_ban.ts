@@ -30,8 +30,8 @@ import type { BanRequest, ClearBanRequest } from "../input.ts";
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
 /**
- * True if all runtime-setting keys that the ban needs fit the length limit. Only the key for its
- * expiry time is checked, because that is the longest.
+ * True if the ban's keys in the runtime settings fit the length limit for names. Only the longest
+ * key is checked, which is the one for the ban's expiry time.
  */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${banKey(ban)}`.length <= MAX_NAME_LENGTH;
@@ -99,9 +99,9 @@ export function acceptBan(
 }
 
 /**
- * Lifts the matching bans and returns the new settings, or null if the resource is neither
- * configured nor banned. A ban with a custom ID may protect data, as DRBD's does, so only a request
- * with that ID lifts it.
+ * Lifts the bans that match the request, and returns the new runtime settings. Returns null if the
+ * resource is neither configured nor banned. A ban with a custom ID is lifted only by a request
+ * with that ID. Such a ban may protect data, as those set by DRBD do.
  */
 export function acceptClearBanRequest(
   { name, id, node, promoted }: ClearBanRequest,
@@ -119,7 +119,7 @@ export function acceptClearBanRequest(
     (node === null || ban.nodes.includes(node)) && (ban.promoted || !promoted)
   );
   if (id !== null && lifted.length === 0) return refuse(`${resource} has no ban with the ID ${id}`);
-  // Also record the removal of bans that this node has never seen. A node that is now unreachable
+  // Record a removal even for bans that this node has never seen. A node that is now unreachable
   // may have accepted such a ban earlier.
   const unseen = id !== null || promoted
     ? []

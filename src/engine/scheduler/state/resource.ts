@@ -108,7 +108,7 @@ export interface NodeScores {
   counts: Int32Array | null;
 }
 
-/** One component of a node score, with the name of its cause. */
+/** One contribution to a resource's score on a node. `name` says what caused it. */
 export interface ScorePart {
   readonly node: string;
   /**
@@ -132,8 +132,8 @@ export interface Primitive extends ResourceBase {
   /** The node on which `pendingTask` is running. */
   pendingNode: SchedulerNode | null;
   /**
-   * The name under which an operation history records the resource, if it differs from its id, such
-   * as with an earlier instance number (`rsc:3`). Otherwise null.
+   * The resource's name in an operation history, if that differs from its id, or else null. For
+   * example, a history may have an earlier instance number, such as `rsc:3`.
    */
   recordedAs: string | null;
   /** The cluster condition that the resource needs before it may start. */
@@ -204,7 +204,10 @@ export interface LocationScores {
 
 /** The nodes on which a resource may be probed (resource-discovery). */
 export interface ResourceDiscovery {
-  /** The resource is probed only on nodes that an exclusive constraint names. */
+  /**
+   * True if the resource is probed only on the nodes named by constraints with
+   * `resource-discovery=exclusive`.
+   */
   readonly exclusive: boolean;
   /** The discovery mode by node index. The default is `always`. */
   readonly modes: ReadonlyMap<number, LocationScores["discovery"]>;

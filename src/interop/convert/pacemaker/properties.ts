@@ -103,8 +103,8 @@ const NEEDLESS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Pacemaker properties that cannot be configured in hb. Each has the value that matches hb's
- * behaviour, and the advice to print for any other value.
+ * The Pacemaker properties that cannot be configured in hb. Each maps to the value that matches
+ * hb's fixed behaviour, and to the advice that is printed if the CIB has another value.
  */
 const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> = {
   "stop-orphan-resources": [

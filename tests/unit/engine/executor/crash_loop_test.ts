@@ -31,6 +31,6 @@ Deno.test("a systemd service that keeps exiting right after its start is banned 
   }
 });
 
-Deno.test("a systemd service that runs for seconds between its failures is not in a crash loop", () => {
+Deno.test("a systemd service that runs for three seconds between failures is not treated as a crash loop", () => {
   assertEquals(failCounts(KILLED, 3000), [1, 2, 3, 4, 5]);
 });

@@ -105,7 +105,7 @@ Deno.test("/livez returns 503 if the main loop has not run within deadtime", asy
   assertStringIncludes(await response.text(), "last ran 10s ago (deadtime 10s)");
 });
 
-Deno.test("/readyz returns 503 before joining, with all links down, and in standby", async () => {
+Deno.test("/readyz returns 503 if the node has not joined the cluster, has no working link, or is in standby", async () => {
   const cases = [
     statusDocumentOf({ phase: "starting", coordinator: null }),
     statusDocumentOf({

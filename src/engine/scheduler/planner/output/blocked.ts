@@ -58,8 +58,8 @@ export function blockedUnits(
       ...noEligibleNode(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];
-    // An unrunnable action is the reason of last resort. It is not reported if an administrator
-    // caused it, by stopping a dependency or by unmanaging a resource.
+    // If no other reason was found, look for an action that cannot run. Skip this if an
+    // administrator is the cause, by having stopped a dependency or unmanaged a resource.
     const isWanted = lacking(unit.name) !== null || instances.some(({ managed }) => !managed);
     const chosen = lasting ?? (isWanted ? null : notRunnable(unit, instances, isChanging));
     return chosen === null ? [] : [{ unit: unit.name, ...chosen }];
@@ -131,9 +131,9 @@ function isPinnedByBlockedStart({ node, candidates }: Placement): boolean {
 }
 
 /**
- * Returns a block reason for each member of the unit whose stop failed, or that failed with
- * `on_fail = "block"`. Either its node is fenced, or it stays blocked until an administrator
- * intervenes.
+ * Returns a reason for each resource of `unit` that a failure blocks. That is a failed stop, or any
+ * failure with `on_fail = "block"`. The resource stays blocked until its node is fenced or an
+ * administrator intervenes.
  */
 const leftFailed = (
   unit: Unit,
@@ -160,8 +160,8 @@ const leftFailed = (
   );
 
 /**
- * Returns a block reason for each member of the unit that has not yet been probed on the unit's
- * target node.
+ * Returns a reason for each resource of `unit` that is blocked because it has not been probed on
+ * its assigned node yet.
  */
 const notProbed = (
   unit: Unit,
@@ -233,11 +233,11 @@ const withoutQuorum = (policy: NoQuorumPolicy): BlockReason => ({
 });
 
 /**
- * Returns a block reason if the unit's start or promotion on its assigned node depends on an
- * unrunnable action. A clone counts as blocked only if none of its instances is or will be started
- * (or promoted, respectively).
+ * Returns the reason why a resource, group or clone is blocked, if its start or promotion depends
+ * on an action that cannot run. A clone's start is blocked only if no instance is or will be
+ * started. The same rule applies to its promotion.
  *
- * @param passing true if the action may still become runnable.
+ * @param passing true if the obstacle may be temporary.
  */
 function notRunnable(
   { clone }: Unit,
