@@ -65,7 +65,10 @@ export interface SimulationSource {
    * contribute to each score.
    */
   readonly simulate: (explain: boolean) => Simulation;
-  /** The notice about the simulation's effective time, or null if that is the current time. */
+  /**
+   * A line for the output that states which time the simulation assumes. Null if it assumes the
+   * current time.
+   */
   readonly date: string | null;
 }
 

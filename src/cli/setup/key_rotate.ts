@@ -110,7 +110,10 @@ async function planRotation(
 const textAfter = (round: number, { keys, text }: KeysFile, newKey: ClusterKey): string =>
   rotationRoundOf(keys, newKey) > round ? text : keysFileAfterRound(round, keys, newKey);
 
-/** Reads a node's keys file. It aborts if the node's daemon must not be reloaded now. */
+/**
+ * Reads a node's keys file. Aborts the key rotation if it is not safe to reload that node's daemon
+ * now.
+ */
 async function readKeysFile(host: SetupHost, hosts: readonly SetupHost[]): Promise<KeysFile> {
   if (!(await host.unit("hb")).isActive) {
     host.fail("hb is not running. Start it, or remove the node with hb node remove");

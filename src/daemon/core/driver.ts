@@ -142,7 +142,10 @@ const batchOf = (inputs: readonly Input[]): Input =>
 
 export class Driver {
   readonly #posted: Input[] = [];
-  /** The engine's snapshot, cached until its next step. */
+  /**
+   * A cached snapshot of the engine's state. It is discarded whenever the engine processes an
+   * input.
+   */
   #snapshot: Snapshot | null = null;
   readonly #queue: Input[] = [];
   readonly #waiting = new Map<number, (reply: ControlReply) => void>();
@@ -228,8 +231,8 @@ export class Driver {
   }
 
   /**
-   * Returns a snapshot of the engine's state for the code that executes effects. It is cached until
-   * the engine's next step.
+   * Returns a snapshot of the engine's state, for use while the engine's effects are executed. The
+   * snapshot is cached until the engine processes its next input.
    */
   snapshotOfStep(): Snapshot {
     return this.#snapshot ??= this.snapshot();

@@ -49,7 +49,10 @@ export class PingNodeMonitor {
   #replyTimer: ReturnType<typeof setTimeout> | undefined;
   #configs: readonly PingConfig[] = [];
   #sequence = 0;
-  /** The last reported problem for each address. */
+  /**
+   * The last ping error that was reported for each address, so that the same error is not reported
+   * again.
+   */
   readonly #problems = new Map<string, string>();
 
   constructor(private readonly events: PingEvents) {}

@@ -39,8 +39,9 @@ interface Duplicates {
 export class SplitBrainRecorder {
   readonly #open = new Map<UnitName, { nodes: readonly NodeName[]; began: Instant }>();
   /**
-   * The number of promoted instances that each clone may have. After the limit is lowered, the old
-   * value stays until the extra instances are demoted, so that they do not count as a split brain.
+   * The number of promoted instances that each clone may have. If the configuration lowers this
+   * limit, the old limit is kept until the extra instances are demoted. They would otherwise be
+   * recorded as a split brain.
    */
   readonly #promotedMax = new Map<UnitName, number>();
 

@@ -27,9 +27,9 @@ interface PingState {
 }
 
 /**
- * A lost ping node counts as reachable again after it has replied for this fraction of deadping,
- * without a gap of that length. This hysteresis dampens a flapping ping node and tolerates a single
- * lost reply.
+ * How long a lost ping node must keep replying to count as reachable again, as a fraction of its
+ * timeout (`deadping`). A silence of that same length restarts the wait. This dampens a flapping
+ * ping node, but tolerates a single lost reply.
  */
 const RECOVERY_FRACTION = 0.5;
 
@@ -73,7 +73,7 @@ export class PingNodes {
       if (reached === null || reached === state.reached) return [];
       this.#states.set(ping, { ...state, reached });
       this.#known = null;
-      // A ping node that replies from the start causes no event.
+      // Emit no event if the ping node's very first result is "reachable".
       if (state.reached === null && reached) return [];
       return [{ kind: "ping", ping, reached, silent: since(state.heardAt, now) }];
     });

@@ -108,8 +108,8 @@ export function selectTestableHealthChecks(
 }
 
 /**
- * Returns the state of the resource's current health check. A pending check counts as failing if a
- * start waits for it, or if it has failed on this node before.
+ * Returns the state of the health check that the resource has now. A check without a result counts
+ * as failing in two cases: a start is waiting for it, or it has failed on this node before.
  */
 function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTrial["current"] {
   const isOverdue = check?.state === "pending" && (busy !== null || retry?.cause === "check");

@@ -44,8 +44,8 @@ export interface PlannedAction {
   /** The actions of the same plan that must complete first. */
   readonly after: readonly ActionId[];
   /**
-   * True if a running operation must end first. The action is not dispatched, and a later plan
-   * reconsiders it.
+   * True if the action must wait for an operation that is still running. The DC does not send such
+   * an action to the node; a later plan reconsiders it.
    */
   readonly waits: boolean;
   /** The meta attributes that the agent receives (OCF_RESKEY_CRM_meta_…). */

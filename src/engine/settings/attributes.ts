@@ -61,8 +61,8 @@ export const clusterPropertiesIn = (settings: Settings): Readonly<Record<string,
   SETTING_KINDS.property.valuesIn(settings);
 
 /**
- * The kinds of settings whose names agents and administrators choose freely. They share one size
- * limit.
+ * The kinds of runtime settings for which agents and administrators may choose any name. One size
+ * limit applies to all of them together.
  */
 const FREE_FORM_KINDS = [
   SETTING_KINDS.attribute,

@@ -54,9 +54,10 @@ interface DefaultRoute {
 }
 
 /**
- * Makes `source` the source address of traffic over the interface's default route. It prepends a
- * copy of that route, as `ip route prepend` does. The kernel removes the copy with the address, so
- * the host keeps its own route even if hb crashes.
+ * Makes `source` the source address of traffic over the interface's default route. To do so, it
+ * prepends a copy of that route with the new source, as `ip route prepend` does. The kernel removes
+ * the copy when the address is removed. The original route is never changed, so it survives even if
+ * hb crashes.
  *
  * @returns false if the interface has no default route.
  */
@@ -77,8 +78,8 @@ export function setDefaultRouteSource(index: number, source: number): Result<boo
   // rejects them in a request.
   fixed.set([(fixed[8] ?? 0) & RTNH_F_ONLINK, 0, 0, 0], 8);
   const body = buildNetlinkBody(fixed, [...kept, [RTA_PREFSRC, wanted]]);
-  // Delete hb's earlier copies of the default route. They may have an outdated gateway, and an
-  // identical one would cause EEXIST.
+  // Delete the copies of the default route that hb added earlier. They may have an outdated
+  // gateway. If one is identical to the new copy, adding that would fail with EEXIST.
   for (const { fixed, attributes } of routes.value) {
     const isCopy = fixed[5] === RTPROT_STATIC &&
       String(attributes.get(RTA_PREFSRC)) === String(wanted) &&

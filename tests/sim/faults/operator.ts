@@ -45,7 +45,8 @@ export class SimulatedOperator {
     const { config, load, last } = this.context;
     const ask = (request: Request): void => this.#submit(request, at);
     for (const { name: node } of config.nodes) {
-      // A node must stop its resources before it becomes a witness.
+      // End standby on every node, except one that the final configuration turns into a witness.
+      // That node goes into standby, because it must stop its resources first.
       const on = last?.nodes.some(({ name, witness }) => name === node && witness) ?? false;
       ask({ kind: "standby", node, on });
     }

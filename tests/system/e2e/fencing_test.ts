@@ -280,7 +280,8 @@ fencingScenario("hb fence powers a healthy node off and on again", {}, async (
     async () => (await nodeView(n2, "n1"))?.standing === "online",
   );
   await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
-  // If n1 was the DC during its own fencing, the next DC fences it again to get a confirmation.
+  // There may be more than one "off" call. If n1 was the DC when it was fenced, the next DC has no
+  // confirmation and fences it again.
   const acts = power.calls.filter(({ action }) => action !== "status").map(({ action }) => action);
   assertEquals([acts.at(-1), new Set(acts)], ["on", new Set(["off", "on"])]);
 });

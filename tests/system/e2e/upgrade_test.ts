@@ -270,8 +270,8 @@ for (
       await down(stage, HB);
       await awaitLastingState(lab);
       await awaitProtocolLevel(lab, PROTOCOL_LEVELS.highest, false);
-      // After the downgrade, the future version's state file is preserved, and the log reports
-      // that.
+      // After the downgrade, each node must keep a copy of the newer version's state file, and log
+      // that it found one.
       for (const node of lab.nodes) {
         await node.shell(`grep -q '"format": 2' ${node.directory}/state/state.json.format2`);
         assertMatch(

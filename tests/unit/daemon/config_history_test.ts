@@ -25,7 +25,7 @@ Deno.test("revisions survive a restart and only their owner can read them", asyn
   assertEquals([modes, rig.warnings], [[0o700, 0o600], []]);
 });
 
-Deno.test("recording a configuration revision again updates its metadata, but a different text with the same number is added separately", async () => {
+Deno.test("saving a revision number again updates its entry if the text is the same, and adds a second entry if the text differs", async () => {
   using rig = new HistoryRig();
   const history = rig.open();
   history.record(revisionOf(1), "a");
@@ -67,7 +67,7 @@ Deno.test("a corrupt file is reported and does not hide other revisions", async 
   assertEquals((await history.list()).problems, [`${rig.directory}/2.json: the file is corrupt`]);
 });
 
-Deno.test("the latest revision is listed even if the directory is unusable", async () => {
+Deno.test("the configuration history lists the latest revision even if its directory cannot be used", async () => {
   using rig = new HistoryRig();
   Deno.writeTextFileSync(rig.directory, "");
   const history = rig.open();

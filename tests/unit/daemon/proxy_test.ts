@@ -18,8 +18,8 @@ testInOwnProcess(
     const proxied: (string | null)[] = [];
     await using proxy = serve(({ headers }) => {
       proxied.push(headers.get("proxy-authorization"));
-      // Close the connection. A pooled one would outlive the proxy, and the later request would
-      // then fail with an error other than "connection refused".
+      // Close the connection after each response. The test later stops the proxy and expects
+      // "connection refused", but a pooled connection would fail with a different error.
       return new Response("", { status: 403, headers: { connection: "close" } });
     });
     await using server = serve(() => new Response("{}"));

@@ -118,8 +118,8 @@ export function verifyVipInterfaces(
 }
 
 /**
- * Converts an IP address resource with a `nic` parameter to the equivalent built-in virtual IP
- * resource. A label, as in `eth0:1`, is removed.
+ * Converts an IP address resource that has a `nic` parameter to an `hb:vip` resource on the same
+ * interface. An alias such as `eth0:1` becomes `eth0`. Other resources are returned unchanged.
  */
 function asBuiltIn(resource: ResourceConfig): ResourceConfig {
   const nic = isIpAddressAgent(resource.agent) ? resource.params["nic"]?.split(":")[0] : undefined;

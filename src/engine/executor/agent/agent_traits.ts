@@ -196,7 +196,8 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
     const reloadable = parameters.filter((parameter) => parameter.reloadable);
     return { action: "reload-agent", parameters: named(reloadable) };
   }
-  // Since OCF 1.1, `reload` reloads the service's own configuration and not the parameters.
+  // Since OCF 1.1, the `reload` action only makes the service reread its own configuration. It does
+  // not apply changed resource parameters.
   if (!supports("reload") || parseFloat(ocfVersion) >= 1.1) return null;
   return {
     action: "reload",

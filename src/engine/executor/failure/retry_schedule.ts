@@ -26,8 +26,8 @@ interface Schedule {
   readonly cause: RetryStatus["cause"];
   readonly backoff: Backoff;
   /**
-   * The delays after the last failure. After `due`, hb may retry the resource on this node. After
-   * `overdue`, it may also move running services for that retry.
+   * Two delays, both measured from the last failure. After `due`, hb may retry the resource on this
+   * node. After `overdue`, hb may do so even if it must move running services.
    */
   readonly due: Millis;
   readonly overdue: Millis;
@@ -37,8 +37,9 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
   const short = shortRetryDelay(backoff.failures);
-  // A retry that must move a running service normally has a long delay. Use the short delay instead
-  // if the health check has since passed on another node.
+  // Retrying on this node may require moving a running service back to it, which normally waits for
+  // the long delay. If the health check has since passed on another node, the short delay is
+  // enough.
   const long = backoff.passedElsewhere ? short : longRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;

@@ -59,8 +59,8 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
     );
     orderTasks(working, resource, "start", resource, "promote", needsFirst);
   }
-  // Order a pending deletion of the resource's history on a node before the probe on that node. If
-  // the probe is required, the deletion is cancelled, because the probe's result replaces the
+  // If the resource's history on a node is to be deleted, delete it before probing that node. If
+  // the probe must run anyway, cancel the deletion, because the probe's result replaces the
   // history.
   orderTasks(working, resource, "delete", resource, "monitor", sameNode | cancelsFirst);
   if (working.input.options.shutdownLock !== null) {
@@ -126,8 +126,8 @@ function orderGroup(working: WorkingSet, group: Group): void {
       orderAfter(working, previous, member);
     }
     if (member.runningOn.length > 0) {
-      // Stop this member before the previous active member, even if an inactive member lies between
-      // them.
+      // Group members stop in reverse order. If the previous member is not running, order this
+      // member's stop before that of the nearest earlier member that is running.
       const gap = group.ordered && previous?.runningOn.length === 0;
       if (gap && lastActive !== null) {
         orderTasks(working, member, "stop", lastActive, "stop", optional);

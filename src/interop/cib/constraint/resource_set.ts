@@ -6,11 +6,14 @@ import { readKeyword, readRole, readScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 
 export interface ParsedResourceSet extends ResourceSet {
-  /** The `ordering` attribute. With `group`, each member is colocated with its predecessor. */
+  /**
+   * The set's `ordering` attribute in the CIB. The value `group` colocates each member with the
+   * member before it.
+   */
   readonly ordering: string;
   /**
-   * False if the set names a resource that does not exist. `resources` then lists only the members
-   * before the unknown one.
+   * True if every resource that the set names exists. If false, `resources` lists only the members
+   * before the first missing one.
    */
   readonly complete: boolean;
   /** The last member, or null if that resource does not exist. */
@@ -145,8 +148,8 @@ export const readOrderAction = (text: string | undefined): OrderedAction | null 
   readKeyword(text, ["start", "stop", "promote", "demote"]);
 
 /**
- * Parses the role of a colocation or ticket constraint. Null means any role, which `Started` also
- * selects.
+ * Parses the role to which a colocation or ticket constraint applies. Returns null if it applies to
+ * any role. The role `Started` also gives null.
  */
 export function readRoleFilter(text: string | undefined) {
   const role = readRole(text);

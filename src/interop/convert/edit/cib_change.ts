@@ -21,9 +21,9 @@ export type CibChange =
    */
   | { readonly kind: "delete"; readonly id: string }
   /**
-   * Deletes objects as `crm configure delete` does: the members of a deleted group or clone remain,
-   * and its constraints move to the first member. The caller refuses to delete a running resource
-   * unless `force` is set.
+   * Deletes objects as `crm configure delete` does. Deleting a group or clone keeps its members,
+   * and moves its constraints to the first member. Unless `force` is set, the caller refuses to
+   * delete a running resource.
    */
   | { readonly kind: "delete-only"; readonly ids: readonly string[]; readonly force: boolean }
   /**

@@ -159,8 +159,9 @@ function writeUnicastLink(
 }
 
 /**
- * Chooses the link for the ucast lines of one interface. They list addresses without node names,
- * whereas hb needs the address of each node. Every guess is marked with a remark.
+ * Chooses the hb link that replaces ha.cf's `ucast` lines for one interface. Those lines list
+ * addresses without node names, but hb needs to know each node's address. If that requires a guess,
+ * the result includes a remark for the administrator.
  */
 function choose(
   interfaceName: string,

@@ -34,8 +34,8 @@ export function processCheckCommand(
 }
 
 /**
- * Returns the end of the pgrep pattern, which matches any text that `param_match` allows after the
- * process's configured arguments.
+ * Returns the end of the pgrep pattern. It matches the extra text that may follow the configured
+ * arguments, according to keepalived's `param_match`.
  */
 function suffix(
   directives: Directives,

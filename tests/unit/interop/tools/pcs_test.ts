@@ -468,7 +468,7 @@ Deno.test("pcs stonith create with port=NODE makes a device for that node only, 
   await cluster.refuses("stonith delete b", /Cannot fence n2/);
 });
 
-Deno.test("stonith update with port=NODE repairs a device that has one plug for both nodes", async () => {
+Deno.test("pcs stonith update with port=NODE restricts a device to that node if both nodes shared its plug", async () => {
   const cluster = new Cluster();
   cluster.text += ["n1", "n2"].map((plug, at) =>
     `\n[[fence]]\nname = "p${plug}"\nagent = "fence_x"\nlevel = ${at + 1}\n` +
@@ -482,7 +482,7 @@ Deno.test("stonith update with port=NODE repairs a device that has one plug for 
   ]);
 });
 
-Deno.test("a location constraint with avoids bans a node from a fence device, and can be listed and removed", async () => {
+Deno.test("pcs constraint location DEVICE avoids NODE keeps that node from using the fence device, and can be listed and removed", async () => {
   const cluster = new Cluster();
   await cluster.pcs("cluster cib f");
   for (const node of ["n1", "n2"]) {

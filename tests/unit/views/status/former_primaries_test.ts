@@ -50,7 +50,7 @@ Deno.test("the status does not advise resynchronizing while no node is promoted"
   );
 });
 
-Deno.test("the status gives no resynchronization advice for a crashed standby, a rejoined node or another agent", () => {
+Deno.test("the status does not advise resynchronizing a crashed PostgreSQL standby, a running instance or a MySQL resource", () => {
   const history = [operationEntry({ action: "demote" }), operationEntry()];
   assertEquals(
     adviceFor(reportOnNode(n1, "stopped", { lastFailure: FAILED_MONITOR, history })),
