@@ -69,20 +69,23 @@ interface Events {
    */
   isolation: { isolated: boolean };
   /**
-   * In a two-node cluster, the takeover is delayed because the peer is still sending heartbeats but
-   * does not receive this node's heartbeats.
+   * This node delays its takeover in a two-node cluster. The peer still sends heartbeats, although
+   * it receives none from this node.
    */
   takeoverHeld: { node: NodeName };
   /**
-   * In a two-node cluster, a takeover is held back because a virtual IP answers pings, although no
-   * heartbeat has arrived from the peer. `held` is false once the takeover is no longer held back.
+   * In a two-node cluster, this node delays its takeover because a virtual IP still answers pings,
+   * although the peer sends no heartbeats. `held` is false when the delay ends.
    */
   addressHold: { node: NodeName; address: string; held: boolean };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
   /** A ping node has become reachable or unreachable. `silent` is the time without a reply. */
   ping: { ping: PingName; reached: boolean; silent: Millis };
   paused: { length: Millis };
-  /** The engine woke `by` milliseconds after its deadline, because the host is overloaded. */
+  /**
+   * A timer of the daemon fired late because the host is overloaded. `by` is the delay in
+   * milliseconds.
+   */
   heldUp: { by: Millis };
   /** A node that was fenced or confirmed off still sends heartbeats. */
   stillThere: { node: NodeName; generation: number };
@@ -234,7 +237,10 @@ interface Events {
    */
   revisionDiscarded: { number: number; backup: string };
   legacyFileInstalled: { backup: string };
-  /** Key rotation: all reachable nodes accept the new first key, so this node now signs with it. */
+  /**
+   * During a key rotation, this node has begun to sign with the new key, because all reachable
+   * nodes now accept it.
+   */
   keysTurned: { key: string };
   /** Key rotation: all nodes sign with new keys, so the old ones are no longer accepted. */
   keysDropped: null;

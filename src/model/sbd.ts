@@ -42,7 +42,10 @@ export function sbdDisks({ agent, params }: FenceDeviceConfig): readonly string[
   return (disks ?? []).map((disk) => disk.trim()).filter((disk) => disk !== "");
 }
 
-/** Why a poison pill might not reset the node; null if it would, or if the device is not SBD. */
+/**
+ * Explains why fencing through this SBD device might not reset the node. Returns null if no problem
+ * is known, or if the device does not use SBD.
+ */
 export function sbdProblem(
   device: FenceDeviceConfig,
   node: NodeName,

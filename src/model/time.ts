@@ -40,8 +40,8 @@ export function formatMillis(millis: Millis): string {
 }
 
 /**
- * Derives the wall-clock time from the last reading that the engine received, for display and for
- * date rules.
+ * Converts the engine's monotonic time to wall-clock time, using the most recent offset between the
+ * two clocks. The result is used for display and for date rules.
  */
 export class WallClock {
   #ahead: Millis = 0;

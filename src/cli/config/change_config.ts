@@ -222,9 +222,9 @@ async function prepare(
 }
 
 /**
- * Prints the nodes' response to a dry run. Returns a failure status only if they rejected a new
- * health check. Other problems are warnings and return null, so that a dry run works without root
- * or quorum.
+ * Prints the nodes' response to a dry run of a configuration change. Returns a failure exit status
+ * only if the nodes rejected a new health check, and null otherwise. Other problems are only
+ * warnings, so that a dry run works without root or quorum.
  */
 function reportDryRun(
   what: string,

@@ -36,9 +36,12 @@ export interface DaemonPaths {
    * but not a reboot.
    */
   readonly runtime: string;
-  /** Copies of the saved state. A clean shutdown removes this directory. */
+  /** The directory with copies of the daemon's saved state. A clean shutdown removes it. */
   readonly copies: string;
-  /** HA_RSCTMP: the agents' files there must not survive a reboot. */
+  /**
+   * The directory for the resource agents' temporary files (HA_RSCTMP). These files must not
+   * survive a reboot.
+   */
   readonly agents: string;
   /**
    * The directory with hb's implementations of Pacemaker's commands. It comes first on the agents'

@@ -25,7 +25,10 @@ const RESTART_HINT_SCHEMA = v.object({
    * the configuration differently.
    */
   version: v.string(),
-  /** The next daemon's generation, which is reserved in the state directory. */
+  /**
+   * The generation number that the daemon will use after its restart. It is already reserved in the
+   * state directory.
+   */
   generation: GENERATION_SCHEMA,
   /** The generation of the daemon that wrote this file. */
   succeeds: GENERATION_SCHEMA,

@@ -29,8 +29,8 @@ export class PeerReports {
   readonly #early = new Map<NodeName, readonly ReportMessage[]>();
 
   /**
-   * Applies a report delta from a peer. Returns false if an earlier delta is missing, so that the
-   * full report is needed.
+   * Applies an incremental update to a peer's report. Returns false if an earlier update is
+   * missing, in which case the peer's full report is needed.
    */
   take(from: NodeName, generation: number, message: ReportMessage): boolean {
     if (message.report.node !== from || message.report.generation !== generation) return true;

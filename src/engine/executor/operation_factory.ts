@@ -16,8 +16,9 @@ export class OperationFactory {
   constructor(private readonly rules: () => ExecutorSettings) {}
 
   /**
-   * Builds the operation for a requested action. Call it before updating `record` for that action,
-   * because it reads the previous definition and health check status.
+   * Builds the agent operation for a requested action. Call this before the action changes
+   * `record`, because the operation depends on the resource's previous definition and health check
+   * status.
    */
   action(record: ResourceRecord, { action, meta, isLocal }: RequestedAction): Operation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&

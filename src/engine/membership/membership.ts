@@ -148,8 +148,8 @@ export class Membership {
   }
 
   /**
-   * Checks whether a message from a peer generation that is not trusted yet is current, and not a
-   * replay.
+   * Checks that a message is not a replay. This is needed until the sender's generation has been
+   * verified.
    */
   identify(received: ReceivedDatagram, now: Instant): IdentityCheckResult {
     const { message } = received;
@@ -210,8 +210,8 @@ export class Membership {
     const base = sameGeneration
       ? before
       : newAlivePeer(before, generation, later(now, -age), now, grace);
-    // After a gap longer than a lease, the peer may have been suspended and forgotten the messages
-    // that it received.
+    // If the peer was silent for longer than the lease duration, it may have been suspended. It may
+    // then have forgotten which messages it had received.
     const slept = since(base.lastHeartbeatAt, now) > this.lease;
     const updated: AlivePeer = {
       ...base,
@@ -468,10 +468,13 @@ export class Membership {
   }
 
   /**
-   * Whether this node may run resources. That requires leases from a majority, so that no other
-   * majority can declare this node dead. In a two-node cluster, it is enough that the peer does one
-   * of the following: it acknowledges this node's messages, it sends nothing, or it reports that it
-   * is isolated.
+   * Whether this node may run resources. It needs leases from a majority of the nodes, so that no
+   * other majority can declare it dead.
+   *
+   * In a two-node cluster, any one of these conditions is enough:
+   * - The peer acknowledges this node's messages.
+   * - The peer sends nothing.
+   * - The peer reports that it is isolated.
    */
   hasQuorumLease(now: Instant): boolean {
     return this.#majority.hasQuorumLease(now);

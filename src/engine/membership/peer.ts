@@ -100,8 +100,8 @@ export interface UnreachablePeer {
   /** The report version in the peer's final heartbeat. Null unless it shut down cleanly. */
   readonly report: number | null;
   /**
-   * The start time of the last lease that the peer granted to this node. That lease stays valid
-   * after a clean shutdown. Null if the peer did not shut down cleanly.
+   * The start time of the last lease that the peer granted to this node. The lease stays valid if
+   * the peer shuts down cleanly. Null if the peer was declared dead instead.
    */
   readonly echoedSentAt: Instant | null;
 }
@@ -113,7 +113,10 @@ export interface UnreachablePeer {
 export const isPeerOffline = (peer: Peer): boolean =>
   peer.kind === "silent" || (peer.kind === "unseen" && (peer.dead || peer.isUnexpected === true));
 
-/** Returns the peer's new state and an event if it has become late or dead, otherwise null. */
+/**
+ * Checks whether the peer's heartbeat is overdue or the peer must be declared dead. If so, returns
+ * its new state and the event to log. Returns null if nothing changes.
+ */
 export function applyPeerTimeouts(
   node: NodeName,
   peer: Peer,
@@ -182,8 +185,8 @@ export const lastHeartbeat = (peer: Peer): Heartbeat | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
 /**
- * The heartbeat's acknowledgement of the node `name`. Undefined unless the sender considers that
- * node alive.
+ * Returns the entry in which a heartbeat acknowledges the messages of node `name`. Returns
+ * undefined if the heartbeat's sender does not consider that node alive.
  */
 export const liveEchoFor = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
   hears.find(({ node, alive }) => alive && node === name);

@@ -89,8 +89,9 @@ export class TransactionReplica {
   }
 
   /**
-   * Returns a stamp higher than the register's current one. It includes this daemon's generation,
-   * so that it is unique even if a crash has lost an earlier write.
+   * Returns a logical timestamp for the next write to the register, higher than its current one.
+   * The timestamp includes this daemon's generation, so it is unique even if an earlier write was
+   * lost in a crash.
    */
   nextStamp(register: ReplicatedJsonRegister<unknown>, now: Instant): SettingLogicalTimestamp {
     const { self, generation, wall } = this.parts;

@@ -1,5 +1,6 @@
 /**
- * Replaces a file that administrators also edit. The owner, the mode and a symbolic link are kept.
+ * Replaces a file that administrators also edit. The file keeps its owner and mode. If the path is
+ * a symbolic link, the link stays and its target is replaced.
  */
 import { syncDirectory, writeDurably } from "./durable_file.ts";
 

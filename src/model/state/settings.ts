@@ -30,8 +30,8 @@ export const settingSchema = (
     value: v.nullable(text),
     stamp: v.object({
       /**
-       * A hybrid logical clock: above every counter that the writing node had seen, and at least
-       * that node's wall clock in seconds.
+       * The setting's version, from a hybrid logical clock. It is higher than every counter that
+       * the writing node had seen. It is also no lower than that node's wall-clock time in seconds.
        */
       counter,
       by: narrowSchemaType<NodeName>(name),

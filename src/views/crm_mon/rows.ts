@@ -99,8 +99,8 @@ export interface CloneRow {
    */
   readonly without: readonly LabelledNodeList[];
   /**
-   * The names of the stopped instances. If the clone already runs its maximum number of instances
-   * (clone-max), these names are shown instead of the nodes in the `without` field.
+   * The names of the clone's stopped instances. They are shown if clone-max instances are already
+   * running, and then replace the list of nodes that have no instance.
    */
   readonly idle: readonly string[];
 }

@@ -65,8 +65,9 @@ export async function setUpTwoNodeCluster(
 }
 
 /**
- * Runs `event`, and returns the client's downtime from then on.
- * @returns null if the service has not recovered within `limit`.
+ * Runs `event`, such as a fault, and returns how long the HTTP client then gets no service.
+ *
+ * @returns null if the service has not recovered within `limit` milliseconds.
  */
 export async function measureDowntime(
   { lab }: RunningTwoNodeCluster,

@@ -22,8 +22,8 @@ const UNPROMOTED: readonly AgentResultStep[] = [...STARTED, ["n2", "start", 0]];
 const PROMOTED: readonly AgentResultStep[] = [...UNPROMOTED, ["n1", "promote", 0]];
 
 /**
- * The states that a resource can be in before the tested action: its kind, its operation history,
- * and the actions that hb runs in that state.
+ * The resource states in which agent actions are tested. Each entry gives the kind of resource, the
+ * operation history that leads to the state, and the actions to test.
  */
 const STATES: Readonly<
   Record<

@@ -35,12 +35,12 @@ function installOnAllNodes(cluster: SimulatedCluster, file: ClusterConfig): void
 }
 
 /**
- * Updates nodes that missed a configuration change, as an administrator must, because a reload does
- * not distribute cluster.toml.
+ * Copies cluster.toml to the nodes that missed a configuration change. A real administrator must do
+ * the same, because a reload does not distribute the file.
  *
- * An outdated node first gets the configuration that is active on the other nodes, and then their
- * pending one. For each of these, nodes that become witnesses are put in standby, and nodes that it
- * does not list are stopped temporarily.
+ * An outdated node is updated in two steps. It first gets the other nodes' active configuration,
+ * and then their pending one. In each step, nodes that become witnesses are put in standby. Nodes
+ * that are missing from that step's configuration are stopped temporarily.
  */
 function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
   const kept = cluster.names.flatMap((name) => cluster.host(name).disk.config ?? []);
@@ -80,8 +80,8 @@ function catchUp(cluster: SimulatedCluster, last: ClusterConfig): void {
 const RELOAD_TIME = 2000;
 
 /**
- * Stops hb on the hosts that `file` does not list. They get the file too, so hb cannot start there
- * again.
+ * Stops hb on the hosts that the configuration `file` does not list as nodes. It also installs that
+ * configuration on them, which prevents hb from starting there again.
  */
 function stopRemovedNodes(cluster: SimulatedCluster, file: ClusterConfig): void {
   for (const name of cluster.names.filter((each) => !hasNode(file, each))) {

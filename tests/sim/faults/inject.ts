@@ -218,8 +218,8 @@ function die(
   cluster.onLoss(name, victim);
   promoted.delete(victim);
   cluster.note(name, `${victim} dies`);
-  // In half of the cases the daemon is notified at once that the process has ended. Otherwise the
-  // next monitor detects it.
+  // In half of the cases, tell the daemon immediately that the resource's process has ended. In the
+  // other half, the next monitor has to detect it.
   if (nth % 2 === 1) return;
   notifyDaemon(cluster, name, { kind: "processEnded", resource: victim });
 }

@@ -35,7 +35,7 @@ function host(failure: string | null = null) {
   };
 }
 
-Deno.test("hb install symlinks only the tool names that no other program uses, and uninstall removes only those symlinks", async () => {
+Deno.test("hb install creates a tool's symlink only if no other program has that name, and hb uninstall removes only hb's symlinks", async () => {
   const { links, world, job } = host();
   await createCommandSymlinks(job);
   const names = ["hb", "cibadmin", "crmadmin", "pcs", "crm", "crm_node", "hb_standby"];

@@ -115,7 +115,9 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   return [...world.printed, ...world.complaints, ...archives].join("\n");
 }
 
-/** Each command, with the secrets that it must print with --show-secrets. */
+/**
+ * The commands to test, each with the secret values that it must print if --show-secrets is given.
+ */
 const TOOLS: readonly (readonly [string, readonly string[]])[] = [
   ["pcs config", [...OF_IPMI, ...OF_DB]],
   ["pcs resource config", OF_DB],

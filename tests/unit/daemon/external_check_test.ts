@@ -72,7 +72,7 @@ class Pair {
   }
 }
 
-Deno.test("a port that only the active node can reach causes a warning on every node, one alert and no failover", async () => {
+Deno.test("if a service's port is unreachable from the standby, every node warns and one alert is sent, but no failover happens", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   for (const name of [n1, n2]) {

@@ -75,8 +75,8 @@ export function hasPeerRecoveredWithoutRestart(
 }
 
 /**
- * Sets `usualStartTime` from the operation history of a node on which the resource's health check
- * passes.
+ * Records how long the resource usually takes to start: the longest start or promotion in
+ * `history`. The history must come from a node on which the resource's health check passes.
  */
 export function learnStartDuration(record: ResourceRecord, history: readonly HistoryEntry[]): void {
   const starts = history.filter(({ action }) => action === "start" || action === "promote");

@@ -28,8 +28,8 @@ export interface ReadinessView {
   readonly failed: readonly ReadinessEntry[];
   readonly inconclusive: readonly ReadinessEntry[];
   /**
-   * The resources, groups and clones that are disabled or banned from the node. `failed` and
-   * `inconclusive` omit them.
+   * The resources, groups and clones that must not run on this node because they are disabled or
+   * banned. Their readiness problems are not listed.
    */
   readonly excluded: readonly UnitName[];
 }

@@ -16,8 +16,8 @@ export interface KeepalivedEntry {
    */
   readonly source: string;
   /**
-   * The entries in the block. Null if there is no block, or if the block is treated as one
-   * statement.
+   * The entries nested in this entry's `{ … }` block. Null if it has no block, or if the block's
+   * lines are not converted separately.
    */
   readonly block: readonly KeepalivedEntry[] | null;
 }

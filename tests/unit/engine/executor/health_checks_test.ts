@@ -127,7 +127,7 @@ Deno.test("a restarted daemon adopts a frozen service, and marks it failed when 
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
 });
 
-Deno.test("a start that a daemon restart interrupted still gets its start timeout to pass the check", () => {
+Deno.test("if the daemon restarts during a resource's start, the health check still has the start timeout in which to pass", () => {
   const rig = new ExecutorRig([A], starting().executor.saved()).tick().end(OK);
   assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 0, "pending"]);
   assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);
@@ -142,7 +142,7 @@ Deno.test("maintenance mode suspends the health check and discards the result of
   assertEquals(summary(answer(rig.tick().end(OK), PASS)), ["started", 0, "passing"]);
 });
 
-Deno.test("removing a health check completes a start that waits for it, and adding one needs no restart", () => {
+Deno.test("a start stops waiting for a health check that is removed, and adding a check does not restart the resource", () => {
   const rig = starting().configure(dummyResource("a")).tick();
   assertEquals(summary(rig), ["started", 0, undefined]);
   assertEquals(summary(answer(rig.configure(A), PASS)), ["started", 0, "passing"]);

@@ -71,7 +71,7 @@ Deno.test("if a group member fails to stop, the members before it keep running e
   assertEquals(rig.names.map((name) => rig.runsOn(name)), [["fs", "db"], [], []]);
 });
 
-Deno.test("stopping the resources after a daemon crash leaves an unmanaged resource and its dependencies running", () => {
+Deno.test("the cleanup after a daemon crash does not stop an unmanaged resource or the resources that it depends on", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   command(rig, { kind: "manage", name: "db", on: false });
   rig.kill(n1);

@@ -21,8 +21,8 @@ function settled(nodes: number, seed: number, temper?: typeof SLOW): Rig {
 const activeNodeOf = (rig: Rig): NodeName => rig.names.find((name) => rig.runsOn(name).length > 0)!;
 
 /**
- * Returns the starts during `play` of resources that were also active on another node, unless that
- * node was paused or stopping them.
+ * Runs `play` and returns every start of a resource that was already active on another node. A
+ * start is not counted if that other node was paused or was stopping its resources.
  */
 function duplicateStartsDuring(rig: Rig, play: () => void): readonly string[] {
   const found: string[] = [];
