@@ -112,8 +112,8 @@ export interface SystemIo {
   /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
   readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
   /**
-   * Creates a private temporary file for the user to edit. An error is only the reason, without the
-   * path.
+   * Creates a private temporary file with this text, for the user to edit. On failure, the error
+   * gives the reason but not the file's path.
    */
   readonly createDraft: (name: string, text: string) => Promise<Result<EditableTempFile, string>>;
   /**

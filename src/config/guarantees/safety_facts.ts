@@ -78,9 +78,9 @@ export interface ConfigSafetyProperties {
 }
 
 /**
- * Whether fencing protects every failover. `covers` means that a lost node's resources fail over
- * only after its fencing is confirmed. `none` means that they may fail over without confirmed
- * fencing.
+ * Says whether fencing protects every failover. With the kind `covers`, a lost node's resources
+ * start elsewhere only after its fencing is confirmed. With the kind `none`, they may start without
+ * that confirmation.
  */
 export type FencingEffectiveness =
   | {
@@ -192,8 +192,8 @@ function fencingOf(config: ClusterConfig): FencingEffectiveness {
 }
 
 /**
- * Returns true if a partitioned node loses quorum, and so either stops all resources or stops
- * feeding its watchdog.
+ * Returns true if a node that is cut off from all others loses quorum. It then either stops all its
+ * resources or stops feeding its watchdog.
  */
 const losesQuorumIfIsolated = (config: ClusterConfig): boolean =>
   !isTwoNodeCluster(config) && mustStopWithoutQuorum(config);
@@ -204,7 +204,10 @@ function weakest(proofs: readonly FenceConfirmationMethod[]): FenceConfirmationM
   return proofs.includes("operator") ? "operator" : "device";
 }
 
-/** Returns the first resource that can start elsewhere before its node is fenced, or null. */
+/**
+ * Returns the first resource that may fail over without waiting for fencing, because of its
+ * `requires` setting. Returns null if there is none.
+ */
 function startedUnfenced(config: ClusterConfig): string | null {
   const parts = configPartsByName(config);
   const hasty = config.resources.find(({ id }) => {

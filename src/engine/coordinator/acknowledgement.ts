@@ -1,6 +1,7 @@
 /**
- * Decides whether a set of nodes can acknowledge a change. Commands, configuration transactions and
- * lease exemptions all use these rules; see docs/internals/safety.md, "Acknowledgement".
+ * Decides whether enough nodes have acknowledged a change. The same rules apply to commands, to
+ * configuration changes, and to the list of resources that a node may keep running without a lease.
+ * See docs/internals/safety.md, "Acknowledgement".
  */
 import { hasQuorum, type Membership } from "../membership/mod.ts";
 import {

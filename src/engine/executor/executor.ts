@@ -133,9 +133,8 @@ export class Executor {
       record.config = config;
       record.clone = clone;
       keepDefinitionOfRemovedResource(record, before);
-      // Include each running resource in the next report. The new configuration may change two
-      // reported facts: the digest of the resource's definition, and whether a reload can apply
-      // that definition.
+      // Report each running resource to the DC again. Its report has a digest of its definition,
+      // and says whether a reload can apply that definition. The new configuration may change both.
       if (record.runningAs !== null) this.#changes.note(record);
       if (record.config !== before && record.state === "started") scheduleMonitors(record, now);
     }
@@ -234,9 +233,9 @@ export class Executor {
   }
 
   /**
-   * Updates each resource's `manualControl` string, which is set only while an administrator may
-   * start the resource manually. The node reports it to the DC for stopped resources; see
-   * `engine/node/resources/manual_control.ts`.
+   * Updates each resource's `manualControl` field. The field summarizes why an administrator may
+   * start the resource by hand, for example maintenance mode, and is unset otherwise. It is
+   * reported to the DC for stopped resources; see `engine/node/resources/manual_control.ts`.
    */
   tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
     for (const record of this.#records.values()) {

@@ -39,8 +39,8 @@ export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseP
     case "unseen":
       return peer.dead ? none : inheritedUntil;
     case "silent":
-      // The lease stays valid after the peer shuts down cleanly, because a restarted peer listens
-      // for deadtime before it takes over.
+      // A lease from a peer stays valid after that peer shuts down cleanly. If the peer restarts,
+      // it waits for `deadtime` before it takes over.
       return peer.echoedSentAt === null ? none : later(peer.echoedSentAt, lease);
   }
 }
@@ -57,8 +57,9 @@ export function peerMayTakeOver(
   if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
   if (peer.kind !== "alive") return false;
   const echoedSentAt = takeoverTimerStart(peer);
-  // Silence is no sign of a takeover, because the peer may be off. A peer that keeps sending but
-  // acknowledges nothing new is running, and does not receive this node's heartbeats.
+  // A silent peer may simply be off, so silence does not indicate a takeover. The danger is a peer
+  // that keeps sending but acknowledges nothing new. It is running, but does not receive this
+  // node's heartbeats.
   const isOneWay = since(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
   return isOneWay && since(echoedSentAt, now) > lease;
 }
@@ -70,14 +71,14 @@ export function peerMayTakeOver(
 const ONE_WAY_FRACTION = 2 / 3;
 
 /**
- * In a two-node cluster, the peer cannot take over until one deadtime after the returned time. That
- * time is the latest of:
+ * Returns the earliest time from which the peer in a two-node cluster counts `deadtime` before it
+ * may take over. It is the latest of these times:
  * - when this node sent the last message that the peer acknowledged;
- * - when the peer sent its last heartbeat that declared it isolated;
- * - the start of the peer's grace period (`graceSince`).
+ * - when the peer last declared itself isolated in a heartbeat;
+ * - the start of the grace period in which the peer cannot take over (`graceSince`).
  *
- * The grace period restarts after a gap in the peer's heartbeats, because they may have been in
- * transit since before the gap.
+ * The grace period restarts after a gap in the peer's heartbeats. The heartbeats after the gap may
+ * be old ones that were delayed in transit.
  */
 export const takeoverTimerStart = ({ echoedSentAt, graceSince, isolatedAt }: AlivePeer): Instant =>
   Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;

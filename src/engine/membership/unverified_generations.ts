@@ -24,8 +24,8 @@ interface UnverifiedGeneration {
 }
 
 /**
- * The maximum number of untrusted generations tracked for each peer. The highest generation is
- * always kept, so that replayed messages of older ones cannot evict it.
+ * The maximum number of daemon generations per peer that are tracked while their messages might be
+ * replays. The newest generation is always kept, so that replays of older ones cannot evict it.
  */
 const MAX_GENERATIONS_PER_NODE = 3;
 

@@ -221,9 +221,9 @@ class ResourceReader {
   }
 
   /**
-   * Returns a resource's meta attributes. For a member of a group or clone, they include its
-   * parents' values and the `rsc_defaults` for its own agent, so that `rsc_expression` rules apply
-   * to each member separately.
+   * Returns a resource's meta attributes. A member of a group or clone also inherits its parents'
+   * values and the `rsc_defaults`. The defaults are evaluated for the member's own agent, so that
+   * `rsc_expression` rules apply to each member separately.
    */
   #resolvedMeta(
     element: Element,

@@ -125,8 +125,8 @@ const configuring = (
   );
 
 /**
- * Returns `["--force"]` if the user passed crm's -F or --force option, or the operand `force` of a
- * move or ban.
+ * Returns `["--force"]` if the user passed crm's -F or --force option. The operand `force` of a
+ * move or ban has the same effect. Otherwise returns an empty list.
  */
 const forceOption = ({ args }: ToolCall, words: readonly string[] = []): readonly string[] =>
   args.includes("-F") || args.includes("--force") || words.includes("force") ? ["--force"] : [];

@@ -40,7 +40,10 @@ export function findConvergenceProblem(context: RunContext): string | null {
   return null;
 }
 
-/** Reports a node that has not repeated a failed write although its disk has free space again. */
+/**
+ * Describes the problem if a node's disk works again, but the node has not retried saving its
+ * state. Returns null if there is no such node.
+ */
 function unsavedState({ cluster }: RunContext): string | null {
   const outdated = [...cluster.daemons.keys()].find((name) => {
     const { disk, runtime } = cluster.host(name);

@@ -26,8 +26,8 @@ import { monitorAddresses } from "../../support/lab/holding.ts";
 const COLD = 1500;
 const INITDEAD = 3000;
 /**
- * A long deadtime for the tests of planned stops. They check that no node waits for deadtime, and a
- * slow agent on a busy machine must not look like such a wait.
+ * A long deadtime for the tests of planned stops. These tests check that no node waits for deadtime
+ * to pass. With a short deadtime, a slow agent on a busy machine could be mistaken for such a wait.
  */
 const LONG: ScenarioOptions = { cluster: { deadtime: "5s", initdead: "6s" } };
 const PLANNED = 3000;
@@ -63,7 +63,7 @@ scenario("a node that starts alone serves the client after initdead", {}, async 
 });
 
 scenarioServedByN1(
-  "a stopping daemon hands its resources over before it exits",
+  "a daemon that is shut down moves its resources to the peer before it exits",
   LONG,
   async ({ n1, n2, probe, holding }) => {
     const began = labNow();

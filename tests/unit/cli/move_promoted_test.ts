@@ -43,7 +43,7 @@ Deno.test("hb move without a target node promotes the clone instance with the ne
   assertEquals(roleChanges(rig), ["demote on n1", "promote on n3"]);
 });
 
-Deno.test("hb move without a node promotes no instance whose promotion score is negative or unset", () => {
+Deno.test("hb move without a target node does not promote an instance with a negative or unset promotion score", () => {
   const rig = cluster("1001", "-1000", null);
   assertEquals(
     rig.sendRequest(n1, { kind: "move", unit: rig.config.clones[0]!.name, to: null }),

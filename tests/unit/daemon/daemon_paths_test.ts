@@ -16,7 +16,7 @@ function pathsWith(
 
 testInOwnProcess(
   import.meta,
-  "paths come from the options, then $HB_SOCKET, then systemd's variables, then the defaults",
+  "the daemon takes its paths from its options first, then from $HB_SOCKET, systemd's variables and the defaults",
   () => {
     assertEquals(pathsWith({}, {}), ["/var/lib/hb", "/run/hb/hb.sock", "/run/hb/agents"]);
     const systemd = { RUNTIME_DIRECTORY: "/run/a:/run/b", STATE_DIRECTORY: "/var/lib/a" };

@@ -37,8 +37,9 @@ const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${banKey(ban)}`.length <= MAX_NAME_LENGTH;
 
 /**
- * Finds the resource, group or clone with this name. For a cloned resource or an instance it
- * returns the clone, because agents know only their own name.
+ * Finds the resource, group or clone with this name. The name of a cloned resource or of an
+ * instance resolves to the clone. Agents request bans by their own resource name, because they do
+ * not know the clone's name.
  */
 function partNamed(name: string, { config }: RuntimeSettingRequestContext): ConfigPart | undefined {
   const part = configPartsByName(config).get(stripInstanceSuffix(name));

@@ -12,7 +12,7 @@
  *
  * Invariants
  * - Each score change has a label, which `hb explain` prints.
- * - ABSENT is not a score: the node is excluded until a constraint names it.
+ * - `SCORE_NOT_ALLOWED` is not a score: the node is excluded until a constraint names it.
  * - −INFINITY overrides INFINITY.
  * - A resource counts towards its node's load until it is unassigned.
  * - The number of resources on a node breaks ties, then the node name.

@@ -147,13 +147,13 @@ export interface IncomingEdge extends OutgoingEdge {
    */
   type: number;
   /**
-   * Whether the edge is in the plan. A `duplicate` was merged into another edge between the same
-   * actions.
+   * Whether the edge is part of the plan. `duplicate` means that it was merged into another edge
+   * between the same two actions.
    */
   state: "none" | "inPlan" | "duplicate";
   /**
-   * The version numbers of the edge's two actions (`FlagPropagation.stateOf`) when it was last
-   * evaluated. It need not be evaluated again while they are unchanged.
+   * The version numbers that the edge's two actions had when the edge was last evaluated. The edge
+   * is evaluated again only after one of the numbers changes.
    */
   seenFirst: number;
   seenThen: number;

@@ -67,8 +67,8 @@ interface ResourceBase {
   role: Role;
   nextRole: Role;
   /**
-   * The reason for `nextRole`. Null if the role only follows from whether the resource was assigned
-   * to a node.
+   * The reason why the resource gets the role `nextRole`. Null if the only reason is that it was,
+   * or was not, assigned to a node.
    */
   nextRoleBecause: string | null;
   /** The nodes on which the resource is active, in the order in which they were found. */
@@ -100,7 +100,10 @@ interface ResourceBase {
 }
 
 export interface NodeScores {
-  /** By node index: ABSENT, or a score between −INFINITY and INFINITY. */
+  /**
+   * The resource's score on each node, by node index. Each is between −INFINITY and INFINITY, or is
+   * `SCORE_NOT_ALLOWED`.
+   */
   readonly scores: Int32Array;
   /**
    * For a clone, the number of instances assigned to each node. Null if they are not being counted.
@@ -227,7 +230,10 @@ export interface Colocation {
   readonly nodeAttribute: string;
   /** True for the implicit colocation between members of a group. */
   readonly inGroup?: boolean;
-  /** The dependent's preferences affect the primary's placement even if the primary is active. */
+  /**
+   * Pacemaker's `influence` option. If true, the dependent resource's location preferences affect
+   * where the primary runs, even if the primary is already active.
+   */
   readonly influence: boolean;
 }
 

@@ -4,8 +4,8 @@ import { childrenOf, type NodeScores, type Resource } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 
 /**
- * A sentinel in a score array for a node on which the resource is not allowed, because no
- * constraint names that node (symmetric-cluster = false).
+ * A special value in a score array, which means that the resource is not allowed on that node. With
+ * symmetric-cluster = false, a node has this value until a constraint names it.
  */
 export const SCORE_NOT_ALLOWED = -0x8000_0000;
 

@@ -189,9 +189,9 @@ export function updateFenceDevice(
 }
 
 /**
- * Returns the nodes that a fence device currently fences, as a `pcmk_host_list` or `pcmk_host_map`
- * parameter. The result is empty if the device fences all nodes, or if the updated parameters
- * (`values`) name the target nodes themselves.
+ * Returns a `pcmk_host_list` or `pcmk_host_map` parameter that lists the nodes that a fence device
+ * currently fences. Returns no parameter if the device fences all nodes. The same applies if the
+ * new parameters in `values` already name the target nodes.
  */
 function targetParams(
   file: EditedConfigFile,

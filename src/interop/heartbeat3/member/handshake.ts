@@ -77,8 +77,9 @@ export class HandshakeTakeover implements TakeoverProtocol {
    */
   #taken: GroupOwnership = NO_GROUPS;
   /**
-   * True if this node took over groups after the peer's failure or shutdown, and must return them
-   * under `auto_failback`. Manually moved groups are not returned.
+   * True if this node must give resource groups back to its peer under `auto_failback`. That
+   * applies to groups taken over after the peer's failure or shutdown, but not to groups that were
+   * moved manually.
    */
   #owesFailback = false;
   /** True while this node starts groups that it took over. It notifies the peer once they run. */

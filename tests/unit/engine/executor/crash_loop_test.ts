@@ -25,7 +25,7 @@ function failCounts(properties: string, uptime: number): readonly number[] {
 
 const KILLED = "ActiveState=failed\nResult=signal\nExecMainStatus=9";
 
-Deno.test("a systemd service that keeps exiting right after its start is banned from the node at the fifth failure", () => {
+Deno.test("a systemd service that exits right after every start is banned from its node after five failures", () => {
   for (const properties of [KILLED, "ActiveState=inactive\nResult=success"]) {
     assertEquals(failCounts(properties, 300), [1, 2, 3, 4, INFINITY]);
   }

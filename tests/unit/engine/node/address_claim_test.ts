@@ -48,7 +48,7 @@ Deno.test("a daemon that was paused for too long may not restore or announce a v
   assertEquals([mayClaim(rig), mayClaim(rig, n1, rig.config.initdead)], [true, false]);
 });
 
-Deno.test("a node may not claim a virtual IP that is unmanaged or in maintenance", () => {
+Deno.test("a node may not restore or announce a virtual IP that is unmanaged or in maintenance", () => {
   for (
     const request of [
       { kind: "manage", name: "web", on: false },

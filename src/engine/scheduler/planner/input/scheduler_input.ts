@@ -148,10 +148,13 @@ const monitorsOf = (
     }));
 
 /**
- * Returns a predicate for the resources that may leave their node despite stickiness. These are
- * units that an administrator moves, that are multiply active, or whose node has worse ping or
- * interface connectivity, plus everything colocated with them. With auto_failback, only an
- * administrator's move overrides the configured stickiness.
+ * Returns a predicate for the resources that may leave their node despite stickiness. A resource
+ * may leave if it, or a resource colocated with it:
+ * - is being moved by an administrator;
+ * - is active on several nodes;
+ * - is on a node with worse ping or interface connectivity than another.
+ *
+ * With auto_failback, only the first case overrides the configured stickiness.
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;

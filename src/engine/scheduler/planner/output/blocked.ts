@@ -221,8 +221,8 @@ function noEligibleNode(
   const objections = candidates.flatMap(({ against }) =>
     against === null ? [] : withNextRetryTime(against, working, input)
   );
-  // The block may be temporary, because a colocation primary may still be starting or being
-  // promoted.
+  // A constraint may block the resource only temporarily. The resource that it is colocated with
+  // may still be starting or being promoted.
   const passing = isChanging && objections.some(({ kind }) => kind === "constraint");
   return [{ reason: { kind: "nowhere", what: unplaced.baseId, objections }, passing }];
 }

@@ -34,7 +34,9 @@ const UNDONE_BY: Partial<Record<DispatchedActionName, readonly DispatchedActionN
 
 interface Violation {
   readonly action: PlannedAction;
-  /** A node on which the resource may be active, or promoted, when the action begins. */
+  /**
+   * A node on which the resource may already be active or promoted when the unsafe action begins.
+   */
   readonly node: NodeName;
 }
 
