@@ -15,7 +15,7 @@ for (const status of [2, 5]) {
   const unavailable = exited(status);
   const failedStop = (): ExecutorRig => ExecutorRig.busy(A).order("a", "stop").end(unavailable);
 
-  Deno.test(`hb cleanup unblocks a resource after both its start and its stop exited with status ${status}`, () => {
+  Deno.test(`exit status ${status} counts as stopped on a node that never ran the resource`, () => {
     const rig = new ExecutorRig([A]).tick().end(unavailable);
     assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", INFINITY]);
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopped");
