@@ -178,7 +178,10 @@ interface Events {
   storageAccessLost: { device: FenceDeviceName };
   /** The state of this node's sbd daemon has changed. `problem` is null if it works. */
   sbd: { device: FenceDeviceName; problem: string | null };
-  /** A health check passes on the active `node`, but fails from a standby node. */
+  /**
+   * A resource's health check passes on its active node (`node`), but fails when a standby node
+   * runs it over the network.
+   */
   externalCheckFailed: UnreachableService & { node: NodeName };
   externalCheckCleared: { node: NodeName; resource: ResourceId };
   /** A resource runs, or would start, outside of hb on this node or on a peer. */
@@ -216,15 +219,15 @@ interface Events {
   configAgrees: { node: NodeName };
   reconfigured: null;
   /**
-   * The loaded file changes the quorum configuration, so it waits until the other nodes have loaded
-   * it too.
+   * This node has loaded a cluster.toml that changes the quorum configuration. The change stays
+   * pending until the other nodes have loaded the file too.
    */
   configProposed: { changes: readonly string[] };
   /** The proposed change was withdrawn, because the file matches the active configuration again. */
   configWithdrawn: null;
   /**
-   * All nodes have loaded the change. Quorum now requires a majority under both configurations
-   * (joint consensus).
+   * All nodes have loaded a change to the quorum configuration. Quorum now requires a majority
+   * under both the old and the new configuration (joint consensus).
    */
   configJoint: null;
   configNotKept: { problem: string };

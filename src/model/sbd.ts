@@ -12,8 +12,8 @@ import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "./schema.ts";
 export const SBD_REPORT_SCHEMA = v.object({
   device: nameSchema<FenceDeviceName>(),
   /**
-   * The SBD disks as this node has them configured, which can differ from the DC's configuration
-   * during a reload.
+   * The SBD disks in the reporting node's configuration. During a reload, the DC's configuration
+   * may list different disks.
    */
   disks: v.array(BOUNDED_TEXT_SCHEMA),
   slot: BOUNDED_TEXT_SCHEMA,

@@ -87,8 +87,8 @@ KillSignal=SIGTERM
 `;
 
 /**
- * Returns the steps that set KillSignal=SIGTERM for systemd units that wait for their clients when
- * they stop, because that wait causes an outage during a move.
+ * Returns the setup steps that set KillSignal=SIGTERM on slow-stopping systemd units. Such a unit
+ * waits for its clients when it stops, which causes an outage during a move.
  */
 export async function planKillSignalOverrides(
   host: SetupHost,

@@ -21,9 +21,9 @@ export interface DaemonOptions {
   /** The control socket. */
   readonly socket?: string;
   /**
-   * If set, the daemon only stops the resources that a previous daemon left running. With
-   * `handover`, it joins the cluster and then leaves it cleanly. With `local`, it does not contact
-   * other nodes.
+   * If set, the daemon does nothing but stop the resources that a previous daemon left running.
+   * - `handover`: it joins the cluster and then leaves cleanly.
+   * - `local`: it does not contact other nodes.
    */
   readonly cleanup?: "handover" | "local";
 }

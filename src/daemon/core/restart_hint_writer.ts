@@ -1,6 +1,6 @@
 /**
- * Writes the restart hint to /run, so that the next daemon can send a heartbeat immediately
- * (`early_heartbeat.ts`).
+ * Writes the restart hint, a file in /run that lets a restarted daemon send its first heartbeat
+ * immediately. See `early_heartbeat.ts`.
  */
 import { ConfigDigests } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";

@@ -83,7 +83,10 @@ export class PeerReports {
     return this.of(node) ?? this.#last.get(node) ?? null;
   }
 
-  /** The node's report if it belongs to `generation` and has at least `version`, otherwise null. */
+  /**
+   * Returns the node's report if it comes from the given generation and is no older than `version`.
+   * Returns null otherwise.
+   */
   current(node: NodeName, generation: number, version: number): NodeReport | null {
     const report = this.of(node);
     return report?.generation === generation && report.version >= version ? report : null;

@@ -55,8 +55,8 @@ export const withFenceTargetGeneration = (round: FenceRound, generation: number)
 });
 
 /**
- * Advances the fencing round after a successful device call or `status` check. `by` is the calling
- * node, or null if no agent was called.
+ * Updates the fencing progress after a fence action or a `status` check has succeeded. `by` is the
+ * node that ran the fence agent, or null if no agent was run.
  */
 export function advanceFenceRoundOnSuccess(round: FenceRound, by: NodeName | null): FenceRound {
   const current = nextFenceStep(round);
@@ -80,8 +80,8 @@ const join = (nodes: readonly NodeName[], more: NodeName | null): readonly NodeN
   more === null || nodes.includes(more) ? nodes : [...nodes, more];
 
 /**
- * Advances the fencing round after a device call that failed or has an unknown result. The device's
- * action is repeated until its retries are used up, and then the next level begins.
+ * Updates the fencing progress after a device call failed or had an unknown result. The call is
+ * repeated until the device has no retries left. Fencing then moves on to the next level.
  */
 export function advanceFenceRoundOnFailure(
   round: FenceRound,

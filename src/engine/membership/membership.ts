@@ -187,8 +187,8 @@ export class Membership {
     }
     if (hasShutDown(before, generation)) return [];
     const onLink = () => hops === 0 ? this.links.receive(from, link, now) : [];
-    // A duplicate datagram may have been delayed, and a fragment has no timestamp. They show that
-    // the link works, but not that the peer is still alive.
+    // A duplicate datagram or a fragment proves that the link works, but not that the peer is still
+    // alive. The duplicate may be old, and the fragment has no timestamp.
     if (!isSign) return onLink();
     const events = [
       ...onLink(),

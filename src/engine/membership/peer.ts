@@ -97,7 +97,10 @@ export interface UnreachablePeer {
   readonly seq: number;
   readonly lastHeartbeatAt: Instant;
   readonly offset: ClockOffset | null;
-  /** The report version in the peer's final heartbeat. Null unless it shut down cleanly. */
+  /**
+   * The version number of the peer's last report, as announced in its final heartbeat. Null if the
+   * peer did not shut down cleanly.
+   */
   readonly report: number | null;
   /**
    * The start time of the last lease that the peer granted to this node. The lease stays valid if

@@ -29,8 +29,9 @@ const MIN_STALL_TIME: Millis = 5000;
 export class ShutdownProgress {
   #lastProgressAt: Instant | null = null;
   /**
-   * `#active` lists the resources that were active at the last call of `hasStalled`. `#related` has
-   * the resources that constraints link to them, because their stops may wait for those.
+   * `#active` lists the resources that were active on this node at the last call of `hasStalled`.
+   * `#related` adds the resources that are linked to them by constraints. A local stop may have to
+   * wait for a related resource.
    */
   #active = "";
   #related: ReadonlySet<string> = new Set();

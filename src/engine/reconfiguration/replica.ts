@@ -62,7 +62,7 @@ export class TransactionReplica {
   }
 
   /**
-   * The revision of cluster.toml that each node has published as loaded, including offline nodes.
+   * The cluster.toml revision that each node last announced as loaded. Offline nodes are included.
    */
   get loadedRecords(): readonly LoadedRevisionRecord[] {
     const { self, membership } = this.parts;

@@ -16,9 +16,10 @@ export interface ProcessOptions {
   /** Called when the process has been spawned. */
   readonly spawned?: (child: SpawnedChild) => void;
   /**
-   * The value for HB_RUN, an environment variable that identifies the program's descendants. If
-   * this option is set, a timeout does not kill descendants that have left the process group: after
-   * a `start`, they may be the service itself. If it is not set, a timeout kills all descendants.
+   * The value of the environment variable HB_RUN, which identifies the program's descendants.
+   *
+   * By default, a timeout kills all descendants. If this option is set, it spares those that have
+   * left the process group. After a `start` action, such a process may be the service itself.
    */
   readonly sparedMark?: string;
   /** The text for standard input, if any. */

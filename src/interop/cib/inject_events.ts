@@ -13,9 +13,9 @@ import { childOf, childrenOf, descendantsOf, type Element } from "./element.ts";
 import { readInteger } from "./value.ts";
 
 /**
- * Returns a copy of the CIB whose status section includes the simulated events.
+ * Returns a copy of the CIB with the simulated events added to its status section.
  *
- * @param known the scheduler input read from the unchanged CIB.
+ * @param known the scheduler input that was parsed from the original CIB.
  */
 export const injectSimulatedEvents = (
   cib: Element,
@@ -45,7 +45,10 @@ function injectEvent(cib: Element, change: SimulatedEvent, known: SchedulerInput
 
 const MEMBER = { crmd: "online", join: "member", expected: "member" };
 
-/** Injects a monitor that exited with status 1, and increments the fail count as attrd would. */
+/**
+ * Adds a failed monitor (exit status 1) to the node's operation history. It also increments the
+ * fail count, as Pacemaker's attribute daemon would.
+ */
 function withFailure(
   state: Element,
   { resource, node }: SimulatedEvent & { readonly kind: "failed" },

@@ -6,8 +6,8 @@ import type { Score } from "../score.ts";
 import type { Millis } from "../time.ts";
 
 /**
- * Meta attributes. An unset one is inherited from the group and clone, then from [defaults], then
- * from Pacemaker's default.
+ * A resource's meta attributes. If the resource does not set one, the value comes from its group or
+ * clone. Failing that, it comes from [defaults], and finally from Pacemaker's default.
  */
 export interface ResourceMeta {
   /** If not all resources can run, those with a lower priority stop first. Default: 0. */

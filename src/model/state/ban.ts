@@ -27,8 +27,8 @@ export const RESOURCE_BAN_SCHEMA = v.object({
   /** The name of the banned resource, group or clone. */
   resource: v.string(),
   /**
-   * The ban's ID and resource name as stored in the runtime settings. Present only if the clone has
-   * been renamed since.
+   * Present only if the banned clone was renamed after the ban was created. It holds the original
+   * ban ID and resource name, under which the ban is stored in the runtime settings.
    */
   storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
   ...BAN_SCOPE_SCHEMA.entries,
@@ -76,8 +76,8 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
   `${except ? "all nodes except " : ""}${nodes.join(", ")}`;
 
 /**
- * Returns an error message if a node is known to run an older hb, which would ignore bans if it
- * became the DC. Otherwise returns null.
+ * Returns an error message if any node is known to run an hb version without support for bans, or
+ * null. Such a node would ignore the bans if it became the DC.
  */
 export function explainBansUnsupported(
   nodes: Parameters<typeof nodesLackingFeature<NodeName>>[1],

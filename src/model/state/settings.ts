@@ -115,8 +115,8 @@ export function settingsWithinLimits(saved: Settings): Settings {
 }
 
 /**
- * True if the setting is valid on the wire. An invalid one would make peers reject the whole
- * message.
+ * True if the setting satisfies the schema for network messages. Peers reject a whole message if it
+ * contains one invalid setting.
  */
 const isValidOnWire = ([key, setting]: readonly [string, Setting]): boolean =>
   v.is(SETTINGS_SCHEMA, { [key]: setting });

@@ -59,7 +59,10 @@ interface Difference {
 
 const isCheck = (action: AgentAction): boolean => action === "probe" || action === "monitor";
 
-/** The intended differences from Pacemaker. The first matching entry applies. */
+/**
+ * The cases in which hb deliberately treats an agent's exit status differently from Pacemaker. The
+ * first matching entry applies.
+ */
 const DIFFERENCES: readonly Difference[] = [
   {
     reason: "'not configured' bans one node, not all: agents also return it for local problems",
@@ -129,7 +132,7 @@ async function compare(
 }
 
 Deno.test(
-  "agent results lead to the plans of crm_simulate 2.1.5",
+  "hb plans the same actions as crm_simulate 2.1.5 for each agent exit status, apart from the listed differences",
   { ignore: !HAS_CRM_SIMULATE },
   async (t) => {
     const unused = new Set(DIFFERENCES);

@@ -61,7 +61,8 @@ class Pair {
   }
 
   /**
-   * Runs `count` rounds of health checks. The first result is returned on n1 and the second on n2.
+   * Runs the health checks `count` times on both nodes. The checks on n1 return `results[0]`, and
+   * those on n2 return `results[1]`.
    */
   async run(count: number, ...results: readonly CheckResult[]): Promise<void> {
     this.#results = results;

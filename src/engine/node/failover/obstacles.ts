@@ -1,6 +1,6 @@
 /**
- * Explains why a node, or the whole cluster, could not take over a unit. This file only builds the
- * messages; the planner decides whether failover is possible.
+ * Builds the messages that explain why a resource, group or clone could not fail over. The planner,
+ * not this file, decides whether failover is possible.
  */
 import { totalVotesOf } from "../../membership/mod.ts";
 import {
@@ -103,8 +103,8 @@ export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverB
 }
 
 /**
- * Explains why the planner would not fail the unit over to this node, although no fault or command
- * excludes it. Returns null if no reason is known.
+ * Explains why the planner would not choose this node for the unit's failover. It is used for nodes
+ * that no fault or administrator's command excludes. Returns null if no reason is known.
  */
 export function explainWhyNodeIsNotChosen(
   unit: Unit,
@@ -125,8 +125,8 @@ export function explainWhyNodeIsNotChosen(
 }
 
 /**
- * Returns the general explanation of an impossible failover, for use if no per-node reasons account
- * for it.
+ * Explains why a unit could not fail over. This general message is used if no individual node has a
+ * reason that explains it.
  *
  * @param blocked the planner's reason for not placing the unit, if it has one.
  */

@@ -60,8 +60,9 @@ const OUTERMOST: ReadonlySet<string> = new Set([
 const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
 
 /**
- * Parses a keepalived.conf once for each host, and registers its statements so that the conversion
- * can record their outcomes. A line that applies to several hosts is registered once.
+ * Parses keepalived.conf separately for each host. It also collects the file's statements, so that
+ * the converter can report what became of each. A line that applies to several hosts is collected
+ * once.
  */
 export class KeepalivedParser {
   readonly #statements = new Map<string, SourceStatement>();

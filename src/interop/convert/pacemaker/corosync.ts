@@ -95,7 +95,10 @@ export function findNodelistEntry(
 
 const newSection = (name: string): Open => ({ name, values: new Map(), inner: [] });
 
-/** All sections at the end of a path of names. */
+/**
+ * Returns all corosync.conf sections that match a path of nested section names, such as `nodelist`,
+ * `node`.
+ */
 export const findCorosyncSections = (
   root: Section,
   ...path: readonly string[]

@@ -101,8 +101,8 @@ export class GroupRunner {
   }
 
   /**
-   * Sends gratuitous ARP for the local virtual IPs, repeatedly for the duration `length`, or once
-   * if `length` is 0. This corrects ARP caches after the peer has had the same addresses.
+   * Sends gratuitous ARP for this node's virtual IPs, to correct ARP caches after the peer has used
+   * the same addresses. It repeats for `length` milliseconds, or sends once if `length` is 0.
    */
   announce(length: Millis, now: Instant): void {
     this.#announceAt = now;

@@ -81,7 +81,7 @@ Deno.test("a stop does not wait for a running health check, and the check's late
   }
 });
 
-Deno.test("passing health checks and isolated failures cause no report, disk write or event", () => {
+Deno.test("health checks that pass, or fail only once in a row, cause no new report, disk write or event", () => {
   const rig = started();
   const { version, savedVersion } = rig.executor;
   answer(rig, PASS, FAIL, PASS, FAIL, PASS);

@@ -118,7 +118,7 @@ Deno.test("the active node keeps its resources if either daemon restarts while t
   keepsServing(rig, N1);
 });
 
-Deno.test("a node that boots isolated starts nothing and does not keep its peer from starting resources", () => {
+Deno.test("a node that receives no packets after its boot starts no resources, and does not prevent its peer from starting them", () => {
   const rig = pair(PING);
   dropInput(rig, N2);
   reboot(rig, N2);
@@ -127,7 +127,7 @@ Deno.test("a node that boots isolated starts nothing and does not keep its peer 
   takesOver(rig, N1);
 });
 
-Deno.test("an isolated node that regains only its ping node delays its takeover until its peer has stopped the resources", () => {
+Deno.test("if an isolated node reaches the ping node again but not its peer, it takes over only after the peer has stopped its resources", () => {
   const rig = pair(PING);
   dropInput(rig, N2);
   keepsServing(rig, N1);

@@ -28,7 +28,7 @@ Deno.test("two of three nodes wait for the third beyond initdead, and start reso
   assertEquals(waitsFor(rig, N1), []);
 });
 
-Deno.test("one of two nodes starts nothing alone, but takes over once both have been online", () => {
+Deno.test("with wait_for_all, a node starts nothing until it has seen its peer, but then takes over if the peer crashes", () => {
   const rig = rigOf(2);
   rig.start(N2);
   rig.run(30_000);

@@ -93,7 +93,7 @@ Deno.test("a pending start and an active recurring monitor are read from the ope
   assertEquals(running.recurring, [{ name: "monitor", interval: 10_000, same: true, expects: 0 }]);
 });
 
-Deno.test("changed parameters require a restart, or a reload if the restart digest is unchanged", () => {
+Deno.test("a parameter change restarts the resource, but only reloads it if op-restart-digest still matches", () => {
   const resources = dummyPrimitiveXml(
     "a",
     '<instance_attributes id="p"><nvpair id="n" name="x" value="1"/>' +
