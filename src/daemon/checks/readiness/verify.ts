@@ -71,7 +71,7 @@ export async function verifyResourcePrograms(
     if (drbd !== null) problem ??= await once(JSON.stringify(drbd), () => verifyDrbdTools(drbd));
     if (problem === null && preflight !== undefined) {
       // A resource with `overlap` must be able to start before its virtual IP has moved. Its
-      // preflight command therefore runs without the virtual IPs.
+      // preflight command therefore fails the test if it cannot bind to that address.
       problem = await once(
         JSON.stringify([preflight, overlap]),
         async () =>

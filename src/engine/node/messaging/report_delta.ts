@@ -7,7 +7,7 @@ import type { NonResourceReportFields, PublishedNodeState } from "./own_state.ts
 export interface LastReportInputs extends Pick<PublishedNodeState, "settings"> {
   readonly reported: NonResourceReportFields;
   /**
-   * The remaining inputs of the report, as JSON for easy comparison. They are the blocked
+   * Further inputs of the report, as JSON for easy comparison. They are the blocked
    * resources, the pending fencing actions and the DC that this node follows.
    */
   readonly others: string;
