@@ -27,7 +27,10 @@ export const targetNamed = (given: string = ARCHITECTURE): BuildTarget =>
       `Invalid target: ${given}; expected ${TARGETS.map(({ name }) => name).join(" or ")}`,
     );
 
-/** The suffix that distinguishes a cross-build's files in dist. */
+/**
+ * Returns the file name suffix for a build in dist/. It is `-ARCHITECTURE` for a cross-build, and
+ * empty for this host's architecture.
+ */
 export const crossBuildSuffixOf = ({ name }: BuildTarget): string =>
   name === ARCHITECTURE ? "" : `-${name}`;
 

@@ -145,8 +145,8 @@ interface Events {
   /** The DC will fence a node after `delay`. */
   fencing: { node: NodeName; action: FenceAction; because: string; delay: Millis };
   /**
-   * A node was fenced, or only powered on if `action` is "on". `by` is empty if its own watchdog
-   * reset it.
+   * A node was fenced. If `action` is "on", it was only powered on. `by` lists the nodes that
+   * fenced it, and is empty if the node's own watchdog reset it.
    */
   fenced: {
     node: NodeName;

@@ -21,8 +21,8 @@ const UNIT = "web";
 const PORT = 694;
 const TIMEOUT = 30_000;
 /**
- * Milliseconds of idle time before and after a fault or move, so that nothing else can cause the
- * measured downtime.
+ * The idle time before and after a fault or move, in milliseconds. It ensures that the measured
+ * downtime has no other cause.
  */
 const QUIET = 1500;
 

@@ -7,7 +7,7 @@ import { nodeName } from "../../src/model/mod.ts";
 import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
 import { parseOrderHeader } from "./checks/coverage.ts";
 
-Deno.test("parseOrderHeader reads the epoch and the target's generation from an encoded order of the DC", () => {
+Deno.test("parseOrderHeader reads the epoch and the recipient's generation from an encoded message with the DC's orders", () => {
   const epoch = { counter: 7, node: nodeName("n1"), generation: 3 };
   const bytes = encodeMessage({
     to: { node: nodeName("n2"), generation: 5 },

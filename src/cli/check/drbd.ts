@@ -43,9 +43,9 @@ export async function checkDrbd(
 }
 
 /**
- * Warns if a partition could gain quorum without knowing that DRBD's fence-peer handler has banned
- * an outdated replica. Bans are stored only on nodes, so this can happen if two quorums can form
- * without a common node.
+ * Warns if an outdated DRBD replica could run because its partition does not know that it is
+ * banned. DRBD's fence-peer handler creates that ban, and only the nodes store it. A partition can
+ * therefore miss the ban if two quorums can form without a common node.
  */
 function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
   const warning = (cause: string, remedy: string): string =>

@@ -27,8 +27,8 @@ export class RestartHintWriter {
   }
 
   /**
-   * Rewrites the data for the next daemon's first heartbeat. Call it whenever the active
-   * configuration, cluster.toml or the keys file changes.
+   * Rewrites the file that lets a restarted daemon send its first heartbeat immediately. Call this
+   * whenever the active configuration, cluster.toml or the keys file changes.
    */
   note(config: ClusterConfig, { keys, self, marks }: ClusterFiles): void {
     const generation = this.#generation;

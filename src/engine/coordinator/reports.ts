@@ -126,7 +126,10 @@ export class PeerReports {
     return this.#known.get(node)?.blocked ?? [];
   }
 
-  /** Marks the report of an unreachable node as stale. Only `lastOf` still returns it. */
+  /**
+   * Stops treating an unreachable node's report as current. The report remains available through
+   * `lastOf`.
+   */
   forget(node: NodeName): void {
     const report = this.of(node);
     if (report !== null) this.#last.set(node, report);

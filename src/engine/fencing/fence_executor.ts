@@ -114,10 +114,11 @@ export class FenceExecutor {
   }
 
   /**
-   * Advances this node's unfencing, and the fence calls that depend on it.
+   * Continues to restore this node's access to shared storage (unfencing), and completes the fence
+   * calls that wait for it.
    *
-   * A storage fence agent reports success whenever the target's reservation key is missing. The key
-   * may also be missing because the disk has no reservation, or this node may be fenced too.
+   * A storage fence agent reports success whenever the target's reservation key is missing. That
+   * alone proves little: the disk may have no reservation at all, or this node may be fenced too.
    * Storage fencing therefore counts as successful only if this node can still access the storage
    * afterwards.
    */
@@ -175,7 +176,10 @@ export class FenceExecutor {
       );
   }
 
-  /** Drops the queued calls of earlier epochs, because the current DC makes its own decisions. */
+  /**
+   * Drops the queued fence calls that a previous DC ordered. The current DC decides for itself
+   * which nodes to fence.
+   */
   #dropEarlierEpochs({ epoch }: OrderId): void {
     for (const queue of this.#queues.values()) {
       queue.waiting = queue.waiting.filter(({ id }) => compareEpochs(id.epoch, epoch) >= 0);

@@ -4,13 +4,16 @@ import { type FenceLevel, fenceLevelsOf, type FenceStep } from "./fence_level.ts
 
 export interface FenceRound {
   readonly action: FenceAction;
-  /** The target's generation that this round fences. Null until the first device is called. */
+  /**
+   * The generation of the daemon on the node that is being fenced. Null until the first fence
+   * device is called.
+   */
   readonly generation: number | null;
   readonly levels: readonly FenceLevel[];
   readonly level: number;
   /**
-   * The index of the current device call among the level's calls. These are the calls in
-   * `FenceLevel.proving`, followed by those in `FenceLevel.after`.
+   * The index of the current step in the current fencing level. The required steps
+   * (`FenceLevel.proving`) come first, followed by the power-on steps (`FenceLevel.after`).
    */
   readonly step: number;
   /** The number of failed calls to the current device. */
@@ -19,7 +22,10 @@ export interface FenceRound {
    * Whether the action has succeeded, and a `status` call must now confirm that the target is off.
    */
   readonly verifying: boolean;
-  /** All required devices of one level have succeeded, so the action counts as done. */
+  /**
+   * True once all required devices of one fencing level have succeeded. The fence action then
+   * counts as done.
+   */
   readonly passed: boolean;
   readonly devices: readonly FenceDeviceName[];
   readonly by: readonly NodeName[];

@@ -408,7 +408,10 @@ export class Membership {
     for (const part of [this.#majority, this.isolation, this.takeoverHold]) part.assumeOff(nodes);
   }
 
-  /** Makes this node cast the votes of `nodes`, and ends its wait for unreachable peers. */
+  /**
+   * Overrides quorum, so that this node casts the votes of the absent `nodes`. Peers that have not
+   * been seen yet are declared dead immediately.
+   */
   overrideQuorum(nodes: readonly NodeName[]): void {
     this.#majority.beginOverride(nodes);
     this.#skipInitdead();
@@ -452,8 +455,8 @@ export class Membership {
   }
 
   /**
-   * The number of votes that `hb status` shows. It excludes the votes of a quorum override and
-   * ignores `wait_for_all`.
+   * Returns the vote count that `hb status` shows. Votes that are cast on behalf of absent nodes
+   * are not counted, and `wait_for_all` has no effect.
    */
   presentVotes(members: readonly NodeName[], now: Instant): number {
     return this.#majority.presentVotes(members, this.hasArbiter(now));
@@ -489,7 +492,10 @@ export class Membership {
     return { generation: this.generation, ...this.#majority.inheritableLeases(), heard: updated };
   }
 
-  /** The acknowledgements for this node's heartbeat: the last message received from each peer. */
+  /**
+   * Returns the acknowledgements to send in this node's next heartbeat. Each identifies the last
+   * message that was received from one peer.
+   */
   echoes(now: Instant): readonly PeerEcho[] {
     return [...peerEchoesOf(this.#peers, this.#config, now), ...this.identity.unverifiedEchoes()];
   }

@@ -23,8 +23,8 @@ export interface UnseenPeer {
   readonly kind: "unseen";
   readonly dead: boolean;
   /**
-   * True if the node is being added to the cluster, so that no node waits for its heartbeats. It
-   * may nevertheless be running resources.
+   * True if the node is still being added to the cluster. Other nodes then do not wait for its
+   * heartbeats, although it may already be running resources.
    */
   readonly isUnexpected?: boolean;
 }
@@ -152,9 +152,9 @@ export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): In
 }
 
 /**
- * Builds a peer's state when the first message of its new generation arrives. A lease that the peer
- * granted before its restart stays valid, because a restarted peer waits for deadtime before it
- * takes over.
+ * Builds a peer's state when the first message from a newly started daemon arrives. If the peer
+ * granted a lease before it restarted, that lease stays valid. This is safe because a restarted
+ * peer waits for deadtime before it takes over.
  */
 export const newAlivePeer = (
   before: Peer,

@@ -43,8 +43,8 @@ export class ShutdownProgress {
   ) {}
 
   /**
-   * True if the shutdown has made no progress for too long. Call this in every `Node.step` while
-   * the node waits for the DC to stop its resources.
+   * True if this node's shutdown has made no progress for too long. While the node waits for the DC
+   * to stop its resources, every `Node.step` must call this.
    */
   hasStalled(config: ClusterConfig, now: Instant): boolean {
     const active = this.executor.active();

@@ -14,7 +14,7 @@ const timespec = new BigInt64Array(2);
 /** Milliseconds since this host booted, with a fraction. */
 export const bootNow = (): Instant => instant(readClock(CLOCK_BOOTTIME));
 
-/** The clock of systemd's timestamps. */
+/** Reads CLOCK_MONOTONIC, the clock that systemd uses for its timestamps. */
 export const monotonicNow = (): Millis => readClock(CLOCK_MONOTONIC);
 
 function readClock(clock: number): Millis {

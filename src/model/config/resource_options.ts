@@ -13,8 +13,8 @@ export interface ResourceMeta {
   /** If not all resources can run, those with a lower priority stop first. Default: 0. */
   readonly priority?: Score;
   /**
-   * The default value of `influence` for colocation constraints that place this resource with
-   * another. Default: true.
+   * Pacemaker's `critical` attribute. It is the default for `influence` in the colocation
+   * constraints in which this resource is the dependent. Default: true.
    */
   readonly critical?: boolean;
   readonly targetRole?: Exclude<Role, "unknown">;

@@ -17,7 +17,10 @@ export const REVISION_SCHEMA = v.object({
    * first starts with is revision 1.
    */
   number: wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP),
-  /** A digest of the text, keyed with the cluster key of that time. */
+  /**
+   * A keyed hash of the text of cluster.toml. It uses the cluster key that was current when the
+   * revision was made.
+   */
   digest: NAME_SCHEMA,
   /** The digest of the revision that this one was based on, or null for the first revision. */
   parent: v.nullable(NAME_SCHEMA),

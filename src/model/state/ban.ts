@@ -17,7 +17,10 @@ export const BAN_SCOPE_SCHEMA = v.object({
    * handlers compare their constraint as text.
    */
   legacyRole: v.optional(v.boolean()),
-  /** A node has announced that it will lift the ban. The ban is still in effect. */
+  /**
+   * True if a node has announced that it will remove the ban. Until it does, the ban stays in
+   * effect.
+   */
   lifting: v.optional(v.boolean()),
 });
 export interface BanScope extends Infer<typeof BAN_SCOPE_SCHEMA> {}
@@ -35,7 +38,10 @@ export const RESOURCE_BAN_SCHEMA = v.object({
 });
 export interface ResourceBan extends Infer<typeof RESOURCE_BAN_SCHEMA> {}
 
-/** The constraint ID that Pacemaker's `crm_resource --ban` uses. */
+/**
+ * Returns the constraint ID that Pacemaker's `crm_resource --ban` would give a ban of this resource
+ * on this node.
+ */
 export const defaultBanId = (resource: string, node: string): string =>
   `cli-ban-${resource}-on-${node}`;
 

@@ -51,8 +51,8 @@ interface Difference {
   readonly reason: string;
   readonly applies: (action: AgentAction, status: number, test: AgentResultCase) => boolean;
   /**
-   * The exit status that hb treats the result as. hb's plan must equal Pacemaker's plan for this
-   * status.
+   * hb handles the agent's result as if it had this exit status. The test compares hb's plan with
+   * Pacemaker's plan for this status.
    */
   readonly treatedAs: number;
 }

@@ -9,7 +9,10 @@ export interface NetworkConditions {
   readonly loss: number;
   readonly doubling: number;
   readonly slowest: number;
-  /** The probability that a datagram is delayed by up to `latest` instead of `slowest`. */
+  /**
+   * The probability that a datagram is unusually late. Its maximum delay is then `latest` instead
+   * of the normal maximum, `slowest`.
+   */
   readonly late?: number;
   readonly latest?: number;
 }

@@ -36,7 +36,7 @@ Deno.test("a command that would make two nodes share a fence plug or controller 
   }
 });
 
-Deno.test("allow_shared_plug lets two nodes share a fence plug, and an already shared plug does not block unrelated changes", async () => {
+Deno.test("two nodes may share a fence plug with allow_shared_plug, and an existing shared plug does not block unrelated changes", async () => {
   assertNotEquals((await hb(EMPTY, `${ADD} --set allow_shared_plug=true --timeout=1ms`)).sent, []);
   assertNotEquals((await hb(withPlugs(7), "set defaults.stickiness 5 --timeout=1ms")).sent, []);
 });

@@ -102,7 +102,7 @@ Deno.test("if a service's port is unreachable from the standby, every node warns
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("a health check from the standby causes no alert if it also fails on the active node, is inconclusive, or fails only briefly", async () => {
+Deno.test("a failed check from the standby causes no alert if the failure is brief or inconclusive, or if the active node's check fails too", async () => {
   const pair = new Pair();
   await pair.run(8, FAILED, FAILED);
   await pair.run(1, PASSED, FAILED);

@@ -83,7 +83,10 @@ export function learnStartDuration(record: ResourceRecord, history: readonly His
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
 }
 
-/** A health check uses the `on_fail` of the first monitor of the current role. */
+/**
+ * Returns the `on_fail` policy for a failed health check. It is taken from the first monitor that
+ * is configured for the resource's current role.
+ */
 const onFailOf = (record: ResourceRecord): OnFail =>
   activeMonitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 

@@ -22,8 +22,8 @@ import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical
 import type { FailoverBlocker } from "./view.ts";
 
 /**
- * Returns the fault or the administrator's command (such as a ban or standby) that bars the unit
- * from the node, or null.
+ * Explains why the unit must not run on the node: a fault, or an administrator's command such as a
+ * ban or standby. Returns null if neither applies.
  *
  * @param objection the planner's reason for not using the node.
  */

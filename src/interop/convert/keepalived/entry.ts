@@ -239,9 +239,9 @@ const textOf = ({ first, words }: Header): string =>
   SECRET.has(first.text) ? `${first.text} …` : words.map(({ raw }) => raw).join(" ");
 
 /**
- * Matches a token. A brace is a token of its own, except in `${…}` and in unrendered Jinja or ERB
- * placeholders. These stay whole so that they can be reported, because keepalived would fail on
- * them.
+ * Matches one token of keepalived.conf. A brace is normally a separate token. However, `${…}` and
+ * unrendered Jinja or ERB placeholders are kept whole. The converter can then report such
+ * placeholders, on which keepalived would fail.
  */
 const WORDS =
   /(\{\{.*?\}\}|\{%.*?%\}|<%.*?%>|\$\{[^}]*\}|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^\s{}])+|[{}]/g;

@@ -33,7 +33,10 @@ const IPADDR_TO_VIP_PARAM: Readonly<Record<string, string>> = {
   iflabel: "label",
 };
 
-/** The parameters of an hb:vip under IPaddr2's names, or null unless it has exactly one address. */
+/**
+ * Converts the parameters of an hb:vip resource to IPaddr2 parameters. Returns null unless the
+ * resource has exactly one address.
+ */
 export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> | null {
   const [, ip, netmask] = /^([^\s,/]+)(?:\/(\d+))?$/.exec(String(params["address"] ?? "")) ?? [];
   if (ip === undefined) return null;

@@ -56,7 +56,8 @@ function convertNode(
     configuration.reportStatements("left", configuration.of(element, "score"), text);
   }
   if (element.attributes["type"] !== undefined) configuration.carried(element, "type");
-  // hb exports a witness as a node in standby with this description.
+  // Recognize a witness in a CIB that hb exported. hb writes it as a standby node with the
+  // description "witness".
   const isWitness = element.attributes["description"] === "witness" &&
     isTrue(attributes.get("standby"));
   if (isWitness) configuration.set(table, "witness", true, element, "description");

@@ -100,7 +100,7 @@ Deno.test("a health check that reaches its `fall` threshold counts as one resour
   assertEquals([...rig.order("a", "stop").running.values()][0]?.resumesService, true);
 });
 
-Deno.test("a stop sends SIGCONT to a service that has never passed its check, but not to a healthy one", () => {
+Deno.test("a stop sends SIGCONT to a service whose health check has never passed, but not to a healthy service", () => {
   const resumes = (rig: ExecutorRig) =>
     rig.order("a", "stop").running.values().find(({ action }) => action === "stop")?.resumesService;
   const [waiting, failing] = [answer(starting(), FAIL), answer(starting().tick(5000), FAIL)];

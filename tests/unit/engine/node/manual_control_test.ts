@@ -111,7 +111,7 @@ for (
 ) {
   for (const n3IsLate of [false, true]) {
     const delay = n3IsLate ? ", even if n3 learns of it late" : "";
-    Deno.test(`a resource that is moved manually during maintenance of ${begin} is adopted when maintenance ends on ${end}${delay}`, () => {
+    Deno.test(`a resource that is moved by hand while ${begin} is in maintenance stays on its new node after maintenance ends on ${end}${delay}`, () => {
       const rig = movedManually(begin);
       if (n3IsLate) rig.names.forEach((name) => rig.network.cut(name, n3));
       for (const node of end) command(rig, maintenance(node, false), 50);

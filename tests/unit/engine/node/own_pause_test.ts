@@ -59,7 +59,7 @@ Deno.test("in a two-node cluster with slow stops, a node that resumes after a lo
   }
 });
 
-Deno.test("in a two-node cluster with the peer offline, a node stops its resources immediately after a pause of almost initdead", () => {
+Deno.test("in a two-node cluster, a node that was paused for almost initdead stops its resources on resuming, because its offline peer may have started", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   const other = rig.names.find((name) => name !== pausedNode)!;
@@ -68,8 +68,8 @@ Deno.test("in a two-node cluster with the peer offline, a node stops its resourc
   rig.pause(pausedNode);
   rig.run(50);
   rig.start(other);
-  // The peer takes over after initdead (5 s), and the paused node sent its last heartbeat before
-  // the peer started.
+  // The peer takes over 5 s (initdead) after it starts, because the paused node has sent no
+  // heartbeat since then. Resume shortly before that.
   rig.run(4500);
   rig.steps.length = 0;
   rig.resume(pausedNode);
