@@ -43,9 +43,9 @@ export const instanceNumber = (id: string): string | undefined => INSTANCE_SUFFI
 export const carrierAttributeName = (address: ResourceId): string => `cable-${address}`;
 
 /**
- * Returns the name of the transient attribute that is set to "out" while only the default route is
- * lost. Such a node can still serve its subnet. It therefore does not use `carrierAttributeName`,
- * which may make a location rule ban the node.
+ * Returns the name of the transient node attribute that is "out" while a virtual IP's interface has
+ * lost only its default route. Such a node can still serve its own subnet. The attribute for a lost
+ * carrier is not used here, because a location rule may ban the node for it.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 

@@ -47,8 +47,8 @@ export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> 
   new Set(resources.flatMap(resourceAddressesOf).map(({ address }) => address));
 
 /**
- * Returns true if the new health check passes whenever the old one does: it differs only in the
- * interval, `rise`, `fall` or a longer timeout.
+ * Returns true if the new health check is sure to pass whenever the old one does. The new check may
+ * differ only in its interval, its `rise` and `fall` thresholds, or a longer timeout.
  */
 const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&

@@ -59,8 +59,8 @@ function checkAddresses(checking: CheckContext, index: number, link: LinkDraft):
   if (kind !== "ucast" || addresses === undefined) return;
   const nodes = nodeNames(checking);
   const absent = nodes.filter((node) => !Object.hasOwn(addresses ?? {}, node));
-  // Report missing addresses only if all node names are valid, because an address may be listed
-  // under an invalid name.
+  // Report missing addresses only if all node names are valid. Otherwise, the address that seems to
+  // be missing may be listed under the invalid name.
   if (absent.length > 0 && nodes.length === checking.draft.node?.length) {
     checking.error(
       addresses === null ? path : [...path, "addresses"],

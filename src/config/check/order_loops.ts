@@ -19,8 +19,8 @@ export const checkOrderLoops: ConfigCheck = (checking) => {
       .at(-1);
     if (last === undefined) return;
     report(checking, loop, last);
-    // Remove the reported constraint's edges and search again, because the other constraints may
-    // form further cycles.
+    // Remove the edges of the constraint that was just reported, and look for another cycle among
+    // the remaining constraints.
     const own = String(last.path);
     steps = pruneAcyclic(steps.filter(({ path }) => path === null || String(path) !== own));
   }

@@ -47,9 +47,10 @@ export function explainUnusableAddress({ address, prefix }: Cidr<number>): strin
 }
 
 /**
- * Returns the reason why the text is not an IPv4 host address without a prefix length, or null if
- * it is one.
- * @param wanted the message for a text that is not an IPv4 address at all.
+ * Checks that `value` is an IPv4 host address without a prefix length. Returns the problem, or null
+ * if it is valid.
+ *
+ * @param wanted the message to return if `value` is not an IPv4 address at all.
  */
 export function explainInvalidIpv4Host(value: string, wanted: string): string | null {
   const address = parseIpv4Cidr(value);

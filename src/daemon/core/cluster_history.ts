@@ -56,8 +56,8 @@ export class ClusterHistory implements EventHistorySource {
 }
 
 /**
- * Returns why the peer cannot send its event history, or null if it can. The history is never
- * relayed through a third node, because that node might forward it over a serial link.
+ * Explains why this node cannot fetch the peer's event history, or returns null if it can. The
+ * history is never relayed through a third node, which might forward it over a slow serial link.
  */
 export function eventTransferProblem(
   peer: NodeView | undefined,

@@ -50,8 +50,8 @@ export class LiveStatusFeed {
   ) {}
 
   /**
-   * Opens an event stream for one client. The stream remembers only the serial number of the last
-   * event that it sent.
+   * Opens a stream of server-sent events for one client. The stream has no queue: it only remembers
+   * which event it sent last.
    */
   open(): ReadableStream<Uint8Array> {
     let seen = 0;

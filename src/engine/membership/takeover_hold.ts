@@ -29,7 +29,10 @@ interface Stream {
   readonly generation: number;
   readonly seq: number;
   readonly firstAt: Instant;
-  /** The time until which these heartbeats delay a takeover. Null if they do not. */
+  /**
+   * The time until which this peer's unverified heartbeats delay a takeover. Null if they cause no
+   * delay.
+   */
   readonly until: Instant | null;
 }
 
@@ -55,10 +58,10 @@ export class UnverifiedPeerTakeoverDelay {
   }
 
   /**
-   * Records a heartbeat that has not passed the replay check.
+   * Records a heartbeat that could be a replay, because its sender is not verified yet.
    *
-   * @param isEcho true if the heartbeat acknowledges a recent message from this node. Its sender is
-   * then about to pass the replay check.
+   * @param isEcho true if the heartbeat acknowledges a recent message from this node. That proves
+   * that it is not a replay.
    */
   note(
     { from: node, generation, seq, message }: ReceivedDatagram,
@@ -119,8 +122,8 @@ const needsHold = (config: ClusterConfig): boolean =>
   !(isFencingEnabled(config.fencing) && config.fencing.startup);
 
 /**
- * Whether the heartbeat's sender might be running resources. False if the sender has no quorum and
- * cannot gain quorum without this node.
+ * Whether the node that sent this heartbeat might be running resources. It cannot be if it lacks
+ * quorum and needs this node to gain it.
  */
 function mayRunResources(
   { phase, isolated, coordinator }: Heartbeat,

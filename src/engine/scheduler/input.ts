@@ -32,8 +32,8 @@ export interface SchedulerInput {
   /** The state of each resource on each node, in the order in which it was recorded. */
   readonly facts: readonly ResourceStateOnNode[];
   /**
-   * The names of the nodes that have an operation history, even an empty one, in the order in which
-   * the histories were recorded.
+   * The names of the nodes for which an operation history exists, in the order of recording. An
+   * empty history counts too.
    */
   readonly reported?: readonly string[];
   readonly failures: readonly FailureInput[];
@@ -136,8 +136,9 @@ export interface DeferredCloneInstance {
 }
 
 /**
- * A location constraint. `aim` is set if hb itself added the constraint for one plan, to move a
- * resource or to keep it in place.
+ * A location constraint as the scheduler receives it. `aim` is set only on temporary constraints
+ * that hb adds for a single plan. It tells whether the constraint moves the resource or keeps it in
+ * place.
  */
 export interface PlannerLocationConstraint extends LocationConstraint {
   readonly aim?: "move" | "stay";
@@ -282,8 +283,8 @@ export interface TicketInput {
  */
 export interface ResourceStateOnNode {
   /**
-   * True if the resource was not really probed, and a simulation only assumed this state. The probe
-   * is still scheduled.
+   * True if a simulation assumed this resource state and no probe has confirmed it. The scheduler
+   * still plans the probe.
    */
   readonly assumed?: boolean;
   readonly resource: string;

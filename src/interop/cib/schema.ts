@@ -1,6 +1,7 @@
 /**
- * Validates a CIB against the union of Pacemaker's schemas 1.0 to 3.9. Pacemaker rejects anything
- * that no schema allows, and without this check hb would silently ignore or misread it.
+ * Validates a CIB, and accepts anything that one of Pacemaker's schemas 1.0 to 3.9 allows.
+ * Pacemaker rejects all other content. Without this check, hb would silently ignore or misread such
+ * content.
  */
 import { readBoolean } from "../../model/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";

@@ -64,9 +64,11 @@ export const MAX_SAVED_EPOCH = 2 ** 40;
 export const MAX_EPOCH = 2 ** 48;
 
 /**
- * Upper limits of a logical timestamp, such as that of a runtime setting: one for saved values and
- * one for values in messages. A new timestamp is the seconds since 1970 or the highest known
- * timestamp plus one, whichever is greater. 2^40 seconds are 34,000 years.
+ * The upper limits of a logical timestamp, such as that of a runtime setting. The first applies to
+ * saved values, and the second to values in messages.
+ *
+ * A new timestamp is normally the time in seconds since 1970, but always exceeds the highest known
+ * timestamp. 2^40 seconds are 34,000 years.
  */
 export const MAX_SAVED_LOGICAL_TIMESTAMP = 2 ** 40;
 export const MAX_LOGICAL_TIMESTAMP = 2 ** 48;

@@ -14,10 +14,11 @@ type Redefinition = "reload" | "restart" | null;
 const [OLD, NEW] = ["old", "new"];
 
 /**
- * Returns the planner's input just after a configuration change. Resources run where the plan for
- * the old configuration leaves them.
- * @param redefinitionOf returns whether the new definition of a resource or clone instance (`:N`)
- * requires a reload, a restart or nothing.
+ * Returns the planner's input for the moment just after a configuration change. Each resource is
+ * assumed to run where the old configuration would have placed it.
+ *
+ * @param redefinitionOf tells whether a resource or clone instance (`:N`) needs a reload, a restart
+ * or nothing because of the change.
  */
 export function inputAfterConfigChange(
   before: ScheduleInput,

@@ -1,6 +1,6 @@
 /**
- * Tests that the saved records of nodes (their generation and how it ended) are trusted only if the
- * last write of state.json succeeded.
+ * state.json records each peer's last generation and how that generation ended. These tests check
+ * that the records are trusted only if the last write of the file succeeded.
  */
 import { assert, assertEquals } from "@std/assert";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";

@@ -79,7 +79,7 @@ const newer = (format: number, more: Readonly<Record<string, unknown>> = {}): st
   return JSON.stringify({ format, ...more, ...state, news: [1, 2] });
 };
 
-Deno.test("an incompatible newer state file is preserved and reported, and the daemon starts without it", async () => {
+Deno.test("if a newer hb wrote an incompatible state file, the daemon keeps a copy, reports it and starts without saved state", async () => {
   for (const text of [newer(2), newer(3, { readableFrom: 2 }), newer(2).slice(0, 100)]) {
     const format = newerStateFormatOf(text);
     const { saved, problems, found } = await start({ "state.json": text });
@@ -167,7 +167,7 @@ Deno.test("saved counters at their maximum are read back, and a state with large
   assertEquals([again.epoch, again.settings, again.cleaned], [MAX_SAVED_EPOCH, settings, {}]);
 });
 
-Deno.test("a generation far in the future, from a wrong clock, is still incremented", async () => {
+Deno.test("the daemon increments a saved generation even if a wrong clock has put it far in the future", async () => {
   for (const stored of [4 * WALL, 2 ** 47, MAX_GENERATION - 1]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, problems], [stored + 1, []]);

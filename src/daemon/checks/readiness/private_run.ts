@@ -14,8 +14,8 @@ type Command = readonly [string, ...string[]];
 const MOUNTS_FAILED = "hb-preflight: cannot mount a private /run";
 
 /**
- * Builds the copy of /run on /tmp, then moves it into place. It tolerates entries that vanish
- * meanwhile.
+ * A shell script that builds a private /run. It assembles the copy in a tmpfs on /tmp and then
+ * moves it to /run. Files that disappear from /run meanwhile are skipped.
  */
 const SCRIPT = `set -e
 trap 'echo "${MOUNTS_FAILED}" >&2' EXIT

@@ -53,8 +53,8 @@ export function stateAfterLoss(lost: NodeName, input: FailoverPredictionInput): 
 
 function keepsQuorum(lost: NodeName, input: FailoverPredictionInput): boolean {
   const { config, nodes } = input.cluster;
-  // The surviving node counts as isolated if it reaches no ping node, unless the lost node reached
-  // none either.
+  // The surviving node counts as isolated if it reaches no ping node. The exception is when the
+  // failed node could not reach one either.
   const isIsolated = usesPingsToDetectIsolation(config) &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesAfterNodeLoss(lost, input);

@@ -1,6 +1,6 @@
 /**
- * Feeds this host's watchdog while the engine runs. Feeding stops if resources are still running
- * after their stop deadline, so that the watchdog resets the host before its peers take over.
+ * Feeds this host's watchdog while the daemon is working. If a resource is still running after its
+ * stop deadline, feeding ends. The watchdog then resets the host before another node takes over.
  */
 import {
   type ClusterConfig,

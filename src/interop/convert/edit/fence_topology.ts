@@ -64,8 +64,8 @@ export function addFencingLevel(file: EditedConfigFile, element: Element): void 
 }
 
 /**
- * Removes the matching fencing levels, which must be all levels of a node. In Pacemaker, any one
- * device then suffices to fence the node. To get the same effect in hb, each device is put on its
+ * Removes the matching fencing levels. A node's levels can only be removed all together. Without
+ * levels, Pacemaker lets any one device fence the node. To match that, hb puts each device on its
  * own level.
  */
 export function removeFencingLevels(

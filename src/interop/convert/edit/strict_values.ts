@@ -1,6 +1,7 @@
 /**
- * Rejects invalid CIB values in configuration commands. The CIB readers do not catch them, because
- * they are as lenient as Pacemaker's scheduler, which reads the typo `is-managed=ture` as false.
+ * Rejects invalid CIB values in configuration commands. hb's CIB parser would accept them, because
+ * it is as lenient as Pacemaker's scheduler. For example, it reads the typo `is-managed=ture` as
+ * false.
  */
 import { type Element, readIsoTime, readOnFail, readOrderAction, readRole } from "../../cib/mod.ts";
 import { readBoolean, REDACTED } from "../../../model/mod.ts";

@@ -9,8 +9,10 @@ import { type Instant, later, type Millis, type NodeName, since } from "../../..
 export type HeartbeatPeerState = "unseen" | "alive" | "silent" | "left";
 
 /**
- * The change in the peer's liveness that a message reveals. `newLife`: the peer has a new
- * generation. `returned`: the peer was declared dead, but was only unreachable.
+ * What a message reveals about the peer:
+ * - `none`: nothing has changed.
+ * - `newLife`: the peer has started a new generation.
+ * - `returned`: the peer was declared dead, but had only been unreachable.
  */
 export type LivenessChange = "none" | "newLife" | "returned";
 

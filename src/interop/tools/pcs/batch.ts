@@ -172,8 +172,8 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
         : refuse(outdated(original ?? file)),
   });
   if (status !== ToolExitStatus.ok) return status;
-  // Record in the batch file that it is now based on the pushed configuration, because many pcs
-  // tutorials edit and push the same file again.
+  // Update the file's record of which configuration it is based on, so that it can be pushed again.
+  // Many pcs tutorials edit and push the same file repeatedly.
   const problem = await requirePcsHost(call).writeFile(
     file,
     contentOf({ ...batch, base: digest }, file),

@@ -15,7 +15,10 @@ export interface LocalEventHistory extends HistoryTail {
 
 export interface EventHistorySource {
   readonly own: () => Promise<LocalEventHistory>;
-  /** Fetches a peer's history. An error text completes "Cannot include the events of NODE: …". */
+  /**
+   * Fetches a peer's event history. On failure, returns the reason, which is shown after "Cannot
+   * include the events of NODE: ".
+   */
   readonly ofPeer: (node: NodeName) => Promise<Result<PeerHistory, string>>;
 }
 

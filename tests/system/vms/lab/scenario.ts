@@ -64,8 +64,9 @@ export function scenario(
 }
 
 /**
- * Reads config/NAME.toml and adapts it to slow guests. `changes` maps old text to new text. It
- * applies only to lines marked (*), and each entry must match.
+ * Reads the example config/NAME.toml and lengthens its timeouts for slow virtual machines.
+ * `changes` maps old text to new text. Only lines that the example marks with (*) are changed, and
+ * every entry must match one.
  */
 export async function readExampleConfig(
   name: string,

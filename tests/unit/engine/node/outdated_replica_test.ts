@@ -36,8 +36,8 @@ const unfencePeer = (rig: Rig, clone = "disk"): Promise<string> =>
   hb(rig, SECONDARY, `tool cibadmin -D -t 8 -X <rsc_location\tid="${idOf(clone)}"/>`);
 
 /**
- * Sets a promotion score on the secondary, as the DRBD agent does even if its data is outdated, and
- * returns whether it gets promoted.
+ * Returns whether hb promotes the DRBD secondary once it has a promotion score. The real DRBD agent
+ * sets that score even if the data is outdated.
  */
 function promotesSecondary(rig: Rig): boolean {
   const score = { name: "master-drbd", value: "1000", scope: "reboot" } as const;
@@ -103,8 +103,8 @@ Deno.test("lifting a fence-peer ban during a network partition does not remove a
       if (!versions.has(version) && versions.size === lost) isolateNode(rig, SECONDARY);
       return effects;
     };
-    // Set the secondary's clock far ahead. Its removal of the ban then has the later timestamp, but
-    // must still lose against the new ban.
+    // Set the secondary's clock far ahead, so that its removal of the old ban has a later timestamp
+    // than the new ban. The new ban must survive anyway.
     const tell = rig.sendInput.bind(rig);
     rig.sendInput = (node, input) =>
       tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);

@@ -90,7 +90,7 @@ for (const [name, base] of Object.entries(SHAPES)) {
   }
 }
 
-Deno.test("fence confirmations for all absent nodes do not override quorum", () => {
+Deno.test("a minority does not gain quorum when an administrator confirms that all other nodes are fenced", () => {
   const rig = afterPowerLoss(THREE);
   for (const node of [N2, N3]) {
     assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node }), null);
@@ -143,7 +143,7 @@ Deno.test("a quorum override ends when the arbiter returns", () => {
   assertUndisturbed(rig);
 });
 
-Deno.test("when returning nodes end a quorum override, a member keeps its resources even if their heartbeats reach it late", () => {
+Deno.test("if absent nodes return and end a quorum override, a running node keeps its resources even if their heartbeats reach it late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);

@@ -102,8 +102,8 @@ Deno.test("a later command replaces the time limit of an earlier one", () => {
 });
 
 /**
- * Returns a `RuntimeSettingExpirer` for the DC n2, whose wall clock is `ahead` ms ahead of that of
- * n1, the node that accepted the command.
+ * Creates the object that expires timed runtime settings on the DC, n2. The clock of n2 is `ahead`
+ * milliseconds ahead of n1, where the setting was made.
  */
 function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
@@ -111,7 +111,7 @@ function follower(settings: Settings, ahead: number, members: readonly NodeName[
   return new RuntimeSettingExpirer(N2, { settings }, leadership, wall);
 }
 
-Deno.test("clock skew affects when a timed standby expires only if the node that accepted the command is offline", () => {
+Deno.test("clock skew changes the expiry time of a standby only while the node on which it was requested is offline", () => {
   const key = standbySettingKey(N3);
   const settings = setSettingTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
   const endOf = (ahead: number, members: readonly NodeName[]) => {

@@ -234,7 +234,7 @@ Deno.test("an unmanaged resource does not delay the failover of another", () => 
   assertEquals([hostsOf(rig, "vip"), hostsOf(rig)], [[N2], []]);
 });
 
-Deno.test("resources survive a restart of all daemons in maintenance, without quorum too", () => {
+Deno.test("in maintenance mode, resources keep running if all daemons stop and one restarts without quorum", () => {
   const rig = cluster();
   command(rig, N2, maintenance(true));
   stopDaemons(rig, N1, N2, N3);
