@@ -8,7 +8,7 @@ export type NodeName = string & { readonly [brand]: "NodeName" };
 /** A resource's name in cluster.toml, unique in the cluster. */
 export type ResourceId = string & { readonly [brand]: "ResourceId" };
 
-/** The name of a clone, a group, or a resource that is in neither. */
+/** The name of a group, a clone or a standalone resource. */
 export type UnitName = string & { readonly [brand]: "UnitName" };
 
 /** A link's name in status and logs: its kind and interface, e.g. `ucast:eth1`. */

@@ -23,8 +23,8 @@ import { jsonLines } from "../format.ts";
 import { formatColumns } from "../help/help.ts";
 
 /**
- * For each kind of constraint: the TOML keys that its two operands set, and the separator between
- * the operands in its default name.
+ * Describes the two command-line operands of each kind of constraint. An entry lists the TOML key
+ * of each operand, and the text that joins them in the constraint's default name.
  */
 const OPERANDS = {
   location: ["resource", "node", "-"],

@@ -19,9 +19,9 @@ export interface HeartbeatTimes {
 const MIN_INITDEAD: Millis = 12_000;
 
 /**
- * Deadtime must be at least this many keepalive intervals. A node stops all resources ¾ of deadtime
- * after it sent its last acknowledged heartbeat, and an acknowledgement can take two intervals to
- * arrive. The rest is a margin for delayed datagrams.
+ * The minimum ratio of deadtime to keepalive. A node's lease expires ¾ of deadtime after it sent
+ * its last acknowledged heartbeat. An acknowledgement can take two keepalive intervals to arrive.
+ * The remaining time is a margin for delayed datagrams.
  */
 export const MIN_KEEPALIVES_PER_DEADTIME = 3;
 

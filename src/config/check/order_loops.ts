@@ -162,9 +162,9 @@ function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
 }
 
 /**
- * Returns the ordering edges that exist without constraints: group members start and stop in
- * sequence, and an action of a group or clone begins before, and ends after, the same action of its
- * members.
+ * Returns the ordering edges that groups and clones imply:
+ * - The members of a group start and stop in sequence.
+ * - An action on a group or clone begins before the same action on its members, and ends after it.
  */
 function implicitEdges({ directory }: CheckContext): readonly OrderEdge[] {
   const groups = directory.namesOf("group").flatMap((group) => {

@@ -82,8 +82,8 @@ export async function readClusterFilesAtStartup(
 }
 
 /**
- * Like `readClusterFiles`, but with `text` as the content of cluster.toml. `mark` identifies the
- * file that the text came from.
+ * Parses `text` as cluster.toml, checks it against this host and reads the keys file. `mark`
+ * identifies the file from which `text` was read.
  */
 async function clusterFilesOf(
   text: string,

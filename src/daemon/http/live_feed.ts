@@ -14,7 +14,10 @@ import { bootNow } from "../../host/system/clock.ts";
 
 const POLL_INTERVAL: Millis = 1000;
 
-/** The fraction of the engine's thread that rendering may use. */
+/**
+ * The maximum fraction of the main thread's time that may be spent on rendering status page
+ * updates.
+ */
 const MAX_TIME_SHARE = 0.02;
 
 const ALIVE_INTERVAL: Millis = 5000;
@@ -106,8 +109,8 @@ export class LiveStatusFeed {
     try {
       this.#compare(start);
     } catch {
-      // Ignore a rendering bug here, because a request for the page reports it. Open pages stop
-      // receiving events, and show that they are out of date.
+      // Ignore a rendering error here, because it is reported when the page itself is requested.
+      // Pages that are already open get no more updates, and show that they are out of date.
     }
     const took = bootNow() - start;
     this.#timer = setTimeout(

@@ -62,8 +62,9 @@ export class LinkMonitor {
   }
 
   /**
-   * Schedules the `changed` callback in the work queue. It runs after any pending batch of virtual
-   * IP changes, so that the kernel notifications from that batch do not interrupt it.
+   * Queues a call of the `changed` callback. The call runs after any pending batch of virtual IP
+   * changes. The kernel notifications that such a batch causes therefore do not interrupt the
+   * batch.
    */
   readonly #schedule = (): void => {
     this.#pending ??= setTimeout(

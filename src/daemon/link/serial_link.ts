@@ -23,8 +23,9 @@ import { encodeSerialFrames, SerialFrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
 
 /**
- * A message is dropped if its queue would take longer than this to send. This is safe, because
- * orders are repeated and missing reports are requested again.
+ * The maximum backlog of each send queue, in milliseconds of transmission time. Further messages
+ * are dropped. This is safe, because the DC repeats its orders and nodes request missing reports
+ * again.
  */
 const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
@@ -123,8 +124,9 @@ export class SerialLink implements LinkTransport {
   }
 
   /**
-   * Returns the next frame that is not a heartbeat, alternating between short messages and reports.
-   * The DC repeats its orders until a report confirms them, so they must not starve the reports.
+   * Returns the next frame to send, other than a heartbeat. Short messages and report fragments
+   * take turns. The DC repeats its orders until a report confirms them, so the orders could
+   * otherwise block the reports.
    */
   #other(): Uint8Array | undefined {
     this.#wasShort = this.#short.length > 0 && (!this.#wasShort || this.#reports.length === 0);

@@ -139,8 +139,8 @@ export class Unfencer {
   }
 
   /**
-   * Marks storage access as lost, because a peer reports that it has fenced this node in its
-   * current generation.
+   * Marks this node's access to shared storage as lost. Called when a peer reports that it has
+   * fenced this node since this daemon started.
    */
   revoke(now: Instant): void {
     for (const one of this.#all) this.#lose(one, now);
@@ -167,8 +167,9 @@ export class Unfencer {
   }
 
   /**
-   * Begins the unfencing calls that are due. The result of a running `on` call is ignored if
-   * `obstacle` forbids unfencing at any time during the call.
+   * Starts the fence agent calls that are due, to obtain or check this node's storage access. If
+   * `obstacle` is not null, unfencing is forbidden, and the result of a running `on` call will be
+   * ignored.
    */
   advance(obstacle: UnfencingObstacle | null, now: Instant): void {
     this.#obstacle = obstacle;

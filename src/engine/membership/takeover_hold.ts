@@ -23,7 +23,10 @@ import {
 import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
-/** The heartbeats received from one peer generation that has not passed the replay check. */
+/**
+ * Tracks the heartbeats from one run of a peer's daemon, while they cannot be distinguished from
+ * replays.
+ */
 interface Stream {
   readonly node: NodeName;
   readonly generation: number;
@@ -73,8 +76,8 @@ export class UnverifiedPeerTakeoverDelay {
     const before = this.#streams.find((one) => one.node === node && one.generation === generation);
     if (before !== undefined && seq <= before.seq) return;
     const firstAt = before?.firstAt ?? now;
-    // Allow time for a round trip: even a healthy new peer can acknowledge nothing until this
-    // node's reply has reached it.
+    // Wait for one round trip before treating the link as one-way. Even a healthy new peer cannot
+    // acknowledge anything until it has received a message from this node.
     const isOneWay = !isEcho && now >= later(firstAt, config.deadtime * HANDSHAKE_FRACTION);
     const until = isOneWay && mayRunResources(message, config) ? later(now, config.deadtime) : null;
     const stream = { node, generation, seq, firstAt, until };

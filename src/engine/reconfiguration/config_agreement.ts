@@ -110,9 +110,9 @@ function obstacleOf(
 }
 
 /**
- * Returns the reason why a node cannot become a witness yet. Null if it can, or is not becoming
- * one. A witness is never probed, so a resource that still ran there would be started on a second
- * node.
+ * Explains why a node cannot be turned into a witness yet. Returns null if it can, or if the change
+ * does not make it one. hb never probes a witness, so it could start a second copy of a resource
+ * that still ran there.
  */
 function obstacleToWitness(
   name: NodeName,
@@ -128,8 +128,8 @@ function obstacleToWitness(
 }
 
 /**
- * Returns how long to delay a new configuration after all nodes have loaded it. The delay is 0
- * unless it shortens deadtime or keepalive. In that case every node must send heartbeats at the new
+ * Returns how long to wait before activating a configuration that all nodes have loaded. A wait is
+ * needed only if it shortens deadtime or keepalive. All nodes must then send heartbeats at the new
  * rate before the shorter timeouts apply.
  */
 export const delayBeforeShorterTimeouts = (active: ClusterConfig, next: ClusterConfig): Millis =>

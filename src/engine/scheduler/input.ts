@@ -325,8 +325,8 @@ export interface ResourceStateOnNode {
    */
   readonly definition: "same" | "reload" | "restart";
   /**
-   * Failures on the nodes listed earlier may have forced a next role on the resource. If true, that
-   * role is discarded, and only this record's `nextRole` applies.
+   * If true, the scheduler discards any next role that failures on previously listed nodes forced
+   * on this resource. Only the `nextRole` in this entry then applies.
    */
   readonly nextRoleCleared?: boolean;
   /** The reason to clear the fail count: the failures expired, or the definition changed. */
@@ -361,7 +361,10 @@ export interface LiveMigrationState {
   readonly alsoOn?: string;
   /** The migration is in progress and may continue (a partial migration). */
   readonly partial?: { readonly source: string; readonly target: string };
-  /** The resource has reached the target, but must still be stopped on this node. */
+  /**
+   * True if the resource has migrated to the target node, but still has to be stopped on this node
+   * (a dangling migration).
+   */
   readonly dangling?: boolean;
   /** The migration failed, so the resource must restart instead of migrating again. */
   readonly failed?: boolean;
@@ -374,7 +377,10 @@ export type FailureReaction = OnFail | "ban" | "recover" | "restart-container";
 export interface RecurringOperationState {
   readonly name: string;
   readonly interval: Millis;
-  /** False if the operation's definition has changed, so that it must be rescheduled. */
+  /**
+   * False if the recurring operation's definition has changed. The operation must then be
+   * rescheduled.
+   */
   readonly same: boolean;
   /** The operation must be restarted, because its failure is being cleared. */
   readonly again?: boolean;

@@ -38,8 +38,8 @@ export function checkStaleFailures(
   checker.operator.cleanUpAll();
   settle();
   const started = [...servicesOf(cluster).difference(before)];
-  // Tolerate a cleanup that started a resource if it also moved a running one. hb deliberately
-  // waits much longer before it makes such a disruptive retry by itself.
+  // It is not a violation if the cleanup also moved a running resource. That retry is disruptive,
+  // so hb deliberately waits much longer before it does the same automatically.
   if (started.length === 0 || !instances.isSubsetOf(instancesOf(cluster))) return;
   throw new Violation(`unavailable: ${started.join(", ")} needed a cleanup`);
 }

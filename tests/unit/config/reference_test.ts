@@ -75,7 +75,10 @@ const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[ping]]": [{ address: "192.168.1.254" }, {}],
 };
 
-/** Returns the errors of a file in which the key has its example value or its default. */
+/**
+ * Builds a cluster.toml in which the given key has its example or default value, and returns the
+ * validation errors.
+ */
 function errorsOf(table: TableReference, key: KeyReference, beside: Table): readonly string[] {
   const file = structuredClone(BASE);
   // Heartbeat 3 mode does not support clones.

@@ -147,7 +147,7 @@ Deno.test("a state file is treated as corrupt if any counter is close to overflo
   }
 });
 
-Deno.test("saved counters at their maximum are read back, and a state with larger counters is still saved as a readable file", () => {
+Deno.test("the state file stays readable if its counters are at or above their maximum when it is saved", () => {
   const { settings, ...rest } = read(FORMAT_1);
   const stamp = { counter: MAX_SAVED_LOGICAL_TIMESTAMP, by: nodeName("n1") };
   const state = {

@@ -115,8 +115,8 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
     : STOPPED_RESOURCE_REPORT;
 
 /**
- * Returns the attributes that `node` would have if it were healthy: its own permanent attributes,
- * plus the transient attributes and promotion scores of the `active` node.
+ * Returns the attributes that `node` would have if it were healthy. It keeps its own permanent
+ * attributes. Its transient attributes and promotion scores are copied from the `active` node.
  */
 export function healthyAttributes(
   node: NodeName,

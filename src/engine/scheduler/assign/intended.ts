@@ -43,8 +43,8 @@ export function intendedNode(
 }
 
 /**
- * Whether an earlier plan chose the instance's assigned node for promotion, and the instance is
- * still eligible for promotion.
+ * True if an earlier plan chose to promote the clone on the node to which this instance is
+ * assigned. The instance must also still be eligible for promotion.
  */
 export function isIntendedPromotion(working: WorkingSet, instance: ChildResource): boolean {
   const place = soleNodeOfResource(instance, "next");

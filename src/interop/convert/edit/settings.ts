@@ -54,8 +54,9 @@ export function metaAttributesToTomlKeys(
       const fitting = kind === "clone" && current["unique"] !== true
         ? dropInapplicableCloneLimits(configuration, pairs, promotable)
         : pairs;
-      // Treat the resource as promotable, so that a promoted `target-role` is kept: a later change
-      // may put it in a promotable clone. The finished file is validated afterwards.
+      // Treat the resource as promotable, so that `target-role=Promoted` is not dropped. A later
+      // command may put the resource in a promotable clone. The complete file is validated at the
+      // end.
       const table = configuration.task.draft.table(`[[${kind}]]`);
       writeMetaAttributes(configuration, table, fitting, { kind, promotable: true });
     },
@@ -81,8 +82,8 @@ export function updateMetaAttributes(
 }
 
 /**
- * Warns that preferences do not move a running resource: hb's default stickiness is infinite,
- * whereas Pacemaker's is 0.
+ * Warns that location preferences will not move a running resource, unless `auto_failback` is
+ * enabled. The cause is hb's default stickiness, which is infinite while Pacemaker's is 0.
  */
 export function warnOfDisabledFailback(file: EditedConfigFile): void {
   if (asTomlTable(file.root["cluster"])["auto_failback"] === true) return;

@@ -48,7 +48,10 @@ export function convertHaresources(
 /** Maps each address or resource script to its first occurrence in haresources. */
 type Seen = Map<string, SourceStatement>;
 
-/** Records a use of an address or script, and returns the statement that used it first, if any. */
+/**
+ * Records that `statement` uses an address or resource script. Returns the earlier haresources
+ * statement that already used it, if any.
+ */
 function noteIn(seen: Seen, what: string, statement: SourceStatement): SourceStatement | undefined {
   const before = seen.get(what);
   seen.set(what, before ?? statement);

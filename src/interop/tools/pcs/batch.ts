@@ -136,8 +136,8 @@ export function runPcsClusterCib(
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
     );
-    // Printing escapes control characters such as tabs, so a cluster.toml that has any cannot be
-    // embedded in standard output.
+    // cluster.toml can be embedded in standard output only if it has no control characters, such as
+    // tabs. Printing would escape them and so alter the text.
     const isPrintable = text.split("\n").every((line) => printable(line) === line);
     const batch = file !== undefined || (hasSecrets && isPrintable)
       ? { base: batchDigest(text), text }

@@ -167,7 +167,7 @@ Deno.test("a quorum override does not resume if quorum returns and is lost again
   assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
-Deno.test("a quorum override continues if a returning node does not restore quorum, but no longer covers that node", () => {
+Deno.test("if one absent node returns without restoring quorum, the quorum override continues for the other absent nodes only", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);

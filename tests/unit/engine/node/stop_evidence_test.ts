@@ -59,7 +59,7 @@ for (const after of [0, 5, 50]) {
   });
 }
 
-Deno.test("a lease that expires during the first probe still stops the resource", () => {
+Deno.test("a restarted daemon stops a resource when its lease expires, even if the resource's probe is still running", () => {
   const rig = cluster();
   rig.host(N1).agentFaults.set("probe db", "hangs");
   isolate(rig, N1);
@@ -172,7 +172,7 @@ for (const outage of [10, 6000]) {
   });
 }
 
-Deno.test("a resource fails over if maintenance mode is enabled during a link failure and the standby has not acknowledged it", () => {
+Deno.test("maintenance mode does not prevent a failover if it was enabled during a link failure and the standby never acknowledged it", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
   rig.external.unreachablePings.add("10.0.0.1<n2");
@@ -183,7 +183,7 @@ Deno.test("a resource fails over if maintenance mode is enabled during a link fa
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("a daemon that restarts in a minority partition stops its resources even if its new cluster.toml sets managed = false", () => {
+Deno.test("a daemon that restarts without quorum stops its resources, even if cluster.toml was meanwhile changed to managed = false", () => {
   const rig = cluster();
   isolate(rig, N1);
   rig.kill(N1);

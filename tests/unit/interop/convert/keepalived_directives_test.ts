@@ -60,7 +60,7 @@ const NO_EFFECT: readonly RegExp[] = [
   // Settings of the VRRP wire protocol.
   /mcast_|version$|check_unicast_src$|skip_check_adv_addr$|_prio_(no|send)_advert$/,
   /^(authentication|native_ipv6|unicast_ttl|old_unicast_checksum|log_unknown_vrids)$/,
-  // hb does the equivalent by default.
+  // These keepalived options ask for behaviour that hb has by default.
   /garp_.*repeat$|^(vrrp_min_garp|accept|preempt|promote_secondaries|dynamic_interfaces|state)$/,
   /^(enable_script_security|global_tracking)$/,
   // These directives take effect only through another directive, which is converted or reported.

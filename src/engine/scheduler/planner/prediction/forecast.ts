@@ -67,8 +67,8 @@ export function forecastPlan(input: ScheduleInput): Forecast {
 }
 
 /**
- * Returns the cluster's current state as scheduler input, without hiding the extra copies of
- * resources after a split brain.
+ * Returns the cluster's current state as scheduler input. If a split brain has left a resource
+ * running on several nodes, all copies are included.
  */
 export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
   withProbesAndMonitors(
