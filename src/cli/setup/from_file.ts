@@ -33,8 +33,9 @@ import {
 
 /**
  * Plans the steps that deploy the configuration `file` to the hosts.
- * @param starts if false (--no-start), the hosts are only prepared: hb is not started, and services
- * and other cluster software keep running.
+ *
+ * @param starts false if --no-start was given. The hosts are then only prepared. hb is not started,
+ * and existing services and other cluster software keep running.
  */
 export async function planSetupFromFile(
   file: string,
@@ -132,8 +133,8 @@ function requireAllNodes(
 }
 
 /**
- * Returns the step that backs up a different cluster.toml left by an earlier `hb setup`, so that a
- * corrected file can replace it. Aborts if hb has already run on any node.
+ * Returns the step that backs up the cluster.toml from an earlier `hb setup`, if it differs from
+ * the new one. A corrected file can then replace it. Aborts if hb has already run on any node.
  */
 function planReplacement(
   inventory: HostInventory,

@@ -1,6 +1,6 @@
 /**
- * Tracks the fence device calls that the DC has ordered in one epoch. An order is resent until the
- * calling node acknowledges it, and ends when that node reports the result.
+ * Tracks the fence device calls that the current DC has asked nodes to make. The DC resends each
+ * request until the node acknowledges it. The call ends when that node reports the result.
  */
 import { assert } from "../../base/mod.ts";
 import {
@@ -78,7 +78,10 @@ export class FenceCallTracker {
     ) => order);
   }
 
-  /** Reads a node's fencing report, and returns the calls that have ended. */
+  /**
+   * Processes a node's report of its fence attempts and devices. Returns the results of the fence
+   * calls that have ended.
+   */
   confirm(node: NodeName, { attempts, devices }: FencingReport): readonly FenceCallResult[] {
     const failing = devices.filter(({ state }) => state === "failed");
     this.#failing.set(node, new Set(failing.map(({ device }) => device)));

@@ -12,7 +12,7 @@ export interface FenceOperation {
   readonly id: number;
   readonly device: FenceDeviceConfig;
   readonly action: FenceAction | "status" | "monitor";
-  /** Null for a monitor of the device itself. */
+  /** The node to fence or query. Null if the call only monitors the fence device. */
   readonly target: NodeName | null;
   readonly timeout: Millis;
 }

@@ -1,13 +1,13 @@
 /**
- * Delays a takeover in a two-node cluster while the peer sends heartbeats that this node cannot
- * distinguish from replays.
+ * Delays a takeover in a two-node cluster while the peer sends heartbeats that could be replays.
  *
- * A peer that receives nothing cannot acknowledge a message, so `IdentityCheck` never accepts it
- * after either node has rebooted. That peer considers itself the survivor and runs the resources.
+ * A peer normally proves that its heartbeats are new by acknowledging a message (`IdentityCheck`).
+ * A peer that receives nothing cannot do so after either node has rebooted. It considers itself the
+ * only survivor and runs the resources.
  *
- * Because its heartbeats could be a replay, they only keep the peer from counting as absent, and
- * never stop a resource or grant a lease. They must come from a later generation than the last
- * accepted one, and each sequence number counts once, so they cannot be replayed in a loop.
+ * Unverified heartbeats only keep the peer from counting as absent. They never stop a resource or
+ * grant a lease. Their generation must be later than the last accepted one. Each sequence number
+ * counts only once, so they cannot be replayed in a loop.
  */
 import {
   type ClusterConfig,
@@ -40,8 +40,9 @@ interface Stream {
 }
 
 /**
- * The maximum number of peer generations whose heartbeats are tracked; the least recently active
- * one is dropped. Only a sender with the cluster key can add one.
+ * The maximum number of peer generations whose unverified heartbeats are tracked. Beyond it, the
+ * least recently active generation is dropped. Only a sender that has the cluster key can add an
+ * entry.
  */
 const MAX_STREAMS = 256;
 /** A healthy peer acknowledges this node's messages within this fraction of deadtime. */
@@ -116,9 +117,9 @@ export class UnverifiedPeerTakeoverDelay {
 }
 
 /**
- * Whether this configuration requires delaying a takeover while the peer sends heartbeats that may
- * be replays. No delay is needed if a majority or startup fencing makes the takeover safe, or if
- * `no_quorum = "ignore"` accepts the risk.
+ * Whether unverified heartbeats from the peer must delay a takeover under this configuration. This
+ * applies only to two-node clusters. Startup fencing makes the delay unnecessary, and `no_quorum =
+ * "ignore"` accepts the risk.
  */
 const needsHold = (config: ClusterConfig): boolean =>
   isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&

@@ -41,9 +41,9 @@ interface Agreement extends ConfigChangeContext {
   readonly active: ClusterConfig;
   readonly next: ClusterConfig;
   /**
-   * Whether a peer is ready for the next stage of the change, judging by the quorum configuration
-   * that it advertises. At first, the peer must have loaded the new configuration. Once this node
-   * is in joint consensus, the peer must be too.
+   * Tests whether a peer is ready for the next stage of a configuration change, given the quorum
+   * configuration that it advertises. In the first stage, the peer must have loaded the new
+   * configuration. Once this node is in joint consensus, the peer must also be in joint consensus.
    */
   readonly agrees: (advertised: AdvertisedQuorumConfig) => boolean;
 }
@@ -151,8 +151,8 @@ function hasMajority({ self, active, next, membership }: Agreement, now: Instant
 }
 
 /**
- * Whether a newly added node exchanges heartbeats with all connected nodes. Only then may its vote
- * count. Otherwise a node whose quorum depends on that vote would get no lease, and would stop its
+ * Whether a newly added node exchanges heartbeats with all connected nodes. Its vote must not count
+ * before then. A node that needed that vote for quorum would get no lease, and would stop its
  * resources.
  */
 function grantsLeases(added: NodeName, membership: Membership): boolean {

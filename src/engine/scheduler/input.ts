@@ -23,7 +23,9 @@ export interface SchedulerInput {
   readonly quorum: boolean;
   /** The nodes, in configuration order. */
   readonly nodes: readonly NodeInput[];
-  /** The top-level resources in configuration order, which breaks ties. */
+  /**
+   * The top-level resources, in configuration order. The scheduler uses this order to break ties.
+   */
   readonly resources: readonly ResourceInput[];
   /** Returns the resource defaults for an orphaned resource. If absent, there are no defaults. */
   readonly defaultsOf?: (agent: AgentName) => ResourceMeta;
@@ -61,14 +63,14 @@ export interface SchedulerInput {
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
-   * Maps a resource id to the nodes that an earlier plan chose for it. The id names a standalone
-   * resource, group, clone or unique instance. If a chosen node is still eligible, it wins even if
-   * another node now scores higher.
+   * The nodes that an earlier plan chose, by resource id. A chosen node that is still eligible wins
+   * even if another node now scores higher. The id names a standalone resource, a group, a clone or
+   * an instance of a unique clone.
    */
   readonly intended?: ReadonlyMap<string, PreviouslyChosenNodes>;
   /**
-   * Node ranks by resource id, then by node name. A node with a rank above 0 is a last resort: it
-   * runs the resource only if no node of a lower rank can.
+   * Marks nodes as a last resort for a resource. It maps a resource id and a node name to a rank,
+   * where 0 is normal. A node runs the resource only if no node with a lower rank can.
    */
   readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
   /** Whether any fence devices are configured outside of `resources`. */
@@ -143,8 +145,8 @@ export interface DeferredCloneInstance {
 export interface PlannerLocationConstraint extends LocationConstraint {
   readonly aim?: "move" | "stay";
   /**
-   * If true, the constraint's score applies only to instances that are already eligible for
-   * promotion. It cannot make an instance eligible.
+   * If true, the constraint only ranks the instances that are already eligible for promotion. Its
+   * score cannot make any other instance eligible.
    */
   readonly onlyIfEligible?: true;
 }
@@ -385,8 +387,8 @@ export interface RecurringOperationState {
   /** The operation must be restarted, because its failure is being cleared. */
   readonly again?: boolean;
   /**
-   * True if the operation was recorded after the resource's last stop, so that it need not be
-   * cancelled.
+   * True if this recurring operation was recorded after the resource last stopped. It then does not
+   * need to be cancelled.
    */
   readonly sinceStop?: boolean;
   /** The expected OCF exit status: 0 for started, 8 for promoted, 7 for stopped. */

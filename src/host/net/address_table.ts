@@ -8,7 +8,10 @@ export class AddressTable {
   readonly ipv6: InterfaceAddress<Bytes>[] = [];
   readonly #byKey = new Map<string, InterfaceAddress<IpAddress>>();
 
-  /** Adds or replaces an entry. A null `address` removes it. */
+  /**
+   * Stores `address` under `key`, replacing any previous address. If `address` is null, the entry
+   * is removed.
+   */
   set(key: string, address: InterfaceAddress<IpAddress> | null): void {
     const old = this.#byKey.get(key) ?? null;
     if (address === null) this.#byKey.delete(key);

@@ -93,8 +93,9 @@ export class BanChecker {
   }
 
   /**
-   * Throws if a resource starts on a node from which it is banned. Starts within one deadtime of a
-   * changed runtime setting are allowed, because the DC may have sent them before the ban.
+   * Throws if a resource starts on a node from which it is banned. The check is skipped for one
+   * deadtime after a runtime setting changes, because the DC may have ordered the start before the
+   * ban.
    */
   checkStart(node: NodeName, resource: ResourceId): void {
     const { now, config } = this.cluster;

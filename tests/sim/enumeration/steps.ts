@@ -161,8 +161,8 @@ function editSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
 }
 
 /**
- * Returns the steps that add or remove a node. They act in the same order, and are refused in the
- * same cases, as `hb node add` and `hb node remove`.
+ * Returns the test steps that add or remove a node. They imitate `hb node add` and `hb node
+ * remove`, including the order of actions and the cases that are refused.
  */
 function membershipSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const { members, connected, cluster } = site;

@@ -116,8 +116,8 @@ for (const nodes of [2, 3]) {
       const peerAliveEvent = (await n2.status())?.events.findLast(({ event }) =>
         event.kind === "peerAlive" && event.node === "n1"
       );
-      // Compare the daemons' event times, which share one clock, because the address sampler may
-      // itself be late.
+      // Compare the times of the daemons' events, which come from the same clock. The test's own
+      // polling of the addresses may lag, so its times are less reliable.
       assert(
         (peerAliveEvent?.wall ?? 0) >= (events[released]?.wall ?? 0),
         "n2 heard it before it had released all",
@@ -126,30 +126,34 @@ for (const nodes of [2, 3]) {
   );
 }
 
-scenario("repeated pauses of the active daemon never leave a split brain after it resumes", {
-  nodes: 3,
-  cluster: ALONE,
-}, async (lab) => {
-  const holding = monitorAddresses(lab);
-  lab.nodes.forEach((node) => node.start());
-  await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
-  await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
-  const standstills: Standstill[] = [];
-  const random = seededRandom();
-  let longest = 0;
-  for (let round = 0; round < 8; round++) {
-    const stale = lab.nodes.find(({ name }) => name === holding.holders(SERVICE_ADDRESS)[0]);
-    assert(stale !== undefined, "nobody holds it");
-    // The pause is shorter than, equal to or longer than the time that the others need to take
-    // over.
-    const standstill = await pauseDaemon(stale, holding, DEADTIME * (0.8 + random.next()));
-    standstills.push(standstill);
-    const ended = await awaitStaleNodeStop(lab, holding, stale.name);
-    longest = Math.max(longest, ended - standstill.resumed);
-  }
-  console.log(`8 standstills: released all ${Math.round(longest)} ms after SIGCONT at most`);
-  assertOverlapsOnlyInPauses(holding, standstills);
-});
+scenario(
+  "if the active node's daemon is paused repeatedly, each split brain ends after the daemon resumes",
+  {
+    nodes: 3,
+    cluster: ALONE,
+  },
+  async (lab) => {
+    const holding = monitorAddresses(lab);
+    lab.nodes.forEach((node) => node.start());
+    await awaitSoleActiveNode(holding, "n1", EVENTUAL_TIMEOUT_MS);
+    await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
+    const standstills: Standstill[] = [];
+    const random = seededRandom();
+    let longest = 0;
+    for (let round = 0; round < 8; round++) {
+      const stale = lab.nodes.find(({ name }) => name === holding.holders(SERVICE_ADDRESS)[0]);
+      assert(stale !== undefined, "nobody holds it");
+      // The pause is shorter than, equal to or longer than the time that the others need to take
+      // over.
+      const standstill = await pauseDaemon(stale, holding, DEADTIME * (0.8 + random.next()));
+      standstills.push(standstill);
+      const ended = await awaitStaleNodeStop(lab, holding, stale.name);
+      longest = Math.max(longest, ended - standstill.resumed);
+    }
+    console.log(`8 standstills: released all ${Math.round(longest)} ms after SIGCONT at most`);
+    assertOverlapsOnlyInPauses(holding, standstills);
+  },
+);
 
 scenarioServedByN1("only the new active node serves the client once the paused daemon resumes", {
   nodes: 3,

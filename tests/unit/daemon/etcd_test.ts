@@ -322,7 +322,7 @@ etcdTest("a full etcd is reported as not writable until its alarm is cleared", a
 });
 
 etcdTest(
-  "the arbiter's write check passes only if the etcd user may write both the vote key and its /turn key",
+  "the arbiter's permission check passes only if the etcd user can write both etcd keys: the vote and its /turn key",
   async () => {
     await using etcd = await EtcdMembers.start(1, null, ["--bcrypt-cost=4"]);
     const passwordFile = await Deno.makeTempFile();

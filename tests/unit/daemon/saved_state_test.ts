@@ -27,8 +27,8 @@ function read(text: string): SavedState {
 }
 
 /**
- * Opens a state directory that contains these files, and saves a state in it. In the result,
- * `found` holds the directory's files afterwards.
+ * Creates a state directory with the given files, opens it and saves a state. Returns the result of
+ * opening it, and the files that the directory then contains (`found`).
  */
 async function start(files: Readonly<Record<string, string>>) {
   const directory = await Deno.makeTempDir();

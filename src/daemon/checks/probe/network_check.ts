@@ -28,7 +28,10 @@ export interface NetworkCheckOptions {
   readonly onHandshake?: (server: TlsServer) => void;
 }
 
-/** If a timeout fires this late, hb itself was stalled and may have missed the response. */
+/**
+ * If a health check's timeout fires at least this late, hb itself was stalled. It may then have
+ * missed the service's response.
+ */
 const STALL: Millis = 1000;
 
 /** ENOMEM, ENFILE, EMFILE, EADDRNOTAVAIL (no free source port) and ENOBUFS. */

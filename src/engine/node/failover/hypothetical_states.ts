@@ -19,7 +19,7 @@ import { permanentNodeValues } from "../../settings/mod.ts";
 export interface FailoverPredictionInput {
   readonly view: ClusterView;
   readonly cluster: ClusterState;
-  /** The versions of the nodes' reports. */
+  /** The version number of each node's resource report. */
   readonly versions: readonly ObservedNodeState["version"][];
   /** False if there is no arbiter, or if it could not grant its vote now. */
   readonly hasArbiter: boolean;

@@ -13,9 +13,9 @@ import type { Role } from "../../../model/mod.ts";
 import { sortNodesByPreference } from "./node_order.ts";
 
 /**
- * Returns the clone's instance on the current (`now`) or assigned (`next`) node of `resource`. If
- * `resource` has no node, its allowed nodes are searched, best first. If `role` is not null, the
- * instance must have that role.
+ * Returns the clone instance that is on the same node as `resource`. `when` selects the current
+ * placement (`now`) or the planned one (`next`). If `resource` has no node, its allowed nodes are
+ * tried, best first. If `role` is not null, the instance must have that role.
  */
 export function findCompatibleCloneInstance(
   working: WorkingSet,
@@ -34,8 +34,8 @@ export function findCompatibleCloneInstance(
 }
 
 /**
- * Returns the clone's instance whose current (`now`) or assigned (`next`) node is `node`. Blocked
- * instances are skipped.
+ * Returns the instance of the clone that is on `node`, skipping blocked instances. `when` selects
+ * the current placement (`now`) or the planned one (`next`).
  */
 function instanceOn(
   clone: Clone,

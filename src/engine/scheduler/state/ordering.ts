@@ -81,8 +81,8 @@ export const ORDERING_FLAGS = {
    */
   load: 1 << 15,
   /**
-   * Pacemaker's `pe_order_one_or_more`: the later action needs only some of the actions that are
-   * ordered before it with this flag.
+   * Pacemaker's `pe_order_one_or_more`. Several earlier actions can be ordered before one later
+   * action with this flag. The later action then needs only some of them, not all.
    */
   oneOrMore: 1 << 16,
   /**

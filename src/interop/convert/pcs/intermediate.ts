@@ -1,7 +1,7 @@
 /**
- * Reads the unfinished configuration that exists partway through a series of pcs commands. It may
- * still lack a fence device for some nodes, or the location constraint that a resource needs in an
- * opt-in cluster.
+ * Parses a cluster.toml that is not valid yet, because more pcs commands are still to come. For
+ * example, some nodes may lack a fence device. In an opt-in cluster, a resource may lack its
+ * location constraint.
  */
 import {
   addConfigObject,

@@ -28,8 +28,9 @@ export interface HeartbeatPeerTimeouts {
 export const UPGRADE_FLAG_FIELD = "hb";
 
 /**
- * The value that hb adds to Heartbeat's `status` messages. `member`: the node stays in Heartbeat 3
- * mode. `leaves`: the node is ready to switch to hb's native protocol.
+ * The value of the field that hb adds to Heartbeat's `status` messages:
+ * - `member`: the node stays in Heartbeat 3 mode.
+ * - `leaves`: the node is ready to switch to hb's own protocol.
  */
 export type UpgradeFlag = "member" | "leaves";
 
@@ -67,8 +68,9 @@ export class HeartbeatPeer {
   }
 
   /**
-   * The upgrade flag in the peer's latest `status` message. Null if the peer runs Heartbeat rather
-   * than hb, or has sent no status yet.
+   * Whether the peer wants to stay in Heartbeat 3 mode or is ready for hb's own protocol, according
+   * to its latest `status` message. Null if the peer runs Heartbeat instead of hb, or has sent no
+   * status yet.
    */
   get hb(): UpgradeFlag | null {
     return this.#hb;

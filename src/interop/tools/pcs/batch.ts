@@ -186,8 +186,8 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
 }
 
 /**
- * Lists the runtime settings that override the pushed file. A batch file does not contain them, so
- * a push cannot remove them.
+ * Warns of runtime settings that take precedence over the pushed configuration. The file that pcs
+ * edits does not contain these settings, so pushing it cannot remove them.
  */
 async function warnOfOverrides(call: ToolCall): Promise<void> {
   const status = await call.status();

@@ -87,7 +87,7 @@ Deno.test("the fence-peer handler's ban follows its DRBD resource into a renamed
   assertEquals([promotesSecondary(rig), banCounts(rig)], [true, [0, 0, 0]]);
 });
 
-Deno.test("lifting a fence-peer ban during a network partition does not remove a ban that is set afterwards", async () => {
+Deno.test("if a partitioned node removes an old DRBD fence-peer ban, a newer ban stays in effect", async () => {
   // Lifting the ban takes two updates of the replicated ban. One run isolates the secondary just
   // before it sends the first update, and the other run just before the second.
   for (const lost of [1, 2]) {

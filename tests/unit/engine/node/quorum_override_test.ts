@@ -216,7 +216,7 @@ Deno.test("under a quorum override, a member runs resources only while it has a 
   }
 });
 
-Deno.test("under a quorum override, a member that loses the DC keeps its resources while it reaches the node that issued the override", () => {
+Deno.test("a node that loses contact with the DC keeps its resources if it still reaches the node on which quorum was overridden", () => {
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);

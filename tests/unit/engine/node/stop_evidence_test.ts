@@ -245,7 +245,7 @@ Deno.test("in maintenance mode, resources keep running if all daemons stop and o
 });
 
 for (const node of [null, N1]) {
-  Deno.test(`a daemon keeps its resources if its state was saved by hb 0.1.0 during maintenance of ${node ?? "all"}`, () => {
+  Deno.test(`a daemon leaves its resources running if it loads a state that hb 0.1.0 saved during maintenance of ${node ?? "all"}`, () => {
     const rig = cluster();
     command(rig, N2, maintenance(true, node));
     stopDaemons(rig, N1);

@@ -56,8 +56,9 @@ export function forecastPlan(input: ScheduleInput): Forecast {
   );
   updateGraphToMatchPlan(graph, plan, state);
   const described = currentSchedulerInput(input);
-  // Clone instances are numbered in the order of `facts`. List the fenced nodes last, so that
-  // instances on the surviving nodes get the same numbers as in the plan.
+  // The scheduler numbers clone instances in the order of their state records. Put the records of
+  // fenced nodes last, so that the instances on the surviving nodes keep their numbers from the
+  // plan.
   const facts = described.facts.toSorted((a, b) =>
     Number(fenced.has(a.node)) - Number(fenced.has(b.node))
   );
