@@ -58,7 +58,8 @@ export class CheckContext {
 
   /**
    * Reports an error for each duplicate in a list.
-   * @param what the action that the message names, such as `prefer node`.
+   *
+   * @param what the words after "Cannot" in the error message, such as `prefer node`.
    */
   refuseRepeated(path: TomlPath, what: string, list: readonly (string | undefined)[]): void {
     for (const { index, value } of validEntries(list)) {

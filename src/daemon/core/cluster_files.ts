@@ -55,9 +55,9 @@ export async function readClusterFiles(
 }
 
 /**
- * Reads cluster.toml and the keys file at startup. If resources may still be running, the daemon
- * must start. So it uses the saved configuration if cluster.toml is invalid, or has a change that a
- * running cluster cannot apply.
+ * Reads cluster.toml and the keys file when the daemon starts. If resources may still be running,
+ * the daemon must not fail to start. It then falls back to the saved configuration if cluster.toml
+ * is invalid, or has a change that a running cluster cannot apply.
  */
 export async function readClusterFilesAtStartup(
   options: DaemonOptions,

@@ -23,9 +23,9 @@ export const MAX_PEER_HISTORY_BYTES = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
 /**
- * The maximum number of attempts to request one chunk of a peer's history. The attempts together
- * last longer than the peer waits for its disk, so even a peer with a hung disk can respond in
- * time.
+ * The maximum number of requests for one chunk of a peer's event history. Together they take longer
+ * than the peer's timeout for reading its disk. Even a peer with a hung disk can therefore respond
+ * in time.
  */
 const ATTEMPTS = 8;
 /**

@@ -31,8 +31,9 @@ const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
 
 /**
- * A report is split into fragments that take this long to transmit, so a heartbeat never waits
- * longer for one. A fragment has at least `MIN_PIECE` bytes, to limit the framing overhead.
+ * The transmission time of one report fragment, in milliseconds. Reports are split so that a
+ * heartbeat never waits longer than this for the line. To limit the framing overhead, a fragment
+ * has at least `MIN_PIECE` bytes.
  */
 const PIECE_MS = 30;
 const MIN_PIECE = 48;
@@ -51,8 +52,8 @@ export class SerialLink implements LinkTransport {
   /** True if the last frame, apart from heartbeats, came from the queue of short messages. */
   #wasShort = false;
   /**
-   * True if the reports that are sent in the current event loop iteration are being dropped. Null
-   * until the iteration's first report.
+   * Whether the reports of the current event loop iteration are being dropped. The decision is made
+   * at the iteration's first report, and is null before then.
    */
   #isLeftOut: boolean | null = null;
   #timer: ReturnType<typeof setTimeout> | null = null;

@@ -40,9 +40,7 @@ export interface FenceCallResult {
 
 export class FenceCallTracker {
   readonly #underWay = new Map<number, FenceCall>();
-  /**
-   * For each node, the fence devices that it is still calling on the orders of another epoch's DC.
-   */
+  /** The fence devices that each node is still calling because a different DC ordered it. */
   readonly #foreign = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   readonly #failing = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   #serial = 0;
@@ -101,7 +99,10 @@ export class FenceCallTracker {
     return over;
   }
 
-  /** Fails the calls of a node that is no longer a member, because their results are unknown. */
+  /**
+   * Called when a node leaves the membership. Marks the fence calls that it was making as failed,
+   * because their results are unknown.
+   */
   drop(node: NodeName): readonly FenceCallResult[] {
     this.#foreign.delete(node);
     this.#failing.delete(node);

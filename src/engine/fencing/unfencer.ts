@@ -43,8 +43,8 @@ interface Call {
   readonly action: "on" | "status";
   readonly givenUpAt: Instant;
   /**
-   * True if the node may have been fenced during this call to the fence agent. The call's result
-   * then proves nothing.
+   * True if this node may have been fenced while the fence agent was running. The agent's result
+   * then does not show whether the node has storage access.
    */
   isOutdated: boolean;
 }
@@ -128,8 +128,8 @@ export class Unfencer {
   }
 
   /**
-   * The health of a fence device, from its unfencing calls. Null if this node does not unfence
-   * itself with that device.
+   * Returns the health of a fence device, based on this node's calls to obtain or check its storage
+   * access. Returns null if this node does not use the device for unfencing.
    */
   healthOf(device: FenceDeviceName): FenceDeviceReport | null {
     const own = this.#all.find((one) => one.device.name === device);

@@ -53,7 +53,10 @@ export class UnverifiedPeerTakeoverDelay {
   #config: ClusterConfig | null = null;
   #nodes: readonly NodeName[] = [];
 
-  /** @param peers the peer map that `Membership` owns and updates. */
+  /**
+   * @param peers the current state of each peer. `Membership` updates this map, and this class only
+   * reads it.
+   */
   constructor(private readonly peers: ReadonlyMap<NodeName, Peer>) {}
 
   /** The nodes whose resources must not be taken over. */

@@ -49,8 +49,8 @@ interface Agreement extends ConfigChangeContext {
 }
 
 /**
- * Returns the conditions that keep the pending configuration from becoming active. Only the DC can
- * evaluate them. Any other node returns a condition only if its partition has no DC.
+ * Returns the reasons why the pending configuration cannot become active yet. Only the DC can
+ * determine them. On any other node the list is empty, unless the partition has no DC.
  */
 export function configChangeBlockersOf(
   agreement: Agreement,
@@ -81,10 +81,11 @@ export function configChangeBlockersOf(
 }
 
 /**
- * Returns the reason why a node blocks the configuration change, or null. A node that is confirmed
- * offline normally does not block it, because that node cannot form a majority alone. A node that
- * is being removed blocks it until the node is known to run no resources, because nothing would
- * monitor them afterwards.
+ * Explains why a node blocks the configuration change, or returns null if it does not.
+ *
+ * A node that is confirmed offline cannot form a majority alone, so it normally does not block the
+ * change. A node that is being removed blocks it until the node is known to run no resources.
+ * Nothing would monitor such resources after the removal.
  */
 function obstacleOf(
   name: NodeName,
@@ -166,9 +167,9 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
 }
 
 /**
- * Whether the change could create two partitions with quorum. One consists of the unreachable nodes
- * and the arbiter, under the active configuration. The other consists of the reachable nodes, under
- * the new configuration and without that arbiter.
+ * Whether the configuration change could give quorum to two partitions at once:
+ * - the unreachable nodes plus the arbiter, which still use the active configuration;
+ * - the reachable nodes without that arbiter, which use the new configuration.
  */
 function isSplitBrainPossible({ self, active, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";

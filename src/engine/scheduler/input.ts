@@ -40,8 +40,8 @@ export interface SchedulerInput {
   readonly reported?: readonly string[];
   readonly failures: readonly FailureInput[];
   /**
-   * The operation histories behind `facts`, if they are available. A simulation appends to them to
-   * derive new facts.
+   * The operation histories from which the resource states (`facts`) were derived, if available. A
+   * simulation appends operations to them and derives the states again.
    */
   readonly histories?: OperationHistories;
   /** Actions that must not begin now, even if they are otherwise runnable. */
@@ -101,8 +101,8 @@ export type HistoryUpdate =
     readonly kind: "done";
     readonly node: string;
     /**
-     * The names under which the node's operation history may record the resource. If it has none of
-     * them yet, the last name is used.
+     * The possible names of the resource in the node's operation history. If the history contains
+     * none of them, the last name is used.
      */
     readonly names: readonly string[];
     readonly agent: AgentName;
@@ -123,7 +123,9 @@ export interface BlockReason {
 }
 
 export interface BlockedTask extends BlockReason {
-  /** A primitive's id, without the `:N` suffix for anonymous clone instances. */
+  /**
+   * The id of the primitive resource. An instance of an anonymous clone has no `:N` suffix here.
+   */
   readonly resource: string;
   /** The blocked task: `start` or `promote`. */
   readonly task: string;
@@ -384,7 +386,10 @@ export interface RecurringOperationState {
    * rescheduled.
    */
   readonly same: boolean;
-  /** The operation must be restarted, because its failure is being cleared. */
+  /**
+   * True if this recurring operation must be restarted because its recorded failure is being
+   * cleared.
+   */
   readonly again?: boolean;
   /**
    * True if this recurring operation was recorded after the resource last stopped. It then does not

@@ -38,8 +38,8 @@ export const MAX_TRANSIENT_ATTRIBUTE_BYTES = 64 * 1024;
 export const MAX_PERMANENT_ATTRIBUTE_BYTES = 64 * 1024;
 
 /**
- * The maximum encoded size of all runtime settings. It allows for merging both sides of a network
- * partition.
+ * The maximum encoded size of all runtime settings. It is large enough to hold the merged settings
+ * of both sides after a network partition.
  */
 export const MAX_SETTINGS_BYTES = 4 * 1024 * 1024;
 
@@ -74,9 +74,9 @@ export const MAX_SAVED_LOGICAL_TIMESTAMP = 2 ** 40;
 export const MAX_LOGICAL_TIMESTAMP = 2 ** 48;
 
 /**
- * The upper limit of a generation. Generations are milliseconds since 1970, so this is the year
- * 10889. A saved generation must be below the limit, because the next daemon process needs a
- * greater one.
+ * The upper limit of a generation number. Generations are milliseconds since 1970, so the limit
+ * corresponds to the year 10889. A saved generation must be below the limit, because a restart has
+ * to increase it.
  */
 export const MAX_GENERATION = 2 ** 48;
 

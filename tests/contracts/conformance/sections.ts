@@ -36,7 +36,10 @@ const DATED = /^(Using the original execution date of|Setting effective cluster 
 /** For each section, true if it is equal in both outputs. */
 export interface SectionMatches {
   readonly current: boolean;
-  /** True if the transition summaries and the sets of executed actions are equal. */
+  /**
+   * True if both outputs have the same Transition Summary and execute the same actions, in any
+   * order.
+   */
   readonly plan: boolean;
   readonly revised: boolean;
 }

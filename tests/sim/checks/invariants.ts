@@ -117,8 +117,8 @@ export function repairAllFaults({ cluster }: RunContext): void {
   cluster.readiness.repairAll();
   for (const name of cluster.names) {
     const host = cluster.host(name);
-    // If the host's virtual machine was cloned, restart its daemon. The peers reject the old
-    // daemon, because they have seen the newer generation of the copy.
+    // If the host's virtual machine was cloned, restart the original's daemon. The peers have seen
+    // the clone's newer generation, so they reject the old daemon.
     if (host.wasCloned) cluster.kill(name);
     host.wasCloned = false;
     host.powered = true;

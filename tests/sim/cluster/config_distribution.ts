@@ -87,8 +87,8 @@ export function executeFileEffect(
     if (task.action === "stage") return answer(null);
     cluster.admin.onInstall(name, task.text, task.backup);
     host.file = file;
-    // Reload after a delay, because a crash or a manual edit can occur between the installation of
-    // cluster.toml and the reload.
+    // Delay the reload, so that the simulation can crash the node or edit cluster.toml after the
+    // file is installed but before it is loaded.
     afterWrite(() => {
       cluster.reload(name, host.file ?? file);
       answer(null);

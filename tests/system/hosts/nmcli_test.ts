@@ -23,7 +23,8 @@ const SWITCH_REBOOT = 8500;
 const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;
 
 /**
- * Starts a cluster with the timers of `hb setup`, in which n1 serves a client behind the router.
+ * Starts a cluster with the keepalive and deadtime that `hb setup` uses. n1 serves a client that is
+ * behind a router.
  */
 async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];

@@ -90,8 +90,8 @@ Deno.test("hb convert infers both ucast addresses if it runs on one of the two n
     await links("node N1 n2\nucast eth0 10.0.0.1\nucast eth0 10.0.0.2\n", away),
     [0, "ucast", both.replace("n1", "N1")],
   );
-  // If hb convert runs on a host outside the cluster, and the virtual IP is on the network of the
-  // ucast address, it chooses a broadcast link.
+  // Here hb convert runs on a host outside the cluster. It chooses a broadcast link, because the
+  // virtual IP is on the same network as the ucast address.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
   const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
   assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);

@@ -25,7 +25,7 @@ for (const table of tables) {
   });
 }
 
-Deno.test("every table header that this test has extra keys for exists in the configuration reference", () => {
+Deno.test("every table for which this test defines extra keys is in the configuration reference", () => {
   const headers = tables.map(({ header }) => header);
   assertEquals(Object.keys(BESIDE).filter((header) => !headers.includes(header)), []);
 });

@@ -283,7 +283,7 @@ etcdTest(
 );
 
 etcdTest(
-  "neither a write permission check nor a failed attempt to acquire the vote leaves a new revision or lease in etcd",
+  "checking write permission, or failing to acquire the arbiter's vote, creates no revision or lease in etcd",
   () =>
     withStore(async (store, etcd) => {
       const request = { ...acquire(), keep: 600_000 };

@@ -31,8 +31,8 @@ function checkMetaNames(names: Iterable<string>): void {
 }
 
 /**
- * Converts the meta attributes of `element` to cluster.toml keys. `current` holds the object's
- * existing keys that this change does not replace.
+ * Converts the meta attributes of a CIB element to cluster.toml keys. `current` holds the keys that
+ * the resource, group or clone already has and will keep.
  */
 export function metaAttributesToTomlKeys(
   file: EditedConfigFile,

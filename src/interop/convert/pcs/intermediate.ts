@@ -33,8 +33,9 @@ const complete = composeTomlEdits([
 ]);
 
 /**
- * @param file the name of the configuration file. If it is given, error messages include the file
- * name and position.
+ * Parses a cluster.toml that later pcs commands may still have to complete.
+ *
+ * @param file the file's name. If given, error messages include this name and the position.
  */
 export function readUnfinishedConfig(text: string, file?: string): UnfinishedConfig {
   const parsed = parseConfig(text, file ?? "");

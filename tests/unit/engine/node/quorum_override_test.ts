@@ -195,7 +195,7 @@ Deno.test("a reboot, a clean shutdown and a long stall each end a quorum overrid
   }
 });
 
-Deno.test("under a quorum override, a member runs resources only while it has a lease from the node that issued the override", () => {
+Deno.test("after quorum is overridden on one node, another node runs resources only while it has a lease from that node", () => {
   for (const isConcurrent of [false, true]) {
     const rig = afterPowerLoss({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
     assertEquals(override(rig), null);
@@ -240,7 +240,7 @@ Deno.test("contact with a separate majority ends the quorum override and the spl
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 
-Deno.test("a quorum override on one of two nodes ends wait_for_all without counting the peer's vote", () => {
+Deno.test("in a two-node cluster, a quorum override stops the wait for the peer (wait_for_all), but does not add the peer's vote", () => {
   const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });

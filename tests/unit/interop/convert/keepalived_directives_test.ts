@@ -63,7 +63,8 @@ const NO_EFFECT: readonly RegExp[] = [
   // These keepalived options ask for behaviour that hb has by default.
   /garp_.*repeat$|^(vrrp_min_garp|accept|preempt|promote_secondaries|dynamic_interfaces|state)$/,
   /^(enable_script_security|global_tracking)$/,
-  // These directives take effect only through another directive, which is converted or reported.
+  // These directives have no effect on their own. They only modify another directive, which the
+  // converter either translates or reports.
   /email|^smtp_(server|helo_name|connect_timeout|alert_checker)$|_script_timeout$|^vmac_/,
   /^(nftables(_priority|_counters|_ifindex)?|vrrp_iptables|vrrp_ipsets|default_interface)$/,
   /^(snmp_socket|dbus_service_name|fifo_write_vrrp_states_on_reload|script_user|unicast_src_ip)$/,

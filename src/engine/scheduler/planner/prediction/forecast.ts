@@ -78,8 +78,9 @@ export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
   );
 
 /**
- * Assumes that a resource is stopped on every node that has not reported its state. This happens
- * only for hypothetical nodes and resources. A state that was reported as "unknown" stays unknown.
+ * Returns the input as if all missing probes had found their resources stopped. Only simulated
+ * nodes and resources lack a reported state. A state that a node reported as "unknown" stays
+ * unknown.
  */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = configuredInstancesOf(input.config).map(({ resource }) => resource.id);
