@@ -18,7 +18,7 @@ export class CheckContext {
   readonly draft: ConfigDraft;
   readonly directory: ConfigNameIndex;
   /**
-   * The constraints whose tables contain no invalid value. The resources that they name may not
+   * The constraints whose values are all valid. They may still refer to resources that do not
    * exist.
    */
   readonly constraints: Constraints;
@@ -74,8 +74,8 @@ export class CheckContext {
   }
 
   /**
-   * Returns the path of the first of `keys` that the file sets, or else of the table, so that a
-   * problem points to an existing line.
+   * Returns the TOML path at which to report a problem, so that it points to an existing line. This
+   * is the first of `keys` that the file sets. If it sets none of them, it is the table itself.
    */
   firstSetPath(table: string, ...keys: readonly string[]): TomlPath {
     const entries = this.#root.entries.get(table)?.value;

@@ -79,9 +79,9 @@ export class PeerHistoryTransfers {
   async #serve(to: NodeName, { id, bytes, offset }: GetEventsRequest): Promise<void> {
     let served = this.#served.get(to);
     if (served?.id !== id) {
-      // Ignore a request for a later chunk if this node no longer has the transfer's data.
-      // Compressing the history again would give data that does not match the chunks that the peer
-      // already has.
+      // This node no longer has the data of this transfer, so it ignores a request for any chunk
+      // but the first. A newly compressed history would not match the chunks that the peer already
+      // has.
       if (offset > 0) return;
       served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY_BYTES)).then(pack) };
       this.#served.set(to, served);
@@ -153,8 +153,8 @@ const pack = ({ lines, truncated }: HistoryTail): Packed => ({
 
 function unpack(data: string): readonly string[] | null {
   try {
-    // The sender applies `MAX_PEER_HISTORY_BYTES` to UTF-16 code units, and each takes up to three
-    // bytes in UTF-8.
+    // Allow three times `MAX_PEER_HISTORY_BYTES`. The sender counts UTF-16 code units against that
+    // limit, and one code unit can take three bytes in UTF-8.
     const options = { maxOutputLength: 3 * MAX_PEER_HISTORY_BYTES };
     return inflateRawSync(Buffer.from(data, "base64"), options).toString().split("\n");
   } catch {

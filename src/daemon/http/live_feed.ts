@@ -98,7 +98,8 @@ export class LiveStatusFeed {
     this.#listeners -= 1;
     if (this.#listeners > 0) return;
     clearTimeout(this.#timer);
-    // The cached events would be stale when the next client connects.
+    // No client is left. Drop the cached events, which would be stale when the next client
+    // connects.
     this.#status = null;
     this.#alive = null;
     this.#emit();

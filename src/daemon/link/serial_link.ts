@@ -44,12 +44,18 @@ export class SerialLink implements LinkTransport {
   #reader = new SerialFrameReader();
   #why: string | null = null;
   #keepalive: Uint8Array | null = null;
-  /** The pending short heartbeat. It refers to a full heartbeat, which must be sent first. */
+  /**
+   * The abbreviated heartbeat that is waiting to be sent. It refers to a full heartbeat, so that
+   * one must be sent first.
+   */
   #beat: Uint8Array | null = null;
   readonly #short: Uint8Array[] = [];
   /** The queued fragments of reports. */
   readonly #reports: Uint8Array[] = [];
-  /** True if the last frame, apart from heartbeats, came from the queue of short messages. */
+  /**
+   * True if the last frame that was sent, not counting heartbeats, was a short message and not a
+   * report fragment.
+   */
   #wasShort = false;
   /**
    * Whether the reports of the current event loop iteration are being dropped. The decision is made
@@ -152,9 +158,9 @@ export class SerialLink implements LinkTransport {
   }
 
   /**
-   * Returns the datagrams that are still queued in the kernel. After a stall, this node must read
-   * them before its next heartbeat, or the peer would see no acknowledgement and consider the link
-   * one-way.
+   * Returns the received datagrams that are still queued in the kernel. After a stall, this node
+   * must read them before it sends its next heartbeat. Otherwise that heartbeat would not
+   * acknowledge them, and the peer would consider the link one-way.
    */
   waiting(): readonly Uint8Array[] {
     return this.#line === null ? [] : this.#datagramsIn(this.#line.queued());

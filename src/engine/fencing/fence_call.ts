@@ -17,8 +17,8 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The multiple of the fence device's timeout for which the DC waits for a call's result. The call
- * may have to wait for one other call on the executing node.
+ * The DC waits this many fence device timeouts for the result of a call. One timeout is not enough,
+ * because the call may be queued behind another one on the executing node.
  */
 const CALLS_BEFORE_ANSWER = 2;
 /** Extra time for the order and the result to cross the network. */

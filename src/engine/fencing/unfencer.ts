@@ -66,8 +66,8 @@ export class Unfencer {
   #hasLostAccess = false;
 
   /**
-   * @param saved the digests (`digestOf`) of the fence devices with which this node has been
-   * unfenced since it booted.
+   * @param saved identifies the fence devices that have given this node storage access since it
+   * booted. Each entry is a hash of a device's definition.
    */
   constructor(
     private readonly self: NodeName,
@@ -146,7 +146,10 @@ export class Unfencer {
     for (const one of this.#all) this.#lose(one, now);
   }
 
-  /** Returns whether this node has learned since the last call that it was fenced. */
+  /**
+   * Returns true if this node has lost its storage access through fencing, and clears that flag.
+   * Each loss is therefore reported only once.
+   */
   takeLoss(): boolean {
     const hasLost = this.#hasLostAccess;
     this.#hasLostAccess = false;
@@ -244,8 +247,8 @@ export class Unfencer {
   }
 
   /**
-   * Filters the saved device digests. The array is replaced only if it changes, because each new
-   * array is written to disk.
+   * Removes the saved fence device hashes for which `keeps` returns false. The array stays the same
+   * object if nothing is removed, because replacing it causes a disk write.
    */
   #keepSaved(keeps: (digest: string) => boolean): void {
     if (!this.saved.every(keeps)) this.saved = this.saved.filter(keeps);
@@ -274,8 +277,8 @@ const UNCHECKED = {
 const IN_PROGRESS: UnfencingObstacle = { why: "unfencing is in progress", passing: true };
 
 /**
- * A digest of the device definition. It changes if the definition may refer to other disks or
- * another key.
+ * Returns a hash of the fence device's agent, its parameters and its target entry for this node. A
+ * different hash means that the device may use other disks or another reservation key.
  */
 function digestOf({ agent, params, targets }: FenceDeviceConfig, self: NodeName): string {
   const definition = [agent, Object.entries(params).toSorted(), targets[self]];

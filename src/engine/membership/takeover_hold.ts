@@ -89,8 +89,8 @@ export class UnverifiedPeerTakeoverDelay {
   }
 
   /**
-   * Stops delaying the takeover from nodes that an administrator has confirmed as off, because
-   * their heartbeats must be replays.
+   * Ends the takeover delay for nodes that an administrator has confirmed as powered off. Any
+   * heartbeats that still arrive from them must be replays.
    */
   assumeOff(nodes: readonly NodeName[]): void {
     this.#streams = this.#streams.map((one) =>

@@ -57,9 +57,9 @@ export interface SchedulerInput {
    */
   readonly ensureConvergence?: boolean;
   /**
-   * Maps the id of an inactive group or standalone resource to the node on which it last ran, if
-   * that node could still run it. The scheduler sorts such a resource as if it still ran there.
-   * Without this, the order in which resources are assigned would change with every plan.
+   * The node on which each stopped group or standalone resource last ran, by resource id. Nodes
+   * that could no longer run it are omitted. The scheduler sorts such a resource as if it still ran
+   * there. This keeps the order of assignment stable from one plan to the next.
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
@@ -303,11 +303,14 @@ export interface ResourceStateOnNode {
   /** The resource has a failure that is displayed but not recovered (on-fail = ignore). */
   readonly failureIgnored: boolean;
   /**
-   * How the cluster must react to the resource's failure, or null if it has not failed. `recover`
-   * means a restart, and `ban` follows a fatal start failure.
+   * The required reaction to the resource's failure, or null if it has not failed. `recover` means
+   * a restart. `ban` is the reaction to a fatal start failure.
    */
   readonly reaction: FailureReaction | null;
-  /** The next role that a failure forces on the resource, or null. */
+  /**
+   * The role to which the resource must change because of a failure. Null if no failure forces a
+   * role.
+   */
   readonly nextRole: Role | null;
   /** The reason why the probe could not run, such as `not installed`. Absent if it ran. */
   readonly probeFailure?: string;

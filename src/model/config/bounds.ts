@@ -56,9 +56,9 @@ export const MAX_REQUEST_BYTES = 66 * 1024;
 export const MAX_REASON_LENGTH = 1000;
 
 /**
- * Limits of the epoch counter. A saved value above `MAX_SAVED_EPOCH` means a corrupt file, and a
- * message with a value above `MAX_EPOCH` is rejected. At a thousand increments per second, getting
- * from one limit to the other takes millennia.
+ * The upper limits of the epoch counter. A state file with a value above `MAX_SAVED_EPOCH` is
+ * corrupt. A message with a value above `MAX_EPOCH` is rejected. The gap is so wide that a thousand
+ * increments per second would need millennia to cross it.
  */
 export const MAX_SAVED_EPOCH = 2 ** 40;
 export const MAX_EPOCH = 2 ** 48;
@@ -84,7 +84,7 @@ export const MAX_GENERATION = 2 ** 48;
 export const truncate = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 
-/** The size of a value in a message, as UTF-8 JSON. */
+/** Returns the size of a value in bytes, when it is encoded as UTF-8 JSON for a message. */
 export const jsonBytes = (value: unknown): number => ENCODER.encode(JSON.stringify(value)).length;
 
 const ENCODER = new TextEncoder();

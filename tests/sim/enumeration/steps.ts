@@ -153,8 +153,8 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
 function editSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
   return [
-    // The `set` step also enables fencing. That makes the change safety-critical: a node that
-    // misses it can cause a split brain.
+    // The `set` step enables fencing as part of its edit. This makes the change matter for safety:
+    // a node that misses it can cause a split brain.
     ...commandIf(true, "set", null, () => admin.commit(admin.edited({ edit, fencing: true }))),
     ...commandIf(true, "copy", null, () => admin.copy({ ...admin.contents, edit })),
   ];

@@ -77,8 +77,8 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
       await assertInstallDefersToPackage(n1);
       assertEquals(await n1.shell(manager.verify), "");
 
-      // Downgrade while cluster.toml is invalid. The reload of hb.service must fail and leave its
-      // daemon running, while hb@two is reloaded.
+      // Downgrade the package while cluster.toml is invalid. The reload of hb.service must fail,
+      // and its daemon must keep running. The second instance, hb@two, must still be reloaded.
       await uploadPackage(n1, manager, 1);
       await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
       const output = await n1.shell(manager.install);

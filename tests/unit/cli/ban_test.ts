@@ -57,7 +57,7 @@ Deno.test("banning a group or one of its members moves the group, and hb move ca
   }
 });
 
-Deno.test("banning the last eligible node warns; bans survive restarts and expire on time", async () => {
+Deno.test("hb ban warns if no node is left for the resource, and bans survive daemon restarts and expire on time", async () => {
   const rig = web();
   await hb(rig, N1, "ban web n2");
   await hb(rig, N1, "tool crm_resource -B -r web -N n3 --lifetime PT10S");

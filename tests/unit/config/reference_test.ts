@@ -33,8 +33,8 @@ Deno.test("every table for which this test defines extra keys is in the configur
 type Table = Record<string, unknown>;
 
 /**
- * Other keys that a table needs so that the example value of the key under test is valid. Each
- * table has a list of alternatives, of which one must work.
+ * The extra keys that each table needs before the key under test can be valid. Each table lists
+ * several alternative sets of keys, and at least one set must work.
  */
 const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[link]]": [

@@ -351,12 +351,15 @@ etcdTest(
   },
 );
 
-etcdTest("the error names a disabled gRPC gateway as the cause", async () => {
-  await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
-  const store = new EtcdStore(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
-  assertMatch(failureReason(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
-  await store.close();
-});
+etcdTest(
+  "EtcdStore's error message names the cause if etcd's gRPC gateway is disabled",
+  async () => {
+    await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
+    const store = new EtcdStore(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
+    assertMatch(failureReason(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
+    await store.close();
+  },
+);
 
 Deno.test("EtcdStore rejects invalid, endless and redirected responses", async () => {
   let reply = (): Response => new Response("<html>It works!</html>");

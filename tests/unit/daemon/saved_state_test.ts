@@ -175,7 +175,7 @@ Deno.test("the daemon increments a saved generation even if a wrong clock has pu
   }
 });
 
-Deno.test("an impossibly large generation file is renamed, and the generation comes from the clock", async () => {
+Deno.test("if the saved generation is impossibly large, its file is renamed and a new generation is taken from the clock", async () => {
   for (const stored of [MAX_GENERATION, Number.MAX_SAFE_INTEGER, 2 ** 60, "9".repeat(400)]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, found["generation.bad"]], [WALL, `${stored}\n`]);

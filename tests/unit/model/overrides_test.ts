@@ -32,7 +32,7 @@ Deno.test("starting a group overrides the group's configured target role, but no
   });
 });
 
-Deno.test("the members of a restarting group have the target role stopped", () => {
+Deno.test('while a group is being restarted, its members have the target role "stopped"', () => {
   assertEquals(withOverrides({}, ["nginx", "web"], { restarting: ["web"] }), {
     targetRole: "stopped",
   });

@@ -28,11 +28,11 @@ export interface FailoverPredictionInput {
 /**
  * Returns the cluster state after the node `lost` has failed and any fencing has succeeded.
  *
- * The state omits data that only the DC has, because the DC may be the lost node. All nodes
- * therefore reach the same result.
+ * The DC itself may be the failed node, so the state omits data that only the DC has. All nodes
+ * therefore compute the same result.
  *
- * The state also disables the retry of failed resources (`retryFailed`). A node on which a resource
- * would be retried only as a last resort does not count as ready to take over.
+ * Retries of failed resources (`retryFailed`) are disabled in this state. A node does not count as
+ * ready to take over if the resource would only be retried there as a last resort.
  */
 export function stateAfterLoss(lost: NodeName, input: FailoverPredictionInput): ClusterState {
   const { cluster } = input;
@@ -75,8 +75,9 @@ export function votesAfterNodeLoss(
 }
 
 /**
- * Like `stateAfterLoss`, but all other nodes are online and as healthy as `lost` was. A resource
- * that cannot fail over in this state is held back by the configuration, not by a fault.
+ * Returns the cluster state after the node `lost` has failed, assuming that all other nodes are
+ * online and as healthy as it was. If a resource cannot fail over even then, the cause is the
+ * configuration and not a fault.
  */
 export function healthyStateAfterLoss(
   lost: NodeName,

@@ -15,10 +15,11 @@ import {
 import type { PreviouslyChosenNodes } from "../input.ts";
 
 /**
- * Chooses among the target nodes that an earlier plan gave the resource: the first eligible one in
- * `preferences`, or else the eligible one with the best score. Returns null if the resource must
- * stay stopped, because it would use capacity that moving resources need. Returns undefined if the
- * node should be chosen by score as usual.
+ * Picks one of the nodes that an earlier plan chose for the resource. It takes the first eligible
+ * node in `preferences`, or else the eligible node with the best score.
+ *
+ * @returns null if the resource must stay stopped, because it would use capacity that moving
+ * resources need. Undefined if the caller should choose a node by score as usual.
  */
 export function intendedNode(
   a: AssignmentState,

@@ -44,8 +44,9 @@ export const ORDERING_FLAGS = {
    */
   migration: 1 << 7,
   /**
-   * Pacemaker's `pe_order_pseudo_left`: the earlier action runs instead of the later one. The later
-   * action stays a pseudo action unless the earlier one is unrunnable.
+   * Pacemaker's `pe_order_pseudo_left`: the earlier action replaces the later one, which remains
+   * only as a pseudo action. If the earlier action is unrunnable, the later one stays a real
+   * action.
    */
   insteadOfThen: 1 << 8,
   /**

@@ -60,9 +60,9 @@ export async function readBatchFile(file: string, call: ToolCall): Promise<PcsBa
 }
 
 /**
- * Adds the active cluster.toml to a batch file that lacks it because it was saved with `pcs cluster
- * cib > FILE`. If the file's XML was edited, also regenerates the unedited XML, so that the edits
- * can be identified.
+ * A file that was saved with `pcs cluster cib > FILE` contains no copy of cluster.toml. This
+ * function adds the active one. If the file's XML was edited, it also regenerates the original XML,
+ * so that the edits can be identified.
  */
 async function withActiveSource(
   { stamp, xml, source, appended }: XmlBatchFile<BatchConfigDigests>,

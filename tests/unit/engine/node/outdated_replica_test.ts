@@ -88,8 +88,8 @@ Deno.test("the fence-peer handler's ban follows its DRBD resource into a renamed
 });
 
 Deno.test("if a partitioned node removes an old DRBD fence-peer ban, a newer ban stays in effect", async () => {
-  // Lifting the ban takes two updates of the replicated ban. One run isolates the secondary just
-  // before it sends the first update, and the other run just before the second.
+  // Removing the ban takes two replicated updates. The first iteration isolates the secondary just
+  // before it sends update 1. The second iteration does so just before update 2.
   for (const lost of [1, 2]) {
     const rig = Rig.settled(shapeOf("disk"));
     assertEquals(await fencePeer(rig), "[0] ");

@@ -129,7 +129,7 @@ Deno.test("clock skew changes the expiry time of a standby only while the node o
   assertEquals(endOf(-10 * MINUTE, [N2]), MINUTE, "never longer than requested");
 });
 
-Deno.test("a time limit does not apply to a setting that an older hb has since rewritten", () => {
+Deno.test("a runtime setting no longer expires after an older hb version has overwritten it", () => {
   const timed = setSettingTimeLimit(
     setStandby({}, N3, true, N1, 1000),
     standbySettingKey(N3),

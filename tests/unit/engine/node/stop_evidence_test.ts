@@ -96,7 +96,7 @@ for (const [mode, begin, end] of MODES) {
   }
 
   for (const then of ["nothing", "a kill", "a shutdown"]) {
-    Deno.test(`the majority takes over if ${mode} is set in a minority partition, followed by ${then}`, () => {
+    Deno.test(`the majority still takes over if a node without quorum gets the ${mode} command and then ${then}`, () => {
       const rig = cluster();
       isolate(rig, N1);
       command(rig, N1, begin);

@@ -1,9 +1,9 @@
 /**
- * The daemon's plan for `hb simulate`, `hb explain` and `hb check --against`.
+ * Predicts the daemon's complete plan, for `hb simulate`, `hb explain` and `hb check --against`.
  *
- * The daemon plans nothing beyond a probe or a fencing; it plans again when the result arrives. A
- * forecast supplies those results: fencing succeeds, and a resource that has no report is found
- * stopped. All resource actions and their order come from the daemon's planner.
+ * The real daemon stops planning at a probe or a fencing action, and continues when the result
+ * arrives. The prediction assumes those results instead: fencing succeeds, and an unprobed resource
+ * is stopped. All resource actions and their order still come from the daemon's planner.
  */
 import { type ClusterNodeState, isMember, STOPPED_RESOURCE_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
@@ -96,8 +96,8 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
 }
 
 /**
- * Sets the flag `assumed` on each resource state that no node has reported. The prediction only
- * presumes that such a resource is stopped.
+ * Marks each resource state that no node has reported as `assumed`. The prediction treats such a
+ * resource as stopped, but no probe has confirmed that.
  */
 function withProbes(live: LiveSchedulerInput, { nodes }: ScheduleInput): LiveSchedulerInput {
   const reports = new Map(nodes.map(({ name, resources }) => [name as string, resources ?? {}]));
