@@ -6,7 +6,7 @@ import {
   type HbCommandLine,
   type HttpProbe,
   Lab,
-  type LabCluster,
+  type LabClusterOptions,
   labClusterToml,
   type LabNode,
   labNow,
@@ -87,13 +87,13 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
       gapOf(hb, { defaults: `${MONITOR_EVERY_SECOND}\nmigration_threshold = 1` }, "n2", killNginx),
   },
   {
-    what: "daemon killed: from its next start to its first word",
+    what: "daemon killed: from its next start to its first heartbeat",
     aim: "≤ 150 ms",
     peers: "",
     measure: (hb) => running(hb, {}, timeFirstHeartbeat),
   },
   {
-    what: "cut and healed: client's gap after the heal",
+    what: "partition ends: client's gap",
     aim: "≤ 300 ms",
     peers:
       "keepalived 25–35 s in a third of the cases, Heartbeat 16 300, Pacemaker 1842 and it moves",
@@ -105,7 +105,7 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
       }),
   },
   {
-    what: "cut and healed: until one holder is left",
+    what: "partition ends: until one node is active",
     aim: "≤ 300 ms",
     peers: "",
     measure: (hb) =>
@@ -208,7 +208,7 @@ async function partitionAndRepair(
  */
 function gapOf(
   hb: HbCommandLine,
-  cluster: Partial<LabCluster>,
+  cluster: Partial<LabClusterOptions>,
   then: string,
   event: (stage: Stage) => Promise<unknown>,
 ): Promise<number> {
@@ -230,7 +230,7 @@ function gapOf(
 /** Starts a two-node cluster, waits until n1 answers the HTTP client, and then calls `measure`. */
 function running(
   hb: HbCommandLine,
-  cluster: Partial<LabCluster>,
+  cluster: Partial<LabClusterOptions>,
   measure: (stage: Stage) => Promise<number>,
 ): Promise<number> {
   return staged(hb, cluster, async (stage) => {
@@ -244,7 +244,7 @@ function running(
 
 async function staged(
   hb: HbCommandLine,
-  cluster: Partial<LabCluster>,
+  cluster: Partial<LabClusterOptions>,
   measure: (stage: Stage) => Promise<number>,
 ): Promise<number> {
   const lab = await Lab.open({ hb, nodes: 2 });
