@@ -14,16 +14,18 @@ export type OptionKind = "flag" | "value" | "maybe";
 /**
  * Maps each spelling of a command-line option, without dashes, to its canonical name and its kind.
  */
-export type KnownOptions = Readonly<Record<string, readonly [meaning: string, kind: OptionKind]>>;
+export type CommandLineOptionsBySpelling = Readonly<
+  Record<string, readonly [meaning: string, kind: OptionKind]>
+>;
 
-export interface CommandLine {
+export interface ParsedCommandLine {
   /** The options in command-line order, so that the last of several conflicting options can win. */
   readonly given: readonly (readonly [meaning: string, value: string | null])[];
   readonly operands: readonly string[];
 }
 
 /** An unknown option, or an option that lacks its required value. `word` includes the dashes. */
-export type OptionError =
+export type CommandLineOptionError =
   | { readonly kind: "unknown"; readonly word: string }
   | { readonly kind: "noValue"; readonly word: string; readonly meaning: string };
 
@@ -33,8 +35,8 @@ export type OptionError =
  */
 export function readCommandLine(
   args: readonly string[],
-  known: KnownOptions,
-): Result<CommandLine, OptionError> {
+  known: CommandLineOptionsBySpelling,
+): Result<ParsedCommandLine, CommandLineOptionError> {
   const given: [string, string | null][] = [];
   const operands: string[] = [];
   for (let at = 0; at < args.length; at++) {
@@ -75,7 +77,7 @@ function splitLong(word: string): Split {
   return at < 0 ? [word, null, ""] : [word.slice(0, at), word.slice(at + 1), ""];
 }
 
-function splitLetter(word: string, known: KnownOptions): Split {
+function splitLetter(word: string, known: CommandLineOptionsBySpelling): Split {
   const [letter = ""] = word;
   const rest = word.slice(letter.length);
   const takesRest = rest !== "" && (getOwnProperty(known, letter)?.[1] ?? "flag") !== "flag";

@@ -1,5 +1,5 @@
 /** Optional ANSI colours for terminal output. */
-import { printable } from "./printable.ts";
+import { escapeUnprintable } from "./printable.ts";
 
 export type Colour = "bold" | "green" | "yellow" | "red" | "dim";
 
@@ -9,14 +9,16 @@ export type Colourizer = (text: string, colour: Colour) => string;
 const CODES: Readonly<Record<Colour, number>> = { bold: 1, dim: 2, red: 31, green: 32, yellow: 33 };
 
 export const withoutColour: Colourizer = (text) => text;
-export const coloured: Colourizer = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
+export const withAnsiColour: Colourizer = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
 
 /** Matches the escape sequences that `coloured` emits, and no others. */
 const OWN_CODES = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join("|")})m)`);
 
 /** Escapes a line like `printable`, but keeps the colour codes of `coloured`. */
-export const printableInColour = (line: string): string =>
-  line.split(OWN_CODES).map((part, index) => index % 2 === 1 ? part : printable(part)).join("");
+export const escapeControlsExceptColours = (line: string): string =>
+  line.split(OWN_CODES).map((part, index) => index % 2 === 1 ? part : escapeUnprintable(part)).join(
+    "",
+  );
 
 /**
  * The terminal colour for each condition of a resource: healthy, in transition, failed or disabled.

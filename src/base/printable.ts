@@ -22,7 +22,7 @@ const SHORT: ReadonlyMap<string, string> = new Map([["\n", "\\n"], ["\r", "\\r"]
 /**
  * The text on one line, with escapes such as `\n` and `\u001b` for characters that cannot be shown.
  */
-export const printable = (text: string): string =>
+export const escapeUnprintable = (text: string): string =>
   PLAIN.test(text) ? text : text.replace(UNPRINTABLE, (code) => SHORT.get(code) ?? escaped(code));
 
 /** Strips colours and other terminal escape sequences from a line of a program's output. */
@@ -31,11 +31,11 @@ export const stripControlCodes = (line: string): string =>
   line.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").replace(UNPRINTABLE, " ").replace(/ +/g, " ").trim();
 
 /** Applies `printable` to each line. */
-export const printableLines = (lines: TextLines): readonly string[] =>
-  (typeof lines === "string" ? [lines] : lines).map(printable);
+export const escapeUnprintableLines = (lines: TextLines): readonly string[] =>
+  (typeof lines === "string" ? [lines] : lines).map(escapeUnprintable);
 
 /** Applies `printable` to every string in the data, including property names. */
-export function printableData<Data>(data: Data): Data {
+export function escapeUnprintableInData<Data>(data: Data): Data {
   return escapeDeep(data) as Data;
 }
 
@@ -44,16 +44,16 @@ export function printableData<Data>(data: Data): Data {
  * avoids copying a large status document.
  */
 function escapeDeep(data: unknown): unknown {
-  if (typeof data === "string") return printable(data);
+  if (typeof data === "string") return escapeUnprintable(data);
   if (typeof data !== "object" || data === null || isPrintable(data)) return data;
   if (Array.isArray(data)) return data.map(escapeDeep);
   return Object.fromEntries(
-    Object.entries(data).map(([name, value]) => [printable(name), escapeDeep(value)]),
+    Object.entries(data).map(([name, value]) => [escapeUnprintable(name), escapeDeep(value)]),
   );
 }
 
 function isPrintable(data: unknown): boolean {
-  if (typeof data === "string") return printable(data) === data;
+  if (typeof data === "string") return escapeUnprintable(data) === data;
   if (typeof data !== "object" || data === null) return true;
   if (Array.isArray(data)) return data.every(isPrintable);
   return Object.keys(data).every(isPrintable) && Object.values(data).every(isPrintable);
@@ -63,7 +63,7 @@ function isPrintable(data: unknown): boolean {
  * Serializes data as JSON with unprintable characters escaped. The result has newlines only if
  * `indent` is set.
  */
-export const printableJson = (data: unknown, indent?: number): string =>
+export const toEscapedJson = (data: unknown, indent?: number): string =>
   (JSON.stringify(data, null, indent) ?? "null")
     .replace(UNPRINTABLE, (code) => code === "\n" ? code : escaped(code));
 

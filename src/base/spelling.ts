@@ -1,8 +1,8 @@
 /** Suggests a correction ("did you mean …?") for a mistyped word. */
 
 /** Returns a suffix such as `; did you mean "deadtime"?`, or "" if no candidate is similar. */
-export function didYouMean(word: string, candidates: readonly string[]): string {
-  const near = closestMatch(word, candidates);
+export function formatSpellingSuggestion(word: string, candidates: readonly string[]): string {
+  const near = findClosestSpelling(word, candidates);
   return near === null ? "" : `; did you mean "${near}"?`;
 }
 
@@ -10,7 +10,7 @@ export function didYouMean(word: string, candidates: readonly string[]): string 
 const MAX_WORD = 200;
 
 /** Returns the candidate that was probably meant, or null if none is similar. */
-export function closestMatch(word: string, candidates: readonly string[]): string | null {
+export function findClosestSpelling(word: string, candidates: readonly string[]): string | null {
   if (word.length > MAX_WORD) return null;
   const asked = normal(word);
   const tolerance = Math.floor(asked.length / 3);

@@ -1,6 +1,6 @@
 /** Parses the arguments of one of hb's own commands. */
 import { parseArgs } from "@std/cli";
-import { closestMatch, ok, refuse, type Result, splitNameValue } from "../base/mod.ts";
+import { findClosestSpelling, ok, refuse, type Result, splitNameValue } from "../base/mod.ts";
 import type { Command, CommandOption, ParsedArgs } from "./command.ts";
 
 /** The --help option, which every command accepts. */
@@ -95,7 +95,7 @@ function separate(word: string, valued: readonly CommandOption[]): readonly stri
 
 function explainUnknown(spelling: string, options: readonly CommandOption[]): string {
   const meant = spelling.startsWith("--")
-    ? closestMatch(spelling, options.map(({ name }) => name))
+    ? findClosestSpelling(spelling, options.map(({ name }) => name))
     : null;
   return `unknown option ${spelling}${meant === null ? "" : `; did you mean --${meant}?`}`;
 }

@@ -5,7 +5,11 @@ import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
 /** Prints the error and asks for a bug report. Returns the exit status. */
-export function reportBug(error: unknown, args: readonly string[], world: World): ExitCode {
+export function printInternalError(
+  error: unknown,
+  args: readonly string[],
+  world: World,
+): ExitCode {
   world.printError([
     `Cannot finish hb ${args.map(quoted).join(" ")}: hb has a bug: ${describeBug(error)}`,
     "Please report it. Include this output, any input file (with secrets removed) " +

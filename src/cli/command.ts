@@ -2,7 +2,7 @@
 import type { World } from "./world.ts";
 
 /** The default path of the configuration file. */
-export const CONFIG_FILE = "/etc/hb/cluster.toml";
+export const DEFAULT_CONFIG_PATH = "/etc/hb/cluster.toml";
 
 export interface CommandOption {
   /** The long name without its dashes, e.g. `node`. */
@@ -89,7 +89,7 @@ export interface ParsedArgs {
  * Formats the named options as `--name=value` arguments for `CommandRegistry.run`, skipping those
  * that are not set.
  */
-export const forwardOptions = (
+export const formatForwardedOptions = (
   { values }: ParsedArgs,
   ...names: readonly string[]
 ): readonly string[] =>

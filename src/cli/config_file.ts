@@ -36,9 +36,9 @@ export async function readConfig(
   world: World,
 ): Promise<Result<ClusterConfig, CommandFailure<TextLines>>> {
   const text = await readConfigText(file, world);
-  if (!text.ok) return badConfigFailure(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) return failWithBadConfigStatus(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
-  return config === null ? badConfigFailure(problems.map(formatProblem)) : ok(config);
+  return config === null ? failWithBadConfigStatus(problems.map(formatProblem)) : ok(config);
 }
 
 /**
@@ -54,4 +54,5 @@ export async function fetchActiveConfig(
 }
 
 /** Builds the failure result, with exit status 78, for a missing or invalid configuration file. */
-export const badConfigFailure = (text: TextLines) => refuse({ text, code: ExitCode.badConfig });
+export const failWithBadConfigStatus = (text: TextLines) =>
+  refuse({ text, code: ExitCode.badConfig });

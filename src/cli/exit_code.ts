@@ -22,7 +22,7 @@ export const ExitCode = {
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
-export const CHECK_MODE_OPTION: CommandOption = {
+export const CHECK_FOR_CHANGES_OPTION: CommandOption = {
   name: "check",
   help: `Like --dry-run, but exit with status ${ExitCode.wouldChange} if anything would change`,
 };

@@ -1,10 +1,10 @@
 /** Formats durations, resource locations and JSON for command output. */
-import { printableJson } from "../base/mod.ts";
+import { toEscapedJson } from "../base/mod.ts";
 import type { Millis, NodeName } from "../model/mod.ts";
 import type { UnitView } from "../engine/node/mod.ts";
 
 /** Formats data as indented JSON and splits it into lines. */
-export const jsonLines = (data: unknown): readonly string[] => printableJson(data, 2).split("\n");
+export const jsonLines = (data: unknown): readonly string[] => toEscapedJson(data, 2).split("\n");
 
 /** Formats a duration, e.g. `40 ms`, `0.4 s` or `12 s`. */
 export function formatElapsed(length: Millis): string {
@@ -17,7 +17,7 @@ export function formatElapsed(length: Millis): string {
  * Describes a unit's new location, e.g. `web now runs on n2 (vip, nginx)` or `dbs is now promoted
  * on n2`.
  */
-export const describeNewLocation = (unit: UnitView, holder: NodeName): string =>
+export const describeNewResourceLocation = (unit: UnitView, holder: NodeName): string =>
   unit.clone?.promotable
     ? `${unit.name} is now promoted on ${holder}`
     : `${unit.name} now runs on ${holder}${groupMembersSuffix(unit)}`;

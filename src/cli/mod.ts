@@ -27,13 +27,13 @@
  * Commands load on demand. Loading all of hb would take longer than most commands run, and would
  * delay the daemon's first heartbeat.
  */
-import { closestMatch, ok } from "../base/mod.ts";
+import { findClosestSpelling, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
-import { reportBug } from "./bug.ts";
+import { printInternalError } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
 import { ExitCode, printUsageError } from "./exit_code.ts";
 import { formatCommandHelp, formatHelpOverview } from "./help/help.ts";
-import { realSystemIo } from "./real_world.ts";
+import { productionSystemIo } from "./real_world.ts";
 import { type SystemIo, withEscapedOutput, type World } from "./world.ts";
 
 const help: Command = {
@@ -166,13 +166,13 @@ const commandOf = (name: string): Promise<Command> | undefined =>
 /** The entry point of the executable. Runs the command line and returns the exit status. */
 export async function main(
   args: readonly string[],
-  outside: SystemIo = realSystemIo,
+  outside: SystemIo = productionSystemIo,
 ): Promise<number> {
   const world = withEscapedOutput(outside);
   try {
     return await runCommand(await withCalledName(args, world), world);
   } catch (error) {
-    return reportBug(error, args, world);
+    return printInternalError(error, args, world);
   }
 }
 
@@ -208,7 +208,7 @@ async function runCommand(args: readonly string[], world: World): Promise<number
   if (!given.ok) return printUsageError(name, given.problem, world);
   if (given.value.flags.has("help")) return await explain(name, world);
   // Report uncaught errors as bugs, except for `hb run`, whose daemon installs its own handler.
-  if (name !== "run") world.onStray((error) => reportBug(error, args, world));
+  if (name !== "run") world.onStray((error) => printInternalError(error, args, world));
   return await command.run(given.value, world, { all: allCommands, run: runCommand });
 }
 
@@ -259,7 +259,7 @@ async function explain(name: string | undefined, world: World): Promise<number> 
 function refuseName(name: string, world: World): number {
   const meant = name === "uninstall"
     ? "install --uninstall"
-    : closestMatch(name, Object.keys(COMMANDS));
+    : findClosestSpelling(name, Object.keys(COMMANDS));
   const question = meant === null ? "" : `; did you mean "${meant}"?`;
   world.printError([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
   return ExitCode.usage;

@@ -1,5 +1,5 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
-import { METADATA_TIMEOUT, metadataFromOutcome } from "../engine/executor/mod.ts";
+import { METADATA_QUERY_TIMEOUT, parseMetadataQueryOutcome } from "../engine/executor/mod.ts";
 import type { PcsAgent, PcsAgentsByName } from "../interop/convert/mod.ts";
 import { COMMAND_PATH } from "../host/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
@@ -47,7 +47,9 @@ export async function resolvePcsAgents(
 
 async function metadataOf(name: string, world: World): Promise<PcsAgent["metadata"]> {
   const fenceAgent = /^stonith:(fence_[\w-]+)$/.exec(name)?.[1];
-  if (fenceAgent !== undefined) return await world.queryFenceMetadata(fenceAgent, METADATA_TIMEOUT);
+  if (fenceAgent !== undefined) {
+    return await world.queryFenceMetadata(fenceAgent, METADATA_QUERY_TIMEOUT);
+  }
   const agent = parseAgentRef(name);
   if (!agent.ok || agent.value.class !== "ocf") return null;
   const host = world.agentHost(nodeName(world.hostname()));
@@ -55,7 +57,7 @@ async function metadataOf(name: string, world: World): Promise<PcsAgent["metadat
     standaloneResourceConfig(agent.value, {}),
     "meta-data",
     host,
-    METADATA_TIMEOUT,
+    METADATA_QUERY_TIMEOUT,
   );
-  return outcome && metadataFromOutcome(agent.value, outcome);
+  return outcome && parseMetadataQueryOutcome(agent.value, outcome);
 }

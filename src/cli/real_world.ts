@@ -3,7 +3,7 @@ import { writeSync } from "node:fs";
 import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
 import {
-  buildAgentHost,
+  buildAgentHostSettings,
   buildFenceAgentHostConfig,
   checkSbd,
   queryAgent,
@@ -15,21 +15,21 @@ import {
 } from "../daemon/mod.ts";
 import {
   acceptsTcpConnection,
+  collectHostFacts,
   COMMAND_PATH,
+  compareWithFileOnDisk,
   createEditableTempFile,
   describeReadError,
   detectTerminal,
-  execProblem,
+  diagnoseExecFailure,
   fetchText,
-  hostFacts,
   hostname,
-  installStateOf,
   listDirectoryNames,
   openRootShell,
   readLegacyText,
   readTextOrBzip2,
   runTool,
-  writeDurably,
+  writeFileDurably,
   writeFilesAtomically,
   writeInstalledFile,
 } from "../host/mod.ts";
@@ -38,7 +38,7 @@ import { nodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { SystemIo } from "./world.ts";
 
-export const realSystemIo: SystemIo = {
+export const productionSystemIo: SystemIo = {
   print,
   printError: (text) => console.error(text),
   colour: detectTerminal().color,
@@ -66,14 +66,14 @@ export const realSystemIo: SystemIo = {
       exists: error.code === "EEXIST",
     })),
   whatIsInPlace: (file) =>
-    installStateOf(file).then(ok, (error) => refuse(describeReadError(error))),
+    compareWithFileOnDisk(file).then(ok, (error) => refuse(describeReadError(error))),
   putInPlace: (file) => writeInstalledFile(file).then(() => null, whyNotWritten),
   removeFile: (path) => unlink(path).then(() => null, whyNotWritten),
   readLink: (path) => readlink(path).catch(() => null),
   createLink: (target, path) => symlink(target, path).then(() => null, whyNotWritten),
   writeBytes: (path, bytes) => {
     const [, directory = ".", name = path] = /^(.*)\/([^/]*)$/s.exec(path) ?? [];
-    return writeDurably(directory || "/", name, bytes).then(() => null, whyNotWritten);
+    return writeFileDurably(directory || "/", name, bytes).then(() => null, whyNotWritten);
   },
   runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
   createDraft: createEditableTempFile,
@@ -87,13 +87,13 @@ export const realSystemIo: SystemIo = {
     process.on("SIGINT", act);
     return () => void process.off("SIGINT", act);
   },
-  hostFacts,
+  hostFacts: collectHostFacts,
   request: sendControlRequest,
   runDaemon,
-  agentHost: (node) => buildAgentHost("test", node, null),
+  agentHost: (node) => buildAgentHostSettings("test", node, null),
   runOperation,
   queryAgent,
-  whyNotRun: async (file) => (await execProblem(file, COMMAND_PATH.join(":")))?.why ?? null,
+  whyNotRun: async (file) => (await diagnoseExecFailure(file, COMMAND_PATH.join(":")))?.why ?? null,
   queryFenceMetadata: (name, timeout) =>
     queryFenceMetadata(name, buildFenceAgentHostConfig("test", nodeName(hostname())), timeout),
   checkSbd,

@@ -1,6 +1,6 @@
 /** `hb run`: runs the daemon in the foreground. */
 import { BUILD } from "./build_info.ts";
-import { type Command, CONFIG_FILE } from "./command.ts";
+import { type Command, DEFAULT_CONFIG_PATH } from "./command.ts";
 import { printUsageError } from "./exit_code.ts";
 
 export const runDaemonCommand: Command = {
@@ -20,7 +20,7 @@ export const runDaemonCommand: Command = {
     "/run/hb/hb.sock.",
   examples: [{ args: "--config cluster.toml", purpose: "Run the daemon without systemd" }],
   options: [
-    { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
+    { name: "config", value: "FILE", help: `Configuration file (default: ${DEFAULT_CONFIG_PATH})` },
     { name: "node", value: "NODE", help: "Name of this node (default: the host name)" },
     {
       name: "state",
@@ -41,7 +41,7 @@ export const runDaemonCommand: Command = {
       return Promise.resolve(printUsageError("run", "--cleanup must be handover or local", world));
     }
     return world.runDaemon({
-      config: values.get("config") ?? CONFIG_FILE,
+      config: values.get("config") ?? DEFAULT_CONFIG_PATH,
       version: BUILD.version,
       ...(cleanup === undefined ? {} : { cleanup }),
       ...(node === undefined ? {} : { node }),

@@ -30,7 +30,10 @@ export interface CommandTarget {
  * Looks up a resource, group or clone by name in the status. Returns null for an unknown name,
  * which the daemon then rejects with a list of the valid names.
  */
-export function resolveTarget(name: string, { snapshot }: StatusDocument): CommandTarget | null {
+export function resolveCommandTarget(
+  name: string,
+  { snapshot }: StatusDocument,
+): CommandTarget | null {
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
     if (whole) return { name, unit, resources: unit.resources };
@@ -81,7 +84,7 @@ export function operationsInProgress(
  * Explains why the target is unmanaged or in maintenance, with the command that ends this. Returns
  * null if it is managed.
  */
-export function unmanagedReason(
+export function explainWhyUnmanaged(
   target: CommandTarget,
   { snapshot }: StatusDocument,
 ): string | null {

@@ -2,7 +2,7 @@
 import {
   AGENT_CALL_QUERY_STRING,
   type ConfigEditRequest,
-  type HbCommands,
+  type HbCommandsRequest,
   isRefusedToolCall,
   runTool,
   TOOL_NAMES,
@@ -91,7 +91,7 @@ async function emulate(
 }
 
 async function runInstead(
-  outcome: HbCommands | ConfigEditRequest,
+  outcome: HbCommandsRequest | ConfigEditRequest,
   given: ParsedArgs,
   world: World,
   { run }: CommandRegistry,
@@ -159,11 +159,16 @@ const toolWorld = (
     listAgents: async () => (await import("./pcs_agents.ts")).listAgents(world),
     administer: async (request) =>
       request.action === "setup"
-        ? (await import("./setup/pcs_setup.ts")).setUpCluster(request, world)
+        ? (await import("./setup/pcs_setup.ts")).runPcsClusterSetup(request, world)
         : (await import("./setup/pcs_nodes.ts")).runPcsNodesRequest(request, given, world),
     run: (request) => runInstead(request, given, world, commands),
     awaitIdle: async (timeout, started) =>
-      (await import("./control/await_idle.ts")).awaitIdle(timeout, started, given, world),
+      (await import("./control/await_idle.ts")).waitUntilClusterIsIdle(
+        timeout,
+        started,
+        given,
+        world,
+      ),
   },
 });
 

@@ -7,20 +7,20 @@ import type {
   Operation,
 } from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
-import type { FenceOperation, FenceOutcome } from "../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../engine/fencing/mod.ts";
 import type { ControlRequestError, ControlResponse, DaemonOptions } from "../daemon/mod.ts";
 import type {
   EditableTempFile,
+  FileToWrite,
+  HostUtilityResult,
   InstalledFile,
   InstallState,
-  NewFile,
   RootShell,
-  ToolResult,
 } from "../host/mod.ts";
 import {
-  printable,
-  printableInColour,
-  printableLines,
+  escapeControlsExceptColours,
+  escapeUnprintable,
+  escapeUnprintableLines,
   type Result,
   type TextLines,
 } from "../base/mod.ts";
@@ -80,7 +80,7 @@ export interface SystemIo {
    */
   readonly writeFiles: (
     directory: string,
-    files: readonly NewFile[],
+    files: readonly FileToWrite[],
     replace: boolean,
   ) => Promise<{ readonly why: string; readonly exists: boolean } | null>;
   /**
@@ -108,7 +108,7 @@ export interface SystemIo {
   readonly runTool: (
     argv: readonly [string, ...string[]],
     keptBytes?: number,
-  ) => Promise<ToolResult>;
+  ) => Promise<HostUtilityResult>;
   /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
   readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
   /**
@@ -158,7 +158,7 @@ export interface SystemIo {
     timeout: Millis,
   ) => Promise<Result<AgentMetadata, string>>;
   /** Runs a fencing operation with the real fence agent on this host. */
-  readonly runFence: (operation: FenceOperation, cluster: string) => Promise<FenceOutcome>;
+  readonly runFence: (operation: FenceAgentOperation, cluster: string) => Promise<FenceOutcome>;
   /** Checks that a poison pill written to the SBD device would reset this host. */
   readonly checkSbd: (
     device: FenceDeviceConfig,
@@ -169,7 +169,8 @@ export interface SystemIo {
 /** The ECMA-48 sequence that moves the cursor to the top left and erases the screen. */
 const CLEAR = "\x1b[H\x1b[J";
 
-const printableInColumns = (line: string): string => line.split("\t").map(printable).join("\t");
+const printableInColumns = (line: string): string =>
+  line.split("\t").map(escapeUnprintable).join("\t");
 
 /**
  * Escapes control characters in all output. Names, values and reasons come from agents, peers,
@@ -177,10 +178,10 @@ const printableInColumns = (line: string): string => line.split("\t").map(printa
  */
 export const withEscapedOutput = (outside: SystemIo): World => ({
   ...outside,
-  print: (lines) => outside.print(printableLines(lines).join("\n")),
-  printError: (lines) => outside.printError(printableLines(lines).join("\n")),
-  draw: (lines) => outside.print([lines].flat().map(printableInColour).join("\n")),
+  print: (lines) => outside.print(escapeUnprintableLines(lines).join("\n")),
+  printError: (lines) => outside.printError(escapeUnprintableLines(lines).join("\n")),
+  draw: (lines) => outside.print([lines].flat().map(escapeControlsExceptColours).join("\n")),
   tabulate: (lines) => outside.print(lines.map(printableInColumns).join("\n")),
   clear: () => outside.print(CLEAR),
-  confirm: (question) => outside.confirm(printable(question)),
+  confirm: (question) => outside.confirm(escapeUnprintable(question)),
 });

@@ -6,10 +6,10 @@ import {
   type ClusterKey,
   type ClusterKeys,
   decodeHexSecret,
-  keyFileLines,
-  keyLineFields,
+  splitKeyLineIntoFields,
+  splitKeysFileIntoLines,
 } from "../model/mod.ts";
-import { type Problem, ProblemList } from "./toml/problem.ts";
+import { type ConfigProblem, ProblemList } from "./toml/problem.ts";
 
 const HEADER = `\
 # hb cluster keys. Install the same file on every node, owned by root, mode 0600.
@@ -33,16 +33,16 @@ const ID = /^[A-Za-z0-9._-]{1,32}$/;
 export interface ParsedKeysFile {
   /** The parsed keys, or null if the keys file has any error. */
   readonly keys: ClusterKeys | null;
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ConfigProblem[];
 }
 
 export function parseKeysFile(text: string, file: string): ParsedKeysFile {
   const problems = new ProblemList(file);
   const keys: ClusterKey[] = [];
   const seen = new Map<string, number>();
-  keyFileLines(text).forEach((content, index) => {
+  splitKeysFileIntoLines(text).forEach((content, index) => {
     const line = index + 1;
-    const words = keyLineFields(content);
+    const words = splitKeyLineIntoFields(content);
     if (words.length === 0) return;
     const [id = "", secret = ""] = words;
     const reason = explainKey(words) ?? explainRepetition(id, secret.toLowerCase(), seen);
@@ -64,12 +64,13 @@ export function parseKeysFile(text: string, file: string): ParsedKeysFile {
 }
 
 /** Returns the text of a keys file, with a header that explains its use. */
-export function printKeysFile(keys: ClusterKeys): string {
-  return [HEADER, ...keys.map((key) => `${printKey(key)}\n`)].join("");
+export function formatKeysFile(keys: ClusterKeys): string {
+  return [HEADER, ...keys.map((key) => `${formatClusterKeyLine(key)}\n`)].join("");
 }
 
 /** Formats a key as a line of the keys file. */
-export const printKey = ({ id, secret }: ClusterKey): string => `${id} ${toHex(secret)}`;
+export const formatClusterKeyLine = ({ id, secret }: ClusterKey): string =>
+  `${id} ${toHex(secret)}`;
 
 /** The length of a generated secret in bytes, which equals the output size of HMAC-SHA256. */
 const NEW_BYTES = 32;
@@ -78,14 +79,14 @@ const NEW_BYTES = 32;
  * Generates a key with a random ID.
  * @param randomBytes must be cryptographically secure.
  */
-export const generateKey = (randomBytes: (count: number) => Uint8Array): ClusterKey => ({
+export const generateClusterKey = (randomBytes: (count: number) => Uint8Array): ClusterKey => ({
   id: `key-${toHex(randomBytes(4))}`,
   secret: randomBytes(NEW_BYTES),
 });
 
 /** Returns the text of a new keys file with one key. */
 export const generateKeysFileText = (randomBytes: (count: number) => Uint8Array): string =>
-  printKeysFile([generateKey(randomBytes)]);
+  formatKeysFile([generateClusterKey(randomBytes)]);
 
 function explainKey(words: readonly string[]): string | null {
   const [id = "", secret = ""] = words;

@@ -30,7 +30,7 @@ export { agentPath, explainMissingAgent } from "./host/agent_files.ts";
 export { pingTimesWithDefaults } from "./build/integrations.ts";
 export type { AgentDescriptions } from "./host/agents.ts";
 export {
-  checkHost,
+  checkConfigAgainstHost,
   explainMissingVipInterface,
   type HostFacts,
   type InterfaceFacts,
@@ -55,25 +55,25 @@ export {
   keyFingerprintOf,
 } from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
-export { editToml, setValueFromInput } from "./change/set_typed.ts";
+export { setConfigValueByDottedPath, setConfigValueFromText } from "./change/set_typed.ts";
 export {
   decryptConfigText,
   digestOfEncryptedText,
   encryptConfigText,
-  hashOfText,
+  hashOfConfigText,
   MAX_DISTRIBUTED_FILE_LENGTH,
 } from "./change/sealed_text.ts";
 export { explainExposedSecretFile } from "./host/path_trust.ts";
-export { equivalentKeyOf, foreignKeyHint } from "./schema/foreign_names.ts";
+export { equivalentConfigKeyHint, equivalentKeyOf } from "./schema/foreign_names.ts";
 export {
-  generateKey,
+  formatClusterKeyLine,
+  formatKeysFile,
+  generateClusterKey,
   generateKeysFileText,
   type ParsedKeysFile,
   parseKeysFile,
-  printKey,
-  printKeysFile,
 } from "./keys_file.ts";
-export { encodeMetaAttributes, hasCloneOnlyMeta } from "./schema/resource_schema.ts";
+export { encodeMetaAttributes, hasCloneOnlyMetaAttribute } from "./schema/resource_schema.ts";
 export {
   canonicalIpv6,
   type IpNetwork,
@@ -81,49 +81,49 @@ export {
   isLinkLocalIpv6,
   parseNetwork,
 } from "./schema/address.ts";
-export { allowsOnFail } from "./build/monitors.ts";
+export { isOnFailValidForAction } from "./build/monitors.ts";
 export { parseConfig, type ParsedConfig } from "./parse.ts";
 export {
-  type Fault,
   FAULT_DESCRIPTIONS,
-  FAULTS,
+  FAULT_KINDS,
+  type FaultKind,
   type Guarantee,
   guaranteesOf,
   summarizeGuarantee,
 } from "./guarantees/guarantees.ts";
-export { redactAgent, redactConfig } from "./secrets/redact_config.ts";
+export { redactAgentArguments, redactConfig } from "./secrets/redact_config.ts";
 export { redactForDiagnosticReport, secretsForDiagnosticReport } from "./secrets/redact_report.ts";
 export { redactText } from "./secrets/redact_text.ts";
 export { redactToml } from "./secrets/redact_toml.ts";
 export { printConfig } from "./print.ts";
-export { configReference, type KeyReference, type TableReference } from "./reference.ts";
+export { buildConfigKeyReference, type KeyReference, type TableReference } from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";
 export { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml/toml_text.ts";
 export {
+  configuredVipInterface,
   parseGarpRefresh,
   parseLifetime,
   splitListParam,
   VIP_PARAMS,
-  vipInterface,
 } from "./schema/vip_params.ts";
-export { parseRoutes, type VipRoute } from "./schema/vip_routes.ts";
+export { parseVipRoutes, type VipRoute } from "./schema/vip_routes.ts";
 export type { PathPermissions } from "./host/path_trust.ts";
-export { type FilePosition, formatProblem, type Problem } from "./toml/problem.ts";
+export { type ConfigProblem, type FilePosition, formatProblem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
 export { corosyncAgentProblem } from "./check/corosync_agents.ts";
 export { CLUSTER_TIME_RANGES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
 export { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts";
-export { encodeScore, parseTime } from "./schema/values.ts";
+export { encodeScoreAsToml, parseDurationMillis } from "./schema/values.ts";
 export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
 export { tomlSpansOf } from "./toml/spans.ts";
 export { readTomlValue } from "./toml/document.ts";
 export { composeTomlEdits, insertTomlItem, setTomlValue, unsetTomlValue } from "./toml/edits.ts";
 export {
   addConfigObject,
+  type ConfigObjectKind,
   CONSTRAINT_KINDS,
-  isConstraint,
+  isConstraintObject,
   listConfigObjects,
-  type ObjectKind,
 } from "./change/objects.ts";
 export {
   dissolveGroupOrClone,
@@ -132,28 +132,28 @@ export {
 } from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
 export {
-  addClone,
+  addCloneToConfig,
   moveConstraintsToClone,
   redirectConstraints,
-  removeClone,
+  removeCloneFromConfig,
 } from "./change/clones.ts";
 export { resourceAddressesOf } from "./check/addresses.ts";
 export {
+  buildFirewallCmdInvocation,
   clientFirewallZones,
   FIREWALL_RULE_SETS,
-  firewallCmdLine,
   type FirewalldRules,
   firewallPortOptions,
   type FirewallProtocol,
   type FirewallRuleSet,
+  firewallRuleSetsBlockingPort,
   type FirewallZone,
   type FirewallZonePort,
   heartbeatFirewallPorts,
-  ruleSetsWithPortClosed,
 } from "./host/firewall_zones.ts";
 export {
   addManualFencing,
-  addNode,
+  addNodeToConfig,
   nameOfNeededManualFenceDevice,
   type NodeLinkAddress,
   removeNode,

@@ -15,51 +15,51 @@ import {
 } from "./check/constraints.ts";
 import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
 import { checkHealthChecks } from "./check/health_checks.ts";
-import { checkLinks, checkNodes } from "./check/links.ts";
-import { checkOperations } from "./check/operations.ts";
-import { checkOrderLoops } from "./check/order_loops.ts";
-import { checkArbiter, checkPings, checkWatchdog } from "./check/integrations.ts";
-import { checkPlacement } from "./check/placement.ts";
+import { checkHasNodes, checkHeartbeatLinks } from "./check/links.ts";
+import { checkResourceOperationTables } from "./check/operations.ts";
+import { checkOrderConstraintCycles } from "./check/order_loops.ts";
+import { checkArbiterConfig, checkPingConfig, checkWatchdogConfig } from "./check/integrations.ts";
+import { checkPlacementIsPossible } from "./check/placement.ts";
 import { checkSupervisedPrograms } from "./check/runs.ts";
 import { warnOfRiskySettings } from "./check/risks.ts";
 import { warnOfUnsafeSettings } from "./check/safety.ts";
-import { checkCapacities, checkTargetRoles } from "./check/settings.ts";
+import { checkTargetRoles, checkUtilizationFitsNodes } from "./check/settings.ts";
 import { checkTableCounts } from "./check/sizes.ts";
 import { checkResourceTags, checkTemplates } from "./check/templates.ts";
 import { checkGroupMembers, checkPreferredNodes, checkUniqueNames } from "./check/units.ts";
 import { checkHeartbeatTimes } from "./check/times.ts";
 import { checkVotes } from "./check/votes.ts";
-import { CheckContext, type ConfigCheck } from "./check/checking.ts";
-import { type FilePosition, type Problem, ProblemList } from "./toml/problem.ts";
+import { type ConfigCheck, ConfigCheckContext } from "./check/checking.ts";
+import { type ConfigProblem, type FilePosition, ProblemList } from "./toml/problem.ts";
 import { decodeConfigFile } from "./schema/cluster_schema.ts";
-import { readToml } from "./toml/syntax.ts";
+import { parseTomlWithRecovery } from "./toml/syntax.ts";
 import { sourcePositionOf, type TomlPath } from "./toml/tree.ts";
 
 const CHECKS: readonly ConfigCheck[] = [
   checkHeartbeatTimes,
-  checkNodes,
+  checkHasNodes,
   checkVotes,
-  checkLinks,
+  checkHeartbeatLinks,
   checkUniqueNames,
   checkGroupMembers,
   checkClones,
   checkTemplates,
   checkResourceTags,
   checkPreferredNodes,
-  checkOperations,
+  checkResourceOperationTables,
   checkTargetRoles,
-  checkCapacities,
+  checkUtilizationFitsNodes,
   checkLocationConstraints,
   checkColocationConstraints,
   checkOrderConstraints,
-  checkPlacement,
-  checkOrderLoops,
+  checkPlacementIsPossible,
+  checkOrderConstraintCycles,
   checkVipParams,
   checkDuplicateAddresses,
   checkFencing,
-  checkWatchdog,
-  checkArbiter,
-  checkPings,
+  checkWatchdogConfig,
+  checkArbiterConfig,
+  checkPingConfig,
   checkAlerts,
   checkNotifyScripts,
   checkSupervisedPrograms,
@@ -70,7 +70,7 @@ export interface ParsedConfig {
   /** Null if the file has any error. */
   readonly config: ClusterConfig | null;
   /** The errors and warnings, sorted by position in the file. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ConfigProblem[];
   /**
    * Returns the source position of the value at a path of TOML keys, such as `["link", 0,
    * "interface"]`.
@@ -84,7 +84,7 @@ export interface ParsedConfig {
  */
 export function parseConfig(text: string, file: string): ParsedConfig {
   const list = new ProblemList(file);
-  const root = readToml(text, list);
+  const root = parseTomlWithRecovery(text, list);
   if (root === null) {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
@@ -93,7 +93,7 @@ export function parseConfig(text: string, file: string): ParsedConfig {
   if (draft === undefined || !checkTableCounts(draft, root, list)) {
     return { config: null, problems: list.inOrder(), locate };
   }
-  const checking = new CheckContext(draft, root, list);
+  const checking = new ConfigCheckContext(draft, root, list);
   for (const check of CHECKS) check(checking);
   const built = !list.hasErrors
     ? buildConfig(draft, checking.directory, checking.constraints)

@@ -7,7 +7,7 @@ import {
   type MonitorConfig,
   type ResourceConfig,
 } from "../model/mod.ts";
-import { encodeConfigFile } from "./schema/cluster_schema.ts";
+import { encodeConfigTables } from "./schema/cluster_schema.ts";
 import { formatTomlFile } from "./toml/toml_text.ts";
 
 /**
@@ -15,7 +15,7 @@ import { formatTomlFile } from "./toml/toml_text.ts";
  * rearranges the values into the tables of the file. The schema does the encoding.
  */
 export const printConfig = (config: ClusterConfig): string =>
-  formatTomlFile(encodeConfigFile({
+  formatTomlFile(encodeConfigTables({
     cluster: { ...config, ...config.options },
     node: config.nodes,
     link: config.links.map((link) =>

@@ -38,7 +38,7 @@ export interface KeyReference {
 }
 
 /** Returns the documentation of every table in cluster.toml, in the order of the schema. */
-export function configReference(): readonly TableReference[] {
+export function buildConfigKeyReference(): readonly TableReference[] {
   const first = new Map<unknown, string>();
   const refer = (form: ConfigValueHelp, path: string, about: string): readonly TableReference[] => {
     const header = form.isMany ? `[[${path}]]` : `[${path}]`;

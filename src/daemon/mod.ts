@@ -7,8 +7,9 @@
  *     ping/, arbiter/  reply ───┤  (core/)         effects, in order    ├─► arbiter/   request
  *     http/      request ───────┘  └ one timer ─► wake                  └─► state/, log/  save, log
  *
- * Inputs enter through `Driver.turn`, and effects leave through the driver's `DriverHost`.
- * `core/daemon.ts` connects both to these directories, which have no import cycles:
+ * Inputs enter through `Driver.turn`, and effects leave through the driver's
+ * `EngineEffectHandlers`. `core/daemon.ts` connects both to these directories, which have no import
+ * cycles:
  *
  *     log/       standard error, log file, syslog, systemd
  *     link/      cluster links
@@ -41,7 +42,11 @@ export {
   type ControlResponse,
   sendControlRequest,
 } from "./http/control_client.ts";
-export { buildAgentHost, buildFenceAgentHostConfig, type DaemonOptions } from "./core/paths.ts";
+export {
+  buildAgentHostSettings,
+  buildFenceAgentHostConfig,
+  type DaemonOptions,
+} from "./core/paths.ts";
 export { AGENT_TOOLS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
 export {
   checkSbd,

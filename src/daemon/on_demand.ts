@@ -5,8 +5,8 @@ import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as units from "./checks/strays/units.ts";
 
-export const runOperation: typeof agents.runOperation = async (...args) =>
-  await (await import("./agent/run_agent.ts")).runOperation(...args);
+export const runOperation: typeof agents.runAgentOperation = async (...args) =>
+  await (await import("./agent/run_agent.ts")).runAgentOperation(...args);
 
 export const queryAgent: typeof agents.queryAgent = async (...args) =>
   await (await import("./agent/run_agent.ts")).queryAgent(...args);

@@ -12,17 +12,17 @@
  * when it needs it.
  */
 export {
+  collectHostFacts,
   COMMAND_PATH,
   detectTerminal,
-  hostFacts,
   hostname,
   type TerminalCapabilities,
 } from "./facts/host.ts";
-export { type NewFile, writeDurably, writeFilesAtomically } from "./file/durable_file.ts";
+export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export {
+  compareWithFileOnDisk,
   type InstalledFile,
   type InstallState,
-  installStateOf,
   writeInstalledFile,
 } from "./file/installed_file.ts";
 export {
@@ -33,8 +33,8 @@ export {
 } from "./file/text_file.ts";
 export { acceptsTcpConnection, fetchText } from "./net/client.ts";
 export { createEditableTempFile, type EditableTempFile } from "./process/editor.ts";
-export { execProblem } from "./process/exec_problem.ts";
-export type { ToolResult } from "./process/run_tool.ts";
+export { diagnoseExecFailure } from "./process/exec_problem.ts";
+export type { HostUtilityResult } from "./process/run_tool.ts";
 export type { RootShell, ShellScriptInput, ShellScriptResult } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export { closedLinkPorts, firewallCmd, openRootShell, readFirewall, runTool } from "./on_demand.ts";

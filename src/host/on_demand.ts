@@ -4,14 +4,14 @@ import type * as linkPorts from "./facts/closed_link_ports.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
 
-export const runTool: typeof tools.runTool = async (...args) =>
-  await (await import("./process/run_tool.ts")).runTool(...args);
+export const runTool: typeof tools.runHostUtility = async (...args) =>
+  await (await import("./process/run_tool.ts")).runHostUtility(...args);
 
-export const firewallCmd: typeof firewalld.firewallCmd = async (...args) =>
-  await (await import("./facts/firewalld.ts")).firewallCmd(...args);
+export const firewallCmd: typeof firewalld.runFirewallCmd = async (...args) =>
+  await (await import("./facts/firewalld.ts")).runFirewallCmd(...args);
 
-export const readFirewall: typeof firewalld.readFirewall = async (...args) =>
-  await (await import("./facts/firewalld.ts")).readFirewall(...args);
+export const readFirewall: typeof firewalld.readFirewalldRules = async (...args) =>
+  await (await import("./facts/firewalld.ts")).readFirewalldRules(...args);
 
 export const closedLinkPorts: typeof linkPorts.closedLinkPorts = async (...args) =>
   await (await import("./facts/closed_link_ports.ts")).closedLinkPorts(...args);

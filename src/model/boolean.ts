@@ -4,4 +4,4 @@ export function readBoolean(text: string | null | undefined): boolean | null {
   return /^(false|off|no|n|0)$/i.test(text ?? "") ? false : null;
 }
 
-export const isTrue = (text: string | null | undefined): boolean => readBoolean(text) === true;
+export const isTrueText = (text: string | null | undefined): boolean => readBoolean(text) === true;

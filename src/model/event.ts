@@ -5,7 +5,7 @@ import type {
   FenceDeviceName,
   LinkName,
   NodeName,
-  PingName,
+  PingNodeName,
   ResourceId,
   UnitName,
 } from "./names.ts";
@@ -80,7 +80,7 @@ interface Events {
   addressHold: { node: NodeName; address: string; held: boolean };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
   /** A ping node has become reachable or unreachable. `silent` is the time without a reply. */
-  ping: { ping: PingName; reached: boolean; silent: Millis };
+  ping: { ping: PingNodeName; reached: boolean; silent: Millis };
   paused: { length: Millis };
   /**
    * A timer of the daemon fired late because the host is overloaded. `by` is the delay in

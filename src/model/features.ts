@@ -7,7 +7,7 @@ import type { Release } from "./version.ts";
  * The feature set number of this hb release, which rises when features are added. A node that
  * reports none has feature set 0.
  */
-export const FEATURE_SET = 2;
+export const CURRENT_FEATURE_SET_NUMBER = 2;
 
 /** The feature set that introduced each feature. */
 const INTRODUCED = {

@@ -18,14 +18,14 @@ export type LinkName = string & { readonly [brand]: "LinkName" };
 export type FenceDeviceName = string & { readonly [brand]: "FenceDeviceName" };
 
 /** The name of a ping node or ping group. The default is its address. */
-export type PingName = string & { readonly [brand]: "PingName" };
+export type PingNodeName = string & { readonly [brand]: "PingName" };
 
 export const nodeName = (text: string): NodeName => text as NodeName;
 export const resourceId = (text: string): ResourceId => text as ResourceId;
 export const unitName = (text: string): UnitName => text as UnitName;
 export const linkName = (text: string): LinkName => text as LinkName;
 export const fenceDeviceName = (text: string): FenceDeviceName => text as FenceDeviceName;
-export const pingName = (text: string): PingName => text as PingName;
+export const pingName = (text: string): PingNodeName => text as PingNodeName;
 
 const INSTANCE_SUFFIX = /:(\d+)$/;
 
@@ -56,12 +56,12 @@ export const isConnectivityAttribute = (name: string): boolean => /^(cable|route
  * only the local subnet, or none.
  */
 export const CONNECTIVITY_LEVELS = ["full", "subnet", "none"] as const;
-export type Connectivity = typeof CONNECTIVITY_LEVELS[number];
+export type VirtualIpConnectivity = typeof CONNECTIVITY_LEVELS[number];
 
-export function connectivityOf(
+export function virtualIpConnectivityOf(
   address: ResourceId,
   attributes: Readonly<Record<string, string>>,
-): Connectivity {
+): VirtualIpConnectivity {
   if (attributes[carrierAttributeName(address)] === "out") return "none";
   return attributes[routeAttribute(address)] === "out" ? "subnet" : "full";
 }
@@ -72,7 +72,7 @@ export function connectivityOf(
  */
 export const connectivityAttributes = (
   address: ResourceId,
-  connectivity: Connectivity,
+  connectivity: VirtualIpConnectivity,
 ): readonly { readonly name: string; readonly value: string | null }[] => [
   { name: routeAttribute(address), value: connectivity === "subnet" ? "out" : null },
   { name: carrierAttributeName(address), value: connectivity === "none" ? "out" : null },

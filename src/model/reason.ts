@@ -12,7 +12,7 @@ import type { NodeState } from "./state/node_state.ts";
 export type Reason =
   | UncleanReason
   | WaitingReason
-  | ExclusionReason
+  | NodeExclusionReason
   | ActionReason
   | NoDcReason;
 
@@ -91,7 +91,7 @@ interface WaitingReasons {
 }
 
 /** Why a resource cannot run on a node. */
-export type ExclusionReason = UnionByKind<ExclusionReasons>;
+export type NodeExclusionReason = UnionByKind<ExclusionReasons>;
 
 interface Retried {
   /** When hb will try the node again. Absent if no attempt is planned. */

@@ -20,7 +20,7 @@ export const SBD_REPORT_SCHEMA = v.object({
   /** Why a poison pill would not reset the node, or null if it would. */
   problem: v.nullable(BOUNDED_TEXT_SCHEMA),
 });
-export interface SbdReport extends Infer<typeof SBD_REPORT_SCHEMA> {}
+export interface SbdDaemonReport extends Infer<typeof SBD_REPORT_SCHEMA> {}
 
 export const isSbdAgent = (name: string): boolean =>
   name === "fence_sbd" || name === "external/sbd";
@@ -46,10 +46,10 @@ export function sbdDisks({ agent, params }: FenceDeviceConfig): readonly string[
  * Explains why fencing through this SBD device might not reset the node. Returns null if no problem
  * is known, or if the device does not use SBD.
  */
-export function sbdProblem(
+export function explainSbdNotReady(
   device: FenceDeviceConfig,
   node: NodeName,
-  reports: readonly SbdReport[] = [],
+  reports: readonly SbdDaemonReport[] = [],
 ): string | null {
   if (!isSbdDevice(device)) return null;
   const report = reports.find((each) => each.device === device.name);

@@ -8,7 +8,7 @@ import {
   MAX_NAME_LENGTH,
   MAX_REASON_LENGTH,
   MAX_TEXT_LENGTH,
-  truncate,
+  truncateWithEllipsis,
 } from "./config/bounds.ts";
 import { isPrototypeKey } from "../base/mod.ts";
 
@@ -87,7 +87,10 @@ export const SAVED_FIELD_SCHEMAS: FieldSchemas = {
     narrowSchemaType<Name>(
       v.pipe(NAME_SCHEMA, v.check((name) => !isPrototypeKey(name), "a reserved name")),
     ),
-  sentence: v.pipe(v.string(), v.transform((whole) => truncate(whole, MAX_REASON_LENGTH))),
+  sentence: v.pipe(
+    v.string(),
+    v.transform((whole) => truncateWithEllipsis(whole, MAX_REASON_LENGTH)),
+  ),
   number: finite,
   duration: v.pipe(finite, v.minValue(0)),
   addedLater: (schema) => v.optional(v.nullable(schema), null),

@@ -15,7 +15,7 @@ export const unfencingDevicesOf = (
 ): readonly FenceDeviceConfig[] =>
   devices.filter(({ unfencing, targets }) => unfencing && Object.hasOwn(targets, node));
 
-export const isStorageFencing = ({ devices }: FencingConfig, attempt: FenceAttempt): boolean =>
+export const isStorageFenceAttempt = ({ devices }: FencingConfig, attempt: FenceAttempt): boolean =>
   devices.some(({ name, unfencing }) => unfencing && name === attempt.device);
 
 /**

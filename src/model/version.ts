@@ -20,4 +20,4 @@ export const RELEASE_SCHEMA = v.object({
   featureSet: v.optional(WHOLE_NUMBER_SCHEMA),
 });
 export interface Release extends Infer<typeof RELEASE_SCHEMA> {}
-export type ProtocolLevels = Omit<Release, "version">;
+export type SupportedProtocolLevels = Omit<Release, "version">;

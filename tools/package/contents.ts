@@ -2,9 +2,9 @@
 import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
 import {
+  buildAuxiliaryInstallFiles,
   INSTALLED_EXECUTABLE,
   PACKAGED_LAYOUT,
-  supportFiles,
 } from "../../src/cli/install/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
 import { type BuildTarget, targetOfExecutable } from "../target.ts";
@@ -73,7 +73,7 @@ export async function stageFiles(
   const license = await Deno.readTextFile(new URL("../../LICENSE", import.meta.url));
   const files = [
     { ...INSTALLED_EXECUTABLE, path: PACKAGED_LAYOUT.executable },
-    ...await supportFiles(
+    ...await buildAuxiliaryInstallFiles(
       PACKAGED_LAYOUT,
       await allCommands(),
       version,

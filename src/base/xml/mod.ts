@@ -15,7 +15,7 @@ export interface XmlPosition {
   readonly column: number;
 }
 
-export interface Element {
+export interface XmlElement {
   readonly name: string;
   /**
    * Absent if the element was not parsed from a file. A modified copy keeps the original's
@@ -23,13 +23,13 @@ export interface Element {
    */
   readonly at?: XmlPosition;
   readonly attributes: Readonly<Record<string, string>>;
-  readonly children: readonly Element[];
-  /** The element's own text, excluding that of its children. Only `parseLooseXml` sets it. */
+  readonly children: readonly XmlElement[];
+  /** The element's own text, excluding that of its children. Only `parseXmlLeniently` sets it. */
   readonly text?: string;
 }
 
-interface Open extends Element {
-  readonly children: Element[];
+interface Open extends XmlElement {
+  readonly children: XmlElement[];
   text?: string;
 }
 
@@ -37,14 +37,14 @@ interface Open extends Element {
 const MAX_DEPTH = 100;
 
 /** Returns the root element, or an error message with line and column. Text content is ignored. */
-export const parseXml = (xml: string): Result<Element, string> => parse(xml, false);
+export const parseXml = (xml: string): Result<XmlElement, string> => parse(xml, false);
 
 /**
  * Parses the XML that agents print, often with `echo`, and keeps text content. It tolerates errors
  * that leave the element structure unambiguous: a bare `&`, a `<` in an attribute, unknown
  * entities, and text before the first element.
  */
-export const parseLooseXml = (xml: string): Result<Element, string> =>
+export const parseXmlLeniently = (xml: string): Result<XmlElement, string> =>
   parse(
     xml.replaceAll(/&(?!#?\w+;)/g, "&amp;")
       .replaceAll(START_TAG, (tag) => `<${tag.slice(1).replaceAll("<", "&lt;")}`),
@@ -64,10 +64,10 @@ const STRUCTURAL_ERROR = /\btag\b|unexpected end/;
 const Attributes = function () {} as unknown as new () => Record<string, string>;
 Attributes.prototype = Object.create(null);
 
-function parse(xml: string, isLoose: boolean): Result<Element, string> {
+function parse(xml: string, isLoose: boolean): Result<XmlElement, string> {
   const parser = new SaxesParser();
   const open: Open[] = [];
-  let root: Element | null = null;
+  let root: XmlElement | null = null;
   let at: XmlPosition = { line: 1, column: 1 };
   parser.on("opentagstart", (tag) => {
     tag.attributes = new Attributes();
@@ -109,9 +109,14 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
 }
 
 /** Returns the child elements with this name. */
-export const childrenOf = (element: Element | null, name: string): readonly Element[] =>
+export const childElementsNamed = (
+  element: XmlElement | null,
+  name: string,
+): readonly XmlElement[] =>
   element === null ? [] : element.children.filter((child) => child.name === name);
 
 /** Returns the first child element with this name, or null. */
-export const childOf = (element: Element | null, name: string): Element | null =>
-  element?.children.find((child) => child.name === name) ?? null;
+export const firstChildElementNamed = (
+  element: XmlElement | null,
+  name: string,
+): XmlElement | null => element?.children.find((child) => child.name === name) ?? null;

@@ -31,7 +31,7 @@ import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 
-export const RUNNING_CONFIG_ARGUMENT = "running";
+export const AGAINST_RUNNING_KEYWORD = "running";
 
 /** The configuration that the checked file is compared with. */
 interface Baseline {
@@ -48,7 +48,7 @@ interface Baseline {
  * Prints how `config` differs from the configuration that --against names. Returns `ExitCode.done`
  * if a reload can apply all changes safely.
  */
-export async function checkAgainstBaseline(
+export async function checkConfigChangeSafety(
   config: ClusterConfig,
   against: string,
   given: ParsedArgs,
@@ -89,7 +89,7 @@ export async function checkAgainstBaseline(
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
   ];
-  const same = against === RUNNING_CONFIG_ARGUMENT
+  const same = against === AGAINST_RUNNING_KEYWORD
     ? "All active settings keep their values; only comments or formatting can differ."
     : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
@@ -105,7 +105,7 @@ async function readBaseline(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<Baseline, CommandFailure<TextLines>>> {
-  if (against !== RUNNING_CONFIG_ARGUMENT) {
+  if (against !== AGAINST_RUNNING_KEYWORD) {
     const config = await readConfig(against, world);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }

@@ -1,8 +1,8 @@
 /** `hb agent`: lists, describes and tests the resource agents on this host. */
 import {
   type AgentHostSettings,
-  interpretOutcome,
-  standaloneOperation as asked,
+  createOneOffOperation as asked,
+  interpretAgentOutcome,
 } from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
@@ -16,10 +16,10 @@ import {
   type ResourceConfig,
   resourceId,
 } from "../../model/mod.ts";
-import { parseTime, VIP_PARAMS } from "../../config/mod.ts";
+import { parseDurationMillis, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
-import { formatColumns, wrapWords } from "../help/help.ts";
+import { formatAlignedTable, wrapWords } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 /** Pacemaker's default operation timeout. */
@@ -71,7 +71,7 @@ export const agentCommand: Command = {
       `${Math.round(took)} ms`,
       `${meaning}${wrong === null ? "" : `  ← ${wrong}`}`,
     ]);
-    world.print(formatColumns([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
+    world.print(formatAlignedTable([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
     const wrong = rows.filter((row) => row.wrong !== null).length;
     if (wrong === 0) return ExitCode.done;
     world.printError(`${wrong} of ${rows.length} steps failed`);
@@ -103,7 +103,7 @@ function readTrial(given: ParsedArgs, world: World): Result<Trial, string> {
   if (!ref.ok) return refuse(`${JSON.stringify(name)} is not a valid agent: ${ref.problem}`);
   const odd = params.find((param) => !/^[^=]+=/.test(param));
   if (odd !== undefined) return refuse(`${JSON.stringify(odd)} is not of the form NAME=VALUE`);
-  const timeout = parseTime(given.values.get("timeout") ?? DEFAULT_TIMEOUT);
+  const timeout = parseDurationMillis(given.values.get("timeout") ?? DEFAULT_TIMEOUT);
   if (timeout === null) return refuse("--timeout requires a duration with a unit, e.g. 20s");
   const values = Object.fromEntries(params.map((param) => {
     const at = param.indexOf("=");
@@ -175,7 +175,8 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
   }
   const why = outcome === null
     ? "only hb:vip and OCF agents provide metadata"
-    : interpretOutcome(resource.agent, "start", outcome).reason || "the agent returned no metadata";
+    : interpretAgentOutcome(resource.agent, "start", outcome).reason ||
+      "the agent returned no metadata";
   world.printError(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
   return ExitCode.couldNot;
 }
@@ -217,7 +218,7 @@ async function validate(
   const start = world.now();
   const outcome = await world.queryAgent(resource, "validate-all", host, timeout);
   if (outcome === null) return [];
-  const { status, text, reason, verdict } = interpretOutcome(resource.agent, "start", outcome);
+  const { status, text, reason, verdict } = interpretAgentOutcome(resource.agent, "start", outcome);
   // In the OCF resource agent API 1.1, validate-all is optional and status 3 means "unimplemented".
   const isLacking = status === OCF_ERR_UNIMPLEMENTED;
   const wrong = verdict === "done" || isLacking ? null : "parameter validation failed";
@@ -229,7 +230,7 @@ async function runStep([step, action, expected]: Step, trial: Trial, world: Worl
   const { resource, host, timeout } = trial;
   const operation = asked(resource, action, timeout);
   const start = world.now();
-  const meaning = interpretOutcome(
+  const meaning = interpretAgentOutcome(
     resource.agent,
     action,
     await world.runOperation(operation, host),

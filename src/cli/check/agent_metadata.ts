@@ -1,8 +1,8 @@
 /** Queries the metadata of a configuration's resource and fence agents on this host. */
 import {
   type AgentMetadata,
-  METADATA_TIMEOUT,
-  metadataFromOutcome,
+  METADATA_QUERY_TIMEOUT,
+  parseMetadataQueryOutcome,
 } from "../../engine/executor/mod.ts";
 import { agentPath, type HostFacts } from "../../config/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
@@ -65,7 +65,7 @@ async function queryResourceAgent(
   world: World,
 ): Promise<Answer | null> {
   const host = world.agentHost(node);
-  const outcome = await world.queryAgent(resource, "meta-data", host, METADATA_TIMEOUT);
+  const outcome = await world.queryAgent(resource, "meta-data", host, METADATA_QUERY_TIMEOUT);
   if (outcome === null) {
     const why = isScript(resource.agent) ? await world.whyNotRun(path) : null;
     return why === null ? null : refuse(why);
@@ -73,7 +73,7 @@ async function queryResourceAgent(
   // Ignore a failed query: an agent need not implement meta-data, and systemd is not running while
   // an OS image is being built.
   if (outcome.kind === "exited" && outcome.status !== 0) return null;
-  const metadata = metadataFromOutcome(resource.agent, outcome);
+  const metadata = parseMetadataQueryOutcome(resource.agent, outcome);
   return !metadata.ok && outcome.kind === "timedOut"
     ? refuse(`${metadata.problem}; the timeouts shown ignore the agent's recommendations`)
     : metadata;

@@ -1,5 +1,5 @@
 /** Finds the mistyped agent names and parameters that a configuration change introduces. */
-import { checkHost, type ParsedConfig, type Problem } from "../../config/mod.ts";
+import { checkConfigAgainstHost, type ConfigProblem, type ParsedConfig } from "../../config/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "./agent_metadata.ts";
 import type { World } from "../world.ts";
@@ -15,7 +15,7 @@ export async function findNewAgentWarnings(
   file: string,
   node: NodeName,
   world: World,
-): Promise<readonly Problem[]> {
+): Promise<readonly ConfigProblem[]> {
   const { config } = after;
   if (config === null) return [];
   const resources = changed(config.resources, before.config?.resources);
@@ -24,8 +24,10 @@ export async function findNewAgentWarnings(
   const host = world.hostFacts(config.keysFile);
   const subset = { ...config, resources, fencing: { ...config.fencing, devices } };
   const facts = { ...host, agents: await queryAgentMetadata(subset, node, host, world) };
-  const known = new Set(checkHost(before, node, facts, file).map(({ message }) => message));
-  return checkHost(after, node, facts, file)
+  const known = new Set(
+    checkConfigAgainstHost(before, node, facts, file).map(({ message }) => message),
+  );
+  return checkConfigAgainstHost(after, node, facts, file)
     .filter(({ severity, message }) => severity === "warning" && !known.has(message));
 }
 

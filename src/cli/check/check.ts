@@ -1,35 +1,35 @@
 /** `hb check`: reports all errors and warnings of a configuration before it is applied. */
 import {
-  checkHost,
+  checkConfigAgainstHost,
+  type ConfigProblem,
   FAULT_DESCRIPTIONS,
-  FAULTS,
+  FAULT_KINDS,
   formatProblem,
   type Guarantee,
   guaranteesOf,
   parseConfig,
   type ParsedConfig,
   parseKeysFile,
-  type Problem,
   summarizeGuarantee,
 } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
 import { type MetadataByAgent, queryAgentMetadata } from "./agent_metadata.ts";
-import { agentTraitsOf } from "../../engine/executor/mod.ts";
+import { agentTraitsFromMetadata } from "../../engine/executor/mod.ts";
 import { nodeThatRecordedEvents, readStoredEvents } from "../inspect/event_file.ts";
 import { formatFailoverTimeline } from "./failover_time.ts";
 import { formatConfigLines } from "../config/config.ts";
-import { checkAgainstBaseline, RUNNING_CONFIG_ARGUMENT } from "./against.ts";
-import { firewallProblems } from "./firewall.ts";
+import { AGAINST_RUNNING_KEYWORD, checkConfigChangeSafety } from "./against.ts";
+import { findFirewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkStaleTwoNodeConfig } from "./two_node_peer.ts";
 import { checkUnitsEnabledAtBoot } from "./units.ts";
-import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
-import { findSlowStoppingServices, slowStopWarning } from "./slow_stop.ts";
+import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
 import type { World } from "../world.ts";
 
 export const checkCommand: Command = {
@@ -38,7 +38,7 @@ export const checkCommand: Command = {
   summary: "Check a configuration for errors and split-brain risks",
   details: "Prints errors, then warnings, as file:line:column. If there are no errors, a verdict " +
     "on\n" +
-    `split-brain protection follows. FILE defaults to ${CONFIG_FILE}. On a cluster node, ` +
+    `split-brain protection follows. FILE defaults to ${DEFAULT_CONFIG_PATH}. On a cluster node, ` +
     "the\n" +
     "command also checks the network interfaces, the keys file and the agents.\n" +
     "--against previews a rolling reload: which changes apply immediately, which wait for " +
@@ -59,9 +59,9 @@ export const checkCommand: Command = {
     { name: "strict", help: "Treat warnings as errors" },
     {
       name: "against",
-      value: `FILE|${RUNNING_CONFIG_ARGUMENT}`,
+      value: `FILE|${AGAINST_RUNNING_KEYWORD}`,
       help:
-        `Compare with another file, or with the active configuration (${RUNNING_CONFIG_ARGUMENT})`,
+        `Compare with another file, or with the active configuration (${AGAINST_RUNNING_KEYWORD})`,
     },
     { name: "print", help: "Print the configuration, with every default filled in" },
     CONTROL_SOCKET_OPTION,
@@ -69,7 +69,7 @@ export const checkCommand: Command = {
   run: async (given, outside) => {
     const isPrinted = given.flags.has("print");
     const world = isPrinted ? { ...outside, print: outside.printError } : outside;
-    const file = given.operands[0] ?? CONFIG_FILE;
+    const file = given.operands[0] ?? DEFAULT_CONFIG_PATH;
     const text = await readConfigText(file, world);
     if (!text.ok) {
       world.printError(`Cannot read ${file}: ${text.problem}`);
@@ -107,7 +107,7 @@ export const checkCommand: Command = {
     const against = given.values.get("against");
     const compared = against === undefined || parsed.config === null
       ? ExitCode.done
-      : await checkAgainstBaseline(parsed.config, against, given, world);
+      : await checkConfigChangeSafety(parsed.config, against, given, world);
     world.print(verdict(file, parsed.config, node, problems));
     return hasFailed(problems, given) ? ExitCode.badConfig : compared;
   },
@@ -129,7 +129,7 @@ async function formerName(
   { config, locate }: ParsedConfig,
   file: string,
   world: World,
-): Promise<{ readonly node: NodeName; readonly problems: readonly Problem[] } | null> {
+): Promise<{ readonly node: NodeName; readonly problems: readonly ConfigProblem[] } | null> {
   const kept = await world.readFile(`/run/hb/${NODE_NAME_FILE}`);
   const index = config?.nodes.findIndex(({ name }) => kept.ok && name === kept.value) ?? -1;
   const node = config?.nodes[index]?.name;
@@ -140,7 +140,7 @@ async function formerName(
 }
 
 interface HostFindings {
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ConfigProblem[];
   readonly agents: MetadataByAgent;
 }
 
@@ -159,13 +159,13 @@ async function inspectHost(
     async (argv) => (await world.runTool(argv)).output,
   );
   const problems = [
-    ...checkHost(parsed, node, { ...facts, agents }, file),
+    ...checkConfigAgainstHost(parsed, node, { ...facts, agents }, file),
     ...await checkDrbd(parsed, node, file, world),
     ...await checkUnitsEnabledAtBoot(parsed, node, file, world),
-    ...slow.map((stop) => slowStopWarning(stop, parsed, file)),
+    ...slow.map((stop) => warningForSlowStoppingService(stop, parsed, file)),
     ...await keyProblems(config.keysFile, world),
     ...await sbdProblems(parsed, config, node, world, file),
-    ...await firewallProblems(parsed, node, file, world),
+    ...await findFirewallProblems(parsed, node, file, world),
   ];
   return { problems, agents };
 }
@@ -176,8 +176,8 @@ async function sbdProblems(
   node: NodeName,
   world: World,
   file: string,
-): Promise<readonly Problem[]> {
-  const problems: Problem[] = [];
+): Promise<readonly ConfigProblem[]> {
+  const problems: ConfigProblem[] = [];
   for (const device of sbdDevicesFor(fencing, node)) {
     const checked = await world.checkSbd(device, node);
     if (checked.ok) continue;
@@ -200,7 +200,7 @@ async function timeLines(
 ): Promise<readonly string[]> {
   const traits = new Map(
     [...agents].flatMap(([name, metadata]) =>
-      metadata.ok ? [[name, agentTraitsOf(metadata.value)] as const] : []
+      metadata.ok ? [[name, agentTraitsFromMetadata(metadata.value)] as const] : []
     ),
   );
   const events = await readStoredEvents(given, world);
@@ -209,22 +209,22 @@ async function timeLines(
 }
 
 /**
- * Returns the syntax errors in the keys file. An unreadable keys file is left to `checkHost`, which
- * reports it at the line of cluster.toml that names the file.
+ * Returns the syntax errors in the keys file. An unreadable keys file is left to
+ * `checkConfigAgainstHost`, which reports it at the line of cluster.toml that names the file.
  */
-async function keyProblems(keysFile: string, world: World): Promise<readonly Problem[]> {
+async function keyProblems(keysFile: string, world: World): Promise<readonly ConfigProblem[]> {
   const text = await world.readFile(keysFile);
   return text.ok ? parseKeysFile(text.value, keysFile).problems : [];
 }
 
-const hasFailed = (problems: readonly Problem[], given: ParsedArgs): boolean =>
+const hasFailed = (problems: readonly ConfigProblem[], given: ParsedArgs): boolean =>
   problems.some(({ severity }) => severity === "error" || given.flags.has("strict"));
 
 function verdict(
   file: string,
   config: ClusterConfig | null,
   node: NodeName | null,
-  problems: readonly Problem[],
+  problems: readonly ConfigProblem[],
 ): string {
   const [errors, warnings] = (["error", "warning"] as const).map((severity) =>
     problems.reduce((sum, one) => sum + (one.severity === severity ? one.count ?? 1 : 0), 0)
@@ -292,7 +292,7 @@ const HEARTBEAT_LINES: readonly string[] = [
   "  authenticate), not encrypted. An eavesdropper can read node names and resource locations.",
 ];
 
-const WIDTH = Math.max(...FAULTS.map((fault) => FAULT_DESCRIPTIONS[fault].length)) + 2;
+const WIDTH = Math.max(...FAULT_KINDS.map((fault) => FAULT_DESCRIPTIONS[fault].length)) + 2;
 
 function linesOf(promise: Guarantee): readonly string[] {
   const { fault, provided, because, strengthen } = promise;

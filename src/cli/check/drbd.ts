@@ -1,5 +1,5 @@
 /** Warns if DRBD cannot report an outdated replica to hb, which could then promote that replica. */
-import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import {
   drbdHandlerToolsProblem,
   type DrbdOptions,
@@ -24,11 +24,11 @@ export async function checkDrbd(
   node: NodeName,
   file: string,
   host: Host,
-): Promise<readonly Problem[]> {
+): Promise<readonly ConfigProblem[]> {
   if (config === null || config.nodes.some(({ name, witness }) => name === node && witness)) {
     return [];
   }
-  const problems: Problem[] = [];
+  const problems: ConfigProblem[] = [];
   for (const [index, resource] of config.resources.entries()) {
     const drbd = drbdResourceOf(resource);
     if (drbd === null) continue;

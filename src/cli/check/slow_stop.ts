@@ -4,7 +4,7 @@
  * cause an outage that lasts until the unit's stop timeout.
  */
 import { parseSystemdUnitProperties, parseTimespan } from "../../engine/executor/mod.ts";
-import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
@@ -67,11 +67,11 @@ export async function findSlowStoppingServices(
   return found;
 }
 
-export function slowStopWarning(
+export function warningForSlowStoppingService(
   { resource, unit, wait }: SlowStoppingService,
   { config, locate }: ParsedConfig,
   file: string,
-): Problem {
+): ConfigProblem {
   const message = `Slow stop: ${unit} ${wait} and refuses new clients meanwhile, so a move can ` +
     `cause an outage. Set KillSignal=SIGTERM or TimeoutStopSec=5 with systemctl edit ${unit}, ` +
     "or set overlap = true if the service may run on two nodes";

@@ -2,7 +2,7 @@
  * Warns if a node of the running cluster still uses an earlier two-node configuration. Until that
  * node has the new configuration, the split-brain guarantees that `hb check` prints do not hold.
  */
-import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import { isTwoNodeCluster } from "../../model/mod.ts";
 import { outdatedTwoNodePeerWarning } from "../../engine/node/mod.ts";
 import type { ParsedArgs } from "../command.ts";
@@ -14,7 +14,7 @@ export async function checkStaleTwoNodeConfig(
   file: string,
   given: ParsedArgs,
   world: World,
-): Promise<readonly Problem[]> {
+): Promise<readonly ConfigProblem[]> {
   if (config === null || config.nodes.length < 2 || isTwoNodeCluster(config)) return [];
   // A failed status query is not an error, because `hb check` also runs before the daemon has
   // started.

@@ -1,10 +1,10 @@
 /** Warns of systemd units that hb manages as resources but that systemd also starts at boot. */
-import type { ParsedConfig, Problem } from "../../config/mod.ts";
+import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import { scanSystemdUnits } from "../../daemon/mod.ts";
 import {
   configPartsByName,
   effectiveMeta,
-  NO_OVERRIDES,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
   type ResourceId,
   singleInstanceResources,
@@ -18,13 +18,13 @@ export async function checkUnitsEnabledAtBoot(
   node: NodeName,
   file: string,
   { runTool }: Pick<World, "runTool">,
-): Promise<readonly Problem[]> {
+): Promise<readonly ConfigProblem[]> {
   if (config === null) return [];
   const [watched, parts] = [singleInstanceResources(config, node), configPartsByName(config)];
   const isManaged = (id: ResourceId): boolean => {
     const part = parts.get(id);
     return part !== undefined &&
-      effectiveMeta(part, config.defaults, NO_OVERRIDES).managed !== false;
+      effectiveMeta(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).managed !== false;
   };
   const found = await scanSystemdUnits(config.resources, runTool);
   // Ignore a failed query, because systemd does not run during an image build. The daemon logs such

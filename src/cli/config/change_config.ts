@@ -6,7 +6,7 @@ import {
   changedHealthChecks,
   type ConfigEdit,
   formatProblem,
-  hashOfText,
+  hashOfConfigText,
   parseConfig,
 } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
@@ -19,16 +19,16 @@ import {
 import { joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { findNewAgentWarnings } from "../check/agent_warnings.ts";
 import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
-import { checkAgainstBaseline, RUNNING_CONFIG_ARGUMENT } from "../check/against.ts";
+import { AGAINST_RUNNING_KEYWORD, checkConfigChangeSafety } from "../check/against.ts";
 import {
   printHealthCheckTestResults,
   printUntriedChecksWarning,
-  warnOfUntriedHealthChecks,
+  warnOfUntestedHealthChecks,
 } from "./check_trials.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { commitConfigChange, type ConfigCommitResult } from "./commit_change.ts";
 import { fetchConfigText, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
-import { CHECK_MODE_OPTION, ExitCode } from "../exit_code.ts";
+import { CHECK_FOR_CHANGES_OPTION, ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "./fence_guard.ts";
 import { formatElapsed } from "../format.ts";
 import type { World } from "../world.ts";
@@ -41,7 +41,7 @@ export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {
 
 export const CONFIG_CHANGE_OPTIONS: readonly CommandOption[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
-  CHECK_MODE_OPTION,
+  CHECK_FOR_CHANGES_OPTION,
   ...WAIT_OPTIONS.filter(({ name }) => name !== "no-wait"),
 ];
 
@@ -100,7 +100,7 @@ export async function changeConfig(
   const { what, force = false, withoutQuorum = false } = change;
   const timeout = parseTimeoutOption(given, world);
   if (timeout === null) return ExitCode.usage;
-  const id = hashOfText(world.randomBytes(16).join());
+  const id = hashOfConfigText(world.randomBytes(16).join());
   const login = world.environment("SUDO_USER") || null;
   const forceChecks = !force && (change.forceChecks ?? given.flags.has("force"));
   let edited: Prepared & { readonly base: string } | undefined;
@@ -108,7 +108,7 @@ export async function changeConfig(
   for (;;) {
     const before = await fetchConfigText(given, world, "loaded");
     if (!before.ok) return printCommandFailure(before.problem, world);
-    const base = hashOfText(before.value);
+    const base = hashOfConfigText(before.value);
     if (edited?.base !== base) {
       if (edited !== undefined) {
         // Do not retry a whole-file replacement, because it would silently undo the concurrent
@@ -139,7 +139,7 @@ export async function changeConfig(
       const { trials = [] } = result;
       printHealthCheckTestResults(trials, world);
       if (["active", "committed", "validated"].includes(result.kind)) {
-        warnOfUntriedHealthChecks(checks, trials, document, world);
+        warnOfUntestedHealthChecks(checks, trials, document, world);
       }
       if (previewStatus !== undefined) {
         return reportDryRun(what, result, checks, world) ?? previewStatus;
@@ -200,9 +200,9 @@ async function prepare(
     world,
   );
   warnings.forEach((problem) => world.printError(formatProblem(problem)));
-  const compared = await checkAgainstBaseline(
+  const compared = await checkConfigChangeSafety(
     config,
-    RUNNING_CONFIG_ARGUMENT,
+    AGAINST_RUNNING_KEYWORD,
     given,
     world,
     withoutQuorum,

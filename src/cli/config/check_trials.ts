@@ -6,11 +6,11 @@ import type { ChangedHealthCheck } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
   describeProposedHealthCheckResult,
-  type NodeCheckTrials,
+  type NodeHealthCheckTestResults,
   type ProposedHealthCheckResult,
 } from "../../engine/node/mod.ts";
-import { joinAbbreviated, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
-import { nodesRunningTarget, resolveTarget } from "../target.ts";
+import { formatAbbreviatedList, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
+import { nodesRunningTarget, resolveCommandTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
 const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>, string>> = {
@@ -26,7 +26,7 @@ const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>,
  * omitted, because the error message reports them.
  */
 export function printHealthCheckTestResults(
-  trials: readonly NodeCheckTrials[],
+  trials: readonly NodeHealthCheckTestResults[],
   world: World,
 ): void {
   for (const { node, results, omitted } of trials) {
@@ -44,9 +44,9 @@ export function printHealthCheckTestResults(
  * Warns of each new or changed health check that no node could test before the configuration
  * change. Either the resource is not running, or a node has an older hb.
  */
-export function warnOfUntriedHealthChecks(
+export function warnOfUntestedHealthChecks(
   changed: readonly ChangedHealthCheck[],
-  trials: readonly NodeCheckTrials[],
+  trials: readonly NodeHealthCheckTestResults[],
   document: StatusDocument,
   world: World,
 ): void {
@@ -54,7 +54,7 @@ export function warnOfUntriedHealthChecks(
   const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
   const isComplete = trials.every(({ omitted }) => omitted === 0);
   const reasonFor = ({ resource, check: { role } }: ChangedHealthCheck): string | null => {
-    const target = resolveTarget(resource, document);
+    const target = resolveCommandTarget(resource, document);
     const running = target === null ? [] : nodesRunningTarget(target, document);
     const skipping = older.filter((node) => running.includes(node) || node === document.madeBy);
     if (skipping.length > 0) return `an older hb runs on ${joinWithAnd(skipping)}`;
@@ -71,6 +71,6 @@ export function printUntriedChecksWarning(
   reason: string,
   world: World,
 ): void {
-  const names = joinAbbreviated(checks.map(({ resource }) => resource));
+  const names = formatAbbreviatedList(checks.map(({ resource }) => resource));
   world.printError(`Warning: the new health check of ${names} was not tried: ${reason}`);
 }

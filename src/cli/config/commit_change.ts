@@ -1,6 +1,10 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
-import { jsonBytes, MAX_REQUEST_BYTES, type Millis, type NodeName } from "../../model/mod.ts";
-import type { ConfigChangeRequest, NodeCheckTrials, Snapshot } from "../../engine/node/mod.ts";
+import { jsonByteLength, MAX_REQUEST_BYTES, type Millis, type NodeName } from "../../model/mod.ts";
+import type {
+  ConfigChangeRequest,
+  NodeHealthCheckTestResults,
+  Snapshot,
+} from "../../engine/node/mod.ts";
 import {
   CHANGE_CONFIG_URL_PATH,
   isKnownToRunNoResources,
@@ -12,7 +16,9 @@ import type { World } from "../world.ts";
 
 const POLL: Millis = 25;
 
-export type ConfigCommitResult = Outcome & { readonly trials?: readonly NodeCheckTrials[] };
+export type ConfigCommitResult = Outcome & {
+  readonly trials?: readonly NodeHealthCheckTestResults[];
+};
 
 type Outcome =
   | {
@@ -48,7 +54,7 @@ export async function commitConfigChange(
   given: ParsedArgs,
   world: World,
 ): Promise<ConfigCommitResult> {
-  if (jsonBytes(request) > MAX_REQUEST_BYTES) {
+  if (jsonByteLength(request) > MAX_REQUEST_BYTES) {
     const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
       "run: systemctl reload hb";
     return { kind: "refused", why };

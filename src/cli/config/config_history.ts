@@ -16,12 +16,12 @@ import {
 import { formatEventTime } from "../inspect/event_file.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { formatColumns } from "../help/help.ts";
+import { formatAlignedTable } from "../help/help.ts";
 import {
   type ConfigHistory,
   fetchConfigHistory,
   fetchRevision,
-  isRevisionLabel,
+  isConfigRevisionLabel,
   MISSING_REVISION_HINT,
   missingRevisionRanges,
 } from "./revisions.ts";
@@ -67,7 +67,7 @@ function historyLines(history: ConfigHistory): readonly string[] {
     from === to ? from : `${from}-${to}`
   );
   return [
-    ...formatColumns([["REV", "TIME", "USER", "NODE", "CHANGE"], ...rows]).map((row) =>
+    ...formatAlignedTable([["REV", "TIME", "USER", "NODE", "CHANGE"], ...rows]).map((row) =>
       row.trimStart()
     ),
     ...missing.length === 0
@@ -95,7 +95,7 @@ export const configDiffCommand: Command = {
   run: async (given, world) => {
     const { operands } = given;
     const invalid = operands.find((word) =>
-      !isRevisionLabel(word) && word !== "active" && word !== "file"
+      !isConfigRevisionLabel(word) && word !== "active" && word !== "file"
     );
     if (invalid !== undefined) {
       return printUsageError(
@@ -147,7 +147,7 @@ export const configRollbackCommand: Command = {
   options: [FORCE_HEALTH_CHECKS_OPTION, ...CONFIG_CHANGE_OPTIONS],
   run: async (given, world) => {
     const [typed] = given.operands;
-    if (typed !== undefined && !isRevisionLabel(typed)) {
+    if (typed !== undefined && !isConfigRevisionLabel(typed)) {
       return printUsageError(
         "config rollback",
         `expected a revision number, not "${typed}"`,

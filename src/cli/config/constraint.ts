@@ -3,10 +3,10 @@ import {
   addConfigObject,
   composeTomlEdits,
   CONSTRAINT_KINDS,
-  isConstraint,
+  isConstraintObject,
   listConfigObjects,
   removeConfigObjects,
-  setValueFromInput,
+  setConfigValueFromText,
   tomlValue,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
@@ -20,7 +20,7 @@ import {
 } from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { formatColumns } from "../help/help.ts";
+import { formatAlignedTable } from "../help/help.ts";
 
 /**
  * Describes the two command-line operands of each kind of constraint. An entry lists the TOML key
@@ -60,7 +60,7 @@ function prepareConstraint(given: ParsedArgs): PreparedConfigEdit {
   };
   const edits = [
     addConfigObject(kind, table),
-    score === null ? ok : setValueFromInput([kind, name, "score"], score),
+    score === null ? ok : setConfigValueFromText([kind, name, "score"], score),
   ];
   return appendSetOptionEdits(composeTomlEdits(edits), kind, name, given);
 }
@@ -111,7 +111,7 @@ export const constraintListCommand: Command = {
   run: async (given, world) => {
     const text = await fetchConfigText(given, world);
     if (!text.ok) return printCommandFailure(text.problem, world);
-    const constraints = listConfigObjects(text.value).filter(isConstraint)
+    const constraints = listConfigObjects(text.value).filter(isConstraintObject)
       .map(({ kind, name, table: { name: _, ...settings } }) => ({ name, kind, settings }));
     const rows = constraints.map(({ name, kind, settings }) => [
       name,
@@ -121,7 +121,7 @@ export const constraintListCommand: Command = {
     if (given.flags.has("json")) world.print(jsonLines({ constraints }));
     else if (rows.length === 0) world.print("No constraints are configured");
     else {world.print(
-        formatColumns([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()),
+        formatAlignedTable([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()),
       );}
     return ExitCode.done;
   },

@@ -1,7 +1,7 @@
 /** `hb convert`: converts a Heartbeat, Pacemaker or keepalived configuration to cluster.toml. */
 import {
-  agentsInScripts,
-  type ConversionRemark,
+  agentNamesInPcsScripts,
+  type ConversionDiagnostic,
   type ConversionResult,
   convertConfigFiles,
   convertibleFileNames,
@@ -41,7 +41,7 @@ export const convertCommand: Command = {
       world.printError(files.problem);
       return ExitCode.couldNot;
     }
-    const agents = await resolvePcsAgents(agentsInScripts(files.value), world);
+    const agents = await resolvePcsAgents(agentNamesInPcsScripts(files.value), world);
     const made = convertConfigFiles(files.value, world.randomBytes, world.hostFacts(""), agents);
     const directory = given.values.get("output");
     if (made.config === "") {
@@ -105,7 +105,7 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1)
 
 const FATE_LABELS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 
-function formatRemark({ statement, fate, text }: ConversionRemark): string {
+function formatRemark({ statement, fate, text }: ConversionDiagnostic): string {
   const { file, line, column } = statement;
   const word = fate === "needless" ? "not needed" : FATE_LABELS[fate];
   return `${file}:${line}:${column}: ${word}: ${statement.text}: ${text}`;

@@ -3,8 +3,8 @@ import {
   addConfigObject,
   composeTomlEdits,
   type ConfigEdit,
-  type ObjectKind,
-  setValueFromInput,
+  type ConfigObjectKind,
+  setConfigValueFromText,
   type TomlTable,
 } from "../../config/mod.ts";
 import { ok, parseNameValuePairs, refuse, type Result } from "../../base/mod.ts";
@@ -71,7 +71,7 @@ function readKeyValues(
  */
 export function appendSetOptionEdits(
   edit: ConfigEdit,
-  kind: ObjectKind,
+  kind: ConfigObjectKind,
   name: string,
   given: ParsedArgs,
 ): PreparedConfigEdit {
@@ -79,7 +79,7 @@ export function appendSetOptionEdits(
   if (!pairs.ok) return pairs;
   if (pairs.value.has("name")) return refuse("--set cannot change the name");
   const settings = [...pairs.value].map(([key, value]) =>
-    setValueFromInput([kind, name, ...key.split(".")], value)
+    setConfigValueFromText([kind, name, ...key.split(".")], value)
   );
   return ok(composeTomlEdits([edit, ...settings]));
 }
@@ -88,7 +88,7 @@ export function appendSetOptionEdits(
  * Builds the edit of cluster.toml that adds a resource or fence device, from the operands NAME
  * AGENT [PARAM=VALUE…].
  */
-export function prepareAddResourceOrFenceDevice(
+export function buildAddResourceOrFenceEdit(
   kind: "resource" | "fence",
   given: ParsedArgs,
 ): PreparedConfigEdit {

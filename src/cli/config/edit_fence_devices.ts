@@ -3,9 +3,9 @@ import { removeConfigObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
 import {
+  buildAddResourceOrFenceEdit,
   defineEditCommand,
   keyValueSetOption,
-  prepareAddResourceOrFenceDevice,
 } from "./edit_command.ts";
 
 export const fenceAddCommand: Command = defineEditCommand({
@@ -28,7 +28,7 @@ export const fenceAddCommand: Command = defineEditCommand({
     },
   ],
   options: [keyValueSetOption("fence")],
-  prepare: (given) => prepareAddResourceOrFenceDevice("fence", given),
+  prepare: (given) => buildAddResourceOrFenceEdit("fence", given),
 });
 
 export const fenceRemoveCommand: Command = defineEditCommand({

@@ -1,11 +1,11 @@
 /** `hb resource`, `hb group` and `hb clone`: add and remove these objects in cluster.toml. */
 import {
-  addClone,
+  addCloneToConfig,
   addToGroup,
   composeTomlEdits,
   type ConfigEdit,
   dissolveGroupOrClone,
-  removeClone,
+  removeCloneFromConfig,
   removeConfigObjects,
   removeFromGroup,
 } from "../../config/mod.ts";
@@ -14,9 +14,9 @@ import { FORCE_HEALTH_CHECKS_OPTION } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import {
   appendSetOptionEdits,
+  buildAddResourceOrFenceEdit,
   defineEditCommand,
   keyValueSetOption,
-  prepareAddResourceOrFenceDevice,
   type PreparedConfigEdit,
 } from "./edit_command.ts";
 
@@ -39,7 +39,7 @@ function joinGroup(
 }
 
 const cloneOf = (of: string, name: string, { flags }: ParsedArgs): ConfigEdit =>
-  addClone(name, of, flags.has("promotable") ? { promotable: true } : {});
+  addCloneToConfig(name, of, flags.has("promotable") ? { promotable: true } : {});
 
 /** Puts a new resource into the group or clone that the options request. */
 function addToParent(name: string, given: ParsedArgs): PreparedConfigEdit {
@@ -78,7 +78,7 @@ export const resourceAddCommand: Command = defineEditCommand({
     PROMOTABLE,
   ],
   prepare: (given) => {
-    const resource = prepareAddResourceOrFenceDevice("resource", given);
+    const resource = buildAddResourceOrFenceEdit("resource", given);
     if (!resource.ok) return resource;
     const parent = addToParent(given.operands[0] ?? "", given);
     return parent.ok ? ok(composeTomlEdits([resource.value, parent.value])) : parent;
@@ -162,5 +162,5 @@ export const cloneRemoveCommand: Command = defineEditCommand({
     "resource or group. hb removes those that depend on promotion.",
   examples: [{ args: "nginx-clone", purpose: "Run nginx on one node again" }],
   options: [FORCE_HEALTH_CHECKS_OPTION],
-  prepare: ({ operands: [name = ""] }) => ok(removeClone(name)),
+  prepare: ({ operands: [name = ""] }) => ok(removeCloneFromConfig(name)),
 });

@@ -1,9 +1,9 @@
 /** Queries the daemon's configuration history and resolves the REV operands of `hb config`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
-  type RevisionListEntry,
-  type RevisionListing,
-  REVISIONS_PATH,
+  CONFIG_REVISIONS_URL_PATH,
+  type ConfigRevisionListEntry,
+  type ConfigRevisionListing,
 } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { type CommandFailure, fetchDaemonJson } from "../daemon_client.ts";
@@ -14,7 +14,7 @@ import type { World } from "../world.ts";
 export const MISSING_REVISION_HINT =
   "A node stores only the recent revisions that it loaded; try another node";
 
-export interface LabelledRevision extends RevisionListEntry {
+export interface LabelledRevision extends ConfigRevisionListEntry {
   /** The name of the revision on the command line: its number, or NUMBER.ID if it is superseded. */
   readonly label: string;
   /**
@@ -24,7 +24,7 @@ export interface LabelledRevision extends RevisionListEntry {
   readonly superseded: boolean;
 }
 
-export interface ConfigHistory extends RevisionListing {
+export interface ConfigHistory extends ConfigRevisionListing {
   readonly entries: readonly LabelledRevision[];
 }
 
@@ -33,9 +33,9 @@ export async function fetchConfigHistory(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<ConfigHistory, CommandFailure>> {
-  const listing = await fetchDaemonJson<RevisionListing>(
+  const listing = await fetchDaemonJson<ConfigRevisionListing>(
     "read the configuration history",
-    REVISIONS_PATH,
+    CONFIG_REVISIONS_URL_PATH,
     given,
     world,
   );
@@ -50,8 +50,8 @@ export async function fetchConfigHistory(
  * Labels each revision, and marks those that are not ancestors of the latest revision as
  * superseded.
  */
-function labelled(entries: readonly RevisionListEntry[]): readonly LabelledRevision[] {
-  let child: RevisionListEntry["revision"] | null = null;
+function labelled(entries: readonly ConfigRevisionListEntry[]): readonly LabelledRevision[] {
+  let child: ConfigRevisionListEntry["revision"] | null = null;
   return entries.toReversed().map((entry): LabelledRevision => {
     const { number, digest } = entry.revision;
     const superseded = child !== null && (number >= child.number ||
@@ -72,7 +72,7 @@ export function missingRevisionRanges(
     .filter(({ from, to }) => from <= to);
 }
 
-export const isRevisionLabel = (operand: string): boolean => /^\d+(\.\d+)?$/.test(operand);
+export const isConfigRevisionLabel = (operand: string): boolean => /^\d+(\.\d+)?$/.test(operand);
 
 export async function fetchRevision(
   label: string,
@@ -91,7 +91,7 @@ export async function fetchRevision(
   }
   const stored = await fetchDaemonJson<{ readonly text: string }>(
     `read ${name}`,
-    `${REVISIONS_PATH}/${entry.id}`,
+    `${CONFIG_REVISIONS_URL_PATH}/${entry.id}`,
     given,
     world,
   );

@@ -1,9 +1,9 @@
 /** `hb acknowledge`: clears the warning about a past split brain. */
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
-  defineRunFromClusterStatus,
-  PROGRESS_NOT_PROPAGATED,
+  defineStatusBasedCommandRunner,
   WAIT_OPTIONS,
+  WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 
@@ -17,7 +17,7 @@ export const acknowledgeCommand: Command = {
     "the warnings of all resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
   options: WAIT_OPTIONS,
-  run: defineRunFromClusterStatus(({ operands: [resource = null] }, before) => {
+  run: defineStatusBasedCommandRunner(({ operands: [resource = null] }, before) => {
     const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
       splitBrains.filter(({ unit }) => unit === (resource ?? unit))
         .map(({ unit }) => unit ?? "further resources");
@@ -31,7 +31,7 @@ export const acknowledgeCommand: Command = {
       body: { resource },
       asked: "acknowledgement requested",
       judge: (document) =>
-        pending(document).length === 0 ? { kind: "done", text } : PROGRESS_NOT_PROPAGATED,
+        pending(document).length === 0 ? { kind: "done", text } : WAITING_FOR_REQUEST_PROPAGATION,
     };
   }),
 };

@@ -2,7 +2,7 @@
 import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
-import { confirmQuorum } from "./await_effect.ts";
+import { askDaemonToConfirmQuorum } from "./await_effect.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import {
   type CommandFailure,
@@ -12,7 +12,7 @@ import {
   printCommandFailure,
 } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
-import { formatColumns } from "../help/help.ts";
+import { formatAlignedTable } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 type Kind = "permanent" | "transient" | "utilization";
@@ -79,7 +79,7 @@ async function checkReachable(
   const name = nodeOf(node, document.value)?.name;
   if (name === undefined || name === snapshot.node) return ok(null);
   return upNodeNames(snapshot).has(name)
-    ? await confirmQuorum({ what }, document.value, given, world)
+    ? await askDaemonToConfirmQuorum({ what }, document.value, given, world)
     : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
 }
 
@@ -108,7 +108,7 @@ function showAll({ attributes }: NodeView, world: World): ExitCode {
   const rows = kinds.flatMap((kind) =>
     Object.entries(attributes[kind]).map(([name, value]) => [name, value, kind])
   );
-  for (const line of formatColumns(rows)) world.print(line.trimEnd());
+  for (const line of formatAlignedTable(rows)) world.print(line.trimEnd());
   return ExitCode.done;
 }
 

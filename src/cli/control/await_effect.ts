@@ -2,7 +2,7 @@
  * Sends a control request to the daemon, polls the status until the request takes effect, and
  * prints the outcome.
  */
-import { parseTime } from "../../config/mod.ts";
+import { parseDurationMillis } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, nodesLackingFeature } from "../../model/mod.ts";
 import type { ResourceView } from "../../engine/node/mod.ts";
@@ -20,7 +20,7 @@ import {
   postToDaemon,
   printCommandFailure,
 } from "../daemon_client.ts";
-import { describeHealthCheck } from "./check_outcome.ts";
+import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
@@ -60,11 +60,11 @@ export type RequestProgress =
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
-export const PROGRESS_NOT_PROPAGATED: RequestProgress = {
+export const WAITING_FOR_REQUEST_PROPAGATION: RequestProgress = {
   kind: "waiting",
   what: "the request has not propagated yet",
 };
-export const PROGRESS_TARGET_REMOVED: RequestProgress = {
+export const FAILED_BECAUSE_RESOURCE_REMOVED: RequestProgress = {
   kind: "failed",
   text: "it is no longer in the configuration",
 };
@@ -91,7 +91,9 @@ export function waitingIfResourceStateUnknown(
  * n1". The command then has nothing to wait for.
  */
 interface Conclusion
-  extends Pick<AwaitedRequest, "what">, Partial<Pick<AwaitedRequest, "path" | "body">> {
+  extends
+    Pick<ControlRequestToAwait, "what">,
+    Partial<Pick<ControlRequestToAwait, "path" | "body">> {
   readonly code: ExitCode;
   readonly text: string;
 }
@@ -100,7 +102,7 @@ interface Conclusion
  * Asks the local daemon to confirm that a quorum of nodes responds. The check is skipped for an
  * older daemon and in Heartbeat 3 mode, which do not support it.
  */
-export async function confirmQuorum(
+export async function askDaemonToConfirmQuorum(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
   { snapshot }: StatusDocument,
   given: ParsedArgs,
@@ -122,14 +124,14 @@ export async function printResultIfQuorate(
   world: World,
 ): Promise<ExitCode> {
   const { code, text } = conclusion;
-  const confirmed = await confirmQuorum(conclusion, document, given, world);
+  const confirmed = await askDaemonToConfirmQuorum(conclusion, document, given, world);
   if (!confirmed.ok) return printCommandFailure(confirmed.problem, world);
   if (code !== ExitCode.done) return printCommandFailure({ code, text }, world);
   world.print(text);
   return code;
 }
 
-export interface AwaitedRequest {
+export interface ControlRequestToAwait {
   /** The request as a phrase for error messages, e.g. `move web`. */
   readonly what: string;
   readonly path: string;
@@ -174,12 +176,12 @@ export const buildResourceControlRequest = (name: string, verb: string) => ({
  * - a result to print (`Conclusion`), if there is nothing to wait for;
  * - an exit status, if it has already printed its own message.
  */
-export const defineRunFromClusterStatus = (
+export const defineStatusBasedCommandRunner = (
   requestOf: (
     given: ParsedArgs,
     before: StatusDocument,
     world: World,
-  ) => AwaitedRequest | Conclusion | ExitCode,
+  ) => ControlRequestToAwait | Conclusion | ExitCode,
 ): (given: ParsedArgs, world: World) => Promise<number> =>
 async (given, world) => {
   const before = await fetchDaemonStatus(given, world);
@@ -194,7 +196,7 @@ async (given, world) => {
 /** Parses --timeout. Prints an error and returns null if the value is invalid. */
 export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | null {
   const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
-  const bound = parseTime(typed);
+  const bound = parseDurationMillis(typed);
   if (bound === null) {
     world.printError(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
   }
@@ -203,7 +205,7 @@ export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | nu
 
 /** Sends a request to the daemon and, unless --no-wait is set, waits for its effect. */
 export async function requestAndWait(
-  order: AwaitedRequest,
+  order: ControlRequestToAwait,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
@@ -220,7 +222,7 @@ export async function requestAndWait(
 }
 
 async function awaitEffect(
-  order: AwaitedRequest,
+  order: ControlRequestToAwait,
   start: Millis,
   bound: Millis,
   given: ParsedArgs,
@@ -233,7 +235,7 @@ async function awaitEffect(
     const { affects = [], needsChecks = false } = order;
     const effect = progressOf(order, document.value);
     const pendingCheck = effect.kind === "done" && needsChecks
-      ? describeHealthCheck("pending", affects, document.value)
+      ? describeFirstHealthCheckInState("pending", affects, document.value)
       : null;
     const progress: RequestProgress = pendingCheck === null
       ? effect
@@ -242,7 +244,7 @@ async function awaitEffect(
     if (progress.kind === "done") {
       const text = `${progress.text} after ${formatElapsed(passed)}`;
       world.print([text, ...progress.more ?? []].join("; "));
-      const failing = describeHealthCheck("failing", affects, document.value);
+      const failing = describeFirstHealthCheckInState("failing", affects, document.value);
       if (failing !== null) world.printError(`Warning: ${failing}`);
       return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
     }
@@ -290,7 +292,7 @@ async function isIdle(
  * be the cause.
  */
 function explainIdle(
-  { what, affects = [], isOneShot }: AwaitedRequest,
+  { what, affects = [], isOneShot }: ControlRequestToAwait,
   obstacle: string,
   { snapshot }: StatusDocument,
 ): readonly string[] {
@@ -313,7 +315,10 @@ function explainIdle(
  * cannot show whether a cluster-wide request succeeded. Such a request then counts as still
  * waiting.
  */
-function progressOf({ judge, isLocal }: AwaitedRequest, document: StatusDocument): RequestProgress {
+function progressOf(
+  { judge, isLocal }: ControlRequestToAwait,
+  document: StatusDocument,
+): RequestProgress {
   const isolated = describeMissingQuorum(document.snapshot);
   if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
   const progress = judge(document);

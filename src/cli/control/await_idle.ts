@@ -2,8 +2,8 @@
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
-import { describePendingWork } from "./pending_work.ts";
-import { nodesRunningTarget, resolveTarget } from "../target.ts";
+import { describeFirstPendingOperation } from "./pending_work.ts";
+import { nodesRunningTarget, resolveCommandTarget } from "../target.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 200;
@@ -12,7 +12,7 @@ const POLL: Millis = 200;
  * Waits until the cluster is idle. Returns an error message, or null on success. If `started` names
  * a resource, that resource must then be running, unless its target role is stopped.
  */
-export async function awaitIdle(
+export async function waitUntilClusterIsIdle(
   timeout: Millis,
   started: string | undefined,
   given: ParsedArgs,
@@ -24,9 +24,9 @@ export async function awaitIdle(
     const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return status.problem.text;
     const document = status.value;
-    const pending = describePendingWork({ document, state: picture.value });
+    const pending = describeFirstPendingOperation({ document, state: picture.value });
     if (pending === null) {
-      const target = started === undefined ? null : resolveTarget(started, document);
+      const target = started === undefined ? null : resolveCommandTarget(started, document);
       const isDown = target !== null && nodesRunningTarget(target, document).length === 0 &&
         [target.unit, ...target.resources].every(({ targetRole }) => targetRole !== "stopped");
       return isDown ? `${started} is not running on any node; see hb explain ${started}` : null;

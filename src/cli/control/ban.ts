@@ -2,24 +2,24 @@
 import { ok, refuse } from "../../base/mod.ts";
 import {
   describeBan,
-  explainBansUnsupported,
+  explainWhyBansAreUnsupported,
   type NodeName,
   nodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
 import {
-  bansOf,
+  bansIncludingMembersOf,
+  chooseDefaultNodeToBan,
   describeAllNodesBanned,
   describeBanWithClearCommand,
   firstActiveNodeOf,
-  nodeToBan,
   possiblyActiveNodesOf,
   promotedNodesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import {
-  defineRunFromClusterStatus,
-  PROGRESS_TARGET_REMOVED,
+  defineStatusBasedCommandRunner,
+  FAILED_BECAUSE_RESOURCE_REMOVED,
   requestAndWait,
   type RequestProgress,
   WAIT_OPTIONS,
@@ -29,13 +29,13 @@ import type { Command } from "../command.ts";
 import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
-import { describeNewLocation } from "../format.ts";
+import { describeNewResourceLocation } from "../format.ts";
 import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import {
   describeFailedStop,
+  explainWhyUnmanaged,
   operationsInProgress,
-  resolveTarget,
-  unmanagedReason,
+  resolveCommandTarget,
 } from "../target.ts";
 
 export const banCommand: Command = {
@@ -56,7 +56,7 @@ export const banCommand: Command = {
     FORCE_MOVE_OPTION,
     ...WAIT_OPTIONS,
   ],
-  run: defineRunFromClusterStatus((given, before, world) => {
+  run: defineStatusBasedCommandRunner((given, before, world) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
     const lasts = parseForOption(given);
@@ -67,12 +67,12 @@ export const banCommand: Command = {
     // without an explanation. The peers are not checked, because an older daemon does not report
     // their features.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
-    const unsupported = explainBansUnsupported(local);
+    const unsupported = explainWhyBansAreUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);
-    const unit = resolveTarget(name, before)?.unit;
+    const unit = resolveCommandTarget(name, before)?.unit;
     const current = unit === undefined
       ? refuse(`there is no resource, group or clone ${name}`)
-      : nodeToBan(unit, before.snapshot);
+      : chooseDefaultNodeToBan(unit, before.snapshot);
     const chosen = named === undefined ? current : ok(nodeName(named));
     if (!chosen.ok) return cannot(chosen.problem);
     const node = chosen.value;
@@ -123,8 +123,8 @@ export const clearBansCommand: Command = {
       body: { resource: name, node, promoted, id },
       asked: `cleared ${what}`,
       judge: (document: StatusDocument): RequestProgress => {
-        const unit = resolveTarget(stripInstanceSuffix(name), document)?.unit;
-        const left = unit === undefined ? [] : bansOf(unit, document.snapshot);
+        const unit = resolveCommandTarget(stripInstanceSuffix(name), document)?.unit;
+        const left = unit === undefined ? [] : bansIncludingMembersOf(unit, document.snapshot);
         const more = left.map((one) => `a ban remains: ${describeBanWithClearCommand(one)}`);
         return { kind: "done", text: `cleared ${what}`, more };
       },
@@ -146,10 +146,10 @@ function judgeBan(
   document: StatusDocument,
 ): RequestProgress {
   const { snapshot } = document;
-  const target = resolveTarget(name, document);
-  if (target === null) return PROGRESS_TARGET_REMOVED;
+  const target = resolveCommandTarget(name, document);
+  if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   const { unit, resources } = target;
-  if (!bansOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
+  if (!bansIncludingMembersOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
     return { kind: "failed", text: "the ban has already expired or been lifted" };
   }
   const done = (...more: readonly string[]): RequestProgress => ({
@@ -161,7 +161,7 @@ function judgeBan(
     ],
   });
   if ((promoted ? promotedNodesOf : possiblyActiveNodesOf)(target, snapshot).includes(node)) {
-    const unmanaged = unmanagedReason(target, document);
+    const unmanaged = explainWhyUnmanaged(target, document);
     if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
     const stuck = snapshot.fencing.enabled ? null : describeFailedStop(target);
     return stuck === null
@@ -172,7 +172,7 @@ function judgeBan(
   if (unknown !== null) return unknown;
   if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
   const holder = firstActiveNodeOf(unit, snapshot);
-  if (holder !== null) return done(describeNewLocation(unit, holder));
+  if (holder !== null) return done(describeNewResourceLocation(unit, holder));
   const [busy] = operationsInProgress(unit.resources, document);
   return busy === undefined && unit.blocked !== null
     ? done(`no other node has taken over: ${unit.blocked}`)

@@ -2,22 +2,22 @@
  * Describes the pending or failing health checks of the resources that a command has started or
  * moved.
  */
-import type { CheckStatus } from "../../model/mod.ts";
+import type { HealthCheckStatus } from "../../model/mod.ts";
 import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
-import { resolveTarget } from "../target.ts";
+import { resolveCommandTarget } from "../target.ts";
 
 /**
  * Describes the first health check of the named resources and units that is in the state `wanted`.
  * Returns null if there is none.
  */
-export function describeHealthCheck(
-  wanted: Extract<CheckStatus["state"], "pending" | "failing">,
+export function describeFirstHealthCheckInState(
+  wanted: Extract<HealthCheckStatus["state"], "pending" | "failing">,
   names: readonly string[],
   document: StatusDocument,
 ): string | null {
   const up = upNodeNames(document.snapshot);
   const verb = wanted === "failing" ? "fails" : "has not passed yet";
-  const resources = names.flatMap((name) => resolveTarget(name, document)?.resources ?? []);
+  const resources = names.flatMap((name) => resolveCommandTarget(name, document)?.resources ?? []);
   return resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, check }) =>
       up.has(node) && check?.state === wanted

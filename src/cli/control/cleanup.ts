@@ -2,7 +2,11 @@
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import { allReportedResources, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { defineRunFromClusterStatus, type RequestProgress, WAIT_OPTIONS } from "./await_effect.ts";
+import {
+  defineStatusBasedCommandRunner,
+  type RequestProgress,
+  WAIT_OPTIONS,
+} from "./await_effect.ts";
 
 export const cleanupCommand: Command = {
   name: "cleanup",
@@ -16,7 +20,7 @@ export const cleanupCommand: Command = {
     { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
     ...WAIT_OPTIONS,
   ],
-  run: defineRunFromClusterStatus(({ operands: [resource = null], values }, before) => {
+  run: defineStatusBasedCommandRunner(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
     const failed = failuresOf(resource, node, before);
     const forgotten = failed.length === 0

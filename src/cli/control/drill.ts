@@ -16,7 +16,12 @@ import {
   type ServiceEndpoint,
   serviceEndpointOf,
 } from "./client_watch.ts";
-import { type Command, type CommandRegistry, forwardOptions, type ParsedArgs } from "../command.ts";
+import {
+  type Command,
+  type CommandRegistry,
+  formatForwardedOptions,
+  type ParsedArgs,
+} from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import {
   type CommandFailure,
@@ -185,7 +190,7 @@ async function rehearse(
     const unit = snapshot.units.find((one) => one.name === name);
     return unit !== undefined && firstActiveNodeOf(unit, snapshot) !== null;
   };
-  const options = forwardOptions(given, "timeout", "socket");
+  const options = formatForwardedOptions(given, "timeout", "socket");
   const interrupted = Promise.withResolvers<null>();
   let isInterrupted = false;
   const forget = world.onInterrupt(() => {

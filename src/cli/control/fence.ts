@@ -5,20 +5,20 @@
 import * as v from "valibot";
 import { FENCE_ACTION_SCHEMA, type NodeName } from "../../model/mod.ts";
 import { filterFencingByNode, renderFencing } from "../../views/status/mod.ts";
-import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, postToDaemon, printCommandFailure } from "../daemon_client.ts";
 import {
-  defineRunFromClusterStatus,
+  defineStatusBasedCommandRunner,
   parseTimeoutOption,
   requestAndWait,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import {
-  fenceConfirmWarning,
+  formatFenceConfirmWarning,
   hasCallableFenceAgent,
   trackFenceConfirmation,
-  trackFencing,
+  trackFenceRequestProgress,
 } from "./fence_effect.ts";
 import { jsonLines } from "../format.ts";
 import { testFenceDevice } from "./fence_trial.ts";
@@ -59,7 +59,7 @@ export const fenceCommand: Command = {
     {
       name: "config",
       value: "FILE",
-      help: `With test: configuration file (default: ${CONFIG_FILE})`,
+      help: `With test: configuration file (default: ${DEFAULT_CONFIG_PATH})`,
     },
     ...WAIT_OPTIONS,
   ],
@@ -83,7 +83,7 @@ export const fenceCommand: Command = {
       case "test":
         return second === undefined
           ? printUsageError("fence", "test needs the device's name", world)
-          : await testFenceDevice(second, given.values.get("config") ?? CONFIG_FILE, world);
+          : await testFenceDevice(second, given.values.get("config") ?? DEFAULT_CONFIG_PATH, world);
     }
     return second === undefined ? await order(first as NodeName, given, world) : printUsageError(
       "fence",
@@ -120,7 +120,7 @@ async function order(node: NodeName, given: ParsedArgs, world: World): Promise<n
   if (!v.is(FENCE_ACTION_SCHEMA, action)) {
     return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
   }
-  return await defineRunFromClusterStatus((_, before) => {
+  return await defineStatusBasedCommandRunner((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
@@ -136,7 +136,7 @@ async function order(node: NodeName, given: ParsedArgs, world: World): Promise<n
       body: { node, action },
       asked: `fencing requested for ${node} (${action})`,
       isLocal: true,
-      judge: trackFencing(node, action, before),
+      judge: trackFenceRequestProgress(node, action, before),
     };
   })(given, world);
 }
@@ -150,7 +150,7 @@ async function confirm(
   const before = await fetchDaemonStatus(given, world);
   if (!before.ok) return printCommandFailure(before.problem, world);
   if (!given.flags.has("yes")) {
-    world.printError(nodes.flatMap((node) => fenceConfirmWarning(node, before.value)));
+    world.printError(nodes.flatMap((node) => formatFenceConfirmWarning(node, before.value)));
     return ExitCode.usage;
   }
   if (parseTimeoutOption(given, world) === null) return ExitCode.usage;

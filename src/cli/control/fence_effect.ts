@@ -13,9 +13,9 @@ import {
 import type { NodeView } from "../../engine/node/mod.ts";
 import { partlyActiveNodesOf, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import {
-  PROGRESS_NOT_PROPAGATED,
-  PROGRESS_TARGET_REMOVED,
+  FAILED_BECAUSE_RESOURCE_REMOVED,
   type RequestProgress,
+  WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { formatElapsed } from "../format.ts";
 
@@ -35,7 +35,7 @@ const DISPATCH_TIMEOUT: Millis = 3000;
  * Returns a function that tracks a fencing request. The request stays pending until it succeeds or
  * all devices have failed.
  */
-export function trackFencing(
+export function trackFenceRequestProgress(
   node: NodeName,
   action: FenceAction,
   before: StatusDocument,
@@ -50,7 +50,7 @@ export function trackFencing(
     }
     if (news === null) {
       return document.madeAt - before.madeAt < DISPATCH_TIMEOUT
-        ? PROGRESS_NOT_PROPAGATED
+        ? WAITING_FOR_REQUEST_PROPAGATION
         : { kind: "failed", text: whyNotCalled(node, document) };
     }
     if (news.state === "failed") return { kind: "failed", text: describeAttempt(news) };
@@ -94,7 +94,7 @@ function describeAttempt(attempt: FenceAttempt | null): string {
  * The warning for `hb fence confirm` without --yes: the node's last known state and the risk of
  * confirming.
  */
-export function fenceConfirmWarning(node: NodeName, document: StatusDocument): TextLines {
+export function formatFenceConfirmWarning(node: NodeName, document: StatusDocument): TextLines {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   const heardAgo = view?.heardAgo ?? null;
@@ -130,7 +130,7 @@ export const trackFenceConfirmation =
 
 function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgress | null {
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view === undefined) return PROGRESS_TARGET_REMOVED;
+  if (view === undefined) return FAILED_BECAUSE_RESOURCE_REMOVED;
   if (view.because === "heard") {
     return { kind: "failed", text: `${node} is sending heartbeats again` };
   }

@@ -2,7 +2,7 @@
  * `hb fence test`: checks that this host can reach a fence device and that the device knows its
  * target nodes.
  */
-import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import {
   type ClusterConfig,
   type FenceDeviceConfig,
@@ -14,7 +14,7 @@ import { readConfig } from "../config_file.ts";
 import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { hasCallableFenceAgent } from "./fence_effect.ts";
-import { formatColumns } from "../help/help.ts";
+import { formatAlignedTable } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 interface Row {
@@ -47,7 +47,7 @@ export async function testFenceDevice(name: string, file: string, world: World):
     rows.push(await runStep(operation, config.value, world));
   }
   const table = rows.map(({ step, took, output }) => [step, `${Math.round(took)} ms`, output]);
-  world.print(formatColumns([["STEP", "TIME", "RESULT"], ...table]));
+  world.print(formatAlignedTable([["STEP", "TIME", "RESULT"], ...table]));
   const wrong = rows.filter((row) => row.wrong).length;
   if (wrong === 0) return ExitCode.done;
   world.printError(`${wrong} of ${rows.length} steps failed`);
@@ -74,16 +74,16 @@ async function checkMetadata(
  * Returns the operations with which to test a fence device. A STONITH plugin gets only a `monitor`
  * operation, because such plugins cannot query a node's power state.
  */
-function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
+function operationsOf(device: FenceDeviceConfig): readonly FenceAgentOperation[] {
   const { timeout } = device;
-  const monitor: FenceOperation = { id: 0, device, action: "monitor", target: null, timeout };
+  const monitor: FenceAgentOperation = { id: 0, device, action: "monitor", target: null, timeout };
   if (device.agent.kind === "stonith") return [monitor];
   const targets = Object.keys(device.targets) as NodeName[];
   return [
     // Do not test `monitor` on a device with unfencing, because the daemon does not use that
     // action. With fence_scsi, it would fail until the node is unfenced.
     ...device.unfencing ? [] : [monitor],
-    ...targets.map((target, index): FenceOperation => ({
+    ...targets.map((target, index): FenceAgentOperation => ({
       ...{ id: index + 1, device, target, timeout },
       action: "status",
     })),
@@ -91,7 +91,7 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
 }
 
 async function runStep(
-  operation: FenceOperation,
+  operation: FenceAgentOperation,
   config: ClusterConfig,
   world: World,
 ): Promise<Row> {
@@ -111,7 +111,7 @@ async function runStep(
   };
 }
 
-function describeOutcome({ action, device }: FenceOperation, outcome: FenceOutcome): string {
+function describeOutcome({ action, device }: FenceAgentOperation, outcome: FenceOutcome): string {
   switch (outcome.kind) {
     case "done":
       if (device.unfencing) return "has storage access";

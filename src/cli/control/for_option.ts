@@ -1,5 +1,5 @@
 /** The `--for TIME` option, which makes a runtime setting expire. */
-import { parseTime } from "../../config/mod.ts";
+import { parseDurationMillis } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { RequestProgress } from "./await_effect.ts";
@@ -18,7 +18,7 @@ export const FOR_OPTION: CommandOption = {
 export function parseForOption({ values }: ParsedArgs): Result<Millis | null, string> {
   const typed = values.get("for");
   if (typed === undefined) return ok(null);
-  const length = parseTime(typed);
+  const length = parseDurationMillis(typed);
   return length === null || length === 0
     ? refuse(
       `${typed} is not a valid duration; specify a positive number with a unit, e.g. 30m, 2h`,

@@ -1,5 +1,5 @@
 /** The --force option of the commands that move resources. */
-import { forceFieldForRequest, type StatusDocument } from "../../views/status/mod.ts";
+import { forceFieldIfDaemonSupportsIt, type StatusDocument } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 
 export const FORCE_MOVE_OPTION: CommandOption = {
@@ -10,4 +10,5 @@ export const FORCE_MOVE_OPTION: CommandOption = {
 export const forceMoveRequestField = (
   given: ParsedArgs,
   status: StatusDocument,
-): { readonly force?: true } => forceFieldForRequest(given.flags.has("force"), status.snapshot);
+): { readonly force?: true } =>
+  forceFieldIfDaemonSupportsIt(given.flags.has("force"), status.snapshot);

@@ -5,20 +5,20 @@
 import {
   describeUnacknowledgedMaintenance,
   type StatusDocument,
-  warnOfUnknownResourceState,
+  warnOfResourcesOnOfflineNodes,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
   buildResourceControlRequest,
-  PROGRESS_NOT_PROPAGATED,
-  PROGRESS_TARGET_REMOVED,
+  FAILED_BECAUSE_RESOURCE_REMOVED,
   requestAndWait,
   type RequestProgress,
   WAIT_OPTIONS,
+  WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { printUsageError } from "../exit_code.ts";
 import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
-import { operationsInProgress, resolveTarget } from "../target.ts";
+import { operationsInProgress, resolveCommandTarget } from "../target.ts";
 
 export const unmanageCommand: Command = {
   name: "unmanage",
@@ -109,16 +109,16 @@ function awaitingPeers({ snapshot }: StatusDocument): RequestProgress | null {
 }
 
 const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
-  warnOfUnknownResourceState(snapshot).map(({ text }) => text);
+  warnOfResourcesOnOfflineNodes(snapshot).map(({ text }) => text);
 
 function judgeManaged(name: string, managed: boolean, document: StatusDocument): RequestProgress {
-  const target = resolveTarget(name, document);
-  if (target === null) return PROGRESS_TARGET_REMOVED;
+  const target = resolveCommandTarget(name, document);
+  if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
   // Wait until the status shows the requested `managed` value. Skip this wait in maintenance mode,
   // where a resource is always shown as unmanaged.
-  if (so.managed !== managed && !so.maintenance) return PROGRESS_NOT_PROPAGATED;
+  if (so.managed !== managed && !so.maintenance) return WAITING_FOR_REQUEST_PROPAGATION;
   if (managed) {
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
@@ -137,7 +137,7 @@ function judgeMaintenance(
   const { nodes, units, maintenance } = document.snapshot;
   const view = nodes.find(({ name }) => name as string === node);
   const set = node === null ? maintenance : view?.maintenance;
-  if (set !== on) return PROGRESS_NOT_PROPAGATED;
+  if (set !== on) return WAITING_FOR_REQUEST_PROPAGATION;
   const here = units.flatMap((unit) => unit.resources).map((resource) => ({
     ...resource,
     on: resource.on.filter((one) => node === null || one.node as string === node),

@@ -9,14 +9,14 @@ import {
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
-  defineRunFromClusterStatus,
-  PROGRESS_TARGET_REMOVED,
+  defineStatusBasedCommandRunner,
+  FAILED_BECAUSE_RESOURCE_REMOVED,
   type RequestProgress,
   WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
-import { describeNewLocation, groupMembersSuffix } from "../format.ts";
+import { describeNewResourceLocation, groupMembersSuffix } from "../format.ts";
 import { describeFailedStop } from "../target.ts";
 
 export const moveCommand: Command = {
@@ -29,7 +29,7 @@ export const moveCommand: Command = {
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
-  run: defineRunFromClusterStatus((given, before) => {
+  run: defineStatusBasedCommandRunner((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);
@@ -86,11 +86,11 @@ function judgeMove(
   return (document) => {
     const { snapshot } = document;
     const unit = snapshot.units.find((one) => one.name === name);
-    if (unit === undefined) return PROGRESS_TARGET_REMOVED;
+    if (unit === undefined) return FAILED_BECAUSE_RESOURCE_REMOVED;
     const holder = firstActiveNodeOf(unit, snapshot);
     const arrived = to === undefined ? holder !== from : holder === to;
     if (holder !== null && arrived) {
-      return { kind: "done", text: describeNewLocation(unit, holder) };
+      return { kind: "done", text: describeNewResourceLocation(unit, holder) };
     }
     // A failed stop makes the move fail, with two exceptions: fencing may still recover the
     // resource, and a clone can be promoted on another node despite a failed instance.

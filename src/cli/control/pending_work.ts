@@ -5,8 +5,8 @@
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import {
   computePlan,
-  constraintClosureOf,
   initialScheduleInput,
+  resourcesLinkedByConstraints,
 } from "../../engine/scheduler/mod.ts";
 import {
   partlyActiveNodesOf,
@@ -19,7 +19,7 @@ import { operationsInProgress } from "../target.ts";
  * The cluster at one moment, in two forms. `document` is its status, and `state` is the input for
  * the planner. `state` is null in Heartbeat 3 mode, which has no planner.
  */
-export interface ClusterObservation {
+export interface ClusterStatusAndState {
   readonly document: StatusDocument;
   readonly state: ClusterState | null;
 }
@@ -31,8 +31,8 @@ export interface ClusterObservation {
  *
  * @param related the resources and units to consider (default: all).
  */
-export function describePendingWork(
-  { document, state: picture }: ClusterObservation,
+export function describeFirstPendingOperation(
+  { document, state: picture }: ClusterStatusAndState,
   related?: ReadonlySet<string>,
 ): string | null {
   const { units } = document.snapshot;
@@ -81,13 +81,13 @@ export class ClusterIdleDetector {
     return now - this.#checkedAt >= SETTLE_TIME / 2;
   }
 
-  isIdle(state: ClusterObservation, now: Millis): boolean {
+  isIdle(state: ClusterStatusAndState, now: Millis): boolean {
     const { document: { snapshot }, state: picture } = state;
     const wasIdle = this.#busyAt < this.#checkedAt;
     this.#checkedAt = now;
     if (picture !== null && snapshot.coordinator !== null) {
-      const related = constraintClosureOf(picture.config, this.names);
-      if (!isMembershipChanging(state) && describePendingWork(state, related) === null) {
+      const related = resourcesLinkedByConstraints(picture.config, this.names);
+      if (!isMembershipChanging(state) && describeFirstPendingOperation(state, related) === null) {
         return wasIdle && now - this.#busyAt >= SETTLE_TIME + promotionDelay(state, related);
       }
     }
@@ -97,7 +97,7 @@ export class ClusterIdleDetector {
 }
 
 /** True if a node is about to join or to be declared dead, which will change the plan. */
-const isMembershipChanging = ({ document: { snapshot } }: ClusterObservation): boolean =>
+const isMembershipChanging = ({ document: { snapshot } }: ClusterStatusAndState): boolean =>
   snapshot.nodes.some(({ late, state, stopEvidence }) =>
     late || state === "joining" || (state === "silent" && stopEvidence === undefined)
   );
@@ -108,7 +108,7 @@ const isMembershipChanging = ({ document: { snapshot } }: ClusterObservation): b
  * Otherwise it is 0.
  */
 function promotionDelay(
-  { document: { snapshot }, state: picture }: ClusterObservation,
+  { document: { snapshot }, state: picture }: ClusterStatusAndState,
   related: ReadonlySet<string>,
 ): Millis {
   const unpromoted = snapshot.units.filter((unit) =>

@@ -3,8 +3,8 @@
  */
 import {
   actionTimeoutOf,
-  interpretOutcome,
-  standaloneOperation,
+  createOneOffOperation,
+  interpretAgentOutcome,
 } from "../../engine/executor/mod.ts";
 import { formatAgentRef, isVirtualIp } from "../../model/mod.ts";
 import { joinWithAnd } from "../../views/status/mod.ts";
@@ -13,7 +13,7 @@ import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
-import { nodesRunningTarget, resolveTarget } from "../target.ts";
+import { nodesRunningTarget, resolveCommandTarget } from "../target.ts";
 
 export const reloadCommand: Command = {
   name: "reload",
@@ -37,7 +37,7 @@ export const reloadCommand: Command = {
     if (!status.ok) return printCommandFailure(status.problem, world);
     const resources = active.value?.resources ?? [];
     const resource = resources.find(({ id }) => id as string === name);
-    const target = resolveTarget(name, status.value);
+    const target = resolveCommandTarget(name, status.value);
     if (resource === undefined || target === null) {
       return cannot(
         `there is no such resource; the resources are ${
@@ -57,13 +57,17 @@ export const reloadCommand: Command = {
       );
     }
     const start = world.now();
-    const operation = standaloneOperation(
+    const operation = createOneOffOperation(
       resource,
       "reload",
       actionTimeoutOf(resource, "reload", new Map()),
     );
     const outcome = await world.runOperation(operation, world.agentHost(madeBy));
-    const { verdict, text: meaning, reason } = interpretOutcome(resource.agent, "reload", outcome);
+    const { verdict, text: meaning, reason } = interpretAgentOutcome(
+      resource.agent,
+      "reload",
+      outcome,
+    );
     if (verdict !== "done") {
       return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
     }

@@ -15,14 +15,14 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
-  defineRunFromClusterStatus,
-  PROGRESS_NOT_PROPAGATED,
+  defineStatusBasedCommandRunner,
   type RequestProgress,
   WAIT_OPTIONS,
+  WAITING_FOR_REQUEST_PROPAGATION,
   waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
-import { describeNewLocation, groupMembersSuffix } from "../format.ts";
+import { describeNewResourceLocation, groupMembersSuffix } from "../format.ts";
 
 export const standbyCommand: Command = {
   name: "standby",
@@ -37,7 +37,7 @@ export const standbyCommand: Command = {
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
   options: [FOR_OPTION, FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
-  run: defineRunFromClusterStatus((given, before, world) => {
+  run: defineStatusBasedCommandRunner((given, before, world) => {
     const node = nodeOf(given, before);
     const lasts = parseForOption(given);
     if (!lasts.ok) return printUsageError("standby", lasts.problem, world);
@@ -64,7 +64,7 @@ export const onlineCommand: Command = {
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: WAIT_OPTIONS,
-  run: defineRunFromClusterStatus((given, before) => {
+  run: defineStatusBasedCommandRunner((given, before) => {
     const node = nodeOf(given, before);
     return {
       what: `set ${node} online`,
@@ -99,7 +99,7 @@ function judgeStandby(
 ): RequestProgress {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view?.standby !== true) return PROGRESS_NOT_PROPAGATED;
+  if (view?.standby !== true) return WAITING_FOR_REQUEST_PROPAGATION;
   const here = unitsOn(node, document);
   const alone = here.filter((unit) => isLeftAlone(unit, node, document));
   const left = here.filter((unit) => !alone.includes(unit));
@@ -123,7 +123,7 @@ function judgeStandby(
   const more = moved.map(({ unit, holder }) =>
     holder === null
       ? `${unit.name} is not running: ${unit.blocked}`
-      : describeNewLocation(unit, holder)
+      : describeNewResourceLocation(unit, holder)
   );
   const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
   return {
@@ -139,7 +139,7 @@ const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocumen
 function judgeOnline(node: NodeName, { snapshot }: StatusDocument): RequestProgress {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined || view.standby || view.standing === "standby") {
-    return PROGRESS_NOT_PROPAGATED;
+    return WAITING_FOR_REQUEST_PROPAGATION;
   }
   if (describeMissingQuorum(snapshot) !== null || view.standing === "unclean") {
     return { kind: "done", text: `${node} is no longer in standby` };

@@ -4,27 +4,27 @@ import {
   promotedNodesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
-import { describeHealthCheck } from "./check_outcome.ts";
+import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
 import {
   buildResourceControlRequest,
-  defineRunFromClusterStatus,
-  PROGRESS_NOT_PROPAGATED,
-  PROGRESS_TARGET_REMOVED,
+  defineStatusBasedCommandRunner,
+  FAILED_BECAUSE_RESOURCE_REMOVED,
   type RequestProgress,
   WAIT_OPTIONS,
+  WAITING_FOR_REQUEST_PROPAGATION,
   waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import {
   type CommandTarget,
   describeFailedStop,
+  explainWhyUnmanaged,
   nodesRunningTarget,
   operationsInProgress,
   otherNewlyStoppedUnits,
-  resolveTarget,
+  resolveCommandTarget,
   targetMembersSuffix,
-  unmanagedReason,
 } from "../target.ts";
 
 export const stopCommand: Command = {
@@ -35,7 +35,7 @@ export const stopCommand: Command = {
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: WAIT_OPTIONS,
-  run: defineRunFromClusterStatus(({ operands: [name = ""] }, before) => ({
+  run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => ({
     ...buildResourceControlRequest(name, "stop"),
     asked: `stop requested for ${name}`,
     affects: [name],
@@ -51,15 +51,15 @@ export const startCommand: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: WAIT_OPTIONS,
-  run: defineRunFromClusterStatus(({ operands: [name = ""] }, before) => {
-    const target = resolveTarget(name, before);
+  run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => {
+    const target = resolveCommandTarget(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
       nodesRunningTarget(target, before).length > 0
     ) {
       // The resource is already running, but send the start request anyway. An unreachable node may
       // have stored an earlier `hb stop`, which this request overrides.
-      const failing = describeHealthCheck("failing", [name], before);
+      const failing = describeFirstHealthCheckInState("failing", [name], before);
       const text = `${describeRunning(target, before)} already${
         failing === null ? "" : `, but ${failing}`
       }`;
@@ -82,8 +82,8 @@ export const restartCommand: Command = {
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: WAIT_OPTIONS,
-  run: defineRunFromClusterStatus(({ operands: [name = ""] }, before) => {
-    const target = resolveTarget(name, before);
+  run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => {
+    const target = resolveCommandTarget(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
       nodesRunningTarget(target, before).length === 0
@@ -111,9 +111,9 @@ function judgeStop(
   before: StatusDocument,
   document: StatusDocument,
 ): RequestProgress {
-  const target = resolveTarget(name, document);
-  if (target === null) return PROGRESS_TARGET_REMOVED;
-  if (!hasTargetRoleStopped(target)) return PROGRESS_NOT_PROPAGATED;
+  const target = resolveCommandTarget(name, document);
+  if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
+  if (!hasTargetRoleStopped(target)) return WAITING_FOR_REQUEST_PROPAGATION;
   const places = possiblyActiveNodesOf(target, document.snapshot);
   if (places.length === 0) {
     const besides = otherNewlyStoppedUnits(target, before, document);
@@ -123,7 +123,7 @@ function judgeStop(
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],
     };
   }
-  const alone = unmanagedReason(target, document);
+  const alone = explainWhyUnmanaged(target, document);
   if (alone !== null) return { kind: "done", text: `stop requested for ${name}`, more: [alone] };
   const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
@@ -131,13 +131,13 @@ function judgeStop(
 }
 
 export function resourceStartProgress(name: string, document: StatusDocument): RequestProgress {
-  const target = resolveTarget(name, document);
-  if (target === null) return PROGRESS_TARGET_REMOVED;
+  const target = resolveCommandTarget(name, document);
+  if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   if (target.resources.every(({ targetRole }) => targetRole === "stopped")) {
-    return PROGRESS_NOT_PROPAGATED;
+    return WAITING_FOR_REQUEST_PROPAGATION;
   }
   if (isSettled(target, document)) return { kind: "done", text: describeRunning(target, document) };
-  const alone = unmanagedReason(target, document);
+  const alone = explainWhyUnmanaged(target, document);
   if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
   const { lacks } = target.unit;
   if (lacks !== null) {
@@ -153,11 +153,11 @@ function judgeRestart(
   before: StatusDocument,
   document: StatusDocument,
 ): RequestProgress {
-  const target = resolveTarget(name, document);
-  if (target === null) return PROGRESS_TARGET_REMOVED;
+  const target = resolveCommandTarget(name, document);
+  if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
-  const old = resolveTarget(name, before);
+  const old = resolveCommandTarget(name, before);
   if (document.snapshot.wishes.restarting.includes(name)) {
     const what = target.unit.blocked ??
       `it runs on ${possiblyActiveNodesOf(target, document.snapshot).join(", ")}`;

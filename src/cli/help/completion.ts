@@ -1,5 +1,5 @@
 /** `hb completion`: generates the bash completion script and the names that it offers. */
-import { CONSTRAINT_KINDS, isConstraint, listConfigObjects } from "../../config/mod.ts";
+import { CONSTRAINT_KINDS, isConstraintObject, listConfigObjects } from "../../config/mod.ts";
 import type { Command, CommandOption } from "../command.ts";
 import {
   CONTROL_SOCKET_OPTION,
@@ -33,7 +33,7 @@ export const completionCommand: Command = {
       const text = await fetchConfigText(given, world);
       if (!text.ok) return printCommandFailure(text.problem, world);
       const objects = listConfigObjects(text.value).filter((each) =>
-        what === "devices" ? each.kind === "fence" : isConstraint(each)
+        what === "devices" ? each.kind === "fence" : isConstraintObject(each)
       );
       world.print(objects.map(({ name }) => name).filter((name) => HARMLESS.test(name)));
       return ExitCode.done;

@@ -3,18 +3,18 @@
  * file.
  */
 import {
-  configReference,
-  foreignKeyHint,
+  buildConfigKeyReference,
+  equivalentConfigKeyHint,
   type KeyReference,
   type TableReference,
   tomlValue,
 } from "../../config/mod.ts";
-import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
+import { formatSpellingSuggestion, ok, refuse, type Result } from "../../base/mod.ts";
 import { wrapWords } from "./help.ts";
 
 /** Returns the help for all tables and keys. */
 export const allConfigKeysHelp = (): readonly string[] =>
-  configReference().flatMap((table) => ["", ...tableLines(table)]);
+  buildConfigKeyReference().flatMap((table) => ["", ...tableLines(table)]);
 
 /**
  * Returns the help for one table (`node`, `[[node]]`), or for one key in every table that has it
@@ -22,7 +22,7 @@ export const allConfigKeysHelp = (): readonly string[] =>
  */
 export function configKeyHelp(topic: string): Result<readonly string[], string> {
   const wanted = nameOf(topic);
-  const tables = configReference();
+  const tables = buildConfigKeyReference();
   const whole = tables.filter(({ header }) =>
     nameOf(header) === wanted || nameOf(header).startsWith(`${wanted}.`)
   );
@@ -55,7 +55,7 @@ export function describeConfigKey({ about, form, usual, needed }: KeyReference):
  * Lists the keys of a cluster.toml table that the help has already described for an earlier table.
  * Each pair holds the earlier table's header and the comma-separated key names.
  */
-export function keysDocumentedElsewhere(
+export function keysDocumentedInEarlierTables(
   { keys }: TableReference,
 ): readonly (readonly [string, string])[] {
   const headers = new Set(keys.flatMap(({ like }) => like ?? []));
@@ -68,7 +68,7 @@ const tableLines = (table: TableReference): readonly string[] => [
   table.header,
   ...wrapped(table.about, "  "),
   ...table.keys.filter(({ like }) => like === null).flatMap(keyLines),
-  ...keysDocumentedElsewhere(table).flatMap(([header, keys]) =>
+  ...keysDocumentedInEarlierTables(table).flatMap(([header, keys]) =>
     wrapped(`Same as in ${header}: ${keys}`, "  ")
   ),
 ];
@@ -105,6 +105,6 @@ function unknown(topic: string, tables: readonly TableReference[]): string {
     nameOf(header),
     ...keys.map(({ key }) => key),
   ]);
-  const hint = foreignKeyHint(topic) ?? didYouMean(topic, known);
+  const hint = equivalentConfigKeyHint(topic) ?? formatSpellingSuggestion(topic, known);
   return `cluster.toml has no table or key ${JSON.stringify(topic)}${hint}`;
 }

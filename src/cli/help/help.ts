@@ -27,7 +27,7 @@ export function formatHelpOverview(
     "",
     ...groupCommandsByHeading(commands).flatMap(([heading, group]) => [
       heading,
-      ...formatColumns(
+      ...formatAlignedTable(
         group.map((command) => [commandUsageOf(command).padEnd(width), command.summary]),
       ),
       "",
@@ -52,7 +52,7 @@ export function formatCommandHelp(command: Command): readonly string[] {
     "",
     `${command.summary}.`,
     ...(command.details === "" ? [] : ["", ...command.details.split("\n")]),
-    ...(options.length === 0 ? [] : ["", "Options:", ...formatColumns(options)]),
+    ...(options.length === 0 ? [] : ["", "Options:", ...formatAlignedTable(options)]),
     "",
     ...formatCommandExamples(command),
   ];
@@ -68,7 +68,7 @@ export function formatCommandExamples({ name, examples }: Command): readonly str
   const rows = examples.map((
     { args, purpose },
   ) => [`hb ${name} ${args}`.trimEnd(), `# ${purpose}`]);
-  const aligned = formatColumns(rows);
+  const aligned = formatAlignedTable(rows);
   const fits = aligned.every(({ length }) => length <= TERMINAL_WIDTH);
   return [
     examples.length === 1 ? "Example:" : "Examples:",
@@ -85,7 +85,7 @@ export function formatOptionUsage({ name, letter, value }: CommandOption): strin
 }
 
 /** Aligns rows as an indented table. Every column except the last is padded to its widest cell. */
-export function formatColumns(rows: readonly (readonly string[])[]): readonly string[] {
+export function formatAlignedTable(rows: readonly (readonly string[])[]): readonly string[] {
   const widths =
     rows[0]?.slice(0, -1).map((_, column) =>
       Math.max(...rows.map((row) => row[column]?.length ?? 0))

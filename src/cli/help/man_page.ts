@@ -2,9 +2,9 @@
  * Generates the man pages in groff_man(7) format: hb(8) from the command definitions, and
  * cluster.toml(5) from the configuration schema.
  */
-import { configReference, type TableReference } from "../../config/mod.ts";
+import { buildConfigKeyReference, type TableReference } from "../../config/mod.ts";
 import type { Command, CommandWithHeading } from "../command.ts";
-import { describeConfigKey, keysDocumentedElsewhere } from "./config_help.ts";
+import { describeConfigKey, keysDocumentedInEarlierTables } from "./config_help.ts";
 import {
   commandUsageOf,
   EXIT_STATUS_HELP,
@@ -52,7 +52,7 @@ export const renderConfigManPage = (version: string): string =>
     "Durations require a unit: 200ms, 2s, 1m.",
     "hb check reports the problems in a file. hb config prints the active configuration.",
     ".SH TABLES",
-    ...configReference().flatMap(describeTable),
+    ...buildConfigKeyReference().flatMap(describeTable),
     ".SH SEE ALSO",
     "hb(8)",
     "",
@@ -66,7 +66,7 @@ const describeTable = (table: TableReference): readonly string[] => [
     plain(key.key),
     ...describeConfigKey(key).map(plain),
   ]),
-  ...keysDocumentedElsewhere(table).flatMap((
+  ...keysDocumentedInEarlierTables(table).flatMap((
     [header, keys],
   ) => [".PP", plain(`As in ${header}: ${keys}`)]),
 ];

@@ -3,12 +3,12 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";
 import {
   buildTimeline,
+  type ClusterEventTimeline,
   EVENTS_PATH,
-  formatAge,
+  formatElapsedTime,
   type LocalEventHistory,
   mergeRecentHistoryLines,
-  type PeerHistory,
-  type Timeline,
+  type PeerEventHistory,
   type TimelineSource,
 } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
@@ -40,10 +40,10 @@ const NOTABLE_OFFSET: Millis = 500;
  * Merges this node's events with those of the reachable peers. If the daemon does not respond, it
  * uses only the local history files. An error is a message that is ready to print.
  */
-export async function readTimeline(
+export async function readClusterEventTimeline(
   given: ParsedArgs,
   world: World,
-): Promise<Result<Timeline, string>> {
+): Promise<Result<ClusterEventTimeline, string>> {
   const own = given.values.has("state") ? null : await fetchDaemonJson<LocalEventHistory>(
     "query the daemon's events",
     EVENTS_PATH,
@@ -75,7 +75,12 @@ export async function readTimeline(
   return ok(
     await buildTimeline(self, history, given.flags.has("local") ? [] : peers, async (node) => {
       const what = `include the events of ${node}`;
-      const peer = await fetchDaemonJson<PeerHistory>(what, `${EVENTS_PATH}/${node}`, given, world);
+      const peer = await fetchDaemonJson<PeerEventHistory>(
+        what,
+        `${EVENTS_PATH}/${node}`,
+        given,
+        world,
+      );
       return peer.ok ? peer : refuse(peer.problem.text);
     }),
   );
@@ -86,7 +91,7 @@ export async function readTimeline(
  * differ.
  */
 export function warnOfTimelineGaps(
-  { sources, missing }: Timeline,
+  { sources, missing }: ClusterEventTimeline,
   since: WallTime,
   world: World,
 ): void {
@@ -106,5 +111,5 @@ function describeTruncation({ node, completeSince }: TimelineSource): string {
 }
 
 const describeOffset = ({ node, clockOffset }: TimelineSource): string =>
-  `Clock offset: ${node} is ${formatAge(Math.abs(clockOffset))} ` +
+  `Clock offset: ${node} is ${formatElapsedTime(Math.abs(clockOffset))} ` +
   `${clockOffset > 0 ? "ahead" : "behind"}. Its events are ordered by this node's clock`;

@@ -6,7 +6,7 @@ import { ok, type Result, type TextLines } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type ClusterState,
-  NO_OVERRIDES,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
   type NodeState,
   type ResourceId,
@@ -90,7 +90,7 @@ export function clusterStateFromStatus(
     hadQuorum: true,
     now,
     definitions: {},
-    wishes: snapshot?.wishes ?? NO_OVERRIDES,
+    wishes: snapshot?.wishes ?? NO_RUNTIME_RESOURCE_OVERRIDES,
     bans: snapshot?.bans ?? [],
     moves: {},
     kept: {},

@@ -2,10 +2,10 @@
  * Reads a node's event history from its state directory, which also works if the daemon is not
  * running.
  */
-import { parseTime } from "../../config/mod.ts";
+import { parseDurationMillis } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import { formatLocalTime, type NodeName, nodeName, type WallTime } from "../../model/mod.ts";
-import { parseEvents, type StoredEvent } from "../../views/status/mod.ts";
+import { parseEventHistoryLines, type StoredEvent } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
@@ -42,7 +42,7 @@ export async function readStoredEvents(
   }
   const before = await world.readFile(`${path}.old`, MAX_FILE_MIB);
   const lines = [...before.ok ? before.value.split("\n") : [], ...last.value.split("\n")];
-  return ok(parseEvents(lines));
+  return ok(parseEventHistoryLines(lines));
 }
 
 /** Returns the node that recorded the events. Its name can differ from the host name. */
@@ -54,7 +54,7 @@ export const nodeThatRecordedEvents = (events: readonly StoredEvent[], world: Wo
  * Returns null for any other text.
  */
 export function parseTimeArgument(typed: string, now: WallTime): WallTime | null {
-  const ago = parseTime(typed);
+  const ago = parseDurationMillis(typed);
   if (ago !== null) return now - ago;
   if (/^\d\d?:\d\d(:\d\d)?$/.test(typed)) {
     const [hours = 0, minutes = 0, seconds = 0] = typed.split(":").map(Number);

@@ -8,16 +8,16 @@ import {
   type NodePlacementAssessment,
   type PlacementExplanation,
 } from "../../views/simulation/mod.ts";
-import { type Command, CONFIG_FILE } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import {
   readSimulationSource,
+  SIMULATED_EVENT_OPTIONS,
   SIMULATION_SOURCE_OPTIONS,
   unknownNodeError,
   unknownResourceError,
-  WHAT_IF_OPTIONS,
 } from "./simulation_source.ts";
 
 export const explainCommand: Command = {
@@ -35,16 +35,16 @@ export const explainCommand: Command = {
     {
       name: "config",
       value: "FILE",
-      help: `Configuration file for --state (default: ${CONFIG_FILE})`,
+      help: `Configuration file for --state (default: ${DEFAULT_CONFIG_PATH})`,
     },
     CONTROL_SOCKET_OPTION,
     ...SIMULATION_SOURCE_OPTIONS,
-    ...WHAT_IF_OPTIONS,
+    ...SIMULATED_EVENT_OPTIONS,
     { name: "json", help: "Print the explanation as JSON" },
   ],
   run: async (given, world) => {
     const [resource = "", node] = given.operands;
-    const file = given.values.get("config") ?? CONFIG_FILE;
+    const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
     const source = await readSimulationSource(given, world, { file, running: true });
     if (!source.ok) return printCommandFailure(source.problem, world);
     const { plan } = source.value.simulate(true);

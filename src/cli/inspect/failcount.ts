@@ -1,5 +1,5 @@
 /** `hb failcount`: shows the fail counts by resource, node and operation. */
-import { closestMatch } from "../../base/mod.ts";
+import { findClosestSpelling } from "../../base/mod.ts";
 import { formatScore, stripInstanceSuffix } from "../../model/mod.ts";
 import {
   allReportedResources,
@@ -12,7 +12,7 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { formatColumns } from "../help/help.ts";
+import { formatAlignedTable } from "../help/help.ts";
 import type { World } from "../world.ts";
 
 export const failcountCommand: Command = {
@@ -82,14 +82,14 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
     return ExitCode.done;
   }
   const titles = ["RESOURCE", "NODE", "OPERATION", "COUNT", "LIMIT", "LAST", "EXPIRES"];
-  for (const line of formatColumns([titles, ...rows])) world.print(line.trim());
+  for (const line of formatAlignedTable([titles, ...rows])) world.print(line.trim());
   return ExitCode.done;
 }
 
 /** Returns an error message if `name` is specified but is not among `known`, and null otherwise. */
 function unknown(name: string | null, known: readonly string[], what: string): string | null {
   if (name === null || known.includes(name)) return null;
-  const meant = closestMatch(name, known);
+  const meant = findClosestSpelling(name, known);
   const question = meant === null ? `valid names: ${known.join(", ")}` : `did you mean ${meant}?`;
   return `there is no ${what} ${name}; ${question}`;
 }

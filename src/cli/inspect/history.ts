@@ -1,7 +1,11 @@
 /** `hb history`: prints the recorded events of all nodes. */
 import type { WallTime } from "../../model/mod.ts";
-import type { Timeline } from "../../views/status/mod.ts";
-import { EVENT_TIMELINE_OPTIONS, readTimeline, warnOfTimelineGaps } from "./cluster_events.ts";
+import type { ClusterEventTimeline } from "../../views/status/mod.ts";
+import {
+  EVENT_TIMELINE_OPTIONS,
+  readClusterEventTimeline,
+  warnOfTimelineGaps,
+} from "./cluster_events.ts";
 import type { Command } from "../command.ts";
 import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
@@ -29,7 +33,7 @@ export const historyCommand: Command = {
     const typed = given.values.get("since");
     const since = typed === undefined ? 0 : parseTimeArgument(typed, world.wallClock() * 1000);
     if (since === null) return printUsageError("history", `${typed} is not a valid time`, world);
-    const timeline = await readTimeline(given, world);
+    const timeline = await readClusterEventTimeline(given, world);
     if (!timeline.ok) {
       world.printError(timeline.problem);
       return ExitCode.couldNot;
@@ -42,7 +46,7 @@ export const historyCommand: Command = {
 };
 
 function linesOf(
-  { self, sources, events }: Timeline,
+  { self, sources, events }: ClusterEventTimeline,
   since: WallTime,
   asJson: boolean,
 ): readonly string[] {

@@ -10,7 +10,7 @@ import type { Command } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import { formatColumns } from "../help/help.ts";
+import { formatAlignedTable } from "../help/help.ts";
 
 type Cell = string | number | boolean | null | readonly string[];
 
@@ -37,7 +37,9 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
     const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
     if (given.flags.has("json")) world.print(jsonOf(rows));
     else if (rows.length === 0) world.print(`No ${noun}s are configured`);
-    else world.print(formatColumns([Object.values(columns), ...cells]).map((line) => line.trim()));
+    else {world.print(
+        formatAlignedTable([Object.values(columns), ...cells]).map((line) => line.trim()),
+      );}
     return ExitCode.done;
   },
 });

@@ -9,24 +9,24 @@ import {
   describeOrderingCycle,
   renderSimulationLines,
 } from "../../views/simulation/mod.ts";
-import { RUNNING_CONFIG_ARGUMENT } from "../check/against.ts";
+import { AGAINST_RUNNING_KEYWORD } from "../check/against.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import {
   readSimulationSource,
+  SIMULATED_EVENT_OPTIONS,
   SIMULATION_SOURCE_OPTIONS,
-  WHAT_IF_OPTIONS,
 } from "./simulation_source.ts";
 import type { World } from "../world.ts";
 
 export const simulateCommand: Command = {
   name: "simulate",
-  operands: `[FILE|${RUNNING_CONFIG_ARGUMENT}]`,
+  operands: `[FILE|${AGAINST_RUNNING_KEYWORD}]`,
   summary: "Simulate the cluster's next actions and the resulting state",
   details:
-    `FILE is a cluster.toml. Specify "${RUNNING_CONFIG_ARGUMENT}" to read the live cluster state from the\n` +
+    `FILE is a cluster.toml. Specify "${AGAINST_RUNNING_KEYWORD}" to read the live cluster state from the\n` +
     "local daemon, or --cib to read a Pacemaker CIB. The simulation does not change the\n" +
     "cluster. The output has the format of crm_simulate -S.",
   examples: [
@@ -35,7 +35,7 @@ export const simulateCommand: Command = {
   ],
   options: [
     ...SIMULATION_SOURCE_OPTIONS,
-    ...WHAT_IF_OPTIONS,
+    ...SIMULATED_EVENT_OPTIONS,
     CONTROL_SOCKET_OPTION,
     { name: "verify", help: "Only report configuration problems, as crm_verify does" },
     { name: "scores", help: "Show each resource's score on each node" },
@@ -43,7 +43,7 @@ export const simulateCommand: Command = {
   ],
   run: async (given, world) => {
     const [file] = given.operands;
-    const cluster = file === undefined ? null : { file, running: file === RUNNING_CONFIG_ARGUMENT };
+    const cluster = file === undefined ? null : { file, running: file === AGAINST_RUNNING_KEYWORD };
     const source = await readSimulationSource(given, withRunning(given, world), cluster);
     if (!source.ok) return printCommandFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
@@ -71,7 +71,7 @@ export const simulateCommand: Command = {
 const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,
   readFile: async (path, largest) => {
-    if (path !== RUNNING_CONFIG_ARGUMENT) return await world.readFile(path, largest);
+    if (path !== AGAINST_RUNNING_KEYWORD) return await world.readFile(path, largest);
     const text = await fetchConfigText(given, world);
     return text.ok ? ok(text.value) : refuse(text.problem.text);
   },

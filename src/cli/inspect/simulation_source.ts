@@ -1,6 +1,6 @@
 /** Loads the cluster for `hb simulate` and `hb explain`, and applies the what-if options to it. */
-import { type CibProblem, readCib, readIsoTime } from "../../interop/cib/mod.ts";
-import { closestMatch, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
+import { type CibProblem, parseIsoDateTime, readCib } from "../../interop/cib/mod.ts";
+import { findClosestSpelling, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { stripInstanceSuffix } from "../../model/mod.ts";
 import type {
   ResourceStateOnNode,
@@ -15,7 +15,7 @@ import {
   simulatedClusterFromState,
 } from "./cluster_source.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import { badConfigFailure } from "../config_file.ts";
+import { failWithBadConfigStatus } from "../config_file.ts";
 import { type CommandFailure, fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { parseSavedStatus } from "./state_file.ts";
@@ -41,7 +41,7 @@ export const SIMULATION_SOURCE_OPTIONS: readonly CommandOption[] = [
 ];
 
 /** The what-if options, which modify the cluster state before the simulation. */
-export const WHAT_IF_OPTIONS: readonly CommandOption[] = [
+export const SIMULATED_EVENT_OPTIONS: readonly CommandOption[] = [
   { name: "node-down", value: "NODE", many: true, help: "Assume that NODE has failed" },
   { name: "node-up", value: "NODE", many: true, help: "Assume that NODE is online" },
   { name: "node-standby", value: "NODE", many: true, help: "Assume that NODE is in standby" },
@@ -82,7 +82,7 @@ export async function readSimulationSource(
   cluster: SimulationConfigSource | null,
 ): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
   const at = given.values.get("at");
-  const moment = at === undefined ? null : readIsoTime(at);
+  const moment = at === undefined ? null : parseIsoDateTime(at);
   if (at !== undefined && moment === null) {
     return wrong(`Invalid time ${at}: use the format 2026-01-31 12:00:00`);
   }
@@ -93,9 +93,9 @@ export async function readSimulationSource(
       : await readOwn(cluster, given, world);
   }
   const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB_MIB);
-  if (!text.ok) return badConfigFailure(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) return failWithBadConfigStatus(`Cannot read ${file}: ${text.problem}`);
   const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
-  if (!read.ok) return badConfigFailure(problemLines(file, read.problem));
+  if (!read.ok) return failWithBadConfigStatus(problemLines(file, read.problem));
   const { supposing, warnings, ...input } = read.value;
   if (warnings.length > 0) world.printError(problemLines(file, warnings));
   const supposed = suppose({
@@ -157,10 +157,10 @@ async function readSavedCluster(
   const text = state === undefined
     ? null
     : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB_MIB);
-  if (text?.ok === false) return badConfigFailure(`Cannot read ${state}: ${text.problem}`);
+  if (text?.ok === false) return failWithBadConfigStatus(`Cannot read ${state}: ${text.problem}`);
   const document = text === null ? null : parseSavedStatus(text.value);
   if (text !== null && document === null) {
-    return badConfigFailure(
+    return failWithBadConfigStatus(
       `Cannot use ${state} as the cluster state: expected the output of hb status --json`,
     );
   }
@@ -257,13 +257,13 @@ const RUNNING: ReadonlySet<ResourceStateOnNode["role"]> = new Set([
 export function unknownNodeError({ nodes }: SchedulerInput, name: string): string | null {
   const names = nodes.map((node) => node.name);
   if (names.includes(name)) return null;
-  const meant = closestMatch(name, names);
+  const meant = findClosestSpelling(name, names);
   const question = meant === null ? `the nodes are ${names.join(", ")}` : `did you mean ${meant}?`;
   return `there is no node ${JSON.stringify(name)}; ${question}`;
 }
 
 /** Returns the error message for an unknown resource, with the closest name as a suggestion. */
 export function unknownResourceError({ byId }: WorkingSet, name: string): string {
-  const meant = closestMatch(name, [...byId.keys()]);
+  const meant = findClosestSpelling(name, [...byId.keys()]);
   return `there is no such resource${meant === null ? "" : `; did you mean ${meant}?`}`;
 }

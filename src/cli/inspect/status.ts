@@ -1,6 +1,6 @@
 /** `hb status`: shows the cluster status, with crm_mon's layout and short options. */
 import {
-  formatAge,
+  formatElapsedTime,
   FRESH_STATUS_URL_PATH,
   nagiosResultOf,
   nagiosUnavailableResult,
@@ -82,7 +82,7 @@ async function showLast(given: ParsedArgs, world: World): Promise<void> {
   );
   const last = text.ok ? parseStatusDocument(text.value) : null;
   if (last === null) return;
-  const age = formatAge(world.wallClock() * 1000 - last.madeAt);
+  const age = formatElapsedTime(world.wallClock() * 1000 - last.madeAt);
   world.print([
     `hb is not running on this node. This status was saved ${age} ago and may be out of date:`,
     "",

@@ -1,12 +1,16 @@
 /** `hb why`: shows the timeline of a failure or move, from the first symptom to the recovery. */
 import type { NodeName, WallTime } from "../../model/mod.ts";
 import {
+  type ClusterEventTimeline,
   type IncidentNarrative,
   joinWithAnd,
   narrateIncidents,
-  type Timeline,
 } from "../../views/status/mod.ts";
-import { EVENT_TIMELINE_OPTIONS, readTimeline, warnOfTimelineGaps } from "./cluster_events.ts";
+import {
+  EVENT_TIMELINE_OPTIONS,
+  readClusterEventTimeline,
+  warnOfTimelineGaps,
+} from "./cluster_events.ts";
 import type { Command } from "../command.ts";
 import { formatEventTime, parseTimeArgument } from "./event_file.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -34,7 +38,7 @@ export const whyCommand: Command = {
   ],
   options: [{ name: "json", help: "Print the timeline as JSON" }, ...EVENT_TIMELINE_OPTIONS],
   run: async (given, world) => {
-    const timeline = await readTimeline(given, world);
+    const timeline = await readClusterEventTimeline(given, world);
     if (!timeline.ok) {
       world.printError(timeline.problem);
       return ExitCode.couldNot;
@@ -63,7 +67,7 @@ export const whyCommand: Command = {
  * Returns a notice if this node has had no quorum since its daemon started, or null. The event
  * history shows no failure in that case, although the resources are down.
  */
-function startWithoutQuorum({ self, events: all }: Timeline): string | null {
+function startWithoutQuorum({ self, events: all }: ClusterEventTimeline): string | null {
   const events = all.filter(({ node }) => (node ?? self) === self);
   const [start, ...rest] = events.slice(
     events.findLastIndex(({ event }) => event.kind === "started"),

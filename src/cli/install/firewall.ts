@@ -8,14 +8,14 @@ import {
   type FirewalldRules,
   firewallPortOptions,
   type FirewallRuleSet,
+  firewallRuleSetsBlockingPort,
   type FirewallZonePort,
   heartbeatFirewallPorts,
   parseConfig,
-  ruleSetsWithPortClosed,
 } from "../../config/mod.ts";
 import { firewallCmd, readFirewall } from "../../host/mod.ts";
 import { nodeName } from "../../model/mod.ts";
-import { CONFIG_FILE } from "../command.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { type InstallJob, type InstallStepError, reportInstallChange } from "./job.ts";
 import type { World } from "../world.ts";
 
@@ -29,13 +29,13 @@ const RECORD = "/etc/hb/firewall-ports";
 
 const describe = ({ zone, port }: FirewallZonePort): string => `${port}/udp in zone ${zone}`;
 
-export async function openFirewall(job: InstallJob): Promise<InstallStepError> {
+export async function openHeartbeatPortsInFirewall(job: InstallJob): Promise<InstallStepError> {
   const firewall = await readFirewall(job.world, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
   for (const [name, needed] of new Map(ports.map((port) => [describe(port), port]))) {
-    const closed = ruleSetsWithPortClosed(firewall.value, needed);
+    const closed = firewallRuleSetsBlockingPort(firewall.value, needed);
     const problem = await change(job, closed, firewallPortOptions("add", needed)) ??
       (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
     if (problem !== null) return problem;
@@ -53,8 +53,10 @@ async function neededPorts(
   firewall: FirewalldRules,
   { world, changed }: InstallJob,
 ): Promise<readonly FirewallZonePort[]> {
-  const text = changed.includes(CONFIG_FILE) ? null : await world.readFile(CONFIG_FILE);
-  const config = text?.ok ? parseConfig(text.value, CONFIG_FILE).config : null;
+  const text = changed.includes(DEFAULT_CONFIG_PATH)
+    ? null
+    : await world.readFile(DEFAULT_CONFIG_PATH);
+  const config = text?.ok ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config : null;
   const node = nodeName(world.hostname());
   return config?.nodes.some(({ name }) => name === node)
     ? heartbeatFirewallPorts(firewall, config, node, world.hostFacts(config.keysFile))

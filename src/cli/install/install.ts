@@ -2,9 +2,9 @@
 import { AGENT_TOOLS_FALLBACK_DIRECTORY } from "../../daemon/mod.ts";
 import type { InstalledFile } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
-import { type Command, type CommandRegistry, CONFIG_FILE } from "../command.ts";
-import { CHECK_MODE_OPTION, ExitCode } from "../exit_code.ts";
-import { closeFirewall, openFirewall } from "./firewall.ts";
+import { type Command, type CommandRegistry, DEFAULT_CONFIG_PATH } from "../command.ts";
+import { CHECK_FOR_CHANGES_OPTION, ExitCode } from "../exit_code.ts";
+import { closeFirewall, openHeartbeatPortsInFirewall } from "./firewall.ts";
 import {
   backUpFile,
   type InstallJob,
@@ -22,11 +22,11 @@ import {
 } from "./package.ts";
 import { printDisabledSystemdUnits } from "./units.ts";
 import {
+  buildAuxiliaryInstallFiles,
   exampleConfigFile,
   INSTALLED_EXECUTABLE,
   PACKAGED_LAYOUT,
   STANDALONE_LAYOUT,
-  supportFiles,
 } from "./installed_files.ts";
 import type { World } from "../world.ts";
 
@@ -42,7 +42,7 @@ export const installCommand: Command = {
   summary: "Install hb, its systemd units and its support files",
   details:
     "hb writes and lists the files that are missing or out of date. It first backs up a text\n" +
-    `file with different contents as FILE.old. It creates ${CONFIG_FILE} only if that file\n` +
+    `file with different contents as FILE.old. It creates ${DEFAULT_CONFIG_PATH} only if that file\n` +
     "does not exist. It does not start the daemon.\n\n" +
     "hb links itself and the emulated Pacemaker commands into /usr/sbin, except for names that\n" +
     "another program has. If firewalld runs, hb opens the port of each link in its zone.\n\n" +
@@ -57,7 +57,7 @@ export const installCommand: Command = {
   ],
   options: [
     { name: "dry-run", help: "Show the changes without making them" },
-    CHECK_MODE_OPTION,
+    CHECK_FOR_CHANGES_OPTION,
     { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
     { name: "from-package", help: "Run only the steps that the package's scripts need" },
   ],
@@ -111,7 +111,7 @@ async function runForPackage(
     return problem;
   }
   const problem = await prepareHost(job, commands);
-  if (problem === null && job.changed.includes(CONFIG_FILE)) {
+  if (problem === null && job.changed.includes(DEFAULT_CONFIG_PATH)) {
     job.world.print("To open the firewall and list the next steps, run: hb install");
   }
   return problem;
@@ -119,9 +119,9 @@ async function runForPackage(
 
 async function prepareHost(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
   const files = await filesOf(job, commands);
-  const example = await installPathExists(CONFIG_FILE, job.world)
+  const example = await installPathExists(DEFAULT_CONFIG_PATH, job.world)
     ? []
-    : [exampleConfigFile(CONFIG_FILE)];
+    : [exampleConfigFile(DEFAULT_CONFIG_PATH)];
   const placed = job.layout === PACKAGED_LAYOUT
     ? await replaceStandaloneInstall(job, files)
     : await putFiles(job, [INSTALLED_EXECUTABLE, ...files]);
@@ -145,9 +145,9 @@ async function installAll(job: InstallJob, commands: CommandRegistry): Promise<I
   const { world, isTrial } = job;
   const problem = await prepareHost(job, commands) ?? await reloadSystemd(job);
   if (problem !== null) return problem;
-  const blocked = await openFirewall(job);
+  const blocked = await openHeartbeatPortsInFirewall(job);
   if (blocked !== null || isTrial) return blocked;
-  const config = await world.whatIsInPlace(exampleConfigFile(CONFIG_FILE));
+  const config = await world.whatIsInPlace(exampleConfigFile(DEFAULT_CONFIG_PATH));
   world.print([
     "",
     ...job.layout === PACKAGED_LAYOUT ? [] : await fapolicydAdvice(world),
@@ -186,7 +186,7 @@ const filesOf = async (
   { world }: InstallJob,
   { all }: CommandRegistry,
 ): Promise<readonly InstalledFile[]> =>
-  supportFiles(
+  buildAuxiliaryInstallFiles(
     STANDALONE_LAYOUT,
     await all(),
     BUILD.version,
@@ -298,12 +298,14 @@ async function nextSteps(
   return [
     "Next steps:",
     ...(isNew
-      ? [`  edit ${CONFIG_FILE}: set the values marked (*), then copy the file to every node`]
+      ? [
+        `  edit ${DEFAULT_CONFIG_PATH}: set the values marked (*), then copy the file to every node`,
+      ]
       : []),
     ...(hasKeys ? [] : [
       `  (umask 077; hb keygen > ${KEYS_FILE})    # once, on one node; then copy it to the others`,
     ]),
-    `  hb check ${CONFIG_FILE}`,
+    `  hb check ${DEFAULT_CONFIG_PATH}`,
     "  systemctl enable --now hb",
   ];
 }

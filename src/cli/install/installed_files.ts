@@ -64,7 +64,7 @@ const LOGROTATE = "/etc/logrotate.d";
  * @param isThere checks whether the directory of logrotate or firewalld exists, since both are
  * optional.
  */
-export async function supportFiles(
+export async function buildAuxiliaryInstallFiles(
   layout: InstallLayout,
   commands: readonly CommandWithHeading[],
   version: string,

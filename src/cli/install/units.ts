@@ -4,7 +4,7 @@
  */
 import { parseConfig } from "../../config/mod.ts";
 import { quoteShellArgument } from "../../base/mod.ts";
-import { CONFIG_FILE } from "../command.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { World } from "../world.ts";
 
 /**
@@ -12,8 +12,10 @@ import type { World } from "../world.ts";
  * enable them, because another node may still run them.
  */
 export async function printDisabledSystemdUnits(world: World): Promise<void> {
-  const text = await world.readFile(CONFIG_FILE);
-  const resources = text.ok ? parseConfig(text.value, CONFIG_FILE).config?.resources ?? [] : [];
+  const text = await world.readFile(DEFAULT_CONFIG_PATH);
+  const resources = text.ok
+    ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config?.resources ?? []
+    : [];
   const disabled: string[] = [];
   for (const { agent } of resources) {
     if (agent.class !== "systemd" && agent.class !== "lsb") continue;

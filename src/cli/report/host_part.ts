@@ -1,7 +1,7 @@
 /** Transfers the diagnostic files of one node to the node that runs `hb report`, over ssh. */
 import { redactText } from "../../config/mod.ts";
 import * as v from "valibot";
-import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
+import { ok, refuse, type Result, toEscapedJson } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import type { World } from "../world.ts";
 
@@ -14,7 +14,7 @@ const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Redacts the files and serializes them as one line of JSON, the output of `hb report --here`. */
 export const serializeHostReport = (files: Files, secrets: readonly string[]): string =>
-  printableJson({
+  toEscapedJson({
     hbReport: Object.fromEntries(
       [...files].map(([path, text]) => [path, redactText(text, secrets)]),
     ),

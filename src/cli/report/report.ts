@@ -7,8 +7,8 @@ import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import {
   type Command,
   type CommandRegistry,
-  CONFIG_FILE,
-  forwardOptions,
+  DEFAULT_CONFIG_PATH,
+  formatForwardedOptions,
   type ParsedArgs,
 } from "../command.ts";
 import { formatConfigLines } from "../config/config.ts";
@@ -18,7 +18,7 @@ import { formatEventTime, readStoredEvents, STATE_DIR_OPTION } from "../inspect/
 import { ExitCode } from "../exit_code.ts";
 import { fetchHostReport, serializeHostReport } from "./host_part.ts";
 import { collectHostFiles, collectHostVersions } from "./host_details.ts";
-import { knownSecrets, redactConfigErrors } from "./secrets.ts";
+import { collectConfiguredSecrets, redactConfigErrors } from "./secrets.ts";
 import { createTarGz } from "./tar.ts";
 import type { World } from "../world.ts";
 
@@ -56,23 +56,23 @@ export const reportCommand: Command = {
       value: "FILE",
       help: "Archive to write (default: ./hb-report-NODE-TIME.tar.gz)",
     },
-    { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
+    { name: "config", value: "FILE", help: `Configuration file (default: ${DEFAULT_CONFIG_PATH})` },
     { name: "here", help: "Print only this host's data, as JSON on standard output" },
     STATE_DIR_OPTION,
     CONTROL_SOCKET_OPTION,
   ],
   run: async (given, world, commands) => {
     const self = nodeName(world.hostname());
-    const file = given.values.get("config") ?? CONFIG_FILE;
+    const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
     const text = await world.readFile(file);
     const config = text.ok ? parseConfig(text.value, file).config : null;
     const loaded = await fetchActiveConfig(given, world);
     const active = loaded.ok ? loaded.value : null;
-    const socket = forwardOptions(given, "socket");
+    const socket = formatForwardedOptions(given, "socket");
     const output = (args: readonly string[]) => captureOutput(args, world, commands);
     const files = new Map([
       ["README.txt", README.join("\n")],
-      ["why.txt", await output(["why", ...forwardOptions(given, "state"), ...socket])],
+      ["why.txt", await output(["why", ...formatForwardedOptions(given, "state"), ...socket])],
       ["config/check.txt", await output(["check", file, "--verbose", ...socket])],
       ["host/versions.txt", `${await output(["version"])}${await collectHostVersions(world)}`],
     ]);
@@ -83,7 +83,7 @@ export const reportCommand: Command = {
     for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
       if (each === null) continue;
       const agents = await queryAgentMetadata(each, self, world.hostFacts(each.keysFile), world);
-      secrets.push(...await knownSecrets(each, agents, world));
+      secrets.push(...await collectConfiguredSecrets(each, agents, world));
       files.set(
         `config/${name}.toml`,
         formatConfigLines(redactForDiagnosticReport(each, agents)).join("\n"),

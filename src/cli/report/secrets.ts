@@ -1,6 +1,6 @@
 /** Finds the secrets that must not appear in the output of `hb report`. */
 import { secretsForDiagnosticReport } from "../../config/mod.ts";
-import { type ClusterConfig, secretsAmong } from "../../model/mod.ts";
+import { type ClusterConfig, findSecretsInParams } from "../../model/mod.ts";
 import type { MetadataByAgent } from "../check/agent_metadata.ts";
 import type { World } from "../world.ts";
 
@@ -8,7 +8,7 @@ import type { World } from "../world.ts";
  * The values of keys, passwords and other secrets in the configuration and in the files that it
  * names.
  */
-export async function knownSecrets(
+export async function collectConfiguredSecrets(
   config: ClusterConfig,
   agents: MetadataByAgent,
   world: World,
@@ -21,7 +21,7 @@ export async function knownSecrets(
     .map((line) => line.trim()).filter((line) => !line.startsWith("#"))
     .flatMap((line) => [line, line.split(/\s+/).at(-1) ?? ""]);
   const secrets = [
-    ...words.flatMap((secret) => secretsAmong({ secret })),
+    ...words.flatMap((secret) => findSecretsInParams({ secret })),
     ...secretsForDiagnosticReport(config, agents),
   ];
   return [...new Set(secrets)];

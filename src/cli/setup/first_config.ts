@@ -2,7 +2,7 @@
 import { type NodeLinkAddress, tomlValue } from "../../config/mod.ts";
 import type { SetupRequest } from "./request.ts";
 
-export interface SetupNode extends NodeLinkAddress {
+export interface InitialConfigNode extends NodeLinkAddress {
   readonly name: string;
   readonly prefix: number;
   readonly witness: boolean;
@@ -16,12 +16,12 @@ const HEALTHY: readonly number[] = [200, 204, 301, 302, 303, 307, 308, 401, 403,
 
 export function generateInitialConfig(
   request: SetupRequest,
-  members: readonly SetupNode[],
+  members: readonly InitialConfigNode[],
   pingNode: string | null,
 ): string {
   const { name, vip, prefix, service } = request;
-  const [first] = members as readonly [SetupNode];
-  const byNode = (some: readonly SetupNode[], key: keyof NodeLinkAddress): string =>
+  const [first] = members as readonly [InitialConfigNode];
+  const byNode = (some: readonly InitialConfigNode[], key: keyof NodeLinkAddress): string =>
     tomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
   const different = members.filter((member) => member.interface !== first.interface);
   const id = service?.replaceAll(/[@:]/g, "-") ?? "";

@@ -3,7 +3,7 @@ import { formatProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../c
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { nagiosResultOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
-import { CONFIG_FILE } from "../command.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
@@ -19,7 +19,7 @@ import { pollUntilNoProblem, type SetupPlan, type SetupStep } from "./procedure.
 import {
   chooseClusterKeys,
   groupStepsIntoPhases,
-  isWitness,
+  isWitnessHost,
   planHbInstallation,
   planHostProvisioning,
 } from "./provision.ts";
@@ -63,7 +63,7 @@ export async function planSetupFromFile(
         world.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
     };
   }
-  const nodes = all.filter(({ host }) => !isWitness(host, config));
+  const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
   if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
   const provisions = await runConcurrently(all, (one) => planHostProvisioning(one, files));
   await warnOfClosedPorts(nodes, config, world);
@@ -146,13 +146,13 @@ function planReplacement(
   if (configText === null) abortIfHbHasRun(inventory);
   if (configText === null || configText === text) return [];
   const hasStarted = all.some(({ isRunning, hasState }) => isRunning || hasState);
-  if (hasStarted || parseConfig(configText, CONFIG_FILE).config?.name !== name) {
-    abortForExistingCluster(inventory, `${CONFIG_FILE} differs from the file to deploy`);
+  if (hasStarted || parseConfig(configText, DEFAULT_CONFIG_PATH).config?.name !== name) {
+    abortForExistingCluster(inventory, `${DEFAULT_CONFIG_PATH} differs from the file to deploy`);
   }
   return [{
     where: host.name,
-    what: `copy the unused ${CONFIG_FILE} to cluster.toml.replaced`,
-    run: () => host.run(sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.replaced`),
+    what: `copy the unused ${DEFAULT_CONFIG_PATH} to cluster.toml.replaced`,
+    run: () => host.run(sh`cp -p ${DEFAULT_CONFIG_PATH} ${DEFAULT_CONFIG_PATH}.replaced`),
   }];
 }
 

@@ -1,5 +1,5 @@
 /** Inspects a host without changing it. */
-import { CONFIG_FILE } from "../command.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
 import { type SetupHost, sh } from "./host.ts";
 
@@ -7,7 +7,7 @@ const STATE_DIRECTORY = "/var/lib/hb";
 
 export const DELETE_HB_STATE_SCRIPT: string = sh`rm -rf ${STATE_DIRECTORY}/* /run/hb`;
 
-export interface HostAddress {
+export interface InspectedHostAddress {
   readonly interface: string;
   readonly address: string;
   readonly prefix: number;
@@ -17,7 +17,7 @@ export interface HostAddress {
 
 export interface HostInventory {
   readonly host: SetupHost;
-  readonly addresses: readonly HostAddress[];
+  readonly addresses: readonly InspectedHostAddress[];
   /** The text of the host's cluster.toml. Null if there is none, or only the unedited example. */
   readonly configText: string | null;
   readonly hasState: boolean;
@@ -52,18 +52,18 @@ export async function inspectSetupHost(host: SetupHost): Promise<HostInventory> 
 /** Like `inspectSetupHost`, but accepts a host that still runs other cluster software. */
 export async function collectHostInventory(host: SetupHost): Promise<HostInventory> {
   await host.run(REQUIREMENTS);
-  const text = await host.read(CONFIG_FILE);
+  const text = await host.read(DEFAULT_CONFIG_PATH);
   return {
     host,
     addresses: parseAddresses(await host.run("ip -o address show up scope global")),
-    configText: text === exampleConfigFile(CONFIG_FILE).text ? null : text,
+    configText: text === exampleConfigFile(DEFAULT_CONFIG_PATH).text ? null : text,
     hasState: await host.succeeds(sh`test -e ${STATE_DIRECTORY}/state.json`),
     isRunning: (await host.unit("hb")).isActive,
   };
 }
 
 /** Parses the output of `ip -o address`, and sorts static addresses first. */
-const parseAddresses = (listing: string): readonly HostAddress[] =>
+const parseAddresses = (listing: string): readonly InspectedHostAddress[] =>
   [...listing.matchAll(/^\d+: (\S+) +inet6? ([\da-f.:]+)\/(\d+) (?!.* temporary )(.*)$/gm)]
     .map(([, name = "", address = "", prefix, flags = ""]) => ({
       interface: name,

@@ -1,9 +1,9 @@
 /** `hb key rotate`: replaces the shared key on all nodes. */
-import { generateKey, parseKeysFile } from "../../config/mod.ts";
+import { generateClusterKey, parseKeysFile } from "../../config/mod.ts";
 import { type ClusterKey, type ClusterKeys, formatMillis, type Millis } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseTimeoutOption } from "../control/await_effect.ts";
-import { type Command, CONFIG_FILE } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
@@ -17,11 +17,11 @@ import {
   type SetupStep,
 } from "./procedure.ts";
 import {
+  keyRotationRoundToResume,
   keysFileAfterRound,
   LAST_ROTATION_ROUND,
   pendingRotationKey,
   rotationRoundOf,
-  rotationRoundToResume,
 } from "./rotation_rounds.ts";
 import { fetchHostStatus, isClusterMember } from "./verify.ts";
 
@@ -75,9 +75,9 @@ async function planRotation(
 ): Promise<SetupPlan> {
   const files = await runConcurrently(hosts, (host) => readKeysFile(host, hosts));
   const [marked] = files.flatMap(({ text }) => pendingRotationKey(text) ?? []);
-  const newKey = marked ?? generateKey(world.randomBytes);
+  const newKey = marked ?? generateClusterKey(world.randomBytes);
   world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
-  const first = rotationRoundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
+  const first = keyRotationRoundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
   const phases = ROUNDS.flatMap((what, index) => {
     const round = index + 1;
     if (round < first) return [];
@@ -125,7 +125,7 @@ async function readKeysFile(host: SetupHost, hosts: readonly SetupHost[]): Promi
   }
   const obstacle = obstacleIn(status);
   if (obstacle !== null) abortSetup(obstacle);
-  const config = parseConfigOrAbort(await host.read(CONFIG_FILE) ?? "");
+  const config = parseConfigOrAbort(await host.read(DEFAULT_CONFIG_PATH) ?? "");
   if (config.heartbeat !== null) host.fail("Heartbeat 3 mode signs with Heartbeat's authkeys file");
   const path = config.keysFile;
   const text = await host.read(path) ?? "";
@@ -141,7 +141,7 @@ function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | nul
   }
   if (hasUnloadedFile === undefined) return `${snapshot.node}: upgrade hb on this node first`;
   if (hasUnloadedFile) {
-    return `${snapshot.node}: ${CONFIG_FILE} has changes that a reload would apply; see hb config diff`;
+    return `${snapshot.node}: ${DEFAULT_CONFIG_PATH} has changes that a reload would apply; see hb config diff`;
   }
   return snapshot.config.next === null
     ? null

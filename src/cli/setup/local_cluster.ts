@@ -16,7 +16,7 @@ import { abortSetup, parseConfigOrAbort } from "./failure.ts";
 import type { SetupStep } from "./procedure.ts";
 import type { ClusterFiles } from "./provision.ts";
 
-export interface LocalCluster extends ClusterFiles {
+export interface RunningClusterInfo extends ClusterFiles {
   readonly snapshot: Snapshot;
 }
 
@@ -34,7 +34,10 @@ export const fetchLocalSnapshot = async (given: ParsedArgs, world: World): Promi
  * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
  * commit a change now.
  */
-export async function readLocalCluster(given: ParsedArgs, world: World): Promise<LocalCluster> {
+export async function readRunningCluster(
+  given: ParsedArgs,
+  world: World,
+): Promise<RunningClusterInfo> {
   const snapshot = await fetchLocalSnapshot(given, world);
   if (!snapshot.quorum.held) {
     abortSetup(
@@ -63,7 +66,7 @@ export async function readLocalCluster(given: ParsedArgs, world: World): Promise
  */
 export function prepareConfigCommitStep(
   what: string,
-  cluster: LocalCluster,
+  cluster: RunningClusterInfo,
   text: string,
   given: ParsedArgs,
   world: World,

@@ -3,19 +3,22 @@ import { isInNetwork, parseNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
-import type { HostAddress, HostInventory } from "./inventory.ts";
+import type { HostInventory, InspectedHostAddress } from "./inventory.ts";
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
 export const addressInSubnetOf = (
   { addresses }: HostInventory,
   other: string,
-): HostAddress | undefined =>
+): InspectedHostAddress | undefined =>
   addresses.find(({ address, prefix }) => {
     const network = parseNetwork(`${address}/${prefix}`);
     return address !== other && network !== null && isInNetwork(other, network);
   });
 
-export function requireAddressInSubnet(inventory: HostInventory, other: string): HostAddress {
+export function requireAddressInSubnet(
+  inventory: HostInventory,
+  other: string,
+): InspectedHostAddress {
   const found = inventory.addresses.map((one) =>
     `${one.address}/${one.prefix} on ${one.interface}`
   );
@@ -29,7 +32,7 @@ export function requireAddressInSubnet(inventory: HostInventory, other: string):
 export async function sourceAddressForPeer(
   inventory: HostInventory,
   peer: string,
-): Promise<HostAddress> {
+): Promise<InspectedHostAddress> {
   const { host, addresses } = inventory;
   const near = addressInSubnetOf(inventory, peer);
   if (near !== undefined) return near;
@@ -37,7 +40,7 @@ export async function sourceAddressForPeer(
   return addresses.find(({ address }) => address === source) ?? host.fail(`no route to ${peer}`);
 }
 
-export const answersPing = (from: SetupHost, address: string): Promise<boolean> =>
+export const canPingAddress = (from: SetupHost, address: string): Promise<boolean> =>
   from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
 
 /**
@@ -88,7 +91,7 @@ export async function findPingNode(
   }
   const failed = (await runConcurrently(
     all,
-    async ({ host }) => await answersPing(host, gateway) ? [] : [host.name],
+    async ({ host }) => await canPingAddress(host, gateway) ? [] : [host.name],
   ))
     .flat();
   return failed.length === 0
@@ -108,7 +111,7 @@ export async function listeningAddressesOnPort(
 
 export const dynamicAddressWarnings = (
   node: string,
-  ends: readonly (HostAddress | null)[],
+  ends: readonly (InspectedHostAddress | null)[],
 ): readonly string[] =>
   ends.flatMap((end) =>
     end?.isDynamic

@@ -1,7 +1,7 @@
 /** `hb node add`: provisions a host and adds it to the running cluster. */
 import {
   addManualFencing,
-  addNode,
+  addNodeToConfig,
   guaranteesOf,
   nameOfNeededManualFenceDevice,
   parseConfig,
@@ -15,22 +15,22 @@ import {
 } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
-import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, runConcurrently, valueOrAbort } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
-  type HostAddress,
   type HostInventory,
+  type InspectedHostAddress,
   inspectSetupHost,
 } from "./inventory.ts";
 import {
   fetchLocalSnapshot,
-  type LocalCluster,
   prepareConfigCommitStep,
-  readLocalCluster,
+  readRunningCluster,
+  type RunningClusterInfo,
 } from "./local_cluster.ts";
 import {
   addressInSubnetOf,
@@ -66,7 +66,7 @@ export const nodeAddCommand: Command = {
       "node add",
       given.operands,
       async (connect) => {
-        const cluster = await readLocalCluster(given, world);
+        const cluster = await readRunningCluster(given, world);
         const [host] = await connect() as readonly [SetupHost];
         return await planAddition(cluster, await inspectSetupHost(host), given, world);
       },
@@ -76,7 +76,7 @@ export const nodeAddCommand: Command = {
 };
 
 async function planAddition(
-  cluster: LocalCluster,
+  cluster: RunningClusterInfo,
   inventory: HostInventory,
   given: ParsedArgs,
   world: World,
@@ -110,7 +110,7 @@ async function planAddition(
     : nameOfNeededManualFenceDevice(host.name, cluster.text);
   const added = listed
     ? cluster.text
-    : valueOrAbort(addNode(host.name, witness, ends)(cluster.text));
+    : valueOrAbort(addNodeToConfig(host.name, witness, ends)(cluster.text));
   const text = fenceDevice === null
     ? added
     : valueOrAbort(addManualFencing(fenceDevice, host.name)(added));
@@ -181,9 +181,9 @@ function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): vo
 async function findEnd(
   link: LinkConfig,
   inventory: HostInventory,
-  { config, snapshot: { node } }: LocalCluster,
+  { config, snapshot: { node } }: RunningClusterInfo,
   world: World,
-): Promise<HostAddress | null> {
+): Promise<InspectedHostAddress | null> {
   if (link.kind === "serial") return null;
   if (link.kind === "ucast") {
     const peer = link.addresses[node] ?? "";
@@ -210,7 +210,7 @@ async function findEnd(
  */
 async function planReset(
   inventory: HostInventory,
-  { config, keys }: LocalCluster,
+  { config, keys }: RunningClusterInfo,
   text: string,
 ): Promise<readonly SetupStep[]> {
   const { host, configText, hasState, isRunning } = inventory;
@@ -226,14 +226,16 @@ async function planReset(
     }
     return [];
   }
-  const own = parseConfig(configText, CONFIG_FILE).config;
+  const own = parseConfig(configText, DEFAULT_CONFIG_PATH).config;
   const isOurs = ownKeys !== null && own?.name === config.name &&
     own.nodes.some(({ name }) => name !== host.name && isListed(name));
-  if (!isOurs) abortForExistingCluster(inventory, `${CONFIG_FILE} belongs to a different cluster`);
+  if (!isOurs) {
+    abortForExistingCluster(inventory, `${DEFAULT_CONFIG_PATH} belongs to a different cluster`);
+  }
   if (!isRunning && !hasState) return [];
   if (isListed(host.name)) {
     host.fail(
-      `the node is already a member, but its ${CONFIG_FILE} differs. ` +
+      `the node is already a member, but its ${DEFAULT_CONFIG_PATH} differs. ` +
         (isRunning ? "See hb status" : "Run there: systemctl enable --now hb"),
     );
   }
@@ -248,7 +250,7 @@ async function planReset(
       "delete the saved state of its former membership; copy cluster.toml to cluster.toml.removed",
     run: () =>
       host.run(
-        sh`cp -p ${CONFIG_FILE} ${CONFIG_FILE}.removed; ` + DELETE_HB_STATE_SCRIPT,
+        sh`cp -p ${DEFAULT_CONFIG_PATH} ${DEFAULT_CONFIG_PATH}.removed; ` + DELETE_HB_STATE_SCRIPT,
       ),
   }];
 }

@@ -1,16 +1,16 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
 import { guaranteesOf, parseConfig, removeNode } from "../../config/mod.ts";
-import { didYouMean } from "../../base/mod.ts";
-import { cannotFailOver, type NodeView } from "../../engine/node/mod.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
+import { isUnitUnableToFailOver, type NodeView } from "../../engine/node/mod.ts";
 import {
   partlyActiveNodesOf,
   type StatusDocument,
   unmanagedLabelOf,
 } from "../../views/status/mod.ts";
-import { awaitIdle } from "../control/await_idle.ts";
+import { waitUntilClusterIsIdle } from "../control/await_idle.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { isNodeKnownStopped } from "../check/against.ts";
-import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, SetupFailure, valueOrAbort } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
@@ -18,9 +18,9 @@ import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import {
   fetchLocalSnapshot,
   fetchLocalStatus,
-  type LocalCluster,
   prepareConfigCommitStep,
-  readLocalCluster,
+  readRunningCluster,
+  type RunningClusterInfo,
 } from "./local_cluster.ts";
 import {
   pollUntilNoProblem,
@@ -72,7 +72,7 @@ async function planRemoval(
   given: ParsedArgs,
   world: World,
 ): Promise<SetupPlan> {
-  const cluster = await readLocalCluster(given, world);
+  const cluster = await readRunningCluster(given, world);
   const node = requireRemovable(name, await fetchLocalStatus(given, world));
   const text = valueOrAbort(removeNode(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
@@ -96,7 +96,7 @@ async function planRemoval(
     phases: [host === undefined ? [] : retire(host, cluster, given, world), [commit]],
     finish: async (timeout) => {
       for (const unit of moving) {
-        const problem = await awaitIdle(timeout, unit.name, given, world);
+        const problem = await waitUntilClusterIsIdle(timeout, unit.name, given, world);
         if (problem !== null) abortSetup(`${name} was removed, but ${problem}`);
       }
       const config = parseConfigOrAbort(text);
@@ -117,7 +117,9 @@ const isSafelyStopped = (node: NodeView): boolean =>
 function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
   const { nodes, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
-    abortSetup(`There is no node ${name}${didYouMean(name, nodes.map((one) => one.name))}`);
+    abortSetup(
+      `There is no node ${name}${formatSpellingSuggestion(name, nodes.map((one) => one.name))}`,
+    );
   if (name === snapshot.node) {
     abortSetup(`${name} is this node; run the command on a node that stays`);
   }
@@ -159,7 +161,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
       );
     }
     const entry = failover.units.find((one) => one.unit === unit.name && one.from === name);
-    if (entry !== undefined && (cannotFailOver(entry) || entry.state === "pinned")) {
+    if (entry !== undefined && (isUnitUnableToFailOver(entry) || entry.state === "pinned")) {
       abortSetup(
         `No other node is ready to run ${unit.name}; see hb status, or run: hb stop ${unit.name}`,
       );
@@ -176,16 +178,16 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
 async function requireIdentity(
   host: SetupHost,
   node: NodeView,
-  { config, keys }: LocalCluster,
+  { config, keys }: RunningClusterInfo,
 ): Promise<void> {
   if (host.name !== node.name) host.fail(`this host is not ${node.name}; correct --host`);
-  const [text, ownKeys] = [await host.read(CONFIG_FILE), await host.read(config.keysFile)];
+  const [text, ownKeys] = [await host.read(DEFAULT_CONFIG_PATH), await host.read(config.keysFile)];
   const isOurs = text === null
     ? isNodeKnownStopped(node) && (ownKeys ?? keys) === keys
-    : ownKeys === keys && parseConfig(text, CONFIG_FILE).config?.name === config.name;
+    : ownKeys === keys && parseConfig(text, DEFAULT_CONFIG_PATH).config?.name === config.name;
   if (!isOurs) {
     host.fail(
-      `${CONFIG_FILE} or ${config.keysFile} does not match this cluster. Stop the node's ` +
+      `${DEFAULT_CONFIG_PATH} or ${config.keysFile} does not match this cluster. Stop the node's ` +
         "daemon manually and use --no-ssh",
     );
   }
@@ -197,7 +199,7 @@ async function requireIdentity(
  */
 function retire(
   host: SetupHost,
-  { config }: LocalCluster,
+  { config }: RunningClusterInfo,
   given: ParsedArgs,
   world: World,
 ): readonly SetupStep[] {
@@ -225,7 +227,7 @@ function retire(
       `rename cluster.toml to cluster.toml.removed; delete ${config.keysFile} and the saved state`,
     run: () =>
       host.run(
-        sh`if [ -e ${CONFIG_FILE} ]; then mv ${CONFIG_FILE} ${CONFIG_FILE}.removed; fi
+        sh`if [ -e ${DEFAULT_CONFIG_PATH} ]; then mv ${DEFAULT_CONFIG_PATH} ${DEFAULT_CONFIG_PATH}.removed; fi
 rm -f ${config.keysFile}; ` + DELETE_HB_STATE_SCRIPT,
       ),
   }];

@@ -5,7 +5,7 @@ import type { NodeAdminRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { FRESH_STATUS_URL_PATH } from "../../views/status/mod.ts";
-import { CONFIG_FILE, type ParsedArgs } from "../command.ts";
+import { DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
@@ -70,12 +70,12 @@ export async function runPcsNodesRequest(
 }
 
 const configIn = (text: string | null): ClusterConfig | null =>
-  text === null || text === exampleConfigFile(CONFIG_FILE).text
+  text === null || text === exampleConfigFile(DEFAULT_CONFIG_PATH).text
     ? null
-    : parseConfig(text, CONFIG_FILE).config;
+    : parseConfig(text, DEFAULT_CONFIG_PATH).config;
 
 async function localConfig(world: World): Promise<ClusterConfig | null> {
-  const text = await world.readFile(CONFIG_FILE);
+  const text = await world.readFile(DEFAULT_CONFIG_PATH);
   return configIn(text.ok ? text.value : null);
 }
 
@@ -86,7 +86,9 @@ function selectNodes(
 ): readonly string[] {
   const needsCluster = nodes === "all" || (action !== "auth" && action !== "destroy");
   if (needsCluster && members.length === 0) {
-    abortSetup(`cluster is not currently configured on this node, or ${CONFIG_FILE} is unreadable`);
+    abortSetup(
+      `cluster is not currently configured on this node, or ${DEFAULT_CONFIG_PATH} is unreadable`,
+    );
   }
   if (nodes === "all") return members;
   const unknown = needsCluster ? nodes.find((name) => !members.includes(name)) : undefined;
@@ -145,9 +147,9 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
       host.run("systemctl disable hb; systemctl stop hb hb-cleanup"),
   );
   await runConcurrently(hosts, async (host) => {
-    const text = await host.read(CONFIG_FILE);
-    if (text !== null && text !== exampleConfigFile(CONFIG_FILE).text) {
-      await host.run(sh`mv ${CONFIG_FILE} ${CONFIG_FILE}.removed`);
+    const text = await host.read(DEFAULT_CONFIG_PATH);
+    if (text !== null && text !== exampleConfigFile(DEFAULT_CONFIG_PATH).text) {
+      await host.run(sh`mv ${DEFAULT_CONFIG_PATH} ${DEFAULT_CONFIG_PATH}.removed`);
     }
     await host.run(
       sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_HB_STATE_SCRIPT,

@@ -7,13 +7,13 @@ import type { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { parseConfigOrAbort, runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
-import { type HostAddress, type HostInventory, inspectSetupHost } from "./inventory.ts";
+import { type HostInventory, type InspectedHostAddress, inspectSetupHost } from "./inventory.ts";
 import { dynamicAddressWarnings } from "./network.ts";
 import { runSetupProcedure, type SetupPlan } from "./procedure.ts";
 import { chooseClusterKeys, planHostProvisioning } from "./provision.ts";
 import { awaitNodesJoined, fetchHostSnapshot } from "./verify.ts";
 
-export const setUpCluster = (request: ClusterSetupRequest, world: World): Promise<ExitCode> =>
+export const runPcsClusterSetup = (request: ClusterSetupRequest, world: World): Promise<ExitCode> =>
   runSetupProcedure(
     "tool pcs cluster setup",
     request.nodes.map(({ name }) => name),
@@ -102,7 +102,7 @@ async function resolve(
   name: string,
   { host, addresses }: HostInventory,
   hosts: readonly SetupHost[],
-): Promise<HostAddress> {
+): Promise<InspectedHostAddress> {
   const answers = await runConcurrently(
     hosts,
     (one) => one.run(sh`getent ahosts -- ${name} || true`),
@@ -118,7 +118,7 @@ async function resolve(
 interface Member {
   readonly host: SetupHost;
   /** The host's address on each link. */
-  readonly ends: readonly HostAddress[];
+  readonly ends: readonly InspectedHostAddress[];
 }
 
 function emptyCluster(

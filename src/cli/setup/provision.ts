@@ -7,7 +7,7 @@ import { generateKeysFileText, parseKeysFile } from "../../config/mod.ts";
 import { ARCHITECTURE } from "../../host/mod.ts";
 import { type ClusterConfig, linkInterfaceOnNode } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
-import { CONFIG_FILE } from "../command.ts";
+import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently } from "./failure.ts";
 import { type SetupHost, sh } from "./host.ts";
@@ -16,8 +16,8 @@ import { listeningAddressesOnPort } from "./network.ts";
 import type { SetupPlan, SetupStep } from "./procedure.ts";
 import {
   planDisablingSystemdUnits,
-  planKillSignalOverrides,
   planOpeningServicePorts,
+  planSystemdKillSignalOverrides,
 } from "./services.ts";
 
 export interface ClusterFiles {
@@ -45,7 +45,7 @@ export async function planHostProvisioning(
 ): Promise<HostProvisioningSteps> {
   const { host, isRunning } = inventory;
   if (isRunning) return { prepare: [], release: [], start: [] };
-  const release = isWitness(host, files.config)
+  const release = isWitnessHost(host, files.config)
     ? []
     : await planDisablingSystemdUnits(host, files.config);
   await requireFreePorts(host, files.config);
@@ -68,7 +68,7 @@ export const groupStepsIntoPhases = (
     provisions.flatMap((one) => one[phase])
   );
 
-export const isWitness = (host: SetupHost, { nodes }: ClusterConfig): boolean =>
+export const isWitnessHost = (host: SetupHost, { nodes }: ClusterConfig): boolean =>
   nodes.some(({ name, witness }) => name === host.name && witness);
 
 /**
@@ -95,7 +95,7 @@ export async function planHbInstallation(
       : [step(`write ${config.keysFile}`, () => host.write(config.keysFile, keys, "600"))],
     ...configText === text
       ? []
-      : [step(`write ${CONFIG_FILE}`, () => host.write(CONFIG_FILE, text, "600"))],
+      : [step(`write ${DEFAULT_CONFIG_PATH}`, () => host.write(DEFAULT_CONFIG_PATH, text, "600"))],
     // Run `hb install` after cluster.toml is written, because it reads that file to select the
     // firewalld zones.
     await needsExecutable(host)
@@ -104,8 +104,8 @@ export async function planHbInstallation(
         await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
-    ...isWitness(host, config) ? [] : await planOpeningServicePorts(inventory, config),
-    ...await planKillSignalOverrides(host, config),
+    ...isWitnessHost(host, config) ? [] : await planOpeningServicePorts(inventory, config),
+    ...await planSystemdKillSignalOverrides(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
 }

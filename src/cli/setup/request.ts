@@ -22,7 +22,13 @@ export interface MissingPortError {
   readonly service: string;
 }
 
-export const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
+export const KNOWN_WEB_SERVER_SERVICES: readonly string[] = [
+  "nginx",
+  "httpd",
+  "apache2",
+  "lighttpd",
+  "caddy",
+];
 
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
@@ -61,7 +67,7 @@ function readCheck(
       : refuse("--check and --port require --service");
   }
   const kind = typedKind ??
-    (WEB_SERVERS.includes(service) && !typedPort?.endsWith("443") ? "http" : "tcp");
+    (KNOWN_WEB_SERVER_SERVICES.includes(service) && !typedPort?.endsWith("443") ? "http" : "tcp");
   if (kind === "none") {
     return typedPort === undefined ? ok(null) : refuse("--check none takes no --port");
   }

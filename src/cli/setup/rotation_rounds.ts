@@ -9,8 +9,8 @@
  *
  * Nodes that are at most one round apart accept each other's signatures, even after a restart.
  */
-import { parseKeysFile, printKey, printKeysFile } from "../../config/mod.ts";
-import { type ClusterKey, type ClusterKeys, keyFileLines } from "../../model/mod.ts";
+import { formatClusterKeyLine, formatKeysFile, parseKeysFile } from "../../config/mod.ts";
+import { type ClusterKey, type ClusterKeys, splitKeysFileIntoLines } from "../../model/mod.ts";
 
 const MARK = "# new key; run hb key rotate to finish the rotation";
 
@@ -18,14 +18,15 @@ export const LAST_ROTATION_ROUND = 3;
 
 /** Returns the key that a keys file marks as the new key of an unfinished rotation, if any. */
 export const pendingRotationKey = (text: string): ClusterKey | undefined =>
-  parseKeysFile(keyFileLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
+  parseKeysFile(splitKeysFileIntoLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys
+    ?.[0];
 
 /**
  * Returns the round of the key rotation (0 to 3) that a keys file has reached, from the position of
  * the new key in it.
  */
 export function rotationRoundOf(keys: ClusterKeys, newKey: ClusterKey): number {
-  const index = keys.map(printKey).indexOf(printKey(newKey));
+  const index = keys.map(formatClusterKeyLine).indexOf(formatClusterKeyLine(newKey));
   if (index < 0) return 0;
   if (index > 0) return 1;
   return keys.length > 1 ? 2 : LAST_ROTATION_ROUND;
@@ -33,11 +34,11 @@ export function rotationRoundOf(keys: ClusterKeys, newKey: ClusterKey): number {
 
 /** Returns the text of the keys file after `round`, for a node that is not past that round. */
 export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
-  if (round === LAST_ROTATION_ROUND) return printKeysFile([newKey]);
-  const line = printKey(newKey);
-  const old = keys.filter((key) => printKey(key) !== line);
+  if (round === LAST_ROTATION_ROUND) return formatKeysFile([newKey]);
+  const line = formatClusterKeyLine(newKey);
+  const old = keys.filter((key) => formatClusterKeyLine(key) !== line);
   const [first = newKey, ...others] = round === 1 ? [...old, newKey] : [newKey, ...old];
-  return printKeysFile([first, ...others]).replace(line, `${line} ${MARK}`);
+  return formatKeysFile([first, ...others]).replace(line, `${line} ${MARK}`);
 }
 
 /**
@@ -48,5 +49,5 @@ export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: Clu
  * reloading it. If a node is more than one round behind, the rotation resumes with that node's next
  * round instead.
  */
-export const rotationRoundToResume = (rounds: readonly number[]): number =>
+export const keyRotationRoundToResume = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

@@ -1,13 +1,13 @@
 /** Checks the services that a configuration needs on a host, and opens their ports. */
 import {
+  buildFirewallCmdInvocation,
   clientFirewallZones,
-  firewallCmdLine,
   firewallPortOptions,
+  firewallRuleSetsBlockingPort,
   resourceAddressesOf,
-  ruleSetsWithPortClosed,
 } from "../../config/mod.ts";
 import { readFirewall, type ShellScriptResult } from "../../host/mod.ts";
-import { didYouMean, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
+import { formatSpellingSuggestion, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheckEndpoint,
@@ -21,7 +21,7 @@ import type { HostInventory } from "./inventory.ts";
 import { addressInSubnetOf, listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
-import { WEB_SERVERS } from "./request.ts";
+import { KNOWN_WEB_SERVER_SERVICES } from "./request.ts";
 
 export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly string[] =>
   resources.flatMap(resourceAddressesOf).map(({ address }) => address);
@@ -42,7 +42,9 @@ export async function requireSystemdUnit(host: SetupHost, name: string): Promise
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
-      (WEB_SERVERS.includes(name) ? "" : didYouMean(name, WEB_SERVERS)),
+      (KNOWN_WEB_SERVER_SERVICES.includes(name)
+        ? ""
+        : formatSpellingSuggestion(name, KNOWN_WEB_SERVER_SERVICES)),
   );
 }
 
@@ -90,7 +92,7 @@ KillSignal=SIGTERM
  * Returns the setup steps that set KillSignal=SIGTERM on slow-stopping systemd units. Such a unit
  * waits for its clients when it stops, which causes an outage during a move.
  */
-export async function planKillSignalOverrides(
+export async function planSystemdKillSignalOverrides(
   host: SetupHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
@@ -180,8 +182,8 @@ export async function planOpeningServicePorts(
     return zones.map((zone) => ({ zone, port }));
   });
   const steps = ports.flatMap(({ zone, port }): readonly SetupStep[] => {
-    const commands = ruleSetsWithPortClosed(firewall.value, { zone, port }).map((scope) =>
-      firewallCmdLine(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).map(
+    const commands = firewallRuleSetsBlockingPort(firewall.value, { zone, port }).map((scope) =>
+      buildFirewallCmdInvocation(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).map(
         quoteShellArgument,
       ).join(" ")
     );

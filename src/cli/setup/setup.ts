@@ -2,11 +2,11 @@
 import { guaranteesOf, parseConfig, resourceAddressesOf } from "../../config/mod.ts";
 import { type ClusterConfig, healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
-import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
+import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { parseConfigOrAbort, runConcurrently, SetupUsageError } from "./failure.ts";
-import { generateInitialConfig, type SetupNode } from "./first_config.ts";
+import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
 import { planSetupFromFile } from "./from_file.ts";
 import type { SetupHost } from "./host.ts";
 import {
@@ -169,8 +169,8 @@ async function planSetup(
   // passwords.
   world.print(
     existing === null
-      ? ["", `${CONFIG_FILE}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
-      : `Keeping the existing ${CONFIG_FILE}`,
+      ? ["", `${DEFAULT_CONFIG_PATH}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
+      : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
   );
   return {
     phases: groupStepsIntoPhases(provisions),
@@ -245,10 +245,13 @@ async function existingConfig(
     );
   await runConcurrently(all, (one) => {
     if (one.configText === null) abortIfHbHasRun(one);
-    else if (!isRequested(parseConfig(one.configText, CONFIG_FILE).config)) {
-      abortForExistingCluster(one, `${CONFIG_FILE} does not match these arguments`);
+    else if (!isRequested(parseConfig(one.configText, DEFAULT_CONFIG_PATH).config)) {
+      abortForExistingCluster(one, `${DEFAULT_CONFIG_PATH} does not match these arguments`);
     } else if (one.configText !== source?.configText) {
-      abortForExistingCluster(one, `${CONFIG_FILE} differs from the file on ${source?.host.name}`);
+      abortForExistingCluster(
+        one,
+        `${DEFAULT_CONFIG_PATH} differs from the file on ${source?.host.name}`,
+      );
     }
   });
   return source?.configText ?? null;
@@ -261,7 +264,7 @@ async function discoverConfig(
   world: World,
 ): Promise<string> {
   const { vip } = request;
-  const members = await runConcurrently(all, async (inventory): Promise<SetupNode> => {
+  const members = await runConcurrently(all, async (inventory): Promise<InitialConfigNode> => {
     const { host, addresses } = inventory;
     if (addresses.some(({ address }) => address === vip)) {
       host.fail(`the virtual IP ${vip} is already in use on this host`);

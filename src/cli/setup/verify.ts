@@ -1,8 +1,8 @@
 /** Verifies a cluster after its nodes have started. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
+  healthCheckDisplayName,
   healthCheckEndpoint,
-  healthCheckName,
   type Millis,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -11,7 +11,7 @@ import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 import type { SetupHost } from "./host.ts";
-import { answersPing } from "./network.ts";
+import { canPingAddress } from "./network.ts";
 import { acceptsConnection, probeHttp } from "./probes.ts";
 import { pollUntilNoProblem } from "./procedure.ts";
 
@@ -117,7 +117,7 @@ async function probe(
     ?.check;
   const port = check && healthCheckEndpoint(check)?.port;
   if (check === undefined || port === undefined) {
-    return await answersPing(client, vip)
+    return await canPingAddress(client, vip)
       ? ok(`${vip} answers a ping`)
       : refuse(`cannot ping ${vip}`);
   }
@@ -129,6 +129,6 @@ async function probe(
       : refuse(`cannot connect to ${vip} port ${port}`);
   }
   return http.passed
-    ? ok(`${healthCheckName(check)} returns ${http.result} to a request`)
-    : refuse(`gets ${http.result} from ${healthCheckName(check)}`);
+    ? ok(`${healthCheckDisplayName(check)} returns ${http.result} to a request`)
+    : refuse(`gets ${http.result} from ${healthCheckDisplayName(check)}`);
 }

@@ -4,7 +4,7 @@
  */
 import { assert } from "../../base/mod.ts";
 import type { ConfigKeySchema, TableSchema } from "../schema/decode.ts";
-import { type ConfigFieldName, configFieldNameOf } from "../schema/model_names.ts";
+import { type ConfigFieldName, configFieldOfTomlKey } from "../schema/model_names.ts";
 
 /**
  * The type of a parsed table (a draft) that is known to have no errors. The parser stores
@@ -16,7 +16,7 @@ export type WithoutInvalidValues<Draft> = Draft extends readonly (infer Item)[]
     ? { readonly [Key in keyof Draft]: WithoutInvalidValues<Exclude<Draft[Key], undefined>> }
   : Draft;
 
-export function assertErrorFree<Draft>(draft: Draft): WithoutInvalidValues<Draft> {
+export function assertNoInvalidValues<Draft>(draft: Draft): WithoutInvalidValues<Draft> {
   assert(!hasInvalidValue(draft), "a file without errors has nothing that was refused");
   return draft as WithoutInvalidValues<Draft>;
 }
@@ -42,16 +42,19 @@ type SetIn<S extends TableSchema> = {
  * Copies the keys of `schema` from a parsed table, and renames each to its field name in
  * `ClusterConfig`.
  */
-export const toConfigFields = <S extends TableSchema>(schema: S, draft: Table<S>): Built<S> =>
+export const tomlTableToConfigFields = <S extends TableSchema>(
+  schema: S,
+  draft: Table<S>,
+): Built<S> =>
   Object.fromEntries(
-    Object.keys(schema).map((key) => [configFieldNameOf(key), draft[key as keyof S]]),
+    Object.keys(schema).map((key) => [configFieldOfTomlKey(key), draft[key as keyof S]]),
   ) as Built<S>;
 
-/** Like `toConfigFields`, but omits the keys that are unset (null). */
+/** Like `tomlTableToConfigFields`, but omits the keys that are unset (null). */
 export const toConfigFieldsOmittingUnset = <S extends TableSchema>(
   schema: S,
   draft: Table<S>,
 ): SetIn<S> =>
   Object.fromEntries(
-    Object.entries(toConfigFields(schema, draft)).filter(([, value]) => value !== null),
+    Object.entries(tomlTableToConfigFields(schema, draft)).filter(([, value]) => value !== null),
   ) as SetIn<S>;

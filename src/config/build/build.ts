@@ -8,9 +8,9 @@ import {
   unitName,
 } from "../../model/mod.ts";
 import {
-  assertErrorFree,
-  toConfigFields,
+  assertNoInvalidValues,
   toConfigFieldsOmittingUnset,
+  tomlTableToConfigFields,
   type WithoutInvalidValues,
 } from "./accepted.ts";
 import { buildFencing, buildWatchdog, defaultPriorityDelay, defaultWaitForAll } from "./fencing.ts";
@@ -20,8 +20,8 @@ import {
   buildPingConfig,
   supervisedProgramName,
 } from "./integrations.ts";
-import { buildResource } from "./resource.ts";
-import type { Constraints, ConstraintWithPath } from "./constraints.ts";
+import { buildResourceConfig } from "./resource.ts";
+import type { ConstraintsByKind, ConstraintWithTomlPath } from "./constraints.ts";
 import type { ConfigNameIndex } from "./directory.ts";
 import {
   CLONE_META_SCHEMA,
@@ -31,10 +31,10 @@ import {
 import { DEFAULT_MULTICAST_GROUP } from "../schema/link_values.ts";
 import {
   CLUSTER_OPTIONS_SCHEMA,
-  CLUSTER_SCHEMA,
+  CLUSTER_TABLE_SCHEMA,
   type ConfigDraft,
   type LinkDraft,
-  NODE_SCHEMA,
+  NODE_TABLE_SCHEMA,
 } from "../schema/cluster_schema.ts";
 import { heartbeatTimesOf } from "./times.ts";
 
@@ -45,12 +45,12 @@ import { heartbeatTimesOf } from "./times.ts";
 export function buildConfig(
   draft: ConfigDraft,
   directory: ConfigNameIndex,
-  constraints: Constraints,
+  constraints: ConstraintsByKind,
 ): ClusterConfig {
-  const { cluster, defaults, log, status, ...file } = assertErrorFree(draft);
-  const times = assertErrorFree(heartbeatTimesOf(cluster));
+  const { cluster, defaults, log, status, ...file } = assertNoInvalidValues(draft);
+  const times = assertNoInvalidValues(heartbeatTimesOf(cluster));
   const nodes = file.node.map((node) => ({
-    ...toConfigFields(NODE_SCHEMA, node),
+    ...tomlTableToConfigFields(NODE_TABLE_SCHEMA, node),
     name: nodeName(node.name),
   }));
   const arbiter = buildArbiterConfig(file.arbiter, cluster.name, times.deadtime);
@@ -59,10 +59,10 @@ export function buildConfig(
     priorityDelay: defaultPriorityDelay(voters, times),
   });
   return {
-    ...toConfigFields(CLUSTER_SCHEMA, cluster),
+    ...tomlTableToConfigFields(CLUSTER_TABLE_SCHEMA, cluster),
     ...times,
     waitForAll: cluster.wait_for_all ?? defaultWaitForAll(fencing, voters),
-    options: toConfigFields(CLUSTER_OPTIONS_SCHEMA, cluster),
+    options: tomlTableToConfigFields(CLUSTER_OPTIONS_SCHEMA, cluster),
     nodes,
     links: file.link.map((link) => buildLink(link, file, cluster.udpport)),
     groups: file.group.map((group) => ({
@@ -74,8 +74,8 @@ export function buildConfig(
         group,
       ),
     })),
-    resources: assertErrorFree(directory.resources).map((each) =>
-      buildResource(each, defaults, directory)
+    resources: assertNoInvalidValues(directory.resources).map((each) =>
+      buildResourceConfig(each, defaults, directory)
     ),
     clones: file.clone.map((clone) => ({
       name: unitName(clone.name),
@@ -153,8 +153,8 @@ function buildLink(
   }
 }
 
-function withoutPaths(read: Constraints) {
-  const its = <Constraint>(written: readonly ConstraintWithPath<Constraint>[]) =>
+function withoutPaths(read: ConstraintsByKind) {
+  const its = <Constraint>(written: readonly ConstraintWithTomlPath<Constraint>[]) =>
     written.map(({ it }) => it);
   return {
     locations: its(read.locations),

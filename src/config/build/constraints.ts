@@ -11,7 +11,11 @@ import type {
   OrderSetConstraint,
   ResourceSet,
 } from "../../model/mod.ts";
-import type { ColocationDraft, LocationDraft, OrderDraft } from "../schema/constraint_schema.ts";
+import type {
+  ParsedColocationTable,
+  ParsedLocationTable,
+  ParsedOrderTable,
+} from "../schema/constraint_schema.ts";
 import { hasInvalidValue } from "./accepted.ts";
 import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
 import type { ConfigNameIndex } from "./directory.ts";
@@ -19,24 +23,24 @@ import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 /** A constraint, with the path of the TOML table that defines it. */
-export interface ConstraintWithPath<Constraint> {
+export interface ConstraintWithTomlPath<Constraint> {
   readonly it: Constraint;
   readonly path: TomlPath;
 }
 
-export interface Constraints {
-  readonly locations: readonly ConstraintWithPath<LocationConstraint>[];
-  readonly colocations: readonly ConstraintWithPath<ColocationConstraint>[];
-  readonly colocationSets: readonly ConstraintWithPath<ColocationSetConstraint>[];
-  readonly orders: readonly ConstraintWithPath<OrderConstraint>[];
-  readonly orderSets: readonly ConstraintWithPath<OrderSetConstraint>[];
+export interface ConstraintsByKind {
+  readonly locations: readonly ConstraintWithTomlPath<LocationConstraint>[];
+  readonly colocations: readonly ConstraintWithTomlPath<ColocationConstraint>[];
+  readonly colocationSets: readonly ConstraintWithTomlPath<ColocationSetConstraint>[];
+  readonly orders: readonly ConstraintWithTomlPath<OrderConstraint>[];
+  readonly orderSets: readonly ConstraintWithTomlPath<OrderSetConstraint>[];
 }
 
 /**
  * Builds the constraints, and skips those whose table contains an invalid value. It does not check
  * that the resources they name exist.
  */
-export function readConstraints(draft: ConfigDraft, directory: ConfigNameIndex): Constraints {
+export function readConstraints(draft: ConfigDraft, directory: ConfigNameIndex): ConstraintsByKind {
   const names = new ConstraintNames(draft);
   const each = <Value, Constraint>(
     kind: "location" | "colocation" | "order",
@@ -46,7 +50,7 @@ export function readConstraints(draft: ConfigDraft, directory: ConfigNameIndex):
       directory: ConfigNameIndex,
       names: ConstraintNames,
     ) => readonly Constraint[],
-  ): readonly ConstraintWithPath<Constraint>[] =>
+  ): readonly ConstraintWithTomlPath<Constraint>[] =>
     (list ?? []).flatMap((value, index) =>
       value === undefined || hasInvalidValue(value)
         ? []
@@ -84,7 +88,7 @@ class ConstraintNames {
 }
 
 function readLocation(
-  { name, resource, node, rule, score, score_attribute, role, discovery }: LocationDraft,
+  { name, resource, node, rule, score, score_attribute, role, discovery }: ParsedLocationTable,
   directory: ConfigNameIndex,
   names: ConstraintNames,
 ): readonly LocationConstraint[] {
@@ -109,7 +113,7 @@ function readLocation(
 }
 
 function readColocation(
-  draft: ColocationDraft,
+  draft: ParsedColocationTable,
   directory: ConfigNameIndex,
   names: ConstraintNames,
 ): readonly (ColocationConstraint | ColocationSetConstraint)[] {
@@ -147,7 +151,7 @@ function readColocation(
 }
 
 function readOrder(
-  draft: OrderDraft,
+  draft: ParsedOrderTable,
   directory: ConfigNameIndex,
   names: ConstraintNames,
 ): readonly (OrderConstraint | OrderSetConstraint)[] {

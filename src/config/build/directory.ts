@@ -2,8 +2,8 @@
  * An index of the names in a parsed cluster.toml: the kind of each object, and the group, clone or
  * template that it belongs to.
  */
-import { didYouMean } from "../../base/mod.ts";
-import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
+import type { ParsedCloneTable, ParsedGroupTable } from "../schema/resource_schema.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { mergeWithTemplate, type ResourceWithTemplate } from "./templates.ts";
@@ -30,11 +30,11 @@ export class ConfigNameIndex {
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;
   readonly #byName = new Map<string, ResourceWithTemplate>();
-  readonly #clones = new Map<string, CloneDraft>();
+  readonly #clones = new Map<string, ParsedCloneTable>();
   readonly #kinds = new Map<string, ResourceNamespaceKind>();
   readonly #paths = new Map<string, TomlPath>();
-  readonly #groupOf = new Map<string, GroupDraft>();
-  readonly #cloneOf = new Map<string, CloneDraft>();
+  readonly #groupOf = new Map<string, ParsedGroupTable>();
+  readonly #cloneOf = new Map<string, ParsedCloneTable>();
   readonly #membersOf = new Map<string, readonly string[]>();
 
   constructor(draft: ConfigDraft) {
@@ -86,7 +86,9 @@ export class ConfigNameIndex {
     const { nodes } = this;
     return !this.knowsAllNodes || nodes.includes(name)
       ? null
-      : `there is no such node; the nodes are ${nodes.join(", ")}${didYouMean(name, nodes)}`;
+      : `there is no such node; the nodes are ${nodes.join(", ")}${
+        formatSpellingSuggestion(name, nodes)
+      }`;
   }
 
   /** Returns true if the node is a witness, which votes but runs no resources. */
@@ -128,12 +130,12 @@ export class ConfigNameIndex {
     return this.#membersOf.get(name) ?? [];
   }
 
-  groupOf(resource: string): GroupDraft | undefined {
+  groupOf(resource: string): ParsedGroupTable | undefined {
     return this.#groupOf.get(resource);
   }
 
   /** Returns the clone that contains the named object, directly or through its group. */
-  enclosingClone(name: string): CloneDraft | undefined {
+  enclosingClone(name: string): ParsedCloneTable | undefined {
     const group = this.#groupOf.get(name)?.name;
     return this.#cloneOf.get(name) ?? (group === undefined ? undefined : this.#cloneOf.get(group));
   }
@@ -154,7 +156,7 @@ export class ConfigNameIndex {
     return clone?.promotable === true;
   }
 
-  cloneNamed(name: string): CloneDraft | undefined {
+  cloneNamed(name: string): ParsedCloneTable | undefined {
     return this.#clones.get(name);
   }
 

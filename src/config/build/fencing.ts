@@ -14,7 +14,7 @@ import {
   usesScsiReservations,
   type WatchdogConfig,
 } from "../../model/mod.ts";
-import { toConfigFields, type WithoutInvalidValues } from "./accepted.ts";
+import { tomlTableToConfigFields, type WithoutInvalidValues } from "./accepted.ts";
 import {
   FENCE_DEVICE_SCHEMA,
   type FenceDeviceDraft,
@@ -39,7 +39,7 @@ export function buildFencing(
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
-  const { timeout, ...settings } = toConfigFields(FENCING_SCHEMA, draft);
+  const { timeout, ...settings } = tomlTableToConfigFields(FENCING_SCHEMA, draft);
   return {
     ...settings,
     priorityDelay: draft.priority_delay ?? (devices.length > 0 ? usual.priorityDelay : 0),
@@ -56,7 +56,7 @@ function buildDevice(
   // A device with unfencing controls access to shared storage. Its default nodes exclude witnesses,
   // which usually have no connection to that storage.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
-  const { command, ...device } = toConfigFields(FENCE_DEVICE_SCHEMA, draft);
+  const { command, ...device } = tomlTableToConfigFields(FENCE_DEVICE_SCHEMA, draft);
   const targets = fenceTargetsOf(draft, nodes);
   return {
     ...device,
@@ -115,7 +115,7 @@ export const buildWatchdog = (
   deadtime: Millis,
 ): WatchdogConfig | null =>
   draft && {
-    ...toConfigFields(WATCHDOG_SCHEMA, draft),
+    ...tomlTableToConfigFields(WATCHDOG_SCHEMA, draft),
     timeout: draft.timeout ?? defaultWatchdogTimeout(deadtime),
   };
 

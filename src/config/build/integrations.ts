@@ -9,7 +9,7 @@ import {
   type PingConfig,
   pingName,
 } from "../../model/mod.ts";
-import { toConfigFields, type WithoutInvalidValues } from "./accepted.ts";
+import { tomlTableToConfigFields, type WithoutInvalidValues } from "./accepted.ts";
 import {
   ARBITER_SCHEMA,
   type ArbiterDraft,
@@ -26,9 +26,9 @@ export const buildArbiterConfig = (
   deadtime: Millis,
 ): ArbiterConfig | null =>
   draft && {
-    ...toConfigFields(ARBITER_SCHEMA, draft),
+    ...tomlTableToConfigFields(ARBITER_SCHEMA, draft),
     key: draft.key ?? `/hb/${cluster}`,
-    ...arbiterLeaseTimes(draft, deadtime),
+    ...arbiterTimesWithDefaults(draft, deadtime),
   };
 
 /**
@@ -39,7 +39,7 @@ export const buildArbiterConfig = (
  * resources after losing the vote. The default is rounded up because etcd accepts only whole
  * seconds.
  */
-export function arbiterLeaseTimes(
+export function arbiterTimesWithDefaults(
   { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,
   deadtime: Millis,
 ): { readonly ttl: Millis; readonly timeout: Millis } {
@@ -80,6 +80,6 @@ export function buildHeartbeatCompat(
   draft: WithoutInvalidValues<HeartbeatCompatDraft> | null,
 ): HeartbeatConfig | null {
   if (draft === null) return null;
-  const { heartbeat3, ...heartbeat } = toConfigFields(HEARTBEAT_COMPAT_SCHEMA, draft);
+  const { heartbeat3, ...heartbeat } = tomlTableToConfigFields(HEARTBEAT_COMPAT_SCHEMA, draft);
   return heartbeat3 ? heartbeat : null;
 }

@@ -1,6 +1,6 @@
 /** Builds a resource's recurring monitors, including those that hb adds by default. */
 import type { ActionWithTimeout, Millis, MonitorConfig, OnFail } from "../../model/mod.ts";
-import type { OperationDraft } from "../schema/resource_schema.ts";
+import type { ParsedOperationTable } from "../schema/resource_schema.ts";
 import { isPlainMonitor, type ResourceWithTemplate } from "./templates.ts";
 
 /** The monitor settings from [defaults]. An invalid value is undefined. */
@@ -41,7 +41,7 @@ export function buildMonitors(
 
 function plainInterval(
   { monitor }: ResourceWithTemplate,
-  draft: OperationDraft | undefined,
+  draft: ParsedOperationTable | undefined,
   others: readonly MonitorConfig[],
   usual: Millis,
 ): Millis {
@@ -59,12 +59,12 @@ function unusedInterval(others: readonly MonitorConfig[], interval: Millis): Mil
 }
 
 function buildMonitor(
-  draft: OperationDraft | undefined,
+  draft: ParsedOperationTable | undefined,
   interval: Millis,
   role: MonitorConfig["role"],
   { onFail: usual }: MonitorDefaults,
 ): MonitorConfig {
-  const onFail = draft?.on_fail ?? (allowsOnFail("monitor", role, usual) ? usual : null);
+  const onFail = draft?.on_fail ?? (isOnFailValidForAction("monitor", role, usual) ? usual : null);
   // The basic monitor (depth 0, no role) uses the same timeout as probes. That value is stored in
   // the resource's `timeouts` field, so do not store it on the monitor.
   const timeout = draft !== undefined && isPlainMonitor(draft) ? null : draft?.timeout;
@@ -84,7 +84,7 @@ function buildMonitor(
  * Response"). A failed stop cannot be recovered by another stop, and "demote" applies only to
  * promote and to monitors of the promoted role.
  */
-export function allowsOnFail(
+export function isOnFailValidForAction(
   action: ActionWithTimeout,
   role: MonitorConfig["role"],
   onFail: OnFail | null | undefined,

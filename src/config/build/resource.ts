@@ -14,13 +14,13 @@ import {
 import type { ConfigNameIndex } from "./directory.ts";
 import { toConfigFieldsOmittingUnset, type WithoutInvalidValues } from "./accepted.ts";
 import { buildHealthCheck } from "./health_check.ts";
-import { allowsOnFail, buildMonitors } from "./monitors.ts";
-import { type DefaultsDraft, META_ATTRIBUTES_SCHEMA } from "../schema/resource_schema.ts";
+import { buildMonitors, isOnFailValidForAction } from "./monitors.ts";
+import { META_ATTRIBUTES_SCHEMA, type ParsedDefaultsTable } from "../schema/resource_schema.ts";
 import type { ResourceWithTemplate } from "./templates.ts";
 
-export function buildResource(
+export function buildResourceConfig(
   resource: WithoutInvalidValues<ResourceWithTemplate>,
-  defaults: WithoutInvalidValues<DefaultsDraft>,
+  defaults: WithoutInvalidValues<ParsedDefaultsTable>,
   directory: ConfigNameIndex,
 ): ResourceConfig {
   const { name, agent, params, utilization, prefer } = resource;
@@ -61,7 +61,7 @@ export function buildResource(
  */
 function buildTimeouts(
   resource: ResourceWithTemplate,
-  defaults: DefaultsDraft,
+  defaults: ParsedDefaultsTable,
   applicable: ReadonlySet<ActionWithTimeout>,
 ): ResourceConfig["timeouts"] {
   const usual = defaults.timeouts as Readonly<Partial<Record<ActionWithTimeout, Millis | null>>>;
@@ -73,12 +73,14 @@ function buildTimeouts(
 
 const buildOnFail = (
   resource: ResourceWithTemplate,
-  { operation: usual }: DefaultsDraft,
+  { operation: usual }: ParsedDefaultsTable,
   applicable: ReadonlySet<ActionWithTimeout>,
 ): ResourceConfig["onFail"] =>
   mapActions<OnFail>((action) =>
     plainOperation(resource, action, applicable)?.on_fail ??
-      (applicable.has(action) && allowsOnFail(action, null, usual?.on_fail) ? usual?.on_fail : null)
+      (applicable.has(action) && isOnFailValidForAction(action, null, usual?.on_fail)
+        ? usual?.on_fail
+        : null)
   );
 
 /**
@@ -87,7 +89,7 @@ const buildOnFail = (
  */
 function applicableActions(
   resource: ResourceWithTemplate,
-  defaults: DefaultsDraft,
+  defaults: ParsedDefaultsTable,
   directory: ConfigNameIndex,
 ): ReadonlySet<ActionWithTimeout> {
   const name = resource.name ?? "";

@@ -1,13 +1,17 @@
 /** Merges a resource with its template. */
 import type { AgentRef } from "../../model/mod.ts";
-import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
+import type {
+  ParsedOperationTable,
+  ParsedResourceTable,
+  ParsedTemplateTable,
+} from "../schema/resource_schema.ts";
 
 /**
  * A parsed [[resource]] table, merged with its template. A key is null if neither the resource nor
  * the template sets it. Such a key may still inherit a value from the group, the clone or
  * [defaults].
  */
-export interface ResourceWithTemplate extends Omit<ResourceDraft, "agent"> {
+export interface ResourceWithTemplate extends Omit<ParsedResourceTable, "agent"> {
   readonly agent: AgentRef | undefined;
 }
 
@@ -16,18 +20,18 @@ export interface ResourceWithTemplate extends Omit<ResourceDraft, "agent"> {
  * entry. For any other key, the resource's value replaces the template's.
  */
 export function mergeWithTemplate(
-  resource: ResourceDraft,
-  templates: readonly (TemplateDraft | undefined)[],
+  resource: ParsedResourceTable,
+  templates: readonly (ParsedTemplateTable | undefined)[],
 ): ResourceWithTemplate {
   const { template: name } = resource;
   const template = name ? templates.find((known) => known?.name === name) : undefined;
   if (template === undefined) return { ...resource, agent: resource.agent ?? undefined };
   const inherited = Object.entries(resource).map(([key, own]) => {
     const isLeftOpen = own === null || (key === "prefer" && resource.prefer?.length === 0);
-    return [key, isLeftOpen ? template[key as keyof TemplateDraft] ?? null : own];
+    return [key, isLeftOpen ? template[key as keyof ParsedTemplateTable] ?? null : own];
   });
   return {
-    ...Object.fromEntries(inherited) as ResourceDraft,
+    ...Object.fromEntries(inherited) as ParsedResourceTable,
     agent: (resource.agent === null ? template.agent : resource.agent) ?? undefined,
     params: mergeValues(template.params, resource.params),
     utilization: mergeValues(template.utilization, resource.utilization),
@@ -45,9 +49,9 @@ function mergeValues<Value>(
 }
 
 function completeOperations(
-  { operation: own = [], monitor }: ResourceDraft,
-  { operation: taken = [] }: TemplateDraft,
-): ResourceDraft["operation"] {
+  { operation: own = [], monitor }: ParsedResourceTable,
+  { operation: taken = [] }: ParsedTemplateTable,
+): ParsedResourceTable["operation"] {
   const completed = own.map((operation) => {
     const below = taken.find((each) => each && operation && isSame(each, operation));
     return below && operation ? mergeOperation(below, operation) : operation;
@@ -64,18 +68,21 @@ function completeOperations(
   );
 }
 
-const isSame = (one: OperationDraft, other: OperationDraft): boolean =>
+const isSame = (one: ParsedOperationTable, other: ParsedOperationTable): boolean =>
   one.name === other.name && one.depth === other.depth && one.role === other.role;
 
 /**
  * Returns true for the plain monitor, which has depth 0 and no role. Probes use its settings too.
  */
-export const isPlainMonitor = ({ name, depth, role }: OperationDraft): boolean =>
+export const isPlainMonitor = ({ name, depth, role }: ParsedOperationTable): boolean =>
   name === "monitor" && depth === 0 && role === null;
 
-const mergeOperation = (below: OperationDraft, above: OperationDraft): OperationDraft =>
+const mergeOperation = (
+  below: ParsedOperationTable,
+  above: ParsedOperationTable,
+): ParsedOperationTable =>
   Object.fromEntries(
     Object.entries(above).map((
       [key, own],
-    ) => [key, own === null ? below[key as keyof OperationDraft] : own]),
-  ) as OperationDraft;
+    ) => [key, own === null ? below[key as keyof ParsedOperationTable] : own]),
+  ) as ParsedOperationTable;

@@ -8,7 +8,7 @@ import {
   type ResourceId,
 } from "../../model/mod.ts";
 import { resourceAddressesOf } from "../check/addresses.ts";
-import { changedDefinitionKeys, differingKeys } from "./difference.ts";
+import { changedResourceDefinitionKeys, differingTomlKeys } from "./difference.ts";
 
 export interface ChangedHealthCheck {
   readonly resource: ResourceId;
@@ -27,7 +27,9 @@ export function changedHealthChecks(
   const previous = new Map(before.resources.map((resource) => [resource.id, resource]));
   const altered = new Set(after.resources.flatMap((resource) => {
     const old = previous.get(resource.id);
-    return old === undefined || changedDefinitionKeys(old, resource).length > 0 ? resource.id : [];
+    return old === undefined || changedResourceDefinitionKeys(old, resource).length > 0
+      ? resource.id
+      : [];
   }));
   // If a group member restarts, all later members of the group restart too.
   for (const { members } of after.groups) {
@@ -52,4 +54,4 @@ export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> 
  */
 const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&
-  differingKeys(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;
+  differingTomlKeys(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;

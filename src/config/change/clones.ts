@@ -9,29 +9,30 @@ import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import {
   addConfigObject,
-  childNamesOf,
   type ConfigObject,
   findConfigObject,
-  isConstraint,
+  isConstraintObject,
   listConfigObjects,
+  memberNamesOfGroupOrClone,
 } from "./objects.ts";
 import { dissolveGroupOrClone } from "./remove_object.ts";
 
-export const addClone = (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
-  const child = findConfigObject(listConfigObjects(text), of, ["resource", "group"]);
-  if (!child.ok) return child;
-  return composeTomlEdits([
-    addConfigObject("clone", { name, of, ...settings }),
-    moveConstraintsToClone(name),
-  ])(text);
-};
+export const addCloneToConfig =
+  (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
+    const child = findConfigObject(listConfigObjects(text), of, ["resource", "group"]);
+    if (!child.ok) return child;
+    return composeTomlEdits([
+      addConfigObject("clone", { name, of, ...settings }),
+      moveConstraintsToClone(name),
+    ])(text);
+  };
 
 /** Moves the constraints and the preferred nodes of a clone's resource or group to the clone. */
 export const moveConstraintsToClone = (name: string): ConfigEdit =>
   withClone(name, (clone, child, objects) =>
     composeTomlEdits([
       movePrefer(child, clone),
-      redirect(objects, [child.name, ...childNamesOf(child)], clone.name),
+      redirect(objects, [child.name, ...memberNamesOfGroupOrClone(child)], clone.name),
     ]));
 
 /**
@@ -41,12 +42,15 @@ export const moveConstraintsToClone = (name: string): ConfigEdit =>
  * @param constraints whether the clone's other constraints move to its resource or group, or are
  * removed as in pcs.
  */
-export const removeClone = (name: string, constraints: "move" | "remove" = "move"): ConfigEdit =>
+export const removeCloneFromConfig = (
+  name: string,
+  constraints: "move" | "remove" = "move",
+): ConfigEdit =>
   withClone(name, (clone, child, objects) => {
     const moved = objects.filter(({ table }) =>
       constraints === "move" && !needsPromotion(table, clone.name)
     );
-    const names = [child.name, ...childNamesOf(child)];
+    const names = [child.name, ...memberNamesOfGroupOrClone(child)];
     const resources = objects.filter((each) =>
       each.kind === "resource" && names.includes(each.name)
     );
@@ -151,7 +155,7 @@ const redirect = (
   target: string,
 ): ConfigEdit =>
   composeTomlEdits(
-    objects.filter(isConstraint).map(({ path, table }) => {
+    objects.filter(isConstraintObject).map(({ path, table }) => {
       const changed = withTarget(table, names, target);
       return JSON.stringify(changed) === JSON.stringify(table) ? ok : setTomlValue(path, changed);
     }),

@@ -44,7 +44,7 @@ export function diffConfigs(before: ClusterConfig, after: ClusterConfig): Config
     atOnce: atOnce(before, after),
     redefined: new Set(
       commonResources(before, after).flatMap(([was, now]) =>
-        changedDefinitionKeys(was, now).length > 0 ? was.id : []
+        changedResourceDefinitionKeys(was, now).length > 0 ? was.id : []
       ),
     ),
     weaker: weaker(before, after),
@@ -135,14 +135,14 @@ function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] 
     ...arbiterLines(before, after),
     ...after.nodes.flatMap((node) => {
       const was = before.nodes.find(({ name }) => name === node.name);
-      const keys = was === undefined ? [] : differingKeys(was, node, NODE_QUORUM_KEYS);
+      const keys = was === undefined ? [] : differingTomlKeys(was, node, NODE_QUORUM_KEYS);
       return keys.length === 0 ? [] : [`node ${node.name}: ${keys.join(", ")}`];
     }),
     ...namedLines("resource", resourceNames(before), resourceNames(after)),
     ...commonResources(before, after).flatMap(([was, resource]) => {
       const keys = [
-        ...changedDefinitionKeys(was, resource),
-        ...differingKeys(was, resource, ["agent", "params"]),
+        ...changedResourceDefinitionKeys(was, resource),
+        ...differingTomlKeys(was, resource, ["agent", "params"]),
       ];
       return keys.length === 0 ? [] : [`resource ${resource.id}: ${keys.join(", ")}`];
     }),
@@ -185,7 +185,7 @@ const NODE_QUORUM_KEYS = ["name", "votes", "witness"];
  */
 function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   if (before.arbiter === null || after.arbiter === null) return [];
-  const keys = differingKeys(before.arbiter, after.arbiter, ["kind", "key", "ttl"]);
+  const keys = differingTomlKeys(before.arbiter, after.arbiter, ["kind", "key", "ttl"]);
   return keys.length === 0 ? [] : [`[arbiter]: ${keys.join(", ")}`];
 }
 
@@ -208,7 +208,7 @@ function valueLines(key: string, one: unknown, other: unknown): readonly string[
     (isObject(one ?? other) ? `[${tomlKeyOfField(key)}]` : tomlKeyOfField(key));
   if (Array.isArray(other)) return [label];
   if (isObject(one) && isObject(other)) {
-    const keys = differingKeys(one, other, ["devices"]);
+    const keys = differingTomlKeys(one, other, ["devices"]);
     return keys.length === 0
       ? []
       : [label === "" ? keys.join(", ") : `${label}: ${keys.join(", ")}`];
@@ -235,7 +235,7 @@ function namedLines(
   const changed = after.flatMap((one) => {
     const was = before.find(({ name }) => name === one.name);
     if (was === undefined) return [`${label} ${one.name} is added`];
-    const keys = differingKeys(was, one, []);
+    const keys = differingTomlKeys(was, one, []);
     return keys.length === 0 ? [] : [`${label} ${one.name}: ${keys.join(", ")}`];
   });
   const gone = before.filter((one) => !after.some(({ name }) => name === one.name));
@@ -267,7 +267,7 @@ function orderLines(
  * Returns the keys whose values differ, by their names in cluster.toml. It omits the values, which
  * may be secret.
  */
-export function differingKeys(
+export function differingTomlKeys(
   one: object,
   other: object,
   but: readonly string[],
@@ -299,12 +299,12 @@ const commonResources = (
  * of parameters is ignored. The resource digest (`ConfigDigests.ofResource`) is based on the same
  * two keys.
  */
-export const changedDefinitionKeys = (
+export const changedResourceDefinitionKeys = (
   one: ResourceConfig,
   other: ResourceConfig,
 ): readonly string[] => [
   ...formatAgentRef(one.agent) === formatAgentRef(other.agent) ? [] : ["agent"],
-  ...differingKeys(one.params, other.params, []).length === 0 ? [] : ["params"],
+  ...differingTomlKeys(one.params, other.params, []).length === 0 ? [] : ["params"],
 ];
 
 function weaker(before: ClusterConfig, after: ClusterConfig): ConfigDifference["weaker"] {

@@ -15,9 +15,9 @@ import {
   type ClusterKey,
   type ClusterKeys,
   DEFAULT_FENCING_CONFIG,
-  DEFAULT_OPTIONS,
   DIGEST_SEPARATOR,
   formatAgentRef,
+  PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   quorumDigestInput,
   type ResourceConfig,
 } from "../../model/mod.ts";
@@ -61,7 +61,7 @@ export class ConfigDigests {
         canonical(value) === canonical(usual) ? {} : value;
       return this.#digest({
         ...Object.fromEntries(shared),
-        options: unlessUsual(config.options, DEFAULT_OPTIONS),
+        options: unlessUsual(config.options, PACEMAKER_DEFAULT_CLUSTER_OPTIONS),
         fencing: unlessUsual(config.fencing, DEFAULT_FENCING_CONFIG),
         // Omit `retryFailed` if it has its default value, so that the digest equals that of older
         // hb versions, which lack this setting.

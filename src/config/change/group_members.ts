@@ -2,7 +2,12 @@
 import { refuse } from "../../base/mod.ts";
 import { composeTomlEdits, removeTomlItems, setTomlValue } from "../toml/edits.ts";
 import type { ConfigEdit } from "./config_edit.ts";
-import { addConfigObject, childNamesOf, findConfigObject, listConfigObjects } from "./objects.ts";
+import {
+  addConfigObject,
+  findConfigObject,
+  listConfigObjects,
+  memberNamesOfGroupOrClone,
+} from "./objects.ts";
 import { dissolveGroupOrClone } from "./remove_object.ts";
 
 /**
@@ -28,7 +33,9 @@ export const addToGroup =
     if (unknown !== undefined) return unknown;
     const groups = objects.filter(({ kind }) => kind === "group");
     const target = groups.find(({ name }) => name === group);
-    const others = (target ? childNamesOf(target) : []).filter((name) => !members.includes(name));
+    const others = (target ? memberNamesOfGroupOrClone(target) : []).filter((name) =>
+      !members.includes(name)
+    );
     const neighbour = before ?? after;
     if (neighbour !== undefined && !others.includes(neighbour)) {
       return refuse(`${neighbour} is not another member of group ${group}`);
@@ -38,12 +45,13 @@ export const addToGroup =
       : others.indexOf(neighbour) + (before === undefined ? 1 : 0);
     return composeTomlEdits([
       ...groups.filter((each) => each !== target).flatMap((each) => {
-        const leaving = childNamesOf(each).filter((name) => members.includes(name));
+        const leaving = memberNamesOfGroupOrClone(each).filter((name) => members.includes(name));
         return leaving.length === 0 ? [] : [removeFromGroup(each.name, leaving)];
       }),
       ...target === undefined ? [addConfigObject("group", { name: group, members })] : [
         // Remove the moved members first, so that the other members keep their comments.
-        ...childNamesOf(target).join() === others.toSpliced(index, 0, ...members).join()
+        ...memberNamesOfGroupOrClone(target).join() ===
+            others.toSpliced(index, 0, ...members).join()
           ? []
           : [dropMembers(group, members)],
         setTomlValue(["group", group, "members"], others.toSpliced(index, 0, ...members)),
@@ -62,7 +70,7 @@ export const removeFromGroup =
   (group: string, members: readonly string[]): ConfigEdit => (text) => {
     const found = findConfigObject(listConfigObjects(text), group, ["group"]);
     if (!found.ok) return found;
-    const present = childNamesOf(found.value);
+    const present = memberNamesOfGroupOrClone(found.value);
     const stranger = members.find((name) => !present.includes(name));
     if (stranger !== undefined) return refuse(`${stranger} is not a member of group ${group}`);
     const isEmptied = present.every((name) => members.includes(name));

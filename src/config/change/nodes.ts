@@ -39,7 +39,7 @@ const nodeNames = (text: string): readonly string[] =>
  * Adds a [[node]] to cluster.toml, and updates the links and fence devices for it.
  * @param ends the new node's interface and address on each link; null for a serial link.
  */
-export const addNode =
+export const addNodeToConfig =
   (name: string, witness: boolean, ends: readonly (NodeLinkAddress | null)[]): ConfigEdit =>
   (text) =>
     composeTomlEdits([

@@ -1,28 +1,28 @@
 /** The named objects of cluster.toml: resources, groups, clones, constraints and fence devices. */
-import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
+import { formatSpellingSuggestion, ok, refuse, type Result } from "../../base/mod.ts";
 import { readConstraints } from "../build/constraints.ts";
 import { ConfigNameIndex, RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
 import { decodeConfigFile } from "../schema/cluster_schema.ts";
 import { arrayItemsOf, isTable, readTomlValue } from "../toml/document.ts";
 import { insertTomlItem } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
-import { readToml } from "../toml/syntax.ts";
+import { parseTomlWithRecovery } from "../toml/syntax.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
 export const CONSTRAINT_KINDS = ["location", "colocation", "order"] as const;
 const OBJECT_KINDS = [...RESOURCE_NAMESPACE_KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
 
-export type ObjectKind = typeof OBJECT_KINDS[number];
+export type ConfigObjectKind = typeof OBJECT_KINDS[number];
 
 export interface ConfigObject {
-  readonly kind: ObjectKind;
+  readonly kind: ConfigObjectKind;
   /**
    * The object's name. For an unnamed constraint, it is the generated name that hb uses in
    * messages.
    */
   readonly name: string;
-  readonly path: readonly [ObjectKind, number];
+  readonly path: readonly [ConfigObjectKind, number];
   readonly table: TomlTable;
 }
 
@@ -47,7 +47,7 @@ export function listConfigObjects(text: string): readonly ConfigObject[] {
 /** Maps each table's path to the name of the first constraint that it produces. */
 function constraintNames(text: string): ReadonlyMap<string, string> {
   const problems = new ProblemList("");
-  const tree = readToml(text, problems);
+  const tree = parseTomlWithRecovery(text, problems);
   const draft = tree && decodeConfigFile(tree, { what: "", problems });
   if (!draft) return new Map();
   const constraints = Object.values({ ...readConstraints(draft, new ConfigNameIndex(draft)) })
@@ -55,7 +55,7 @@ function constraintNames(text: string): ReadonlyMap<string, string> {
   return new Map(constraints.reverse().map(({ it, path }) => [path.join(), it.id]));
 }
 
-export const isConstraint = ({ kind }: ConfigObject): boolean =>
+export const isConstraintObject = ({ kind }: ConfigObject): boolean =>
   CONSTRAINT_KINDS.some((each) => each === kind);
 
 /**
@@ -65,7 +65,7 @@ export const isConstraint = ({ kind }: ConfigObject): boolean =>
 export function findConfigObject(
   objects: readonly ConfigObject[],
   name: string,
-  kinds: readonly ObjectKind[] = OBJECT_KINDS,
+  kinds: readonly ConfigObjectKind[] = OBJECT_KINDS,
 ): Result<ConfigObject, string> {
   const candidates = objects.filter(({ kind }) => kinds.includes(kind));
   const [found, second] = candidates.filter((each) => each.name === name);
@@ -77,7 +77,7 @@ export function findConfigObject(
   const noun = kinds === OBJECT_KINDS ? "object" : kinds.join(", ").replace(/, (?=\w+$)/, " or ");
   const other = objects.find((each) => each.name === name);
   const hint = other === undefined
-    ? didYouMean(name, candidates.map((each) => each.name))
+    ? formatSpellingSuggestion(name, candidates.map((each) => each.name))
     : `; the name belongs to ${other.kind} ${name}`;
   return refuse(`there is no ${noun} ${name}${hint}`);
 }
@@ -86,7 +86,7 @@ export function findConfigObject(
  * Adds a table to cluster.toml after the other tables of its kind. It fails if the name is already
  * in use.
  */
-export const addConfigObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
+export const addConfigObject = (kind: ConfigObjectKind, table: TomlTable): ConfigEdit => (text) => {
   const taken = listConfigObjects(text).find(({ name }) => name === table.name);
   return taken === undefined
     ? insertTomlItem([kind], table)(text)
@@ -94,7 +94,7 @@ export const addConfigObject = (kind: ObjectKind, table: TomlTable): ConfigEdit 
 };
 
 /** Returns the members of a group, or the resource or group that a clone contains. */
-export function childNamesOf({ kind, table }: ConfigObject): readonly string[] {
+export function memberNamesOfGroupOrClone({ kind, table }: ConfigObject): readonly string[] {
   if (kind === "clone") return [String(table.of)];
   return kind === "group" ? arrayItemsOf(table.members).map(String) : [];
 }

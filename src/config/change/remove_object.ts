@@ -5,12 +5,12 @@ import { composeTomlEdits, removeTomlItems, setTomlValue, unsetTomlValue } from 
 import type { TomlValue } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 import {
-  childNamesOf,
   type ConfigObject,
+  type ConfigObjectKind,
   findConfigObject,
-  isConstraint,
+  isConstraintObject,
   listConfigObjects,
-  type ObjectKind,
+  memberNamesOfGroupOrClone,
 } from "./objects.ts";
 
 /** The keys of constraints whose value is NAME, NAME:ROLE or NAME:ACTION. */
@@ -21,13 +21,13 @@ const REFERENCE_KEYS: readonly string[] = ["resource", "with", "first", "then"];
  * Groups, clones and tags that become empty are removed too.
  */
 export const removeConfigObject =
-  (name: string, kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
+  (name: string, kinds?: readonly ConfigObjectKind[]): ConfigEdit => (text) => {
     const objects = listConfigObjects(text);
     const found = findConfigObject(objects, name, kinds);
     if (!found.ok) return found;
     const object = found.value;
     if (object.kind === "fence") return unsetTomlValue(object.path)(text);
-    if (isConstraint(object)) {
+    if (isConstraintObject(object)) {
       return composeTomlEdits([
         unsetTomlValue(object.path),
         keepNames(objects.filter((each) => each !== object)),
@@ -37,9 +37,9 @@ export const removeConfigObject =
     if (users.length > 0) return refuse(`template ${name} is used by ${users.join(", ")}`);
     const names = new Set([name]);
     for (const parent of names) {
-      objects.filter((each) => each.name === parent).flatMap(childNamesOf).forEach((child) =>
-        names.add(child)
-      );
+      objects.filter((each) => each.name === parent).flatMap(memberNamesOfGroupOrClone).forEach((
+        child,
+      ) => names.add(child));
     }
     return removeNames(objects, names)(text);
   };
@@ -49,7 +49,7 @@ export const removeConfigObject =
  * already deleted is skipped.
  */
 export const removeConfigObjects =
-  (names: readonly string[], kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
+  (names: readonly string[], kinds?: readonly ConfigObjectKind[]): ConfigEdit => (text) => {
     const objects = listConfigObjects(text);
     return names.map((name) => findConfigObject(objects, name, kinds)).find((found) => !found.ok) ??
       composeTomlEdits(
@@ -101,7 +101,7 @@ function removeNames(objects: readonly ConfigObject[], names: ReadonlySet<string
   return composeTomlEdits(
     objects.toReversed().map((object) => {
       const { kind, name, path, table } = object;
-      if (isConstraint(object)) return pruneConstraint(object, isRemoved);
+      if (isConstraintObject(object)) return pruneConstraint(object, isRemoved);
       if (kind !== "fence" && names.has(name)) return unsetTomlValue(path);
       return arrayItemsOf(table.members).some(isRemoved)
         ? removeTomlItems([...path, "members"], isRemoved)

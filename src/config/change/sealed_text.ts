@@ -86,5 +86,5 @@ export const digestOfEncryptedText = (sealed: string): string =>
  * Returns a hash of a configuration's text. The hash uses no key, so it stays the same when the
  * cluster's keys are rotated. For the same reason, it must be kept as secret as the text.
  */
-export const hashOfText = (text: string): string =>
+export const hashOfConfigText = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 32);

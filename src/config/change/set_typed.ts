@@ -22,7 +22,7 @@ import {
   unsetTomlValue,
 } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
-import { readToml } from "../toml/syntax.ts";
+import { parseTomlWithRecovery } from "../toml/syntax.ts";
 import { type TomlValue, tomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
@@ -36,7 +36,7 @@ interface Target {
 }
 
 /** @param typed the value as the administrator entered it, or null to remove the key. */
-export const setValueFromInput =
+export const setConfigValueFromText =
   (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
     if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
     const target = locate(text, CONFIG_FILE_FORMAT.keys ?? {}, [], words);
@@ -69,11 +69,11 @@ const removeEmptyOperation = (path: TomlPath): ConfigEdit => (text) => {
   return unsetTomlValue(readTomlTables(text, list).length === 1 ? list : path)(text);
 };
 
-export const editToml = (
+export const setConfigValueByDottedPath = (
   text: string,
   path: string,
   typed: string | null,
-): Result<string, string> => setValueFromInput(path.split("."), typed)(text);
+): Result<string, string> => setConfigValueFromText(path.split("."), typed)(text);
 
 const PATH_FORM = "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor";
 
@@ -139,7 +139,8 @@ function literalOf(typed: string): TomlValue | undefined {
 
 function isValid(read: TomlValueReader<unknown>, value: TomlValue): boolean {
   const problems = new ProblemList("");
-  const tree = readToml(`value=${tomlValue(value)}`, problems)?.entries.get("value")?.value;
+  const tree = parseTomlWithRecovery(`value=${tomlValue(value)}`, problems)?.entries.get("value")
+    ?.value;
   return tree !== undefined && read(tree, { what: "", problems }) !== undefined &&
     !problems.hasErrors;
 }

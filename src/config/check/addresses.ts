@@ -1,11 +1,11 @@
 /** Checks that the IP addresses of resources are well-formed and not already in use. */
 import { isVirtualIp } from "../../model/mod.ts";
-import { didYouMean, getOwnProperty } from "../../base/mod.ts";
+import { formatSpellingSuggestion, getOwnProperty } from "../../base/mod.ts";
 import { canonicalIpv6, isIpv6, isLinkLocalIpv6 } from "../schema/address.ts";
-import { type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
 import type { ResourceWithTemplate } from "../build/templates.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import { foreignKeyHint } from "../schema/foreign_names.ts";
+import { equivalentConfigKeyHint } from "../schema/foreign_names.ts";
 import { parseNodeInterfaces, splitListParam, VIP_PARAMS } from "../schema/vip_params.ts";
 
 /**
@@ -13,7 +13,7 @@ import { parseNodeInterfaces, splitListParam, VIP_PARAMS } from "../schema/vip_p
  * in.
  */
 export const checkVipParams: ConfigCheck = (checking) => {
-  for (const { index, value: resource } of validEntries(checking.directory.resources)) {
+  for (const { index, value: resource } of validEntriesWithIndex(checking.directory.resources)) {
     const { agent, params } = resource;
     if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
     const path = ["resource", index, "params"];
@@ -24,7 +24,8 @@ export const checkVipParams: ConfigCheck = (checking) => {
         checking.error(
           [...path, name],
           `Cannot use params.${name}: hb:vip has no such parameter` +
-            (foreignKeyHint(name) ?? didYouMean(name, Object.keys(VIP_PARAMS))),
+            (equivalentConfigKeyHint(name) ??
+              formatSpellingSuggestion(name, Object.keys(VIP_PARAMS))),
         );
       } else if (reason) {
         checking.error([...path, name], `Cannot use ${name} = "${text}": ${reason}`);
@@ -48,12 +49,12 @@ export const checkVipParams: ConfigCheck = (checking) => {
 /** Rejects an address that two resources use, or that is also a node's link address. */
 export const checkDuplicateAddresses: ConfigCheck = (checking) => {
   const owners = new Map<string, string>();
-  for (const { value: { addresses } } of validEntries(checking.draft.link)) {
+  for (const { value: { addresses } } of validEntriesWithIndex(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
       if (address !== undefined) owners.set(address, `it is a link address of node ${node}`);
     }
   }
-  for (const { index, value: resource } of validEntries(checking.directory.resources)) {
+  for (const { index, value: resource } of validEntriesWithIndex(checking.directory.resources)) {
     for (const { address, path } of resourceAddressesOf(resource, index)) {
       const owner = owners.get(address);
       if (owner !== undefined) checking.error(path, `Cannot use address ${address}: ${owner}`);

@@ -1,11 +1,11 @@
 /** Checks that each [[alert]] has a unique name and exactly one destination. */
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 
 const DESTINATIONS = ["command", "webhook", "mail"] as const;
 
 export const checkAlerts: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: alert } of validEntries(checking.draft.alert)) {
+  for (const { index, value: alert } of validEntriesWithIndex(checking.draft.alert)) {
     const path = ["alert", index];
     const { name, command, webhook, mail, headers, recipients } = alert;
     if (name !== undefined) {
@@ -38,7 +38,7 @@ export const checkAlerts: ConfigCheck = (checking) => {
 };
 
 function checkDestination(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: readonly (string | number)[],
   [first, second]: readonly string[],
 ): void {

@@ -2,7 +2,7 @@
  * The context that every configuration check receives: the parsed cluster.toml, and methods for
  * reporting problems.
  */
-import { type Constraints, readConstraints } from "../build/constraints.ts";
+import { type ConstraintsByKind, readConstraints } from "../build/constraints.ts";
 import { ConfigNameIndex } from "../build/directory.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { ConfigDraft } from "../schema/cluster_schema.ts";
@@ -12,16 +12,16 @@ import { sourcePositionOf, type TableTree, type TomlPath } from "../toml/tree.ts
  * A validation rule that relates several values. It skips undefined values, which have already been
  * reported as invalid, so that each mistake is reported once.
  */
-export type ConfigCheck = (checking: CheckContext) => void;
+export type ConfigCheck = (checking: ConfigCheckContext) => void;
 
-export class CheckContext {
+export class ConfigCheckContext {
   readonly draft: ConfigDraft;
   readonly directory: ConfigNameIndex;
   /**
    * The constraints whose values are all valid. They may still refer to resources that do not
    * exist.
    */
-  readonly constraints: Constraints;
+  readonly constraints: ConstraintsByKind;
   readonly #root: TableTree;
   readonly #problems: ProblemList;
 
@@ -62,7 +62,7 @@ export class CheckContext {
    * @param what the words after "Cannot" in the error message, such as `prefer node`.
    */
   refuseRepeated(path: TomlPath, what: string, list: readonly (string | undefined)[]): void {
-    for (const { index, value } of validEntries(list)) {
+    for (const { index, value } of validEntriesWithIndex(list)) {
       if (list.indexOf(value) === index) continue;
       this.error([...path, index], `Cannot ${what} "${value}": it is listed twice`);
     }
@@ -85,7 +85,7 @@ export class CheckContext {
 }
 
 /** Returns the valid entries of a list, each with its original index. */
-export function validEntries<Value>(
+export function validEntriesWithIndex<Value>(
   list: readonly (Value | undefined)[] | undefined,
 ): readonly { readonly index: number; readonly value: Value }[] {
   return (list ?? []).flatMap((value, index) => value === undefined ? [] : [{ index, value }]);

@@ -2,20 +2,20 @@
  * Checks each [[clone]]: the object that it clones, its instance counts, and whether its agents
  * support promotion.
  */
-import { didYouMean } from "../../base/mod.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
   isVirtualIp,
   MAX_RESOURCE_INSTANCES,
   MAX_TESTED_RESOURCE_INSTANCES,
   supportsUniqueClones,
 } from "../../model/mod.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
-import type { CloneDraft } from "../schema/resource_schema.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import type { ParsedCloneTable } from "../schema/resource_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 export const checkClones: ConfigCheck = (checking) => {
   checkInstances(checking);
-  for (const { index, value: clone } of validEntries(checking.draft.clone)) {
+  for (const { index, value: clone } of validEntriesWithIndex(checking.draft.clone)) {
     const path = ["clone", index];
     const { of } = clone;
     const reason = of === undefined ? null : explainCloned(checking, of, clone);
@@ -29,13 +29,15 @@ export const checkClones: ConfigCheck = (checking) => {
  * Checks the total number of resources and clone instances against hb's limits, and reports the
  * problem at the line of the largest clone.
  */
-function checkInstances(checking: CheckContext): void {
+function checkInstances(checking: ConfigCheckContext): void {
   const { directory, draft } = checking;
-  const clones = validEntries(draft.clone).map(({ index, value: { of, max, ...clone } }) => {
-    const members = of === undefined ? [] : directory.membersOf(of);
-    const each = Math.max(1, members.length);
-    return { index, ...clone, each, instances: each * (max ?? draft.node?.length ?? 1) };
-  }).toSorted((one, other) => other.instances - one.instances);
+  const clones = validEntriesWithIndex(draft.clone).map(
+    ({ index, value: { of, max, ...clone } }) => {
+      const members = of === undefined ? [] : directory.membersOf(of);
+      const each = Math.max(1, members.length);
+      return { index, ...clone, each, instances: each * (max ?? draft.node?.length ?? 1) };
+    },
+  ).toSorted((one, other) => other.instances - one.instances);
   const all = clones.reduce(
     (sum, { instances, each }) => sum + instances - each,
     directory.resources.length,
@@ -60,12 +62,16 @@ function checkInstances(checking: CheckContext): void {
   );
 }
 
-function explainCloned({ directory }: CheckContext, of: string, clone: CloneDraft): string | null {
+function explainCloned(
+  { directory }: ConfigCheckContext,
+  of: string,
+  clone: ParsedCloneTable,
+): string | null {
   const kind = directory.kindOf(of);
   if (kind === null) {
     if (!directory.knowsAllNames) return null;
     const known = directory.namesOf("resource", "group");
-    return `there is no such resource or group${didYouMean(of, known)}`;
+    return `there is no such resource or group${formatSpellingSuggestion(of, known)}`;
   }
   if (kind !== "resource" && kind !== "group") {
     return `it is a ${kind}; only a resource or a group can be cloned`;
@@ -83,10 +89,10 @@ function explainCloned({ directory }: CheckContext, of: string, clone: CloneDraf
 
 /** Checks that the agent of each cloned resource supports cloning, `promotable` and `unique`. */
 function checkAgents(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   of: string,
-  { promotable, unique }: CloneDraft,
+  { promotable, unique }: ParsedCloneTable,
 ): void {
   const { directory } = checking;
   const members = directory.kindOf(of) === "group" ? directory.membersOf(of) : [of];
@@ -116,10 +122,10 @@ function checkAgents(
 
 const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max"] as const;
 
-function checkNumbers(checking: CheckContext, path: TomlPath, clone: CloneDraft): void {
-  const refuse = (key: keyof CloneDraft, reason: string) =>
+function checkNumbers(checking: ConfigCheckContext, path: TomlPath, clone: ParsedCloneTable): void {
+  const refuse = (key: keyof ParsedCloneTable, reason: string) =>
     checking.error([...path, key], `Cannot use ${key} = ${clone[key]}: ${reason}`);
-  const exceeds = (key: keyof CloneDraft, limit: keyof CloneDraft) => {
+  const exceeds = (key: keyof ParsedCloneTable, limit: keyof ParsedCloneTable) => {
     const [value, maximum] = [clone[key], clone[limit]];
     if (typeof value === "number" && typeof maximum === "number" && value > maximum) {
       refuse(key, `it exceeds ${limit} (${maximum})`);

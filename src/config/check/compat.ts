@@ -2,7 +2,7 @@
  * Checks that the configuration can join a Heartbeat 3 cluster: it must have two nodes, and only
  * features that Heartbeat and haresources support.
  */
-import { type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
 
 export const checkHeartbeat3Compatibility: ConfigCheck = (checking) => {
   const { draft } = checking;
@@ -23,7 +23,9 @@ export const checkHeartbeat3Compatibility: ConfigCheck = (checking) => {
         "is enabled",
     );
   }
-  validEntries(draft.link).filter(({ value }) => value.kind === "serial").forEach(({ index }) =>
+  validEntriesWithIndex(draft.link).filter(({ value }) => value.kind === "serial").forEach((
+    { index },
+  ) =>
     checking.error(
       ["link", index, "kind"],
       `${cannot}: hb's serial protocol is incompatible with Heartbeat's; remove this link ` +
@@ -53,7 +55,7 @@ export const checkHeartbeat3Compatibility: ConfigCheck = (checking) => {
         "is enabled: Heartbeat 3 mode does not support it",
     );
   }
-  const groups = validEntries(group).map(({ value }) => value.name);
+  const groups = validEntriesWithIndex(group).map(({ value }) => value.name);
   for (const name of Object.keys(compat.lines ?? {})) {
     if (groups.includes(name) || checking.directory.resources.some((one) => one?.name === name)) {
       continue;

@@ -2,15 +2,15 @@
  * Checks each constraint in isolation: its resources and nodes must exist, and must support its
  * roles and actions.
  */
-import { didYouMean } from "../../base/mod.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
 import { nodeNamesInRule } from "../rule/static_evaluation.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 export const checkLocationConstraints: ConfigCheck = (checking) => {
   const { directory } = checking;
-  for (const { index, value: location } of validEntries(checking.draft.location)) {
+  for (const { index, value: location } of validEntriesWithIndex(checking.draft.location)) {
     const path = ["location", index];
     const { resource, node, rule, score, score_attribute, role, discovery } = location;
     checkTarget(checking, [...path, "resource"], resource, role);
@@ -48,7 +48,7 @@ export const checkLocationConstraints: ConfigCheck = (checking) => {
 };
 
 export const checkColocationConstraints: ConfigCheck = (checking) => {
-  for (const { index, value } of validEntries(checking.draft.colocation)) {
+  for (const { index, value } of validEntriesWithIndex(checking.draft.colocation)) {
     const path = ["colocation", index];
     const { resource, with: other, sets, role, with_role, node_attribute } = value;
     checkSides(checking, path, "resource", resource, "with", other, sets);
@@ -62,7 +62,7 @@ export const checkColocationConstraints: ConfigCheck = (checking) => {
 };
 
 export const checkOrderConstraints: ConfigCheck = (checking) => {
-  for (const { index, value } of validEntries(checking.draft.order)) {
+  for (const { index, value } of validEntriesWithIndex(checking.draft.order)) {
     const path = ["order", index];
     const { first, then, sets, kind, symmetrical, first_action, then_action, require_all } = value;
     const before = first && { ...first, word: first.word ?? first_action ?? "start" };
@@ -84,7 +84,7 @@ export const checkOrderConstraints: ConfigCheck = (checking) => {
   }
 };
 
-const refuseBeside = (checking: CheckContext, path: TomlPath, key: string): void =>
+const refuseBeside = (checking: ConfigCheckContext, path: TomlPath, key: string): void =>
   checking.error(
     [...path, key],
     `Cannot use ${key} together with sets; put options inside each set: sets = [{ ` +
@@ -95,7 +95,7 @@ type SomeTarget = ConstraintTarget<string> | null | undefined;
 
 /** Checks that a constraint names either two different resources or resource sets, but not both. */
 function checkSides(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   oneKey: string,
   one: SomeTarget,
@@ -148,7 +148,7 @@ function checkSides(
 }
 
 function checkTarget(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   target: SomeTarget,
   key: string | null | undefined,
@@ -164,12 +164,12 @@ function checkTarget(
 const written = ({ name, word }: ConstraintTarget<string>): string =>
   word === null ? name : `${name}:${word}`;
 
-function explainTarget({ directory }: CheckContext, name: string): string | null {
+function explainTarget({ directory }: ConfigCheckContext, name: string): string | null {
   const kind = directory.kindOf(name);
   if (kind === null) {
     if (!directory.knowsAllNames) return null;
     const known = directory.namesOf("resource", "group", "clone", "template", "tag");
-    return `there is no such resource, group, clone or tag${didYouMean(name, known)}`;
+    return `there is no such resource, group, clone or tag${formatSpellingSuggestion(name, known)}`;
   }
   if (kind === "template" && directory.membersOf(name).length === 0) {
     return "it is a template that no resource uses";
@@ -188,7 +188,7 @@ function explainTarget({ directory }: CheckContext, name: string): string | null
  * - It concerns promotion or demotion, but the resource is not promotable.
  */
 function explainRoleOrAction(
-  { directory }: CheckContext,
+  { directory }: ConfigCheckContext,
   { name, word }: ConstraintTarget<string>,
   key: string | null | undefined,
 ): string | null {
@@ -208,7 +208,7 @@ function explainRoleOrAction(
 }
 
 function checkSets(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   sets: readonly (ResourceSetDraft | undefined)[] | null | undefined,
 ): void {
@@ -216,14 +216,14 @@ function checkSets(
     checking.error(path, 'Cannot use sets: the list is empty; write sets = [["a", "b"], ["c"]]');
   }
   const seen = new Set<string>();
-  for (const { index, value: set } of validEntries(sets ?? [])) {
+  for (const { index, value: set } of validEntriesWithIndex(sets ?? [])) {
     const here = [...path, index];
     const isOnly = sets?.length === 1 && set.resources?.length === 1;
     if (set.resources?.length === 0 || isOnly) {
       const reason = isOnly ? "a constraint needs at least two resources" : "it is empty";
       checking.error(here, `Cannot use this set: ${reason}`);
     }
-    for (const { index: position, value: name } of validEntries(set.resources)) {
+    for (const { index: position, value: name } of validEntriesWithIndex(set.resources)) {
       const there = set.isList ? [...here, position] : [...here, "resources", position];
       const reason = explainTarget(checking, name) ??
         explainRoleOrAction(checking, { name, word: set.role ?? set.action ?? null }, null) ??

@@ -1,6 +1,6 @@
 /** Resource agents whose daemons get their membership from Corosync, which hb replaces. */
 import { type ClusterConfig, formatAgentRef } from "../../model/mod.ts";
-import type { CheckContext } from "./checking.ts";
+import type { ConfigCheckContext } from "./checking.ts";
 
 const AGENTS = /^ocf:(?:pacemaker:controld|(?:pacemaker|ocfs2):o2cb|heartbeat:clvm|lvm2:clvmd)$/;
 
@@ -13,7 +13,10 @@ export const corosyncAgentProblem = (agent: string): string | null =>
       "cannot start; keep them on Pacemaker, or use a file system that one node mounts at a time"
     : null;
 
-export function checkCorosyncAgents(checking: CheckContext, { resources }: ClusterConfig): void {
+export function warnOfAgentsNeedingCorosync(
+  checking: ConfigCheckContext,
+  { resources }: ClusterConfig,
+): void {
   for (const [index, { agent }] of resources.entries()) {
     const reason = corosyncAgentProblem(formatAgentRef(agent));
     if (reason === null) continue;

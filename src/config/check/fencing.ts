@@ -1,5 +1,5 @@
 /** Checks each `[[fence]]` device: its targets, the nodes that may use it, and its parameters. */
-import { didYouMean } from "../../base/mod.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   describeFenceConflict,
@@ -8,14 +8,14 @@ import {
   formatMillis,
 } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 import { type FenceDeviceDraft, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
-import { foreignKeyHint } from "../schema/foreign_names.ts";
+import { equivalentConfigKeyHint } from "../schema/foreign_names.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { checkUnfencing } from "./unfencing.ts";
 
 export const checkFencing: ConfigCheck = (checking) => {
-  for (const { index, value: device } of validEntries(checking.draft.fence)) {
+  for (const { index, value: device } of validEntriesWithIndex(checking.draft.fence)) {
     const path = ["fence", index];
     checkTargets(checking, path, device);
     checkFrom(checking, path, device);
@@ -27,7 +27,11 @@ export const checkFencing: ConfigCheck = (checking) => {
   checkCoverage(checking);
 };
 
-function checkTargets(checking: CheckContext, path: TomlPath, { nodes }: FenceDeviceDraft): void {
+function checkTargets(
+  checking: ConfigCheckContext,
+  path: TomlPath,
+  { nodes }: FenceDeviceDraft,
+): void {
   const here = [...path, "nodes"];
   if (!nodes) return;
   const names = nodes.kind === "names" ? nodes.names : Object.keys(nodes.plugs);
@@ -45,11 +49,11 @@ function checkTargets(checking: CheckContext, path: TomlPath, { nodes }: FenceDe
   checking.refuseRepeated(here, "fence node", names);
 }
 
-function checkFrom(checking: CheckContext, path: TomlPath, device: FenceDeviceDraft): void {
+function checkFrom(checking: ConfigCheckContext, path: TomlPath, device: FenceDeviceDraft): void {
   const { from, agent, name } = device;
   const here = [...path, "from"];
   if (!from) return;
-  for (const { index, value: node } of validEntries(from)) {
+  for (const { index, value: node } of validEntriesWithIndex(from)) {
     refuseUnknownNode(checking, [...here, index], "fence from", node);
   }
   checking.refuseRepeated(here, "fence from node", from);
@@ -71,11 +75,11 @@ const runsNoAgent = (agent: FenceDeviceDraft["agent"]): boolean =>
   agent?.kind === "manual" || agent?.kind === "watchdog";
 
 /** Returns the nodes that the device can fence. The list is empty if its `nodes` key is invalid. */
-const targetNames = (checking: CheckContext, device: FenceDeviceDraft): readonly string[] =>
+const targetNames = (checking: ConfigCheckContext, device: FenceDeviceDraft): readonly string[] =>
   device.nodes === undefined ? [] : Object.keys(fenceTargetsOf(device, checking.directory.nodes));
 
 function refuseUnknownNode(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   verb: string,
   name: string | undefined,
@@ -84,7 +88,7 @@ function refuseUnknownNode(
   if (why !== null) checking.error(path, `Cannot ${verb} node "${name}": ${why}`);
 }
 
-function checkDelays(checking: CheckContext, path: TomlPath, device: FenceDeviceDraft): void {
+function checkDelays(checking: ConfigCheckContext, path: TomlPath, device: FenceDeviceDraft): void {
   const { delay } = device;
   if (typeof delay !== "object" || device.nodes === undefined) return;
   const targets = targetNames(checking, device);
@@ -92,12 +96,12 @@ function checkDelays(checking: CheckContext, path: TomlPath, device: FenceDevice
     checking.error(
       [...path, "delay", node],
       `Cannot delay fencing of "${node}": this device fences only ${targets.join(", ")}` +
-        didYouMean(node, targets),
+        formatSpellingSuggestion(node, targets),
     );
   }
 }
 
-function checkAgent(checking: CheckContext, path: TomlPath, device: FenceDeviceDraft): void {
+function checkAgent(checking: ConfigCheckContext, path: TomlPath, device: FenceDeviceDraft): void {
   const { agent, command, verify, monitor } = device;
   if (agent === undefined) return;
   const isCommand = agent.kind === "command";
@@ -151,7 +155,7 @@ function checkAgent(checking: CheckContext, path: TomlPath, device: FenceDeviceD
  * why it would not, or null.
  */
 function explainWatchdog(
-  { draft: { watchdog, node, arbiter, cluster } }: CheckContext,
+  { draft: { watchdog, node, arbiter, cluster } }: ConfigCheckContext,
 ): string | null {
   if (watchdog === null) return "no watchdog is configured; add [watchdog]";
   if (arbiter === null && node?.length === 2 && node.every((each) => each?.votes === 1)) {
@@ -174,7 +178,7 @@ const AGENT_KIND_LABELS: Readonly<Record<FenceAgentRef["kind"], string>> = {
 };
 
 function checkParams(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   { agent, params }: FenceDeviceDraft,
 ): void {
@@ -190,7 +194,7 @@ function checkParams(
       checking.error(
         here,
         `Cannot use params.${name}: it is a Pacemaker option, not an agent parameter` +
-          (foreignKeyHint(name) ?? "; remove it"),
+          (equivalentConfigKeyHint(name) ?? "; remove it"),
       );
     } else if (agent.kind === "fence" && RESERVED_FENCE_PARAMS.includes(name)) {
       checking.error(
@@ -213,7 +217,10 @@ function checkParams(
  * Warns of fence devices that conflict with each other. These are not errors, because an existing
  * file must still load; the editing commands refuse to create a conflict.
  */
-export function checkFenceConflicts(checking: CheckContext, { fencing }: ClusterConfig): void {
+export function checkFenceConflicts(
+  checking: ConfigCheckContext,
+  { fencing }: ClusterConfig,
+): void {
   for (const conflict of fenceConflicts(fencing)) {
     const index = fencing.devices.findIndex(({ name }) => name === conflict.device);
     checking.warning(
@@ -227,13 +234,13 @@ export function checkFenceConflicts(checking: CheckContext, { fencing }: Cluster
  * Checks that every node except a witness has a fence device, because an unclean node's resources
  * fail over only after it is fenced.
  */
-function checkCoverage(checking: CheckContext): void {
+function checkCoverage(checking: ConfigCheckContext): void {
   const { fence, fencing, node } = checking.draft;
   const isKnown = fence?.every((each) => each !== undefined && each.nodes !== undefined);
   if (!fence?.length || !isKnown || !checking.directory.knowsAllNodes) return;
   if (fencing?.enabled !== true || node?.length === 1) return;
   const covered = new Set(fence.flatMap((each) => each ? targetNames(checking, each) : []));
-  for (const { index, value: { name, witness } } of validEntries(node)) {
+  for (const { index, value: { name, witness } } of validEntriesWithIndex(node)) {
     if (name === undefined || witness !== false || covered.has(name)) continue;
     checking.error(
       ["node", index, "name"],

@@ -6,9 +6,9 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 import { resourceAddressesOf } from "./addresses.ts";
-import type { CheckContext } from "./checking.ts";
+import type { ConfigCheckContext } from "./checking.ts";
 
-export function checkHealthChecks(checking: CheckContext, config: ClusterConfig): void {
+export function checkHealthChecks(checking: ConfigCheckContext, config: ClusterConfig): void {
   for (const { name, members, clone } of unitsOf(config)) {
     for (const [position, resource] of members.entries()) {
       const { id, agent, check } = resource;

@@ -1,16 +1,16 @@
 /** Checks [watchdog], [arbiter] and [[ping]] for inconsistent keys. */
 import { formatMillis } from "../../model/mod.ts";
 import {
-  arbiterLeaseTimes,
+  arbiterTimesWithDefaults,
   pingAddressesOf,
   pingTimesWithDefaults,
 } from "../build/integrations.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 import type { PingDraft } from "../schema/integration_schema.ts";
 import { heartbeatTimesOf } from "../build/times.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export const checkWatchdog: ConfigCheck = (checking) => {
+export const checkWatchdogConfig: ConfigCheck = (checking) => {
   const timeout = checking.draft.watchdog?.timeout;
   if (timeout) refuseFractions(checking, "watchdog", "timeout", timeout);
 };
@@ -19,7 +19,12 @@ export const checkWatchdog: ConfigCheck = (checking) => {
  * Rejects a duration that is not a whole number of seconds, which watchdog devices and etcd leases
  * require.
  */
-function refuseFractions(checking: CheckContext, table: string, key: string, millis: number): void {
+function refuseFractions(
+  checking: ConfigCheckContext,
+  table: string,
+  key: string,
+  millis: number,
+): void {
   if (millis % 1000 === 0) return;
   checking.error(
     [table, key],
@@ -28,7 +33,7 @@ function refuseFractions(checking: CheckContext, table: string, key: string, mil
   );
 }
 
-export const checkArbiter: ConfigCheck = (checking) => {
+export const checkArbiterConfig: ConfigCheck = (checking) => {
   const { arbiter, cluster } = checking.draft;
   if (!arbiter || !cluster) return;
   const { endpoints } = arbiter;
@@ -46,12 +51,12 @@ export const checkArbiter: ConfigCheck = (checking) => {
   refuseAlone(checking, "key_file", "cert_file");
 };
 
-function checkLease(checking: CheckContext): void {
+function checkLease(checking: ConfigCheckContext): void {
   const { arbiter, cluster } = checking.draft;
   const deadtime = cluster?.deadtime;
   if (!arbiter || arbiter.ttl === undefined || arbiter.timeout === undefined) return;
   if (deadtime === undefined) return;
-  const { ttl, timeout } = arbiterLeaseTimes(arbiter, deadtime);
+  const { ttl, timeout } = arbiterTimesWithDefaults(arbiter, deadtime);
   if (arbiter.ttl) refuseFractions(checking, "arbiter", "ttl", ttl);
   if (4 * timeout <= ttl) return;
   checking.error(
@@ -64,7 +69,7 @@ function checkLease(checking: CheckContext): void {
 
 type Paired = "username" | "password_file" | "cert_file" | "key_file";
 
-function refuseAlone(checking: CheckContext, key: Paired, other: Paired): void {
+function refuseAlone(checking: ConfigCheckContext, key: Paired, other: Paired): void {
   const { arbiter } = checking.draft;
   if (!arbiter?.[key] || arbiter[other] !== null) return;
   checking.error(
@@ -73,16 +78,16 @@ function refuseAlone(checking: CheckContext, key: Paired, other: Paired): void {
   );
 }
 
-export const checkPings: ConfigCheck = (checking) => {
+export const checkPingConfig: ConfigCheck = (checking) => {
   const own = new Map<string, string>();
-  for (const { value: { addresses } } of validEntries(checking.draft.link)) {
+  for (const { value: { addresses } } of validEntriesWithIndex(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
       if (address !== undefined) own.set(address, node);
     }
   }
   const lines = new Map<string, number>();
   const names = new Map<string, number>();
-  for (const { index, value: ping } of validEntries(checking.draft.ping)) {
+  for (const { index, value: ping } of validEntriesWithIndex(checking.draft.ping)) {
     checkAddresses(checking, index, ping, own, lines);
     checkName(checking, index, ping, names);
     checkPingTimes(checking, index, ping);
@@ -90,7 +95,7 @@ export const checkPings: ConfigCheck = (checking) => {
 };
 
 function checkAddresses(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   index: number,
   { address, addresses }: PingDraft,
   own: ReadonlyMap<string, string>,
@@ -106,7 +111,10 @@ function checkAddresses(
     );
   }
   const written = address === null
-    ? validEntries(addresses ?? []).map(({ index, value }) => ({ at: ["addresses", index], value }))
+    ? validEntriesWithIndex(addresses ?? []).map(({ index, value }) => ({
+      at: ["addresses", index],
+      value,
+    }))
     : [{ at: ["address"], value: address }];
   for (const { at, value } of written) {
     const here = [...path, ...at];
@@ -128,7 +136,7 @@ function checkAddresses(
 }
 
 function checkName(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   index: number,
   ping: PingDraft,
   lines: Map<string, number>,
@@ -148,7 +156,7 @@ function checkName(
   lines.set(name, first ?? checking.line(path));
 }
 
-function checkPingTimes(checking: CheckContext, index: number, ping: PingDraft): void {
+function checkPingTimes(checking: ConfigCheckContext, index: number, ping: PingDraft): void {
   const { cluster } = checking.draft;
   if (cluster === undefined || ping.interval === undefined || ping.deadping === undefined) return;
   const times = heartbeatTimesOf(cluster);

@@ -1,16 +1,16 @@
 /** Checks the nodes and the heartbeat links between them. */
 import { getOwnProperty } from "../../base/mod.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { LinkDraft } from "../schema/cluster_schema.ts";
 
-export const checkNodes: ConfigCheck = (checking) => {
+export const checkHasNodes: ConfigCheck = (checking) => {
   if (checking.draft.node?.length === 0) {
     checking.error([], "Cannot form a cluster: no nodes are defined; add a [[node]] for each host");
   }
 };
 
-export const checkLinks: ConfigCheck = (checking) => {
+export const checkHeartbeatLinks: ConfigCheck = (checking) => {
   const links = checking.draft.link;
   const several = (checking.draft.node?.length ?? 0) > 1;
   if (several && links?.length === 0) {
@@ -20,7 +20,7 @@ export const checkLinks: ConfigCheck = (checking) => {
     );
   }
   const lines = new Map<string, number>();
-  for (const { index, value: link } of validEntries(links)) {
+  for (const { index, value: link } of validEntriesWithIndex(links)) {
     checkAddresses(checking, index, link);
     checkSocket(checking, index, link, lines);
   }
@@ -39,7 +39,7 @@ const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   baud: ["serial"],
 };
 
-function checkAddresses(checking: CheckContext, index: number, link: LinkDraft): void {
+function checkAddresses(checking: ConfigCheckContext, index: number, link: LinkDraft): void {
   const { kind, addresses } = link;
   const path = ["link", index];
   if (kind === undefined) return;
@@ -71,7 +71,7 @@ function checkAddresses(checking: CheckContext, index: number, link: LinkDraft):
   checkEachAddress(checking, index, addresses ?? {});
 }
 
-function checkInterfaces(checking: CheckContext, index: number, link: LinkDraft): void {
+function checkInterfaces(checking: ConfigCheckContext, index: number, link: LinkDraft): void {
   const { interfaces } = link;
   const path = ["link", index, "interfaces"];
   if (!interfaces) return;
@@ -92,7 +92,7 @@ function checkInterfaces(checking: CheckContext, index: number, link: LinkDraft)
 
 /** Checks that a serial link connects exactly two nodes. */
 function checkSerialLink(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   index: number,
   { device, devices }: LinkDraft,
 ): void {
@@ -121,7 +121,7 @@ function checkSerialLink(
 }
 
 function checkEachAddress(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   index: number,
   addresses: Readonly<Record<string, string | undefined>>,
 ): void {
@@ -151,7 +151,7 @@ function checkEachAddress(
  * each other's datagrams.
  */
 function checkSocket(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   index: number,
   link: LinkDraft,
   lines: Map<string, number>,
@@ -179,5 +179,5 @@ function checkSocket(
   }
 }
 
-const nodeNames = ({ draft }: CheckContext): readonly string[] =>
-  validEntries(draft.node).flatMap(({ value: { name } }) => name ?? []);
+const nodeNames = ({ draft }: ConfigCheckContext): readonly string[] =>
+  validEntriesWithIndex(draft.node).flatMap(({ value: { name } }) => name ?? []);

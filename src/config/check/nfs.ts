@@ -1,8 +1,11 @@
 /** Warns of an NFS server whose clients cannot reclaim their locks (RFC 8881, section 8.4.2.1). */
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { CheckContext } from "./checking.ts";
+import type { ConfigCheckContext } from "./checking.ts";
 
-export function checkNfsScope(checking: CheckContext, config: ClusterConfig): void {
+export function warnOfMissingNfsServerScope(
+  checking: ConfigCheckContext,
+  config: ClusterConfig,
+): void {
   for (const [index, { id, agent, params }] of config.resources.entries()) {
     if (agent.class !== "ocf" || agent.type !== "nfsserver" || params["nfs_server_scope"]) continue;
     // Skip a cloned NFS server: its instances do not share their lock state, so they must not share

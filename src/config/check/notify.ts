@@ -1,12 +1,12 @@
 /**
  * Checks that each [[notify]] names a program, an uncloned resource or group, and existing nodes.
  */
-import { didYouMean } from "../../base/mod.ts";
-import { type ConfigCheck, validEntries } from "./checking.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
+import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
 
 export const checkNotifyScripts: ConfigCheck = (checking) => {
   const { directory } = checking;
-  for (const { index, value } of validEntries(checking.draft.notify)) {
+  for (const { index, value } of validEntriesWithIndex(checking.draft.notify)) {
     const { resource, command, on, nodes, priority } = value;
     const reject = (key: string, why: string): void =>
       checking.error(["notify", index, key], `Cannot use ${key} in [[notify]]: ${why}`);
@@ -15,7 +15,7 @@ export const checkNotifyScripts: ConfigCheck = (checking) => {
     }
     if (on?.length === 0) reject("on", "it must list at least one state");
     for (const [key, names] of Object.entries({ nodes, priority: Object.keys(priority ?? {}) })) {
-      for (const { value: node } of validEntries(names)) {
+      for (const { value: node } of validEntriesWithIndex(names)) {
         const why = directory.explainUnknownNode(node);
         if (why !== null) reject(key, `${node}: ${why}`);
       }
@@ -25,7 +25,7 @@ export const checkNotifyScripts: ConfigCheck = (checking) => {
     if (kind === "clone" || directory.enclosingClone(resource) !== undefined) {
       reject("resource", `${resource} is cloned; use an [[alert]] for its events`);
     } else if (kind !== "resource" && kind !== "group") {
-      const hint = didYouMean(resource, directory.namesOf("resource", "group"));
+      const hint = formatSpellingSuggestion(resource, directory.namesOf("resource", "group"));
       reject("resource", `there is no resource or group named ${resource}${hint}`);
     }
   }

@@ -1,17 +1,21 @@
 /** Checks that each `[[resource.operation]]` has only keys that are valid for its action. */
 import { formatMillis } from "../../model/mod.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
-import { allowsOnFail } from "../build/monitors.ts";
-import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import { isOnFailValidForAction } from "../build/monitors.ts";
+import type {
+  ParsedOperationTable,
+  ParsedResourceTable,
+  ParsedTemplateTable,
+} from "../schema/resource_schema.ts";
 import { isPlainMonitor } from "../build/templates.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-type Owner = ResourceDraft | TemplateDraft;
+type Owner = ParsedResourceTable | ParsedTemplateTable;
 
-export const checkOperations: ConfigCheck = (checking) => {
+export const checkResourceOperationTables: ConfigCheck = (checking) => {
   for (const kind of ["template", "resource"] as const) {
     const list = checking.draft[kind];
-    for (const { index, value: owner } of validEntries<Owner>(list)) {
+    for (const { index, value: owner } of validEntriesWithIndex<Owner>(list)) {
       checkEach(checking, [kind, index, "operation"], owner);
       checkLevel(checking, [kind, index, "params", LEVEL], owner);
     }
@@ -21,7 +25,7 @@ export const checkOperations: ConfigCheck = (checking) => {
 /** Pacemaker sets OCF_CHECK_LEVEL like a parameter; hb uses the operation's `depth` key instead. */
 const LEVEL = "OCF_CHECK_LEVEL";
 
-function checkLevel(checking: CheckContext, path: TomlPath, { name, params }: Owner) {
+function checkLevel(checking: ConfigCheckContext, path: TomlPath, { name, params }: Owner) {
   const level = params?.[LEVEL];
   if (level === undefined) return;
   checking.warning(
@@ -32,9 +36,9 @@ function checkLevel(checking: CheckContext, path: TomlPath, { name, params }: Ow
   );
 }
 
-function checkEach(checking: CheckContext, path: TomlPath, owner: Owner): void {
+function checkEach(checking: ConfigCheckContext, path: TomlPath, owner: Owner): void {
   const lines = new Map<string, number>();
-  for (const { index, value: operation } of validEntries(owner.operation)) {
+  for (const { index, value: operation } of validEntriesWithIndex(owner.operation)) {
     const here = [...path, index];
     const reason = explainOperation(operation, owner) ??
       explainRepetition(operation, lines) ?? explainInterval(operation, owner, lines);
@@ -55,10 +59,10 @@ function checkEach(checking: CheckContext, path: TomlPath, owner: Owner): void {
   }
 }
 
-function explainOperation(operation: OperationDraft, owner: Owner): string | null {
+function explainOperation(operation: ParsedOperationTable, owner: Owner): string | null {
   const { name, role, on_fail } = operation;
   if (name === undefined || role === undefined) return null;
-  if (!allowsOnFail(name, role, on_fail)) return explainOnFail(name, on_fail ?? "");
+  if (!isOnFailValidForAction(name, role, on_fail)) return explainOnFail(name, on_fail ?? "");
   return name === "monitor"
     ? explainMonitor(operation, owner)
     : explainSingle(operation, owner.name);
@@ -73,7 +77,7 @@ const explainOnFail = (name: string, onFail: string): string =>
  * Returns the reason why the settings of a non-recurring operation are invalid, or null if they are
  * valid.
  */
-function explainSingle(operation: OperationDraft, owner: string | undefined): string | null {
+function explainSingle(operation: ParsedOperationTable, owner: string | undefined): string | null {
   const { interval, depth, role, start_delay, enabled, timeout, on_fail } = operation;
   if (interval) return "interval applies only to monitors; remove it";
   if (depth) return "depth applies only to monitors; remove it";
@@ -87,7 +91,7 @@ function explainSingle(operation: OperationDraft, owner: string | undefined): st
   return timeout === null && on_fail === null ? 'it has no settings; add timeout = "60s"' : null;
 }
 
-function explainMonitor(operation: OperationDraft, owner: Owner): string | null {
+function explainMonitor(operation: ParsedOperationTable, owner: Owner): string | null {
   const { interval, depth, role, timeout, on_fail, start_delay, enabled } = operation;
   if (depth) {
     return interval === null
@@ -111,8 +115,8 @@ function explainMonitor(operation: OperationDraft, owner: Owner): string | null 
  * Templates are exempt, because promotable and ordinary resources may share them.
  */
 function explainRole(
-  { directory }: CheckContext,
-  { name, role }: OperationDraft,
+  { directory }: ConfigCheckContext,
+  { name, role }: ParsedOperationTable,
   owner: Owner,
 ): string | null {
   const isAboutRoles = role || name === "promote" || name === "demote";
@@ -123,12 +127,12 @@ function explainRole(
   return `${owner.name} is not promotable; put it in a [[clone]] with promotable = true`;
 }
 
-const keyOf = ({ name, depth, role }: OperationDraft): string => `${name} ${depth} ${role}`;
+const keyOf = ({ name, depth, role }: ParsedOperationTable): string => `${name} ${depth} ${role}`;
 
 const intervalKeyOf = (interval: number): string => `every ${interval}`;
 
 function explainRepetition(
-  operation: OperationDraft,
+  operation: ParsedOperationTable,
   lines: ReadonlyMap<string, number>,
 ): string | null {
   const first = lines.get(keyOf(operation));
@@ -142,7 +146,7 @@ function explainRepetition(
  * recurring operations by their intervals.
  */
 function explainInterval(
-  operation: OperationDraft,
+  operation: ParsedOperationTable,
   { monitor }: Owner,
   lines: ReadonlyMap<string, number>,
 ): string | null {
@@ -157,8 +161,8 @@ function explainInterval(
 }
 
 function rememberLine(
-  checking: CheckContext,
-  operation: OperationDraft,
+  checking: ConfigCheckContext,
+  operation: ParsedOperationTable,
   path: TomlPath,
   lines: Map<string, number>,
 ): void {

@@ -2,7 +2,7 @@
  * Detects cycles of order constraints, in which each resource waits for the next and none can
  * start.
  */
-import type { CheckContext, ConfigCheck } from "./checking.ts";
+import type { ConfigCheck, ConfigCheckContext } from "./checking.ts";
 import type { OrderedAction } from "../../model/mod.ts";
 import { adjacentPairs } from "./colocated_units.ts";
 import type { TomlPath } from "../toml/tree.ts";
@@ -10,7 +10,7 @@ import type { TomlPath } from "../toml/tree.ts";
 /** The maximum number of edges of a cycle that an error message lists. */
 const SHOWN = 6;
 
-export const checkOrderLoops: ConfigCheck = (checking) => {
+export const checkOrderConstraintCycles: ConfigCheck = (checking) => {
   let steps = pruneAcyclic(orderEdgesOf(checking));
   while (steps.length > 0) {
     const loop = findLoop(steps);
@@ -26,9 +26,10 @@ export const checkOrderLoops: ConfigCheck = (checking) => {
   }
 };
 
-const lineOf = (checking: CheckContext, { path }: OrderEdge): number => checking.line(path ?? []);
+const lineOf = (checking: ConfigCheckContext, { path }: OrderEdge): number =>
+  checking.line(path ?? []);
 
-function report(checking: CheckContext, loop: readonly OrderEdge[], last: OrderEdge): void {
+function report(checking: ConfigCheckContext, loop: readonly OrderEdge[], last: OrderEdge): void {
   const start = loop.indexOf(last);
   const others = [...loop.slice(start + 1), ...loop.slice(0, start)];
   const reasons = others.flatMap((step) => {
@@ -117,7 +118,7 @@ export interface OrderEdge {
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 const ACTIONS: readonly OrderedAction[] = ["start", "stop", "promote", "demote"];
 
-function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
+function orderEdgesOf(checking: ConfigCheckContext): readonly OrderEdge[] {
   const { constraints, directory } = checking;
   const steps: OrderEdge[] = [];
   const add = (
@@ -166,7 +167,7 @@ function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
  * - The members of a group start and stop in sequence.
  * - An action on a group or clone begins before the same action on its members, and ends after it.
  */
-function implicitEdges({ directory }: CheckContext): readonly OrderEdge[] {
+function implicitEdges({ directory }: ConfigCheckContext): readonly OrderEdge[] {
   const groups = directory.namesOf("group").flatMap((group) => {
     const members = directory.membersOf(group);
     return ACTIONS.flatMap((action) => {

@@ -3,18 +3,18 @@
  * together and apart.
  */
 import { formatScore, INFINITY, type LocationConstraint } from "../../model/mod.ts";
-import type { CheckContext, ConfigCheck } from "./checking.ts";
+import type { ConfigCheck, ConfigCheckContext } from "./checking.ts";
 import {
   ColocatedUnits,
   type ColocationPair,
   colocationPairsOf,
   type ColocationSide,
 } from "./colocated_units.ts";
-import type { ConstraintWithPath } from "../build/constraints.ts";
+import type { ConstraintWithTomlPath } from "../build/constraints.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { evaluateRuleStatically } from "../rule/static_evaluation.ts";
 
-export const checkPlacement: ConfigCheck = (checking) => {
+export const checkPlacementIsPossible: ConfigCheck = (checking) => {
   const { directory } = checking;
   // If any name is invalid, the allowed nodes cannot be determined.
   if (!directory.knowsAllNames || !directory.knowsAllNodes || directory.nodes.length === 0) return;
@@ -37,7 +37,7 @@ export const checkPlacement: ConfigCheck = (checking) => {
   checkTogether(checking, pairs.filter(({ together }) => together), colocated, places);
 };
 
-function refuseNowhere(checking: CheckContext, unit: string, { bans }: AllowedNodes): void {
+function refuseNowhere(checking: ConfigCheckContext, unit: string, { bans }: AllowedNodes): void {
   const { nodes } = checking.directory;
   const last = bans.at(-1);
   if (last === undefined) {
@@ -61,8 +61,8 @@ function refuseNowhere(checking: CheckContext, unit: string, { bans }: AllowedNo
  * Rejects scores of both INFINITY and -INFINITY for the same unit and node. -INFINITY would win, so
  * one of them is a mistake.
  */
-function checkAlwaysAndNever(checking: CheckContext): void {
-  const seen = new Map<string, ConstraintWithPath<LocationConstraint>>();
+function checkAlwaysAndNever(checking: ConfigCheckContext): void {
+  const seen = new Map<string, ConstraintWithTomlPath<LocationConstraint>>();
   for (const written of checking.constraints.locations) {
     const { resource, role, where } = written.it;
     if (where.kind !== "node" || Math.abs(where.score) < INFINITY) continue;
@@ -82,7 +82,7 @@ function checkAlwaysAndNever(checking: CheckContext): void {
 }
 
 function checkApart(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   { one, other, path }: ColocationPair,
   colocated: ColocatedUnits,
   pairs: readonly ColocationPair[],
@@ -110,7 +110,8 @@ function checkApart(
   );
 }
 
-const lineOf = (checking: CheckContext, path: TomlPath): string => ` (line ${checking.line(path)})`;
+const lineOf = (checking: ConfigCheckContext, path: TomlPath): string =>
+  ` (line ${checking.line(path)})`;
 
 /**
  * Returns true if the negative colocation `apart` contradicts the positive colocation `together`.
@@ -132,7 +133,7 @@ function covers(
  * colocated units, at the line of the set's last constraint.
  */
 function checkTogether(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   pairs: readonly ColocationPair[],
   colocated: ColocatedUnits,
   places: ReadonlyMap<string, AllowedNodes>,
@@ -164,12 +165,12 @@ function checkTogether(
 export interface AllowedNodes {
   readonly nodes: ReadonlySet<string>;
   /** The location constraints that keep the unit off the other nodes. */
-  readonly bans: readonly ConstraintWithPath<LocationConstraint>[];
+  readonly bans: readonly ConstraintWithTomlPath<LocationConstraint>[];
 }
 
-function allowedNodesByUnit(checking: CheckContext): ReadonlyMap<string, AllowedNodes> {
+function allowedNodesByUnit(checking: ConfigCheckContext): ReadonlyMap<string, AllowedNodes> {
   const { directory, constraints, draft } = checking;
-  const ofUnit = new Map<string, ConstraintWithPath<LocationConstraint>[]>();
+  const ofUnit = new Map<string, ConstraintWithTomlPath<LocationConstraint>[]>();
   for (const written of constraints.locations) {
     const { resource, role } = written.it;
     // A constraint on the promoted or unpromoted role does not prevent the unit from running on the
@@ -200,7 +201,7 @@ function allowedNodesByUnit(checking: CheckContext): ReadonlyMap<string, Allowed
  * Maps each group, clone or standalone resource to the nodes that its `prefer` keys name. With
  * `symmetric_cluster = false`, naming a node there allows it to run on that node.
  */
-function preferences({ draft, directory }: CheckContext): Map<string, ReadonlySet<string>> {
+function preferences({ draft, directory }: ConfigCheckContext): Map<string, ReadonlySet<string>> {
   const preferred = new Map<string, Set<string>>();
   for (const kind of ["resource", "group", "clone"] as const) {
     for (const each of draft[kind] ?? []) {
@@ -237,7 +238,7 @@ function allows({ where }: LocationConstraint, node: string): boolean {
  * the node (Pacemaker Explained, "resource-discovery").
  */
 function isExcluded(
-  locations: readonly ConstraintWithPath<LocationConstraint>[],
+  locations: readonly ConstraintWithTomlPath<LocationConstraint>[],
   node: string,
 ): boolean {
   const exclusive = locations.filter(({ it }) => it.discovery === "exclusive");

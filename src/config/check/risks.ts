@@ -3,23 +3,23 @@ import {
   type ClusterConfig,
   INFINITY,
   isIpAddressAgent,
-  overlapEnabledMembersOf,
+  membersAllowedToOverlapInMove,
   REDACTED,
   serialTransmitTime,
   unitsOf,
 } from "../../model/mod.ts";
 import { rewriteSensitiveValues } from "../secrets/redact_config.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
-import { checkCorosyncAgents } from "./corosync_agents.ts";
-import { checkNfsScope } from "./nfs.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import { warnOfAgentsNeedingCorosync } from "./corosync_agents.ts";
+import { warnOfMissingNfsServerScope } from "./nfs.ts";
 import { checkVirtualIpStopTime } from "./stop_time.ts";
-import type { GroupDraft } from "../schema/resource_schema.ts";
+import type { ParsedGroupTable } from "../schema/resource_schema.ts";
 
 /**
  * Warns of risky settings. Each warning states the possible consequence, because only the
  * administrator can decide to accept a risk.
  */
-export function warnOfRiskySettings(checking: CheckContext, config: ClusterConfig): void {
+export function warnOfRiskySettings(checking: ConfigCheckContext, config: ClusterConfig): void {
   for (
     const check of [
       warnOfNoResources,
@@ -33,8 +33,8 @@ export function warnOfRiskySettings(checking: CheckContext, config: ClusterConfi
   warnOfUnusedOverlap(checking, config);
   warnOfSlowSerialLinks(checking, config);
   checkRedactedValues(checking, config);
-  checkCorosyncAgents(checking, config);
-  checkNfsScope(checking, config);
+  warnOfAgentsNeedingCorosync(checking, config);
+  warnOfMissingNfsServerScope(checking, config);
   checkVirtualIpStopTime(checking, config);
 }
 
@@ -42,7 +42,7 @@ export function warnOfRiskySettings(checking: CheckContext, config: ClusterConfi
  * Warns if a value contains the placeholder for a redacted secret. A file copied from redacted
  * output would give agents the wrong passwords.
  */
-function checkRedactedValues(checking: CheckContext, config: ClusterConfig): void {
+function checkRedactedValues(checking: ConfigCheckContext, config: ClusterConfig): void {
   const keys = new Set<string>();
   rewriteSensitiveValues(config, () => ({ name, words }) => {
     if (words.some((word) => word.includes(REDACTED))) keys.add(name);
@@ -82,7 +82,7 @@ const warnOfSingleLink: ConfigCheck = (checking) => {
 const [SHORT, LONG] = [130, 370];
 
 function warnOfSlowSerialLinks(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   { links, keepalive, deadtime }: ClusterConfig,
 ): void {
   for (const [index, link] of links.entries()) {
@@ -103,7 +103,10 @@ function warnOfSlowSerialLinks(
   }
 }
 
-function warnOfPermanentFailCounts(checking: CheckContext, { resources }: ClusterConfig): void {
+function warnOfPermanentFailCounts(
+  checking: ConfigCheckContext,
+  { resources }: ClusterConfig,
+): void {
   let hasWarned = false;
   for (const [index, { migrationThreshold, failureTimeout }] of resources.entries()) {
     if (migrationThreshold >= INFINITY || failureTimeout !== 0) continue;
@@ -119,9 +122,9 @@ function warnOfPermanentFailCounts(checking: CheckContext, { resources }: Cluste
   }
 }
 
-function warnOfUnusedOverlap(checking: CheckContext, config: ClusterConfig): void {
+function warnOfUnusedOverlap(checking: ConfigCheckContext, config: ClusterConfig): void {
   for (const unit of unitsOf(config)) {
-    const overlapping = overlapEnabledMembersOf(unit, config);
+    const overlapping = membersAllowedToOverlapInMove(unit, config);
     const bound = unit.members.find(({ agent, overlap }) => !overlap && !isIpAddressAgent(agent));
     for (const member of unit.members) {
       if (!member.overlap || overlapping.includes(member)) continue;
@@ -142,7 +145,9 @@ function warnOfUnusedOverlap(checking: CheckContext, config: ClusterConfig): voi
 
 const warnOfDuplicateResources: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: { agent, params } } of validEntries(checking.directory.resources)) {
+  for (
+    const { index, value: { agent, params } } of validEntriesWithIndex(checking.directory.resources)
+  ) {
     if (agent === undefined || params === undefined) continue;
     const path = ["resource", index, "agent"];
     const what = JSON.stringify([agent, Object.entries(params).toSorted()]);
@@ -161,7 +166,9 @@ const warnOfDuplicateResources: ConfigCheck = (checking) => {
 const warnOfUnusedKeys: ConfigCheck = (checking) => {
   const { draft: { cluster, group, clone, location }, directory } = checking;
   for (const kind of ["resource", "group"] as const) {
-    const list = validEntries<Pick<GroupDraft, "name" | "prefer">>(checking.draft[kind]);
+    const list = validEntriesWithIndex<Pick<ParsedGroupTable, "name" | "prefer">>(
+      checking.draft[kind],
+    );
     for (const { index, value: { name = "", prefer } } of list) {
       const around = directory.groupOf(name) ? "group" : directory.enclosingClone(name) && "clone";
       if (!prefer?.length || around === undefined) continue;
@@ -175,9 +182,9 @@ const warnOfUnusedKeys: ConfigCheck = (checking) => {
     }
   }
   const units = [
-    ...validEntries(group),
-    ...validEntries(directory.resources),
-    ...validEntries(clone),
+    ...validEntriesWithIndex(group),
+    ...validEntriesWithIndex(directory.resources),
+    ...validEntriesWithIndex(clone),
   ];
   const isFree = location?.length === 0 && units.every(({ value }) => value.prefer?.length === 0);
   if (cluster?.auto_failback && isFree) {
@@ -192,7 +199,7 @@ const warnOfUnusedKeys: ConfigCheck = (checking) => {
       "failback_delay has no effect: resources never move back; set auto_failback = true",
     );
   }
-  for (const { index, value: { name } } of validEntries(checking.draft.template)) {
+  for (const { index, value: { name } } of validEntriesWithIndex(checking.draft.template)) {
     if (name === undefined || directory.membersOf(name).length > 0) continue;
     checking.warning(["template", index], `Template ${name} has no effect: no resource uses it`);
   }
@@ -203,12 +210,14 @@ const warnOfUnusedKeys: ConfigCheck = (checking) => {
  * Warns of notify operations that never run because the resource is not in a clone with `notify =
  * true`.
  */
-function warnOfUnusedOperations(checking: CheckContext): void {
+function warnOfUnusedOperations(checking: ConfigCheckContext): void {
   const { directory } = checking;
-  for (const { index, value: { name, operation } } of validEntries(checking.draft.resource)) {
+  for (
+    const { index, value: { name, operation } } of validEntriesWithIndex(checking.draft.resource)
+  ) {
     if (name === undefined) continue;
     const clone = directory.enclosingClone(name);
-    for (const { index: position, value } of validEntries(operation)) {
+    for (const { index: position, value } of validEntriesWithIndex(operation)) {
       if (value.name !== "notify" || clone?.notify === true) continue;
       checking.warning(
         ["resource", index, "operation", position],

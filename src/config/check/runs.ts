@@ -1,11 +1,11 @@
 /** Checks that each [[run]] program has an absolute path and a unique name. */
 import { supervisedProgramName } from "../build/integrations.ts";
 import { explainInvalidName } from "../schema/cluster_values.ts";
-import { type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
 
 export const checkSupervisedPrograms: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: run } of validEntries(checking.draft.run)) {
+  for (const { index, value: run } of validEntriesWithIndex(checking.draft.run)) {
     const path = ["run", index];
     const [program] = run.command ?? [undefined];
     if (run.command?.length === 0 || program?.startsWith("/") === false) {

@@ -6,7 +6,7 @@ import {
   isSbdDevice,
   maxWatchdogResetDelay,
 } from "../../model/mod.ts";
-import type { CheckContext } from "./checking.ts";
+import type { ConfigCheckContext } from "./checking.ts";
 import { type ConfigSafetyProperties, safetyPropertiesOf } from "../guarantees/safety_facts.ts";
 import {
   resourcesAtRiskFromSlowStop,
@@ -14,7 +14,7 @@ import {
 } from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   config: ClusterConfig,
   grounds: ConfigSafetyProperties,
 ) => void;
@@ -23,7 +23,7 @@ type SafetyCheck = (
  * Warns of unsafe settings, and states the possible consequence of each. `guaranteesOf` lists the
  * guarantees that still hold.
  */
-export function warnOfUnsafeSettings(checking: CheckContext, config: ClusterConfig): void {
+export function warnOfUnsafeSettings(checking: ConfigCheckContext, config: ClusterConfig): void {
   const grounds = safetyPropertiesOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,

@@ -1,6 +1,6 @@
 /** Rejects target roles that a resource cannot have, and utilization that no node can provide. */
-import { type ConfigCheck, validEntries } from "./checking.ts";
-import type { ResourceDraft } from "../schema/resource_schema.ts";
+import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import type { ParsedResourceTable } from "../schema/resource_schema.ts";
 
 /** `target_role` must be a role that the resource can have. */
 export const checkTargetRoles: ConfigCheck = (checking) => {
@@ -9,7 +9,9 @@ export const checkTargetRoles: ConfigCheck = (checking) => {
   for (const kind of ["resource", "group", "clone"] as const) {
     const list = checking.draft[kind];
     for (
-      const { index, value } of validEntries<Pick<ResourceDraft, "name" | "target_role">>(list)
+      const { index, value } of validEntriesWithIndex<
+        Pick<ParsedResourceTable, "name" | "target_role">
+      >(list)
     ) {
       const { name, target_role } = value;
       const isOfPromotables = target_role === "promoted" || target_role === "unpromoted";
@@ -26,12 +28,12 @@ export const checkTargetRoles: ConfigCheck = (checking) => {
 /**
  * With a capacity-based placement strategy, some node must have enough capacity for each resource.
  */
-export const checkCapacities: ConfigCheck = (checking) => {
+export const checkUtilizationFitsNodes: ConfigCheck = (checking) => {
   const { draft, directory } = checking;
   const strategy = draft.cluster?.placement_strategy;
   if (strategy === undefined || draft.node?.some((node) => node?.utilization === undefined)) return;
-  const nodes = validEntries(draft.node).map(({ value }) => value.utilization ?? {});
-  for (const { index, value: resource } of validEntries(directory.resources)) {
+  const nodes = validEntriesWithIndex(draft.node).map(({ value }) => value.utilization ?? {});
+  for (const { index, value: resource } of validEntriesWithIndex(directory.resources)) {
     for (const [kind, needed = 0] of Object.entries(resource.utilization ?? {})) {
       const maxCapacity = Math.max(0, ...nodes.map((capacity) => capacity[kind] ?? 0));
       if (strategy === "default" || needed <= maxCapacity) continue;

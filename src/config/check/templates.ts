@@ -2,13 +2,13 @@
  * Checks templates and tags: references must resolve, and a resource merged with its template must
  * be complete and consistent.
  */
-import { didYouMean } from "../../base/mod.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 
 export const checkTemplates: ConfigCheck = (checking) => {
   const { directory } = checking;
-  for (const { index, value: { template } } of validEntries(checking.draft.resource)) {
+  for (const { index, value: { template } } of validEntriesWithIndex(checking.draft.resource)) {
     const path = ["resource", index];
     if (template && directory.kindOf(template) !== "template") {
       const isOther = directory.kindOf(template);
@@ -17,7 +17,9 @@ export const checkTemplates: ConfigCheck = (checking) => {
         [...path, "template"],
         `Cannot use template = "${template}": ` +
           (isOther === null
-            ? `there is no such template${didYouMean(template, directory.namesOf("template"))}`
+            ? `there is no such template${
+              formatSpellingSuggestion(template, directory.namesOf("template"))
+            }`
             : `it is a ${isOther}; move the shared settings into a [[template]]`),
       );
     } else {
@@ -28,7 +30,7 @@ export const checkTemplates: ConfigCheck = (checking) => {
 };
 
 /** Rejects a monitor interval that a monitor from the resource's template already uses. */
-function checkIntervals(checking: CheckContext, index: number): void {
+function checkIntervals(checking: ConfigCheckContext, index: number): void {
   const { operation: own, monitor, template } = checking.draft.resource?.[index] ?? {};
   const whole = checking.directory.resources[index];
   const taken = [
@@ -36,7 +38,7 @@ function checkIntervals(checking: CheckContext, index: number): void {
     ...(monitor === null && whole?.monitor ? [whole.monitor] : []),
   ];
   const path = ["resource", index];
-  const written = validEntries(own).map(({ index: position, value: { interval } }) => ({
+  const written = validEntriesWithIndex(own).map(({ index: position, value: { interval } }) => ({
     path: [...path, "operation", position, "interval"],
     interval,
   }));
@@ -51,7 +53,7 @@ function checkIntervals(checking: CheckContext, index: number): void {
 }
 
 /** Checks that either the resource or its template specifies an agent. */
-function checkAgent(checking: CheckContext, index: number): void {
+function checkAgent(checking: ConfigCheckContext, index: number): void {
   const { draft: { resource: resources, template: templates } } = checking;
   const resource = resources?.[index];
   if (resource?.agent !== null || resource.template === undefined) return;
@@ -73,12 +75,12 @@ function checkAgent(checking: CheckContext, index: number): void {
 
 export const checkResourceTags: ConfigCheck = (checking) => {
   const { directory } = checking;
-  for (const { index, value: tag } of validEntries(checking.draft.tag)) {
+  for (const { index, value: tag } of validEntriesWithIndex(checking.draft.tag)) {
     const path = ["tag", index, "members"];
     if (tag.members?.length === 0) {
       checking.error(path, `Cannot use tag ${tag.name ?? ""}: it has no members; add at least one`);
     }
-    for (const { index: position, value: member } of validEntries(tag.members)) {
+    for (const { index: position, value: member } of validEntriesWithIndex(tag.members)) {
       const reason = explainTagged(member);
       if (reason !== null) {
         checking.error([...path, position], `Cannot tag "${member}": ${reason}`);
@@ -95,6 +97,6 @@ export const checkResourceTags: ConfigCheck = (checking) => {
     }
     if (kind !== null || !directory.knowsAllNames) return null;
     const known = directory.namesOf("resource", "group", "clone");
-    return `there is no such resource, group or clone${didYouMean(member, known)}`;
+    return `there is no such resource, group or clone${formatSpellingSuggestion(member, known)}`;
   }
 };

@@ -1,7 +1,7 @@
 /** Checks that keepalive, warntime, deadtime and initdead are consistent with each other. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "../build/times.ts";
-import type { CheckContext, ConfigCheck } from "./checking.ts";
+import type { ConfigCheck, ConfigCheckContext } from "./checking.ts";
 
 export const checkHeartbeatTimes: ConfigCheck = (checking) => {
   const { cluster } = checking.draft;
@@ -51,7 +51,11 @@ export const checkHeartbeatTimes: ConfigCheck = (checking) => {
  * Reports that keepalive is too long for deadtime, at the line of whichever of the two keys the
  * file sets. The message suggests a valid value for each.
  */
-function refuseLongKeepalive(checking: CheckContext, keepalive: Millis, deadtime: Millis): void {
+function refuseLongKeepalive(
+  checking: ConfigCheckContext,
+  keepalive: Millis,
+  deadtime: Millis,
+): void {
   const path = checking.firstSetPath("cluster", "keepalive", "deadtime");
   const [beat, dead] = [formatMillis(keepalive), formatMillis(deadtime)];
   const maxKeepalive = formatMillis(Math.floor(deadtime / MIN_KEEPALIVES_PER_DEADTIME));

@@ -3,10 +3,10 @@ import { usesScsiReservations } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
 import type { FenceDeviceDraft } from "../schema/fence_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import type { CheckContext } from "./checking.ts";
+import type { ConfigCheckContext } from "./checking.ts";
 
 export function checkUnfencing(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   path: TomlPath,
   device: FenceDeviceDraft,
 ): void {

@@ -1,8 +1,8 @@
 /** Checks that names are unique, and that group members and the nodes in `prefer` are valid. */
-import { didYouMean } from "../../base/mod.ts";
-import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
+import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
 import { RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
-import type { GroupDraft } from "../schema/resource_schema.ts";
+import type { ParsedGroupTable } from "../schema/resource_schema.ts";
 
 /**
  * Each item lists the kinds of tables that share one namespace, and gives the error message for a
@@ -36,7 +36,7 @@ export const checkUniqueNames: ConfigCheck = (checking) => {
   for (const { kinds, again } of NAMED) {
     const lines = new Map<string, number>();
     for (const kind of kinds) {
-      const list = validEntries<{ name: string | null | undefined }>(checking.draft[kind]);
+      const list = validEntriesWithIndex<{ name: string | null | undefined }>(checking.draft[kind]);
       for (const { index, value: { name } } of list) {
         if (!name) continue;
         // Heartbeat compares node names case-insensitively.
@@ -53,15 +53,15 @@ export const checkUniqueNames: ConfigCheck = (checking) => {
 };
 
 export const checkGroupMembers: ConfigCheck = (checking) => {
-  const groupOf = new Map<string, GroupDraft>();
-  for (const { index, value: group } of validEntries(checking.draft.group)) {
+  const groupOf = new Map<string, ParsedGroupTable>();
+  for (const { index, value: group } of validEntriesWithIndex(checking.draft.group)) {
     if (group.members?.length === 0) {
       checking.error(
         ["group", index, "members"],
         `Cannot use group ${group.name ?? ""}: it has no members; add at least one resource`,
       );
     }
-    for (const { index: position, value: member } of validEntries(group.members)) {
+    for (const { index: position, value: member } of validEntriesWithIndex(group.members)) {
       const path = ["group", index, "members", position];
       const reason = explainMember(checking, member, group, groupOf);
       if (reason !== null) checking.error(path, `Cannot use member "${member}": ${reason}`);
@@ -71,10 +71,10 @@ export const checkGroupMembers: ConfigCheck = (checking) => {
 };
 
 function explainMember(
-  checking: CheckContext,
+  checking: ConfigCheckContext,
   member: string,
-  group: GroupDraft,
-  groupOf: ReadonlyMap<string, GroupDraft>,
+  group: ParsedGroupTable,
+  groupOf: ReadonlyMap<string, ParsedGroupTable>,
 ): string | null {
   const { directory } = checking;
   const kind = directory.kindOf(member);
@@ -83,7 +83,9 @@ function explainMember(
     // Do not report an unknown member if some object has an invalid name, because the member may
     // refer to that object.
     if (!directory.knowsAllNames) return null;
-    return `there is no such resource${didYouMean(member, directory.namesOf("resource"))}`;
+    return `there is no such resource${
+      formatSpellingSuggestion(member, directory.namesOf("resource"))
+    }`;
   }
   const first = groupOf.get(member);
   if (first === undefined) return null;
@@ -99,10 +101,12 @@ function explainMember(
 export const checkPreferredNodes: ConfigCheck = (checking) => {
   const { directory } = checking;
   for (const kind of ["group", "clone", "template", "resource"] as const) {
-    const list = validEntries<{ prefer: GroupDraft["prefer"] }>(checking.draft[kind]);
+    const list = validEntriesWithIndex<{ prefer: ParsedGroupTable["prefer"] }>(
+      checking.draft[kind],
+    );
     for (const { index, value: { prefer = [] } } of list) {
       const path = [kind, index, "prefer"];
-      for (const { index: position, value: node } of validEntries(prefer)) {
+      for (const { index: position, value: node } of validEntriesWithIndex(prefer)) {
         const reason = directory.isWitness(node)
           ? "a witness cannot run resources; remove it from prefer"
           : directory.explainUnknownNode(node);

@@ -2,7 +2,7 @@
  * Checks votes and witnesses: some node must be able to run resources, and quorum must be possible.
  */
 import { formatScore } from "../../model/mod.ts";
-import { type ConfigCheck, validEntries } from "./checking.ts";
+import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
 
 export const checkVotes: ConfigCheck = (checking) => {
   const { node } = checking.draft;
@@ -20,7 +20,7 @@ export const checkVotes: ConfigCheck = (checking) => {
       "Cannot form a cluster: no node has a vote, so quorum is impossible; remove votes = 0",
     );
   }
-  for (const { index, value: { name, votes, witness } } of validEntries(node)) {
+  for (const { index, value: { name, votes, witness } } of validEntriesWithIndex(node)) {
     if (witness !== true || votes !== 0) continue;
     checking.error(
       ["node", index, "votes"],

@@ -33,8 +33,8 @@ export const FAULT_DESCRIPTIONS = {
   powerUp: "nodes boot during a network partition",
 } as const;
 
-export type Fault = keyof typeof FAULT_DESCRIPTIONS;
-export const FAULTS = Object.keys(FAULT_DESCRIPTIONS) as readonly Fault[];
+export type FaultKind = keyof typeof FAULT_DESCRIPTIONS;
+export const FAULT_KINDS = Object.keys(FAULT_DESCRIPTIONS) as readonly FaultKind[];
 
 /**
  * Bounds on the number of nodes that run an uncloned resource at the same time, during and after a
@@ -58,14 +58,16 @@ interface ActiveNodeBounds {
   readonly strengthen: readonly string[];
 }
 
-export type Guarantee = ActiveNodeBounds & { readonly fault: Fault };
+export type Guarantee = ActiveNodeBounds & { readonly fault: FaultKind };
 
-/** Returns a guarantee for each fault that applies to this cluster, in the order of `FAULTS`. */
+/**
+ * Returns a guarantee for each fault that applies to this cluster, in the order of `FAULT_KINDS`.
+ */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
   const grounds = safetyPropertiesOf(config);
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
-  return FAULTS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
+  return FAULT_KINDS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
     .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, grounds, config) }))
     .map((row) =>
       row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
@@ -80,7 +82,7 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
  * node running.
  */
 function judge(
-  fault: Fault,
+  fault: FaultKind,
   grounds: ConfigSafetyProperties,
   { fencing }: ClusterConfig,
 ): ActiveNodeBounds {
@@ -120,7 +122,7 @@ export function summarizeGuarantee({ atMostOne, atLeastOne }: ActiveNodeBounds):
   return atLeastOne ? "split brain possible" : "split brain or outage possible";
 }
 
-const JUDGES: Readonly<Record<Fault, (grounds: ConfigSafetyProperties) => ActiveNodeBounds>> = {
+const JUDGES: Readonly<Record<FaultKind, (grounds: ConfigSafetyProperties) => ActiveNodeBounds>> = {
   crash,
   hang,
   vmPause,
@@ -471,7 +473,7 @@ function powerUp(grounds: ConfigSafetyProperties): ActiveNodeBounds {
  */
 function heartbeat3Guarantees(
   deadtime: Millis,
-): Readonly<Partial<Record<Fault, ActiveNodeBounds>>> {
+): Readonly<Partial<Record<FaultKind, ActiveNodeBounds>>> {
   const silence = formatMillis(deadtime);
   const asleep = splitBrainPossible(
     `the peer takes over after ${silence} while the stalled node keeps its resources: ` +

@@ -9,7 +9,7 @@ import {
   maxWatchdogResetDelay,
   type Millis,
   mustStopWithoutQuorum,
-  NO_OVERRIDES,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
   usesPingsToDetectIsolation,
 } from "../../model/mod.ts";
@@ -212,7 +212,8 @@ function startedUnfenced(config: ClusterConfig): string | null {
   const parts = configPartsByName(config);
   const hasty = config.resources.find(({ id }) => {
     const part = parts.get(id);
-    const requires = part && effectiveMeta(part, config.defaults, NO_OVERRIDES).requires;
+    const requires = part &&
+      effectiveMeta(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).requires;
     return requires === "nothing" || requires === "quorum";
   });
   return hasty?.id ?? null;

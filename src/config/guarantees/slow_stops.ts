@@ -8,12 +8,12 @@
 import {
   type ClusterConfig,
   formatMillis,
+  isInProcessAgent,
   isIpAddressAgent,
   LEASE_FRACTION,
   type Millis,
   type ResourceConfig,
   type ResourceId,
-  runsInProcess,
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
@@ -84,7 +84,7 @@ function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit
 /** Returns the sum of the units' stop and demote timeouts, or Infinity if one is not configured. */
 function longestStop(units: readonly Unit[]): Millis {
   return units.flatMap(({ clone, members }) =>
-    members.filter(({ agent }) => !runsInProcess(agent)).flatMap(({ timeouts }) =>
+    members.filter(({ agent }) => !isInProcessAgent(agent)).flatMap(({ timeouts }) =>
       clone?.meta.promotable ? [timeouts.demote, timeouts.stop] : [timeouts.stop]
     )
   ).reduce((sum: Millis, timeout) => sum + (timeout ?? Infinity), 0);

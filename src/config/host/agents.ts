@@ -1,5 +1,5 @@
 /** Checks a configuration against the meta-data of the agents on this host. */
-import { didYouMean, type Result } from "../../base/mod.ts";
+import { formatSpellingSuggestion, type Result } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -126,7 +126,9 @@ function checkParameters(
       const here = [...path, "params", param];
       const found = parameters.find(({ name }) => name === param);
       if (found === undefined) {
-        const why = `the agent of ${id} has no such parameter${didYouMean(param, names)}`;
+        const why = `the agent of ${id} has no such parameter${
+          formatSpellingSuggestion(param, names)
+        }`;
         return [hostPrerequisiteWarning(here, `${param} has no effect: ${why}`)];
       }
       if (!found.deprecated) return [];

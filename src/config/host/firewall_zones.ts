@@ -31,7 +31,7 @@ export interface FirewallZonePort {
   readonly port: number;
 }
 
-export const firewallCmdLine = (
+export const buildFirewallCmdInvocation = (
   scope: FirewallRuleSet,
   ...options: readonly string[]
 ): readonly string[] => [
@@ -52,7 +52,7 @@ const accepts = ({ acceptsAll, ports }: FirewallZone, port: number): boolean =>
     return first <= port && port <= last;
   });
 
-export const ruleSetsWithPortClosed = (
+export const firewallRuleSetsBlockingPort = (
   firewall: FirewalldRules,
   { zone, port }: FirewallZonePort,
 ): readonly FirewallRuleSet[] =>

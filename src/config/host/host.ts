@@ -1,5 +1,5 @@
 /** Checks a configuration against the local host. */
-import { didYouMean, haveSameNetworkPrefix } from "../../base/mod.ts";
+import { formatSpellingSuggestion, haveSameNetworkPrefix } from "../../base/mod.ts";
 import {
   isVirtualIp,
   type LinkConfig,
@@ -9,14 +9,14 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { canonicalIpv6, isIpv6, parseIpv4Cidr } from "../schema/address.ts";
-import { splitListParam, vipInterface } from "../schema/vip_params.ts";
+import { configuredVipInterface, splitListParam } from "../schema/vip_params.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentDescriptions, checkAgainstAgentMetaData } from "./agents.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
 import { checkHostPrerequisites, type HostPermissionFacts } from "./host_safety.ts";
 import { checkHostPermissions } from "./host_trust.ts";
 import type { ParsedConfig } from "../parse.ts";
-import { type Problem, ProblemList } from "../toml/problem.ts";
+import { type ConfigProblem, ProblemList } from "../toml/problem.ts";
 
 /** Facts about the local host, which the caller collects. */
 export interface HostFacts extends HostPermissionFacts {
@@ -50,12 +50,12 @@ export interface KeysFileFacts {
  * Returns the configuration's problems on this host. The list is empty if the file itself has
  * errors.
  */
-export function checkHost(
+export function checkConfigAgainstHost(
   parsed: ParsedConfig,
   node: NodeName,
   facts: HostFacts,
   file: string,
-): readonly Problem[] {
+): readonly ConfigProblem[] {
   const { config, locate } = parsed;
   if (config === null) return [];
   const problems = new ProblemList(file);
@@ -101,7 +101,7 @@ function explainUnlistedNode(node: string, names: readonly string[], hostname: s
     ? `this host is called ${node} (uname -n)`
     : `the requested name is ${node}`;
   return `Cannot find this node in the file: ${called}, but the nodes are ${names.join(", ")}; ` +
-    `add it, or select a node with --node${didYouMean(node, names)}`;
+    `add it, or select a node with --node${formatSpellingSuggestion(node, names)}`;
 }
 
 /**
@@ -167,7 +167,9 @@ const hasAddress = ({ addresses }: InterfaceFacts, address: string): boolean =>
 
 function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): string {
   const names = interfaces.map((found) => found.name);
-  return `this host has no interface ${name}; it has ${names.join(", ")}${didYouMean(name, names)}`;
+  return `this host has no interface ${name}; it has ${names.join(", ")}${
+    formatSpellingSuggestion(name, names)
+  }`;
 }
 
 /**
@@ -181,7 +183,7 @@ export function explainMissingVipInterface(
 ): { readonly param: string; readonly reason: string } | null {
   if (!isVirtualIp(agent)) return null;
   const { address: text = "" } = params;
-  const name = vipInterface(params, node);
+  const name = configuredVipInterface(params, node);
   if (name !== undefined) {
     return interfaces.some((found) => found.name === name) ? null : {
       param: name === params["interface"] ? "interface" : "interfaces",

@@ -8,9 +8,9 @@ import {
   type FenceAgentRef,
   type FenceDeviceConfig,
   type HeartbeatConfig,
+  type HttpStatusEndpointConfig,
   type NodeName,
   SENDMAIL_PATH,
-  type StatusConfig,
 } from "../../model/mod.ts";
 import type { HostFileLookup } from "./agent_files.ts";
 import {
@@ -183,7 +183,7 @@ function checkArbiter(
 }
 
 function checkStatus(
-  { tls, tokenFile }: StatusConfig,
+  { tls, tokenFile }: HttpStatusEndpointConfig,
   host: HostPermissionFacts,
 ): readonly HostPrerequisiteProblem[] {
   const files = [

@@ -3,10 +3,10 @@
  */
 import {
   type ClusterConfig,
+  findSecretsInParams,
   formatAgentRef,
   type NodeName,
   type ResourceConfig,
-  secretsAmong,
 } from "../../model/mod.ts";
 import { agentPath } from "./agent_files.ts";
 import {
@@ -134,7 +134,7 @@ function trustOfCheck(
   const path = ["resource", index, "check"];
   const program = command[0] && user === "root" ? programPath(command[0], host) : null;
   const hasSecrets = Object.keys(headers).length > 0 ||
-    secretsAmong({ http, words: command.join(" ") }).length > 0;
+    findSecretsInParams({ http, words: command.join(" ") }).length > 0;
   return [
     ...warnIfModifiable([...path, "command"], `the check command of ${id}`, program, host),
     ...hasSecrets && isReadableByOthers(host.wayTo(file), host.self)
@@ -220,5 +220,5 @@ type Params = Readonly<Record<string, string>>;
 
 const secretParams = (params: Params): readonly string[] =>
   Object.entries(params)
-    .filter(([name, value]) => secretsAmong({ [name]: value }).length > 0)
+    .filter(([name, value]) => findSecretsInParams({ [name]: value }).length > 0)
     .map(([name]) => name);

@@ -1,7 +1,7 @@
 /** Parses the dates in rules, and validates ranges of hours, weekdays and other date units. */
 
 /** The valid range of each date unit (Pacemaker Explained, "Date Specifications"). */
-export const DATE_UNITS: Readonly<Record<string, readonly [low: number, high: number]>> = {
+export const DATE_UNIT_RANGES: Readonly<Record<string, readonly [low: number, high: number]>> = {
   seconds: [0, 59],
   minutes: [0, 59],
   hours: [0, 23],
@@ -14,11 +14,11 @@ export const DATE_UNITS: Readonly<Record<string, readonly [low: number, high: nu
   weekyears: [1970, 9999],
 };
 
-export const isDateUnit = (word: string): boolean => Object.hasOwn(DATE_UNITS, word);
+export const isDateUnit = (word: string): boolean => Object.hasOwn(DATE_UNIT_RANGES, word);
 
 /** Returns the reason why `range` is invalid for `unit`, or null if it is valid. */
 export function explainInvalidDateRange(unit: string, range: string): string | null {
-  const [low, high] = DATE_UNITS[unit] ?? [0, 0];
+  const [low, high] = DATE_UNIT_RANGES[unit] ?? [0, 0];
   const [, from, to = from] = /^(\d{1,4})(?:-(\d{1,4}))?$/.exec(range) ?? [];
   if (from === undefined || to === undefined) {
     return `"${range}" is not a valid range of ${unit}; write ${unit} ${low}, or ${unit} ` +
@@ -36,7 +36,7 @@ export function explainInvalidDateRange(unit: string, range: string): string | n
  * Returns seconds since the Unix epoch, or null if `text` is not a valid date. The default time
  * zone is UTC.
  */
-export function parseDate(text: string): number | null {
+export function parseRuleDate(text: string): number | null {
   const found = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d)?)(?:Z|([+-]\d\d):?(\d\d))?)?$/.exec(
     text,
   );
@@ -52,6 +52,6 @@ export function parseDate(text: string): number | null {
   return moment / 1000 - zone;
 }
 
-/** The inverse of `parseDate`. It omits a time of midnight. */
+/** The inverse of `parseRuleDate`. It omits a time of midnight. */
 export const formatRuleDate = (seconds: number): string =>
   new Date(seconds * 1000).toISOString().replace(/\.\d+Z$/, "Z").replace("T00:00:00Z", "");

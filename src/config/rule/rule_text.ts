@@ -10,9 +10,14 @@
  *
  * A quoted token is never a keyword. A syntax error is reported with its offset.
  */
-import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
+import { formatSpellingSuggestion, ok, refuse, type Result } from "../../base/mod.ts";
 import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
-import { DATE_UNITS, explainInvalidDateRange, isDateUnit, parseDate } from "./rule_dates.ts";
+import {
+  DATE_UNIT_RANGES,
+  explainInvalidDateRange,
+  isDateUnit,
+  parseRuleDate,
+} from "./rule_dates.ts";
 
 export interface RuleSyntaxError {
   /** The zero-based offset of the error in the rule's text. */
@@ -32,7 +37,7 @@ export const RULE_KEYWORDS: readonly string[] = [
   "defined",
   "not_defined",
   "date",
-  ...Object.keys(DATE_UNITS),
+  ...Object.keys(DATE_UNIT_RANGES),
 ];
 
 /** Maps operators from other languages to the keywords that error messages suggest instead. */
@@ -181,7 +186,7 @@ class RuleParser {
 
   #moment(): number {
     const word = this.#take("a date");
-    const moment = parseDate(word.text);
+    const moment = parseRuleDate(word.text);
     if (moment !== null) return moment;
     this.#fail(
       word,
@@ -194,7 +199,9 @@ class RuleParser {
     const spec: Record<string, string> = {};
     let unit: RuleToken = first;
     while (true) {
-      const range = this.#take(`a range, e.g. ${unit.text} ${DATE_UNITS[unit.text]?.join("-")}`);
+      const range = this.#take(
+        `a range, e.g. ${unit.text} ${DATE_UNIT_RANGES[unit.text]?.join("-")}`,
+      );
       const reason = explainInvalidDateRange(unit.text, range.text);
       if (reason !== null) this.#fail(range, reason);
       if (spec[unit.text] !== undefined) this.#fail(unit, `${unit.text} is specified twice`);
@@ -244,7 +251,7 @@ class RuleParser {
   #meant({ text }: RuleToken): string {
     const meant = FOREIGN_OPERATORS.get(text);
     return meant === undefined
-      ? didYouMean(text, ["and", "or", "lt", "gt", "in"])
+      ? formatSpellingSuggestion(text, ["and", "or", "lt", "gt", "in"])
       : `; write ${meant}`;
   }
 
@@ -262,8 +269,8 @@ function explainComparison(text: string): string {
   const isType = operation === undefined || TYPES.some((known) => known === type);
   return isType
     ? `"${text}" is not a comparison operator ` +
-      `(${COMPARISONS.join(", ")})${didYouMean(operation ?? type, COMPARISONS)}`
-    : `"${type}" is not a type (${TYPES.join(", ")})${didYouMean(type, TYPES)}`;
+      `(${COMPARISONS.join(", ")})${formatSpellingSuggestion(operation ?? type, COMPARISONS)}`
+    : `"${type}" is not a type (${TYPES.join(", ")})${formatSpellingSuggestion(type, TYPES)}`;
 }
 
 export interface RuleToken {

@@ -6,13 +6,13 @@ import {
   type DecodedTable,
   encodeTomlTable,
   freeFormTableReader,
-  listReader,
-  markSensitive,
+  markKeySensitive,
   optionalKey,
-  tableReader,
+  tomlListReader,
+  tomlTableReader,
   type TomlValueReader,
+  withConfigValueHelp,
   withTomlEncoder,
-  withValueHelp,
 } from "./decode.ts";
 import {
   explainInvalidHeaderName,
@@ -20,9 +20,14 @@ import {
   userNameReader,
   webhookUrlReader,
 } from "./integration_values.ts";
-import { choiceReader, durationReader, integerReader, stringReader } from "./values.ts";
+import {
+  tomlChoiceReader,
+  tomlDurationReader,
+  tomlIntegerReader,
+  tomlStringReader,
+} from "./values.ts";
 
-const hostAndPort = stringReader(
+const hostAndPort = tomlStringReader(
   (tcp) =>
     /^([\w.-]+|\[[\da-f:.]+\]):[1-9]\d*$/i.test(tcp) && healthCheckEndpoint({ tcp }) !== null
       ? null
@@ -31,39 +36,41 @@ const hostAndPort = stringReader(
   "127.0.0.1:5432",
 );
 
-const statusCode = integerReader(200, 599);
-const statusCodes: TomlValueReader<readonly (number | undefined)[]> = withValueHelp(
+const statusCode = tomlIntegerReader(200, 599);
+const statusCodes: TomlValueReader<readonly (number | undefined)[]> = withConfigValueHelp(
   (tree, reading) =>
-    tree.kind === "array" ? listReader(statusCode)(tree, reading) : [statusCode(tree, reading)],
+    tree.kind === "array" ? tomlListReader(statusCode)(tree, reading) : [statusCode(tree, reading)],
   { is: "HTTP status code, or a list of them", example: 200 },
 );
 
-const bodyText = stringReader(
+const bodyText = tomlStringReader(
   ({ length }) => length >= 1 && length <= 1024 ? null : "it must have 1 to 1024 characters",
   "text",
   "ok",
 );
 
 export const HEALTH_CHECK_SCHEMA = {
-  http: markSensitive(
+  http: markKeySensitive(
     "url",
     optionalKey(
-      withValueHelp(webhookUrlReader, { example: "http://127.0.0.1/" }),
+      withConfigValueHelp(webhookUrlReader, { example: "http://127.0.0.1/" }),
       null,
       "The URL for a GET request. hb uses no proxy and does not follow redirects.",
     ),
   ),
   tcp: optionalKey(hostAndPort, null, "The check passes if this port accepts a connection."),
-  command: markSensitive(
+  command: markKeySensitive(
     "command",
     optionalKey(
-      listReader(withValueHelp(commandArgumentReader, { example: "/usr/bin/pg_isready" })),
+      tomlListReader(
+        withConfigValueHelp(commandArgumentReader, { example: "/usr/bin/pg_isready" }),
+      ),
       null,
       "A program and its arguments, run without a shell. The check passes on exit status 0.",
     ),
   ),
   user: optionalKey(
-    withValueHelp(userNameReader, { example: "postgres" }),
+    withConfigValueHelp(userNameReader, { example: "postgres" }),
     null,
     "The command runs as this user.",
     "root",
@@ -76,10 +83,10 @@ export const HEALTH_CHECK_SCHEMA = {
     "The name for the Host header and for verifying the server's certificate.",
     "the URL's host",
   ),
-  headers: markSensitive(
+  headers: markKeySensitive(
     "secret",
     optionalKey(
-      withValueHelp(
+      withConfigValueHelp(
         freeFormTableReader(
           headerValueReader,
           (key) =>
@@ -94,36 +101,36 @@ export const HEALTH_CHECK_SCHEMA = {
     ),
   ),
   ca_file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
+    withConfigValueHelp(absolutePathReader, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
   ),
   role: optionalKey(
-    choiceReader(["promoted", "unpromoted"]),
+    tomlChoiceReader(["promoted", "unpromoted"]),
     null,
     "Checks only the instances of a promotable clone that have this role.",
     "both",
   ),
   interval: optionalKey(
-    durationReader("100ms", "24h"),
+    tomlDurationReader("100ms", "24h"),
     null,
     "The interval between attempts.",
     "the resource's monitor interval, or 10s without a monitor",
   ),
   timeout: optionalKey(
-    withValueHelp(durationReader("50ms", "1h"), { example: "2s" }),
+    withConfigValueHelp(tomlDurationReader("50ms", "1h"), { example: "2s" }),
     null,
     "An attempt fails if it takes longer than this.",
     "the interval, but from 1s to 5s",
   ),
   rise: optionalKey(
-    integerReader(1, 100),
+    tomlIntegerReader(1, 100),
     1,
     "The number of consecutive passes that complete a start or end a failure.",
   ),
   fall: optionalKey(
-    integerReader(1, 100),
+    tomlIntegerReader(1, 100),
     2,
     "The number of consecutive failed attempts after which the resource has failed.",
   ),
@@ -131,10 +138,10 @@ export const HEALTH_CHECK_SCHEMA = {
 
 export type HealthCheckDraft = DecodedTable<typeof HEALTH_CHECK_SCHEMA>;
 
-const readKeys = tableReader(HEALTH_CHECK_SCHEMA, "check");
+const readKeys = tomlTableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
 
-export const healthCheckReader: TomlValueReader<HealthCheckDraft> = withTomlEncoder(
+export const healthCheckTomlReader: TomlValueReader<HealthCheckDraft> = withTomlEncoder(
   (check) => encodeTomlTable(HEALTH_CHECK_SCHEMA, check),
   (tree, reading) => {
     if (tree.kind === "unreadable") return undefined;

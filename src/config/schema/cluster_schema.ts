@@ -1,5 +1,5 @@
 /** The schema of cluster.toml: every table and key, with its range and default. */
-import { DEFAULT_OPTIONS, INFINITY } from "../../model/mod.ts";
+import { INFINITY, PACEMAKER_DEFAULT_CLUSTER_OPTIONS } from "../../model/mod.ts";
 import { COLOCATION_SCHEMA, LOCATION_SCHEMA, ORDER_SCHEMA } from "./constraint_schema.ts";
 import { explainInvalidAttributeName } from "./constraint_values.ts";
 import {
@@ -7,14 +7,14 @@ import {
   type DecodedTable,
   encodeTomlTable,
   freeFormTableReader,
-  listReader,
   optionalFreeFormTable,
   optionalKey,
   optionalTableWithDefaults,
   requiredKey,
   tableArrayReader,
-  tableReader,
-  withValueHelp,
+  tomlListReader,
+  tomlTableReader,
+  withConfigValueHelp,
 } from "./decode.ts";
 import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA, WATCHDOG_SCHEMA } from "./fence_schema.ts";
 import {
@@ -41,11 +41,11 @@ import {
   UTILIZATION_FIELD,
 } from "./resource_schema.ts";
 import {
-  booleanReader,
-  choiceReader,
-  durationReader,
-  integerReader,
-  scoreReader,
+  tomlBooleanReader,
+  tomlChoiceReader,
+  tomlDurationReader,
+  tomlIntegerReader,
+  tomlScoreReader,
 } from "./values.ts";
 import {
   absolutePathReader,
@@ -60,31 +60,31 @@ import {
 
 const NODE_HEALTH = {
   strategy: optionalKey(
-    choiceReader(["none", "only-green", "migrate-on-red", "progressive", "custom"]),
-    DEFAULT_OPTIONS.nodeHealth.strategy,
+    tomlChoiceReader(["none", "only-green", "migrate-on-red", "progressive", "custom"]),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth.strategy,
     'Selects how #health-* node attributes affect placement. "none" ignores them. ' +
       '"migrate-on-red" bans resources from a node with a red attribute. "only-green" also ' +
       'bans them for yellow. "progressive" adds base and the score of each attribute to the ' +
       `node's score. "custom" does the same without base.`,
   ),
   base: optionalKey(
-    scoreReader(-INFINITY),
-    DEFAULT_OPTIONS.nodeHealth.base,
+    tomlScoreReader(-INFINITY),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth.base,
     'The initial health score of each node with strategy = "progressive".',
   ),
   red: optionalKey(
-    scoreReader(-INFINITY),
-    DEFAULT_OPTIONS.nodeHealth.red,
+    tomlScoreReader(-INFINITY),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth.red,
     'The score of a "red" attribute with strategy "progressive" or "custom".',
   ),
   yellow: optionalKey(
-    scoreReader(-INFINITY),
-    DEFAULT_OPTIONS.nodeHealth.yellow,
+    tomlScoreReader(-INFINITY),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth.yellow,
     'The score of a "yellow" attribute with strategy "progressive" or "custom".',
   ),
   green: optionalKey(
-    scoreReader(-INFINITY),
-    DEFAULT_OPTIONS.nodeHealth.green,
+    tomlScoreReader(-INFINITY),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth.green,
     'The score of a "green" attribute with strategy "progressive" or "custom".',
   ),
 };
@@ -97,49 +97,49 @@ export const CLUSTER_TIME_RANGES = {
   initdead: ["50ms", "1h"],
 } as const;
 
-export const CLUSTER_SCHEMA = {
+export const CLUSTER_TABLE_SCHEMA = {
   name: requiredKey(
     objectNameReader,
     'name = "web"',
     "The cluster name. Nodes ignore messages from clusters with a different name.",
   ),
   keepalive: optionalKey(
-    durationReader(...CLUSTER_TIME_RANGES.keepalive),
+    tomlDurationReader(...CLUSTER_TIME_RANGES.keepalive),
     1000,
     "The interval between heartbeats. It must be at most a third of deadtime.",
   ),
   deadtime: optionalKey(
-    durationReader(...CLUSTER_TIME_RANGES.deadtime),
+    tomlDurationReader(...CLUSTER_TIME_RANGES.deadtime),
     10_000,
     "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
   warntime: optionalKey(
-    withValueHelp(durationReader(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
+    withConfigValueHelp(tomlDurationReader(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
     null,
     "hb logs a warning after this long without a heartbeat from a node. It must be between " +
       "keepalive and deadtime.",
     "half of deadtime",
   ),
   initdead: optionalKey(
-    withValueHelp(durationReader(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
+    withConfigValueHelp(tomlDurationReader(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
     null,
     "Replaces deadtime when hb starts, so that the other nodes have time to boot. It must " +
       "be at least deadtime.",
     "twice deadtime, but at least 12s",
   ),
   udpport: optionalKey(
-    integerReader(1, 65535),
+    tomlIntegerReader(1, 65535),
     694,
     "The UDP port for links that do not set their own port.",
   ),
   auto_failback: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "If true, resources move back to a preferred node when it returns, unless stickiness " +
       "outweighs the preference. If false, they stay on their current node.",
   ),
   failback_delay: optionalKey(
-    withValueHelp(durationReader("1s", "24h"), { example: "5m" }),
+    withConfigValueHelp(tomlDurationReader("1s", "24h"), { example: "5m" }),
     null,
     "With auto_failback, a running resource moves to a better node only after the nodes have been " +
       "stable for this long. A node that joins or leaves restarts the delay, and so does a change " +
@@ -147,7 +147,7 @@ export const CLUSTER_SCHEMA = {
     "no delay",
   ),
   retry_failed: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     true,
     "If true, hb retries a resource with back-off if earlier failures have banned it from all " +
       "nodes, or if its health check fails on all nodes. If false, it waits for `hb cleanup` or " +
@@ -159,13 +159,13 @@ export const CLUSTER_SCHEMA = {
     "The file with the shared keys that sign cluster messages. Create it with `hb keygen`.",
   ),
   encrypt: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "If true, messages between nodes are encrypted as well as signed. If false, they are " +
       "only signed.",
   ),
   no_quorum: optionalKey(
-    choiceReader(["stop", "freeze", "ignore", "demote", "fence"]),
+    tomlChoiceReader(["stop", "freeze", "ignore", "demote", "fence"]),
     "stop" as const,
     'Selects how a node reacts to quorum loss. "stop" stops all resources. "freeze" keeps ' +
       'active resources running but starts no others. "ignore" continues as if the node had ' +
@@ -174,7 +174,7 @@ export const CLUSTER_SCHEMA = {
       '"ignore" can cause a split brain.',
   ),
   wait_for_all: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, no resource starts after a boot until all nodes have been online at the same " +
       "time. If false, quorum is enough.",
@@ -185,31 +185,31 @@ export const CLUSTER_SCHEMA = {
 /** Further keys of [cluster], which correspond to Pacemaker's cluster options. */
 export const CLUSTER_OPTIONS_SCHEMA = {
   symmetric_cluster: optionalKey(
-    booleanReader,
-    DEFAULT_OPTIONS.symmetric,
+    tomlBooleanReader,
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.symmetric,
     "If true, resources can run on any node that is not banned. If false, a resource runs " +
       "only on nodes that a [[location]] or prefer allows.",
   ),
   stop_all_resources: optionalKey(
-    booleanReader,
-    DEFAULT_OPTIONS.stopAllResources,
+    tomlBooleanReader,
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.stopAllResources,
     "If true, hb stops all managed resources and keeps them stopped.",
   ),
   maintenance_mode: optionalKey(
-    booleanReader,
-    DEFAULT_OPTIONS.maintenanceMode,
+    tomlBooleanReader,
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.maintenanceMode,
     "If true, hb does not start, stop or monitor any resource. Active resources keep " +
       "running. `hb maintenance` overrides this key.",
   ),
   enable_startup_probes: optionalKey(
-    booleanReader,
-    DEFAULT_OPTIONS.enableStartupProbes,
+    tomlBooleanReader,
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.enableStartupProbes,
     "If false, simulations omit the initial probes. In a running cluster, each node always " +
       "probes its resources when hb starts.",
   ),
   start_failure_is_fatal: optionalKey(
-    booleanReader,
-    DEFAULT_OPTIONS.startFailureIsFatal,
+    tomlBooleanReader,
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.startFailureIsFatal,
     "If true, one failed start bans the resource from that node until `hb cleanup` or " +
       "failure_timeout clears the failure; see also retry_failed. If false, hb retries up to " +
       "migration_threshold.",
@@ -220,8 +220,8 @@ export const CLUSTER_OPTIONS_SCHEMA = {
     "Moves resources away from unhealthy nodes, based on #health-* node attributes.",
   ),
   placement_strategy: optionalKey(
-    choiceReader(["default", "utilization", "minimal", "balanced"]),
-    DEFAULT_OPTIONS.placementStrategy,
+    tomlChoiceReader(["default", "utilization", "minimal", "balanced"]),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.placementStrategy,
     'Selects how utilization affects placement. "default" ignores it. The other values ' +
       "exclude nodes without enough free capacity, and differ when scores are equal: " +
       '"utilization" picks the node with the fewest resources, "balanced" picks the node ' +
@@ -229,32 +229,32 @@ export const CLUSTER_OPTIONS_SCHEMA = {
       "possible.",
   ),
   batch_limit: optionalKey(
-    integerReader(0, 10_000),
-    DEFAULT_OPTIONS.batchLimit,
+    tomlIntegerReader(0, 10_000),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.batchLimit,
     "The maximum number of concurrent actions in the cluster. With 0, only " +
       "node_action_limit applies.",
   ),
   node_action_limit: optionalKey(
-    integerReader(0, 10_000),
-    DEFAULT_OPTIONS.nodeActionLimit,
+    tomlIntegerReader(0, 10_000),
+    PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeActionLimit,
     "The maximum number of concurrent actions on one node. 0 means twice the number of CPUs.",
   ),
 };
 
-export const NODE_SCHEMA = {
+export const NODE_TABLE_SCHEMA = {
   name: requiredKey(
     nodeReferenceReader,
     'name = "…" (the output of uname -n)',
     "The host name, as printed by `uname -n`.",
   ),
   votes: optionalKey(
-    integerReader(0, 100),
+    tomlIntegerReader(0, 100),
     1,
     "The node's quorum votes. A partition needs more than half of all votes, except in a " +
       "cluster of two nodes with one vote each and no arbiter.",
   ),
   witness: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "If true, the node votes for quorum but never runs resources.",
   ),
@@ -269,7 +269,7 @@ export const NODE_SCHEMA = {
 
 const LINK = {
   kind: requiredKey(
-    choiceReader(["ucast", "bcast", "mcast", "serial"]),
+    tomlChoiceReader(["ucast", "bcast", "mcast", "serial"]),
     'kind = "ucast", "bcast", "mcast" or "serial"',
     `The transport. "ucast" sends UDP unicast to each node's address. "bcast" broadcasts ` +
       `on the interface's subnet. "mcast" sends to a multicast group. "serial" uses a ` +
@@ -281,21 +281,21 @@ const LINK = {
     "The network interface. Required, unless the link is serial or interfaces lists every node.",
   ),
   interfaces: optionalKey(
-    withValueHelp(freeFormTableReader(interfaceNameReader, () => null), {
+    withConfigValueHelp(freeFormTableReader(interfaceNameReader, () => null), {
       example: { node1: "eth0", node2: "ens192" },
     }),
     null,
     "The interface on each node, if the names differ. A node that is not listed uses interface.",
   ),
   addresses: optionalKey(
-    withValueHelp(freeFormTableReader(linkAddressReader, () => null), {
+    withConfigValueHelp(freeFormTableReader(linkAddressReader, () => null), {
       example: { node1: "192.168.1.1", node2: "192.168.1.2" },
     }),
     null,
     "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
   ),
   port: optionalKey(
-    withValueHelp(integerReader(1, 65535), { example: 695 }),
+    withConfigValueHelp(tomlIntegerReader(1, 65535), { example: 695 }),
     null,
     "The UDP port of this link.",
     "udpport in [cluster]",
@@ -307,18 +307,18 @@ const LINK = {
     DEFAULT_MULTICAST_GROUP,
   ),
   ttl: optionalKey(
-    withValueHelp(integerReader(1, 255), { example: 2 }),
+    withConfigValueHelp(tomlIntegerReader(1, 255), { example: 2 }),
     null,
     "The time to live (hop limit) of packets on an mcast link.",
     "1 (local subnet only)",
   ),
   device: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/dev/ttyS0" }),
+    withConfigValueHelp(absolutePathReader, { example: "/dev/ttyS0" }),
     null,
     "The device of a serial link, if it is the same on both nodes of a two-node cluster.",
   ),
   devices: optionalKey(
-    withValueHelp(freeFormTableReader(absolutePathReader, () => null), {
+    withConfigValueHelp(freeFormTableReader(absolutePathReader, () => null), {
       example: { node1: "/dev/ttyS0", node2: "/dev/ttyUSB0" },
     }),
     null,
@@ -338,17 +338,17 @@ local2 local3 local4 local5 local6 local7".split(" ");
 
 const LOG = {
   file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/var/log/hb.log" }),
+    withConfigValueHelp(absolutePathReader, { example: "/var/log/hb.log" }),
     null,
     "If set, hb logs to this file in addition to standard error.",
   ),
   facility: optionalKey(
-    withValueHelp(choiceReader(LOG_FACILITIES), { example: "daemon" }),
+    withConfigValueHelp(tomlChoiceReader(LOG_FACILITIES), { example: "daemon" }),
     null,
     "If set, hb also logs to syslog with this facility.",
   ),
   level: optionalKey(
-    choiceReader(["debug", "info", "warning", "error"]),
+    tomlChoiceReader(["debug", "info", "warning", "error"]),
     "info" as const,
     'The lowest severity that is logged: "debug" logs everything, and "error" logs only errors.',
   ),
@@ -376,24 +376,24 @@ const STATUS = {
       'addresses. "off" disables the listener.',
   ),
   hosts: optionalKey(
-    listReader(hostNameReader),
+    tomlListReader(hostNameReader),
     [],
     "Additional host names that clients may use in the URL. IP addresses and node names " +
       "are always accepted.",
   ),
   allow: optionalKey(
-    listReader(networkAddressReader),
+    tomlListReader(networkAddressReader),
     [],
     "The networks from which remote clients may connect. If empty, any client may connect. " +
       "Local clients are always allowed.",
   ),
   tls: optionalKey(
-    tableReader(TLS, "[status.tls]"),
+    tomlTableReader(TLS, "[status.tls]"),
     null,
     "Serves the status page and API over HTTPS instead of HTTP.",
   ),
   token_file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/etc/hb/status-token" }),
+    withConfigValueHelp(absolutePathReader, { example: "/etc/hb/status-token" }),
     null,
     "A file with a token that clients must send as `Authorization: Bearer TOKEN`. Without " +
       'the token, health checks such as /active return only "ok" or "no".',
@@ -402,13 +402,17 @@ const STATUS = {
 
 const FILE = {
   cluster: requiredKey(
-    tableReader({ ...CLUSTER_SCHEMA, ...CLUSTER_OPTIONS_SCHEMA }, "[cluster]"),
+    tomlTableReader({ ...CLUSTER_TABLE_SCHEMA, ...CLUSTER_OPTIONS_SCHEMA }, "[cluster]"),
     "[cluster]",
     "Cluster-wide settings: name, timers, quorum policy and scheduling.",
   ),
-  node: optionalKey(tableArrayReader(tableReader(NODE_SCHEMA, "[[node]]")), [], "A cluster node."),
+  node: optionalKey(
+    tableArrayReader(tomlTableReader(NODE_TABLE_SCHEMA, "[[node]]")),
+    [],
+    "A cluster node.",
+  ),
   link: optionalKey(
-    tableArrayReader(tableReader(LINK, "[[link]]")),
+    tableArrayReader(tomlTableReader(LINK, "[[link]]")),
     [],
     "A heartbeat link between the nodes. A node is declared dead only if its heartbeats " +
       "stop on all links.",
@@ -419,42 +423,42 @@ const FILE = {
     "Default settings for all resources.",
   ),
   group: optionalKey(
-    tableArrayReader(tableReader(GROUP_SCHEMA, "[[group]]")),
+    tableArrayReader(tomlTableReader(GROUP_SCHEMA, "[[group]]")),
     [],
     "Resources that run on the same node and start in order.",
   ),
   clone: optionalKey(
-    tableArrayReader(tableReader(CLONE_SCHEMA, "[[clone]]")),
+    tableArrayReader(tomlTableReader(CLONE_SCHEMA, "[[clone]]")),
     [],
     "A resource or group that runs on several nodes at the same time.",
   ),
   resource: optionalKey(
-    tableArrayReader(tableReader(RESOURCE_SCHEMA, "[[resource]]")),
+    tableArrayReader(tomlTableReader(RESOURCE_SCHEMA, "[[resource]]")),
     [],
     "A service, virtual IP or other resource that an agent starts, stops and monitors.",
   ),
   template: optionalKey(
-    tableArrayReader(tableReader(TEMPLATE_SCHEMA, "[[template]]")),
+    tableArrayReader(tomlTableReader(TEMPLATE_SCHEMA, "[[template]]")),
     [],
     "Shared settings that resources inherit through their template key.",
   ),
   tag: optionalKey(
-    tableArrayReader(tableReader(TAG_SCHEMA, "[[tag]]")),
+    tableArrayReader(tomlTableReader(TAG_SCHEMA, "[[tag]]")),
     [],
     "A name that refers to several resources in constraints.",
   ),
   location: optionalKey(
-    tableArrayReader(tableReader(LOCATION_SCHEMA, "[[location]]")),
+    tableArrayReader(tomlTableReader(LOCATION_SCHEMA, "[[location]]")),
     [],
     "A constraint that makes a resource prefer or avoid nodes.",
   ),
   colocation: optionalKey(
-    tableArrayReader(tableReader(COLOCATION_SCHEMA, "[[colocation]]")),
+    tableArrayReader(tomlTableReader(COLOCATION_SCHEMA, "[[colocation]]")),
     [],
     "A constraint that keeps resources on the same node or on different nodes.",
   ),
   order: optionalKey(
-    tableArrayReader(tableReader(ORDER_SCHEMA, "[[order]]")),
+    tableArrayReader(tomlTableReader(ORDER_SCHEMA, "[[order]]")),
     [],
     "A constraint on the order in which resources start, stop, or change role.",
   ),
@@ -465,45 +469,45 @@ const FILE = {
       "before its resources start elsewhere.",
   ),
   fence: optionalKey(
-    tableArrayReader(tableReader(FENCE_DEVICE_SCHEMA, "[[fence]]")),
+    tableArrayReader(tomlTableReader(FENCE_DEVICE_SCHEMA, "[[fence]]")),
     [],
     "A fence device, which powers off or reboots nodes.",
   ),
   watchdog: optionalKey(
-    tableReader(WATCHDOG_SCHEMA, "[watchdog]"),
+    tomlTableReader(WATCHDOG_SCHEMA, "[watchdog]"),
     null,
     "A watchdog device, which resets the host if hb hangs.",
   ),
   arbiter: optionalKey(
-    tableReader(ARBITER_SCHEMA, "[arbiter]"),
+    tomlTableReader(ARBITER_SCHEMA, "[arbiter]"),
     null,
     "An external etcd cluster that gives one additional quorum vote to one partition.",
   ),
   ping: optionalKey(
-    tableArrayReader(tableReader(PING_SCHEMA, "[[ping]]")),
+    tableArrayReader(tomlTableReader(PING_SCHEMA, "[[ping]]")),
     [],
     "A ping node: an external host that nodes ping to check their connectivity. In a " +
       "two-node cluster without an arbiter and with a deadtime of at least 500ms, a node " +
       "that loses its peer and all ping nodes gives up quorum.",
   ),
   alert: optionalKey(
-    tableArrayReader(tableReader(ALERT_SCHEMA, "[[alert]]")),
+    tableArrayReader(tomlTableReader(ALERT_SCHEMA, "[[alert]]")),
     [],
     "A destination for event notifications. Set exactly one of command, webhook and mail.",
   ),
   notify: optionalKey(
-    tableArrayReader(tableReader(NOTIFY_SCRIPT_SCHEMA, "[[notify]]")),
+    tableArrayReader(tomlTableReader(NOTIFY_SCRIPT_SCHEMA, "[[notify]]")),
     [],
     "A script that runs when a node gains or loses a resource, like keepalived's notify " +
       "scripts. The scripts of a resource run in order. A failure is logged and has no other effect.",
   ),
   run: optionalKey(
-    tableArrayReader(tableReader(SUPERVISED_PROGRAM_SCHEMA, "[[run]]")),
+    tableArrayReader(tomlTableReader(SUPERVISED_PROGRAM_SCHEMA, "[[run]]")),
     [],
     "A program that hb runs on every node and restarts if it exits, like Heartbeat's respawn.",
   ),
   compat: optionalKey(
-    tableReader(HEARTBEAT_COMPAT_SCHEMA, "[compat]"),
+    tomlTableReader(HEARTBEAT_COMPAT_SCHEMA, "[compat]"),
     null,
     "Lets this node join a running Heartbeat 3 cluster during a migration.",
   ),
@@ -514,8 +518,8 @@ const FILE = {
 /** The schema of all of cluster.toml, for generating the key reference and resolving key paths. */
 export const CONFIG_FILE_FORMAT: ConfigValueHelp = { keys: FILE };
 
-export const decodeConfigFile = tableReader(FILE, "this file");
-export const encodeConfigFile = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
+export const decodeConfigFile = tomlTableReader(FILE, "this file");
+export const encodeConfigTables = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
   encodeTomlTable(FILE, tables) ?? {};
 
 /**

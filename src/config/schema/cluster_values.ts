@@ -7,20 +7,20 @@ import {
   type AgentRef,
   type FenceAgentRef,
   formatAgentRef,
+  type HttpStatusEndpointConfig,
   parseAgentRef,
-  type StatusConfig,
 } from "../../model/mod.ts";
 import { explainInvalidIpv4Host, isIpv6, isLinkLocalIpv6 } from "./address.ts";
 import {
-  rejectValue,
+  rejectTomlValue,
   type TomlReadContext,
   type TomlValueReader,
+  withConfigValueHelp,
   withTomlEncoder,
-  withValueHelp,
 } from "./decode.ts";
 import type { ArrayTree } from "../toml/tree.ts";
 import { parseNetwork } from "./address.ts";
-import { stringReader } from "./values.ts";
+import { tomlStringReader } from "./values.ts";
 
 /**
  * Matches a valid name for a node, resource or other object. Names appear in file paths, URLs and
@@ -32,17 +32,17 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
  * Reads the name of a group, resource or node. The limit of 64 characters is Linux's for host
  * names.
  */
-export const objectNameReader = stringReader(explainInvalidName, "name", "web");
+export const objectNameReader = tomlStringReader(explainInvalidName, "name", "web");
 
 /** Value readers for keys that refer by name to a node, resource, group or clone. */
-export const nodeReferenceReader = withValueHelp(objectNameReader, {
+export const nodeReferenceReader = withConfigValueHelp(objectNameReader, {
   is: "node name",
   example: "node1",
 });
-export const unitReferenceReader = withValueHelp(objectNameReader, {
+export const unitReferenceReader = withConfigValueHelp(objectNameReader, {
   is: "name of a resource, group or clone",
 });
-export const resourceReferenceReader = withValueHelp(objectNameReader, {
+export const resourceReferenceReader = withConfigValueHelp(objectNameReader, {
   is: "resource name",
   example: "vip",
 });
@@ -57,7 +57,7 @@ export function explainInvalidName(value: string): string | null {
 }
 
 /** Reads an interface name, which Linux limits to 15 bytes. */
-export const interfaceNameReader = stringReader(
+export const interfaceNameReader = tomlStringReader(
   (value) =>
     /^[^\s/:]{1,15}$/.test(value) && value !== "." && value !== ".."
       ? null
@@ -70,7 +70,7 @@ export const interfaceNameReader = stringReader(
  * Reads the address of a ping node. Host names are rejected, because a DNS failure would look like
  * a link failure.
  */
-export const pingAddressReader = stringReader(
+export const pingAddressReader = tomlStringReader(
   (value) => {
     if (isIpv6(value)) {
       return isLinkLocalIpv6(value) && !value.includes("%")
@@ -87,7 +87,7 @@ export const pingAddressReader = stringReader(
 );
 
 /** Reads a host name as it appears in an HTTP Host header, without a port. */
-export const hostNameReader = stringReader(
+export const hostNameReader = tomlStringReader(
   (value) =>
     /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/.test(value)
       ? null
@@ -97,7 +97,7 @@ export const hostNameReader = stringReader(
 );
 
 /** Reads a network or a single address, such as `10.0.0.0/24` or `fd00::/8`. */
-export const networkAddressReader = stringReader(
+export const networkAddressReader = tomlStringReader(
   (value) =>
     parseNetwork(value) === null
       ? 'it must be a network or an address, e.g. "10.0.0.0/24" or "fd00::/8"'
@@ -107,18 +107,18 @@ export const networkAddressReader = stringReader(
 );
 
 /** Reads an etcd endpoint URL without a path, such as `http://10.0.0.1:2379`. */
-export const etcdEndpointReader: TomlValueReader<string> = withValueHelp((tree, reading) => {
+export const etcdEndpointReader: TomlValueReader<string> = withConfigValueHelp((tree, reading) => {
   const found = tree.kind === "string" ? tree.value.replace(/\/$/, "") : "";
   const url = URL.canParse(found) ? new URL(found) : null;
   const isPlain = url !== null && /^https?:$/.test(url.protocol) && url.hostname !== "" &&
     found === `${url.protocol}//${found.split("/")[2]}` && !found.includes("@");
   return isPlain
     ? found
-    : rejectValue(tree, reading, 'it must be "http://HOST:PORT" or "https://HOST:PORT"');
+    : rejectTomlValue(tree, reading, 'it must be "http://HOST:PORT" or "https://HOST:PORT"');
 }, { is: '"http://HOST:PORT" or "https://HOST:PORT"', example: "https://etcd1:2379" });
 
 /** Reads an absolute path. A relative one would depend on the daemon's working directory. */
-export const absolutePathReader = stringReader(
+export const absolutePathReader = tomlStringReader(
   (value) => value.startsWith("/") && !value.includes("\0") ? null : "it must be an absolute path",
   "absolute path",
   "/etc/hb/file",
@@ -126,10 +126,10 @@ export const absolutePathReader = stringReader(
 
 export const resourceAgentReader = withTomlEncoder<AgentRef>(formatAgentRef, (tree, reading) => {
   if (tree.kind !== "string") {
-    return rejectValue(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
+    return rejectTomlValue(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
   }
   const parsed = parseAgentRef(tree.value);
-  return parsed.ok ? parsed.value : rejectValue(tree, reading, parsed.problem);
+  return parsed.ok ? parsed.value : rejectTomlValue(tree, reading, parsed.problem);
 }, {
   is: "one of hb:vip, systemd:UNIT, lsb:SCRIPT, ocf:PROVIDER:TYPE or heartbeat:SCRIPT::ARGUMENT",
   example: "systemd:nginx",
@@ -151,7 +151,7 @@ const writeFenceAgent = (agent: FenceAgentRef): string =>
  * `command` key.
  */
 export const fenceAgentReader = withTomlEncoder<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
-  if (tree.kind !== "string") return rejectValue(tree, reading, FENCE_AGENT);
+  if (tree.kind !== "string") return rejectTomlValue(tree, reading, FENCE_AGENT);
   const { value } = tree;
   if (value === "manual" || value === "watchdog") return { kind: value };
   if (value === "command") return { kind: value, command: [] };
@@ -162,7 +162,7 @@ export const fenceAgentReader = withTomlEncoder<FenceAgentRef>(writeFenceAgent, 
   if (plugin !== undefined) return { kind: "stonith", name: plugin };
   const foreign: Readonly<Record<string, string>> = { meatware: "manual", ssh: "external/ssh" };
   const here = Object.hasOwn(foreign, value) ? `; in hb this is "${foreign[value]}"` : "";
-  return rejectValue(tree, reading, `${FENCE_AGENT}${here}`);
+  return rejectTomlValue(tree, reading, `${FENCE_AGENT}${here}`);
 }, {
   is: 'one of fence_NAME, external/NAME, "command", "manual" or "watchdog"',
   example: "fence_ipmilan",
@@ -172,9 +172,9 @@ export const fenceAgentReader = withTomlEncoder<FenceAgentRef>(writeFenceAgent, 
  * Reads a fence device's name for a node, such as an outlet number or the name of a virtual
  * machine.
  */
-export const fencePlugReader: TomlValueReader<string> = withValueHelp((tree, reading) => {
+export const fencePlugReader: TomlValueReader<string> = withConfigValueHelp((tree, reading) => {
   const value = agentParamReader(tree, reading);
-  return value === undefined || (value !== "" && !/[\r\n]/.test(value)) ? value : rejectValue(
+  return value === undefined || (value !== "" && !/[\r\n]/.test(value)) ? value : rejectTomlValue(
     tree,
     reading,
     "it must be the node's plug or port name on the device, on one line",
@@ -182,7 +182,7 @@ export const fencePlugReader: TomlValueReader<string> = withValueHelp((tree, rea
 }, { is: "single-line string", example: "7" });
 
 /** Reads one element of a command: the program or an argument. */
-export const commandArgumentReader = stringReader(
+export const commandArgumentReader = tomlStringReader(
   (value) =>
     value !== "" && !value.includes("\0")
       ? null
@@ -197,11 +197,11 @@ const PARAM = "a string, a number, a boolean, or a list of these";
  * Reads an agent parameter. Every value becomes a string, because agents receive parameters in
  * environment variables.
  */
-export const agentParamReader: TomlValueReader<string> = withValueHelp((tree, reading) => {
+export const agentParamReader: TomlValueReader<string> = withConfigValueHelp((tree, reading) => {
   switch (tree.kind) {
     case "string":
       return tree.value.includes("\0")
-        ? rejectValue(tree, reading, "a parameter cannot contain the NUL character")
+        ? rejectTomlValue(tree, reading, "a parameter cannot contain the NUL character")
         : tree.value;
     case "number":
       return /^[+-]?0[xob]/.test(tree.text) ? String(tree.value) : tree.text.replaceAll("_", "");
@@ -213,7 +213,7 @@ export const agentParamReader: TomlValueReader<string> = withValueHelp((tree, re
       return listParam(tree, reading);
     case "date":
     case "table":
-      return rejectValue(tree, reading, `a parameter must be ${PARAM}`);
+      return rejectTomlValue(tree, reading, `a parameter must be ${PARAM}`);
   }
 }, { is: PARAM, example: "value" });
 
@@ -221,12 +221,12 @@ export const agentParamReader: TomlValueReader<string> = withValueHelp((tree, re
 function listParam(tree: ArrayTree, reading: TomlReadContext): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
-      ? rejectValue(item, reading, `a parameter must be ${PARAM}`)
+      ? rejectTomlValue(item, reading, `a parameter must be ${PARAM}`)
       : agentParamReader(item, reading)
   );
   const odd = tree.items.find((_, at) => /^$|\s/.test(parts[at] ?? "-"));
   if (odd !== undefined) {
-    return rejectValue(
+    return rejectTomlValue(
       odd,
       reading,
       "list items must not be empty or contain spaces, because the agent receives a " +
@@ -250,7 +250,7 @@ export const explainInvalidCapacityName = (key: string): string | null =>
     ? null
     : "a utilization name must begin with a letter or _ and contain only A-Z a-z 0-9 _ . -";
 
-type Listen = NonNullable<StatusConfig["listen"]> | null;
+type Listen = NonNullable<HttpStatusEndpointConfig["listen"]> | null;
 
 const writeListen = (listen: NonNullable<Listen> | "off"): string => {
   if (listen === "off") return listen;
@@ -270,7 +270,7 @@ export const listenAddressReader = withTomlEncoder<Listen>(writeListen, (tree, r
   if (tree.kind === "string" && port >= 1 && port <= 65535) {
     return { hostname: match?.[1] ?? (match?.[2] || "0.0.0.0"), port };
   }
-  return rejectValue(
+  return rejectTomlValue(
     tree,
     reading,
     'it must be "ADDRESS:PORT", ":PORT" or "off", with a port from 1 to 65535',

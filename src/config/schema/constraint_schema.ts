@@ -1,6 +1,6 @@
 /** The keys of [[location]], [[colocation]] and [[order]]. */
 import { INFINITY } from "../../model/mod.ts";
-import { type DecodedTable, optionalKey, withValueHelp } from "./decode.ts";
+import { type DecodedTable, optionalKey, withConfigValueHelp } from "./decode.ts";
 import {
   attributeNameReader,
   constraintNameReader,
@@ -9,14 +9,17 @@ import {
   ruleExpressionReader,
 } from "./constraint_values.ts";
 import { requiredKey } from "./decode.ts";
-import { booleanReader, choiceReader, scoreReader } from "./values.ts";
+import { tomlBooleanReader, tomlChoiceReader, tomlScoreReader } from "./values.ts";
 import { nodeReferenceReader } from "./cluster_values.ts";
 
-const ROLE = withValueHelp(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
-  example: "promoted",
-});
-const ACTION = choiceReader(["start", "stop", "promote", "demote"]);
-const SCORE = scoreReader(-INFINITY);
+const ROLE = withConfigValueHelp(
+  tomlChoiceReader(["started", "stopped", "unpromoted", "promoted"]),
+  {
+    example: "promoted",
+  },
+);
+const ACTION = tomlChoiceReader(["start", "stop", "promote", "demote"]);
+const SCORE = tomlScoreReader(-INFINITY);
 
 const NAME = optionalKey(
   constraintNameReader,
@@ -53,7 +56,7 @@ export const LOCATION_SCHEMA = {
     '0 if discovery is "never" or "exclusive"; otherwise score or score_attribute is required',
   ),
   score_attribute: optionalKey(
-    withValueHelp(attributeNameReader, { example: "disk-speed" }),
+    withConfigValueHelp(attributeNameReader, { example: "disk-speed" }),
     null,
     "A node attribute whose value is used as the score. Requires rule and replaces score.",
   ),
@@ -65,7 +68,7 @@ export const LOCATION_SCHEMA = {
     "every role",
   ),
   discovery: optionalKey(
-    choiceReader(["always", "never", "exclusive"]),
+    tomlChoiceReader(["always", "never", "exclusive"]),
     "always" as const,
     '"exclusive" restricts the resource to the nodes that its exclusive constraints select. ' +
       '"always" and "never" do not affect placement. Unlike in Pacemaker, "never" does not stop ' +
@@ -81,7 +84,7 @@ export const COLOCATION_SCHEMA = {
     "The dependent resource, which is placed relative to `with`.",
   ),
   with: optionalKey(
-    withValueHelp(constraintTargetReader(ROLE), { example: "db" }),
+    withConfigValueHelp(constraintTargetReader(ROLE), { example: "db" }),
     null,
     "The primary resource, which is placed first.",
   ),
@@ -114,7 +117,7 @@ export const COLOCATION_SCHEMA = {
     "Nodes with the same value of this attribute count as the same location, such as a site.",
   ),
   influence: optionalKey(
-    withValueHelp(booleanReader, { example: false }),
+    withConfigValueHelp(tomlBooleanReader, { example: false }),
     null,
     "If true, both resources move when `resource` can no longer run on their node. If " +
       "false, `with` stays and `resource` stops.",
@@ -125,7 +128,7 @@ export const COLOCATION_SCHEMA = {
 export const ORDER_SCHEMA = {
   name: NAME,
   first: optionalKey(
-    withValueHelp(constraintTargetReader(ACTION), { example: "db" }),
+    withConfigValueHelp(constraintTargetReader(ACTION), { example: "db" }),
     null,
     "The resource whose action must complete first.",
   ),
@@ -140,28 +143,28 @@ export const ORDER_SCHEMA = {
     "Resource sets, which order several resources. Use instead of `first` and `then`.",
   ),
   kind: optionalKey(
-    choiceReader(["mandatory", "optional", "serialize"]),
+    tomlChoiceReader(["mandatory", "optional", "serialize"]),
     "mandatory" as const,
     '"mandatory" runs the action of `then` only after that of `first` has succeeded. ' +
       '"optional" applies the order only if both actions are scheduled together. "serialize" ' +
       "allows either order but never runs the actions concurrently.",
   ),
   symmetrical: optionalKey(
-    withValueHelp(booleanReader, { example: false }),
+    withConfigValueHelp(tomlBooleanReader, { example: false }),
     null,
     "If true, the opposite actions run in reverse order: `then` stops before `first`. If " +
       "false, only the stated order applies.",
     'true, except with kind = "serialize"',
   ),
   first_action: optionalKey(
-    withValueHelp(ACTION, { example: "promote" }),
+    withConfigValueHelp(ACTION, { example: "promote" }),
     null,
     "The action of `first` that must complete.",
     "start",
   ),
   then_action: optionalKey(ACTION, null, "The action of `then` that waits.", "first_action"),
   require_all: optionalKey(
-    withValueHelp(booleanReader, { example: false }),
+    withConfigValueHelp(tomlBooleanReader, { example: false }),
     null,
     "Applies if `first` is a clone. If true, `then` waits for all instances. If false, one " +
       "running instance is enough.",
@@ -169,6 +172,6 @@ export const ORDER_SCHEMA = {
   ),
 };
 
-export type LocationDraft = DecodedTable<typeof LOCATION_SCHEMA>;
-export type ColocationDraft = DecodedTable<typeof COLOCATION_SCHEMA>;
-export type OrderDraft = DecodedTable<typeof ORDER_SCHEMA>;
+export type ParsedLocationTable = DecodedTable<typeof LOCATION_SCHEMA>;
+export type ParsedColocationTable = DecodedTable<typeof COLOCATION_SCHEMA>;
+export type ParsedOrderTable = DecodedTable<typeof ORDER_SCHEMA>;

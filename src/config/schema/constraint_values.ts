@@ -7,18 +7,18 @@ import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/
 import {
   type DecodedTable,
   encodeTomlTable,
-  listReader,
   optionalKey,
-  rejectValue,
+  rejectTomlValue,
   requiredKey,
-  tableReader,
+  tomlListReader,
+  tomlTableReader,
   type TomlValueReader,
+  withConfigValueHelp,
   withTomlEncoder,
-  withValueHelp,
 } from "./decode.ts";
 import { printRule } from "../rule/print_rule.ts";
 import { parseRule } from "../rule/rule_text.ts";
-import { booleanReader, stringReader } from "./values.ts";
+import { tomlBooleanReader, tomlStringReader } from "./values.ts";
 import { type TomlTree, truncateForMessage } from "../toml/tree.ts";
 import { objectNameReader, unitReferenceReader } from "./cluster_values.ts";
 
@@ -38,12 +38,18 @@ export interface ConstraintTarget<Word extends string> {
 export function constraintTargetReader<Word extends string>(
   word: TomlValueReader<Word>,
 ): TomlValueReader<ConstraintTarget<Word>> {
-  return withValueHelp((tree, reading) => {
+  return withConfigValueHelp((tree, reading) => {
     if (tree.kind !== "string") {
-      return rejectValue(tree, reading, `it must be a quoted name, e.g. ${reading.what} = "web"`);
+      return rejectTomlValue(
+        tree,
+        reading,
+        `it must be a quoted name, e.g. ${reading.what} = "web"`,
+      );
     }
     const [first = "", second, third] = tree.value.split(":");
-    if (third !== undefined) return rejectValue(tree, reading, "it can contain at most one colon");
+    if (third !== undefined) {
+      return rejectTomlValue(tree, reading, "it can contain at most one colon");
+    }
     const named = objectNameReader(part(tree, first), reading);
     const suffix = second === undefined ? null : word(part(tree, second), {
       ...reading,
@@ -84,18 +90,18 @@ export function resourceSetsReader(
 ): TomlValueReader<readonly (ResourceSetDraft | undefined)[]> {
   const schema = {
     resources: requiredKey(
-      listReader(unitReferenceReader),
+      tomlListReader(unitReferenceReader),
       'resources = ["a", "b"]',
       "The members of the set.",
     ),
     sequential: optionalKey(
-      booleanReader,
+      tomlBooleanReader,
       true,
       "If true, the constraint also applies between the members, in list order. If false, " +
         "they are independent of each other.",
     ),
     require_all: optionalKey(
-      booleanReader,
+      tomlBooleanReader,
       true,
       "In an order constraint: if true, the next set waits for all members; if false, one " +
         "member is enough.",
@@ -118,8 +124,8 @@ export function resourceSetsReader(
       ),
     }),
   };
-  const asTable = tableReader(schema, "a set");
-  const names = listReader(objectNameReader);
+  const asTable = tomlTableReader(schema, "a set");
+  const names = tomlListReader(objectNameReader);
   /**
    * Encodes a resource set for the file. It omits options that have their default, and writes a
    * plain list of names if no option remains.
@@ -132,13 +138,13 @@ export function resourceSetsReader(
     });
     return Object.keys(written ?? {}).length > 1 ? written : set.resources;
   };
-  return listReader(withTomlEncoder<ResourceSetDraft>(write, (tree, reading) => {
+  return tomlListReader(withTomlEncoder<ResourceSetDraft>(write, (tree, reading) => {
     if (tree.kind === "array") {
       const resources = names(tree, { ...reading, what: "a set's resources" });
       return { resources, sequential: true, require_all: true, ...NOTHING, isList: true };
     }
     if (tree.kind !== "table") {
-      return rejectValue(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
+      return rejectTomlValue(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
     }
     const read = asTable(tree, reading) as DecodedTable<typeof schema> | undefined;
     return read && { ...NOTHING, ...read } as ResourceSetDraft;
@@ -150,7 +156,7 @@ const NOTHING = { role: null, action: null, score: null, isList: false };
 /** Reads a rule expression, and reports a syntax error at its column inside the string. */
 export const ruleExpressionReader = withTomlEncoder<Rule>(printRule, (tree, reading) => {
   if (tree.kind !== "string") {
-    return rejectValue(
+    return rejectTomlValue(
       tree,
       reading,
       'it must be a string, e.g. rule = "pingd lt 1 or not_defined pingd"',
@@ -171,7 +177,7 @@ export const ruleExpressionReader = withTomlEncoder<Rule>(printRule, (tree, read
  * Reads a constraint name. It may be longer than other names, because a generated one combines two
  * resource names.
  */
-export const constraintNameReader = stringReader(
+export const constraintNameReader = tomlStringReader(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isPrototypeKey(value)
       ? null
@@ -192,7 +198,7 @@ export function explainInvalidAttributeName(value: string): string | null {
   return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
 }
 
-export const attributeNameReader = stringReader(
+export const attributeNameReader = tomlStringReader(
   explainInvalidAttributeName,
   "node attribute name",
   "site",

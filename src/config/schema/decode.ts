@@ -3,11 +3,11 @@
  * both directions: it validates and decodes the parsed TOML, and encodes a `ClusterConfig` as TOML
  * tables.
  */
-import { closestMatch, didYouMean } from "../../base/mod.ts";
+import { findClosestSpelling, formatSpellingSuggestion } from "../../base/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
-import { foreignKeyHint } from "./foreign_names.ts";
-import { configFieldNameOf } from "./model_names.ts";
-import { isUnsupportedKey } from "./not_supported.ts";
+import { equivalentConfigKeyHint } from "./foreign_names.ts";
+import { configFieldOfTomlKey } from "./model_names.ts";
+import { isUnsupportedConfigKey } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
 
@@ -53,7 +53,7 @@ export const withTomlEncoder = <Value>(
  * Copies a `TomlValueReader` and gives it a more specific description or example for the help, such
  * as "node name" in place of "name".
  */
-export const withValueHelp = <Value>(
+export const withConfigValueHelp = <Value>(
   read: TomlValueReader<Value>,
   form: ConfigValueHelp,
 ): TomlValueReader<Value> =>
@@ -101,7 +101,7 @@ export interface ConfigKeySchema<Value> {
  */
 export type RedactionRule = "secret" | "params" | "command" | "agent" | "url" | "webhook";
 
-export const markSensitive = <Value>(
+export const markKeySensitive = <Value>(
   mark: RedactionRule,
   field: ConfigKeySchema<Value>,
 ): ConfigKeySchema<Value> => ({
@@ -150,7 +150,7 @@ export const optionalKey = <Value, Default>(
 });
 
 /** Reports an invalid value with the reason, and returns undefined. */
-export function rejectValue(
+export function rejectTomlValue(
   tree: TomlTree,
   { what, problems }: TomlReadContext,
   reason: string,
@@ -167,7 +167,7 @@ export function rejectValue(
  * Returns a reader for a TOML table, which reports unknown and missing keys.
  * @param title how messages name the table, e.g. `[cluster]`.
  */
-export function tableReader<S extends TableSchema>(
+export function tomlTableReader<S extends TableSchema>(
   schema: S,
   title: string,
 ): TomlValueReader<DecodedTable<S>> {
@@ -177,7 +177,7 @@ export function tableReader<S extends TableSchema>(
     for (const [key, { keyAt, value }] of tree.entries) {
       if (Object.hasOwn(schema, key)) continue;
       refuseKey(key, value, keyAt, schema, title, problems);
-      meant.add(closestMatch(key, Object.keys(schema)));
+      meant.add(findClosestSpelling(key, Object.keys(schema)));
     }
     const values = Object.entries(schema).map(([key, field]) => {
       const entry = tree.entries.get(key);
@@ -200,7 +200,7 @@ export function tableReader<S extends TableSchema>(
 export function encodeTomlTable(schema: TableSchema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));
   const pairs = Object.entries(schema).flatMap(([key, { read }]) => {
-    const value = encodeTomlValue(read, known.get(configFieldNameOf(key)));
+    const value = encodeTomlValue(read, known.get(configFieldOfTomlKey(key)));
     return value === undefined ? [] : [[key, value] as const];
   });
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
@@ -232,7 +232,7 @@ export const optionalTableWithDefaults = <S extends TableSchema>(
   title: string,
   about = "",
 ): ConfigKeySchema<DecodedTable<S>> =>
-  optionalKey(tableReader(schema, title), defaultsOf(schema), about);
+  optionalKey(tomlTableReader(schema, title), defaultsOf(schema), about);
 
 function defaultsOf<S extends TableSchema>(schema: S): DecodedTable<S> {
   const values = Object.entries(schema).map(([key, { absent }]) => [
@@ -254,7 +254,11 @@ export function tableArrayReader<Value>(
   return withTomlEncoder(writeTables, (tree, reading) => {
     if (tree.kind === "array") return tree.items.map((item) => read(item, reading));
     if (tree.kind !== "table") {
-      return rejectValue(tree, reading, `it must be a table with the header [[${reading.what}]]`);
+      return rejectTomlValue(
+        tree,
+        reading,
+        `it must be a table with the header [[${reading.what}]]`,
+      );
     }
     reading.problems.error(
       tree.at,
@@ -278,7 +282,7 @@ export function freeFormTableReader<Value>(
   };
   return withTomlEncoder(writeRecord, (tree, reading) => {
     if (tree.kind !== "table") {
-      return rejectValue(
+      return rejectTomlValue(
         tree,
         reading,
         `it must be a table; write ${reading.what} = { name = "value" }`,
@@ -301,18 +305,20 @@ export const optionalFreeFormTable = <Value>(
   example: TomlTable,
   about: string,
 ): ConfigKeySchema<Readonly<Record<string, Value | undefined>>> =>
-  optionalKey(withValueHelp(freeFormTableReader(read, refusal), { example }), {}, about);
+  optionalKey(withConfigValueHelp(freeFormTableReader(read, refusal), { example }), {}, about);
 
 /** Reads a list, and reports each invalid item at its own position. */
-export function listReader<Value>(
+export function tomlListReader<Value>(
   read: TomlValueReader<Value>,
 ): TomlValueReader<readonly (Value | undefined)[]> {
   return withTomlEncoder(
     (values) => writeAll(read, values),
     (tree, reading) =>
-      tree.kind === "array"
-        ? tree.items.map((item) => read(item, reading))
-        : rejectValue(tree, reading, `it must be a list; write ${reading.what} = [${tree.text}]`),
+      tree.kind === "array" ? tree.items.map((item) => read(item, reading)) : rejectTomlValue(
+        tree,
+        reading,
+        `it must be a list; write ${reading.what} = [${tree.text}]`,
+      ),
     {
       is: `list; each item: ${read.form?.is}`,
       example: [read.form?.example ?? ""],
@@ -340,7 +346,7 @@ function refuseKey(
 ): void {
   const isTable = value.kind !== "unreadable" && value.text.startsWith("[");
   const thing = isTable ? value.text : key;
-  const reason = isUnsupportedKey(title, key)
+  const reason = isUnsupportedConfigKey(title, key)
     ? "it is not supported by this version of hb"
     : `there is no such ${isTable ? "table" : "key"} in ${title}${
       hintFor(key, Object.keys(schema))
@@ -353,6 +359,6 @@ function refuseKey(
  * hb's equivalent. Otherwise it suggests a similarly spelled key from `known`.
  */
 function hintFor(key: string, known: readonly string[]): string {
-  const foreign = known.includes(key.toLowerCase()) ? null : foreignKeyHint(key);
-  return foreign ?? didYouMean(key, known);
+  const foreign = known.includes(key.toLowerCase()) ? null : equivalentConfigKeyHint(key);
+  return foreign ?? formatSpellingSuggestion(key, known);
 }

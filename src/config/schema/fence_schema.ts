@@ -3,14 +3,14 @@ import { DEFAULT_FENCING_CONFIG, type Millis } from "../../model/mod.ts";
 import {
   type DecodedTable,
   freeFormTableReader,
-  listReader,
-  markSensitive,
+  markKeySensitive,
   optionalFreeFormTable,
   optionalKey,
   requiredKey,
+  tomlListReader,
   type TomlValueReader,
+  withConfigValueHelp,
   withTomlEncoder,
-  withValueHelp,
 } from "./decode.ts";
 import {
   absolutePathReader,
@@ -22,24 +22,30 @@ import {
   nodeReferenceReader,
   objectNameReader,
 } from "./cluster_values.ts";
-import { booleanReader, choiceReader, durationReader, integerReader } from "./values.ts";
+import {
+  tomlBooleanReader,
+  tomlChoiceReader,
+  tomlDurationReader,
+  tomlIntegerReader,
+} from "./values.ts";
 
-const OFF_OR_REBOOT = choiceReader(["reboot", "off"]);
-const DELAY = durationReader("0s", "10m");
-const TIMEOUT = durationReader("1s", "1h");
+const OFF_OR_REBOOT = tomlChoiceReader(["reboot", "off"]);
+const DELAY = tomlDurationReader("0s", "10m");
+const TIMEOUT = tomlDurationReader("1s", "1h");
 
 /** Reads `panic`: "reboot", "off", or a command with its arguments. */
-const panic: TomlValueReader<"reboot" | "off" | readonly (string | undefined)[]> = withValueHelp(
-  (tree, reading) =>
-    tree.kind === "array"
-      ? listReader(commandArgumentReader)(tree, reading)
-      : OFF_OR_REBOOT(tree, reading),
-  { is: '"reboot", "off", or a list with a program and its arguments', example: "off" },
-);
+const panic: TomlValueReader<"reboot" | "off" | readonly (string | undefined)[]> =
+  withConfigValueHelp(
+    (tree, reading) =>
+      tree.kind === "array"
+        ? tomlListReader(commandArgumentReader)(tree, reading)
+        : OFF_OR_REBOOT(tree, reading),
+    { is: '"reboot", "off", or a list with a program and its arguments', example: "off" },
+  );
 
 export const FENCING_SCHEMA = {
   enabled: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     DEFAULT_FENCING_CONFIG.enabled,
     "If true, hb fences failed nodes automatically, provided that a [[fence]] device exists. " +
       "If false, only `hb fence` uses the devices.",
@@ -52,7 +58,7 @@ export const FENCING_SCHEMA = {
   ),
   timeout: optionalKey(TIMEOUT, 60_000, "The timeout of each [[fence]] device that sets none."),
   startup: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     DEFAULT_FENCING_CONFIG.startup,
     "If true, hb also fences nodes that have not been seen since the cluster started. If " +
       "false, it assumes that they run no resources, which risks a split brain.",
@@ -65,7 +71,7 @@ export const FENCING_SCHEMA = {
     "for two nodes without an arbiter, the greater of deadtime / 5 and twice keepalive; " +
       "otherwise 0s",
   ),
-  panic: markSensitive(
+  panic: markKeySensitive(
     "command",
     optionalKey(
       panic,
@@ -84,12 +90,12 @@ export type FenceTargetsDraft =
   | { readonly kind: "names"; readonly names: readonly (string | undefined)[] }
   | { readonly kind: "plugs"; readonly plugs: Readonly<Record<string, string | undefined>> };
 
-const fencedNodes: TomlValueReader<FenceTargetsDraft> = withValueHelp((tree, reading) => {
+const fencedNodes: TomlValueReader<FenceTargetsDraft> = withConfigValueHelp((tree, reading) => {
   if (tree.kind === "table") {
     const plugs = freeFormTableReader(fencePlugReader, () => null)(tree, reading);
     return plugs && { kind: "plugs", plugs };
   }
-  const names = listReader(objectNameReader)(tree, reading);
+  const names = tomlListReader(objectNameReader)(tree, reading);
   return names && { kind: "names", names };
 }, {
   is: "list of node names, or a table that maps node names to plugs",
@@ -122,16 +128,16 @@ export const FENCE_DEVICE_SCHEMA = {
       `waits for \`hb fence confirm\`. "watchdog" waits until the lost node's [watchdog] must ` +
       "have reset it.",
   ),
-  command: markSensitive(
+  command: markKeySensitive(
     "command",
     optionalKey(
-      listReader(commandArgumentReader),
+      tomlListReader(commandArgumentReader),
       null,
       'The program and arguments for agent = "command". hb passes it the action and the ' +
         "target node.",
     ),
   ),
-  params: markSensitive(
+  params: markKeySensitive(
     "params",
     optionalFreeFormTable(
       agentParamReader,
@@ -148,13 +154,13 @@ export const FENCE_DEVICE_SCHEMA = {
     "all nodes",
   ),
   from: optionalKey(
-    withValueHelp(listReader(nodeReferenceReader), { example: ["node1", "node2"] }),
+    withConfigValueHelp(tomlListReader(nodeReferenceReader), { example: ["node1", "node2"] }),
     null,
     "The nodes that may use this device to fence others.",
     "all nodes",
   ),
   level: optionalKey(
-    integerReader(1, 9),
+    tomlIntegerReader(1, 9),
     1,
     "The fencing level. hb tries lower levels first. All devices on a level must succeed.",
   ),
@@ -178,32 +184,32 @@ export const FENCE_DEVICE_SCHEMA = {
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
   timeout: optionalKey(
-    withValueHelp(TIMEOUT, { example: "2m" }),
+    withConfigValueHelp(TIMEOUT, { example: "2m" }),
     null,
     "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
       "login timeouts, unless params sets one of them or disable_timeout.",
     "the timeout in [fencing]",
   ),
   retries: optionalKey(
-    integerReader(0, 10),
+    tomlIntegerReader(0, 10),
     2,
     "The number of retries after a failed call, before hb tries the next level.",
   ),
   verify: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, hb queries the power state to confirm that the node is off. If false, it " +
       "trusts the agent's exit status.",
     "true for fence_NAME agents except fence_scsi and fence_mpath, otherwise false",
   ),
   monitor: optionalKey(
-    withValueHelp(durationReader("1s", "24h", { off: 0 }), { example: "5m" }),
+    withConfigValueHelp(tomlDurationReader("1s", "24h", { off: 0 }), { example: "5m" }),
     null,
     'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',
   ),
   unfencing: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, the device revokes a node's access to shared storage and leaves the node " +
       "running. Each target runs the agent's on action itself before it starts resources, like " +
@@ -211,7 +217,7 @@ export const FENCE_DEVICE_SCHEMA = {
     "true for fence_scsi and fence_mpath, otherwise false",
   ),
   allow_shared_plug: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "If true, hb uses the device even if two nodes share a plug or a management controller, or " +
       "if a plug has another node's name. If false, hb refuses such a call, because it would " +
@@ -222,7 +228,7 @@ export const FENCE_DEVICE_SCHEMA = {
 export const WATCHDOG_SCHEMA = {
   device: optionalKey(absolutePathReader, "/dev/watchdog", "The path of the watchdog device."),
   timeout: optionalKey(
-    durationReader("1s", "10m"),
+    tomlDurationReader("1s", "10m"),
     null,
     "The watchdog resets the host if hb does not feed it for this long. Use whole seconds. " +
       "Without fencing, it must be less than deadtime minus keepalive to prevent a split " +
@@ -230,7 +236,7 @@ export const WATCHDOG_SCHEMA = {
     "three quarters of deadtime, rounded down, but at least 1s",
   ),
   require_quorum: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "If true, the watchdog resets a node that loses quorum, even if the node has stopped " +
       "all resources.",

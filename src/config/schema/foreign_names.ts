@@ -147,7 +147,7 @@ const VALUES: Readonly<Record<string, string>> = {
  * Translates a Pacemaker value to hb's, such as `master` to `promoted`. Returns null if there is no
  * translation, or if the translation is not one of the allowed values in `words`.
  */
-export function equivalentValueOf(value: string, words: readonly string[]): string | null {
+export function translatePacemakerValue(value: string, words: readonly string[]): string | null {
   const key = value.toLowerCase().replaceAll("-", "_");
   const here = Object.hasOwn(VALUES, key) ? VALUES[key] : undefined;
   return here !== undefined && words.includes(here) ? here : null;
@@ -157,7 +157,7 @@ export function equivalentValueOf(value: string, words: readonly string[]): stri
  * Returns the hint `; in hb this is …` for a Heartbeat, Pacemaker or keepalived key, or for an hb
  * key in the wrong table. Null for any other key.
  */
-export function foreignKeyHint(word: string): string | null {
+export function equivalentConfigKeyHint(word: string): string | null {
   const here = equivalentOf(word);
   if (here === null) return null;
   if (typeof here === "string") return `; in hb this is ${here}`;

@@ -6,13 +6,18 @@ import { ALERT_KINDS } from "../../model/mod.ts";
 import {
   type DecodedTable,
   freeFormTableReader,
-  listReader,
-  markSensitive,
+  markKeySensitive,
   optionalKey,
   requiredKey,
-  withValueHelp,
+  tomlListReader,
+  withConfigValueHelp,
 } from "./decode.ts";
-import { booleanReader, choiceReader, durationReader, stringReader } from "./values.ts";
+import {
+  tomlBooleanReader,
+  tomlChoiceReader,
+  tomlDurationReader,
+  tomlStringReader,
+} from "./values.ts";
 import {
   absolutePathReader,
   commandArgumentReader,
@@ -32,7 +37,7 @@ import {
  * Reads an etcd key. Only printable characters are allowed, so that an administrator can find the
  * key in etcd.
  */
-const key = stringReader(
+const key = tomlStringReader(
   (value) =>
     /^[\x21-\x7e]{1,255}$/.test(value)
       ? null
@@ -41,7 +46,7 @@ const key = stringReader(
   "/hb/web",
 );
 
-const word = stringReader(
+const word = tomlStringReader(
   (value) => value !== "" && !value.includes("\0") ? null : "it must not be empty",
   "text",
   "hb",
@@ -49,12 +54,12 @@ const word = stringReader(
 
 export const ARBITER_SCHEMA = {
   kind: requiredKey(
-    choiceReader(["etcd"]),
+    tomlChoiceReader(["etcd"]),
     'kind = "etcd"',
     'The type of arbiter. Only "etcd" is supported.',
   ),
   endpoints: requiredKey(
-    listReader(etcdEndpointReader),
+    tomlListReader(etcdEndpointReader),
     'endpoints = ["http://10.0.0.1:2379"]',
     "The etcd client URLs. If an endpoint does not respond, hb tries the next.",
   ),
@@ -65,14 +70,14 @@ export const ARBITER_SCHEMA = {
     "/hb/CLUSTER_NAME",
   ),
   ttl: optionalKey(
-    withValueHelp(durationReader("2s", "1h"), { example: "10s" }),
+    withConfigValueHelp(tomlDurationReader("2s", "1h"), { example: "10s" }),
     null,
     "The duration of the lease on the vote, in whole seconds. If the node with the vote " +
       "fails, other nodes must wait for the lease to expire.",
     "deadtime, but at least 5s",
   ),
   timeout: optionalKey(
-    withValueHelp(durationReader("50ms", "5m"), { example: "1s" }),
+    withConfigValueHelp(tomlDurationReader("50ms", "5m"), { example: "1s" }),
     null,
     "The timeout for each etcd request. It must be at most a quarter of ttl.",
     "a quarter of ttl",
@@ -83,23 +88,23 @@ export const ARBITER_SCHEMA = {
     "An etcd user with read and write access to KEY and KEY/turn. Requires password_file.",
   ),
   password_file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd-password" }),
+    withConfigValueHelp(absolutePathReader, { example: "/etc/hb/etcd-password" }),
     null,
     "A file that contains only the etcd user's password.",
   ),
   ca_file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd-ca.pem" }),
+    withConfigValueHelp(absolutePathReader, { example: "/etc/hb/etcd-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies the etcd servers.",
     "the system's trusted CAs",
   ),
   cert_file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd.pem" }),
+    withConfigValueHelp(absolutePathReader, { example: "/etc/hb/etcd.pem" }),
     null,
     "The PEM file with this node's client certificate, if etcd requires one. Requires key_file.",
   ),
   key_file: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/etc/hb/etcd.key" }),
+    withConfigValueHelp(absolutePathReader, { example: "/etc/hb/etcd.key" }),
     null,
     "The PEM file with the client certificate's private key.",
   ),
@@ -107,7 +112,7 @@ export const ARBITER_SCHEMA = {
 
 export const PING_SCHEMA = {
   name: optionalKey(
-    withValueHelp(objectNameReader, { example: "router" }),
+    withConfigValueHelp(objectNameReader, { example: "router" }),
     null,
     "The ping node's name in the status and the log.",
     "its first address",
@@ -118,19 +123,21 @@ export const PING_SCHEMA = {
     "The address to ping, typically a router on the client network.",
   ),
   addresses: optionalKey(
-    withValueHelp(listReader(pingAddressReader), { example: ["192.168.1.253", "192.168.1.254"] }),
+    withConfigValueHelp(tomlListReader(pingAddressReader), {
+      example: ["192.168.1.253", "192.168.1.254"],
+    }),
     null,
     "A group of addresses that counts as reachable if any of them replies. Use instead of " +
       "address.",
   ),
   interval: optionalKey(
-    withValueHelp(durationReader("100ms", "10m"), { example: "1s" }),
+    withConfigValueHelp(tomlDurationReader("100ms", "10m"), { example: "1s" }),
     null,
     "The interval between pings to each address.",
     "keepalive, but at least 1s",
   ),
   deadping: optionalKey(
-    durationReader("200ms", "1h"),
+    tomlDurationReader("200ms", "1h"),
     null,
     "The ping node counts as unreachable after this long without a reply. It must be more " +
       "than twice the interval.",
@@ -145,11 +152,11 @@ export const PING_SCHEMA = {
 export const ALERT_SCHEMA = {
   name: requiredKey(objectNameReader, 'name = "mail"', "The alert's name in the log."),
   command: optionalKey(
-    withValueHelp(absolutePathReader, { example: "/usr/local/bin/alert" }),
+    withConfigValueHelp(absolutePathReader, { example: "/usr/local/bin/alert" }),
     null,
     "A program to run for each event. Pacemaker alert agents work unchanged.",
   ),
-  webhook: markSensitive(
+  webhook: markKeySensitive(
     "webhook",
     optionalKey(
       webhookUrlReader,
@@ -157,10 +164,10 @@ export const ALERT_SCHEMA = {
       "A URL that receives each event as JSON in a POST request.",
     ),
   ),
-  headers: markSensitive(
+  headers: markKeySensitive(
     "secret",
     optionalKey(
-      withValueHelp(freeFormTableReader(headerValueReader, explainInvalidHeaderName), {
+      withConfigValueHelp(freeFormTableReader(headerValueReader, explainInvalidHeaderName), {
         example: { Authorization: "Bearer x7" },
       }),
       {},
@@ -168,39 +175,39 @@ export const ALERT_SCHEMA = {
     ),
   ),
   mail: optionalKey(
-    listReader(mailAddressReader),
+    tomlListReader(mailAddressReader),
     null,
     "The email addresses to notify through the local sendmail.",
   ),
-  recipients: markSensitive(
+  recipients: markKeySensitive(
     "webhook",
     optionalKey(
-      withValueHelp(listReader(word), { example: ["ops@example.org"] }),
+      withConfigValueHelp(tomlListReader(word), { example: ["ops@example.org"] }),
       [],
       "hb runs the command once for each recipient, or just once if the list is empty.",
     ),
   ),
   on: optionalKey(
-    listReader(choiceReader([...ALERT_KINDS])),
+    tomlListReader(tomlChoiceReader([...ALERT_KINDS])),
     [...ALERT_KINDS],
     'The events to send. "node" covers nodes that join or leave. "fencing" covers fencing ' +
       'results. "resource" covers resource operations, except probes and successful monitors.',
   ),
-  timeout: optionalKey(durationReader("1s", "10m"), 30_000, "The timeout for each delivery."),
+  timeout: optionalKey(tomlDurationReader("1s", "10m"), 30_000, "The timeout for each delivery."),
 };
 
 /** The keys of [[run]]: a program that hb keeps running on each node, like `respawn` in ha.cf. */
 export const SUPERVISED_PROGRAM_SCHEMA = {
   name: optionalKey(
-    withValueHelp(objectNameReader, { example: "exporter" }),
+    withConfigValueHelp(objectNameReader, { example: "exporter" }),
     null,
     "The program's name in the status and the log.",
     "the program's file name",
   ),
-  command: markSensitive(
+  command: markKeySensitive(
     "command",
     requiredKey(
-      listReader(commandArgumentReader),
+      tomlListReader(commandArgumentReader),
       'command = ["/usr/local/bin/watch-disk"]',
       "The program's absolute path, followed by its arguments.",
     ),
@@ -212,7 +219,7 @@ export const SUPERVISED_PROGRAM_SCHEMA = {
   ),
 };
 
-const line = stringReader(
+const line = tomlStringReader(
   (value) =>
     /^[^\s#]+$/.test(value)
       ? null
@@ -223,7 +230,7 @@ const line = stringReader(
 
 export const HEARTBEAT_COMPAT_SCHEMA = {
   heartbeat3: requiredKey(
-    booleanReader,
+    tomlBooleanReader,
     "heartbeat3 = true",
     "If true, this node uses the Heartbeat 3 protocol, which has no split-brain protection. " +
       "If false, it uses hb's protocol.",
@@ -234,14 +241,14 @@ export const HEARTBEAT_COMPAT_SCHEMA = {
     "The path of Heartbeat's authkeys file.",
   ),
   legacy_failback: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "Set to true if the peer's ha.cf has `auto_failback legacy` or no auto_failback directive.",
   ),
-  lines: markSensitive(
+  lines: markKeySensitive(
     "agent",
     optionalKey(
-      withValueHelp(freeFormTableReader(line, () => null), {
+      withConfigValueHelp(freeFormTableReader(line, () => null), {
         example: { web: "IPaddr::10.0.0.1/24/eth0" },
       }),
       {},

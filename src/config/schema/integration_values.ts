@@ -1,6 +1,6 @@
 /** Readers for [[alert]] and [[run]]: URLs, HTTP headers, email addresses and user names. */
-import { type TomlValueReader, withValueHelp } from "./decode.ts";
-import { stringReader } from "./values.ts";
+import { type TomlValueReader, withConfigValueHelp } from "./decode.ts";
+import { tomlStringReader } from "./values.ts";
 
 /** Returns a reader for a secret string. Its error messages never include the value. */
 const secret = (
@@ -8,7 +8,7 @@ const secret = (
   is: string,
   example: string,
 ): TomlValueReader<string> =>
-  withValueHelp((tree, { what, problems }) => {
+  withConfigValueHelp((tree, { what, problems }) => {
     if (tree.kind === "unreadable") return undefined;
     const reason = tree.kind === "string" ? refusal(tree.value) : "it must be a quoted string";
     if (tree.kind === "string" && reason === null) return tree.value;
@@ -60,7 +60,7 @@ export const explainInvalidHeaderName = (key: string): string | null =>
  * Reads an email address that is safe in a header line and cannot be mistaken for a sendmail
  * option.
  */
-export const mailAddressReader = stringReader(
+export const mailAddressReader = tomlStringReader(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9._%+=-]{0,63}(@[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?)?$/.test(
         value,
@@ -72,7 +72,7 @@ export const mailAddressReader = stringReader(
 );
 
 /** Reads a user name in the forms that useradd(8) and directory services use. */
-export const userNameReader = stringReader(
+export const userNameReader = tomlStringReader(
   (value) =>
     /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/.test(value)
       ? null

@@ -1,13 +1,13 @@
 /** Readers for [[link]]: node addresses, the multicast group and the baud rate. */
 import { explainInvalidIpv4Host, isIpv6, parseIpv4Cidr } from "./address.ts";
-import { rejectValue, type TomlValueReader, withValueHelp } from "./decode.ts";
-import { stringReader } from "./values.ts";
+import { rejectTomlValue, type TomlValueReader, withConfigValueHelp } from "./decode.ts";
+import { tomlStringReader } from "./values.ts";
 
 /**
  * Reads a node's address on a link, without a prefix length. A link-local IPv6 address uses the
  * link's interface as its zone.
  */
-export const linkAddressReader = stringReader(
+export const linkAddressReader = tomlStringReader(
   (value) => {
     if (isIpv6(value)) {
       if (value.includes("%")) return "remove the zone after %; hb uses the link's interface";
@@ -24,7 +24,7 @@ export const linkAddressReader = stringReader(
 /** The default multicast group, from the organization-local scope (RFC 2365). */
 export const DEFAULT_MULTICAST_GROUP = "239.192.6.94";
 
-export const multicastGroupReader = stringReader(
+export const multicastGroupReader = tomlStringReader(
   (value) =>
     /^ff[0-9a-f]{2}:/i.test(value) && isIpv6(value) && !value.includes("%") ||
       (parseIpv4Cidr(value)?.prefix === null && /^2(2[4-9]|3\d)\./.test(value))
@@ -36,11 +36,11 @@ export const multicastGroupReader = stringReader(
 
 const BAUD_RATES = [1200, 2400, 4800, 9600, 19200, 38400, 57600, 115200, 230400, 460800, 921600];
 
-export const baudRateReader: TomlValueReader<number> = withValueHelp(
+export const baudRateReader: TomlValueReader<number> = withConfigValueHelp(
   (tree, reading) =>
     tree.kind === "number" && BAUD_RATES.includes(tree.value)
       ? tree.value
-      : rejectValue(tree, reading, `it must be one of ${BAUD_RATES.join(", ")}`),
+      : rejectTomlValue(tree, reading, `it must be one of ${BAUD_RATES.join(", ")}`),
   {
     is: `one of ${BAUD_RATES.join(", ")}`,
     example: 19200,

@@ -26,7 +26,7 @@ type Camel<Key extends string> = Key extends `${infer First}_${infer Rest}`
   ? `${First}${Capitalize<Camel<Rest>>}`
   : Key;
 
-export const configFieldNameOf = (key: string): string =>
+export const configFieldOfTomlKey = (key: string): string =>
   getOwnProperty(IRREGULAR_NAMES, key) ??
     key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 

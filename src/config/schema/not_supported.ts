@@ -18,5 +18,5 @@ export const UNSUPPORTED_VALUES = {
   requires: ["unfencing"],
 } as const;
 
-export const isUnsupportedKey = (title: string, key: string): boolean =>
+export const isUnsupportedConfigKey = (title: string, key: string): boolean =>
   getOwnProperty(NOT_SUPPORTED, title)?.includes(key) ?? false;

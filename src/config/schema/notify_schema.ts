@@ -8,42 +8,47 @@ import {
 } from "./cluster_values.ts";
 import {
   freeFormTableReader,
-  listReader,
-  markSensitive,
+  markKeySensitive,
   optionalKey,
   requiredKey,
-  withValueHelp,
+  tomlListReader,
+  withConfigValueHelp,
 } from "./decode.ts";
 import { userNameReader } from "./integration_values.ts";
-import { booleanReader, choiceReader, durationReader, integerReader } from "./values.ts";
+import {
+  tomlBooleanReader,
+  tomlChoiceReader,
+  tomlDurationReader,
+  tomlIntegerReader,
+} from "./values.ts";
 
 export const NOTIFY_SCRIPT_SCHEMA = {
   resource: requiredKey(
-    withValueHelp(objectNameReader, { is: "name of a resource or group" }),
+    withConfigValueHelp(objectNameReader, { is: "name of a resource or group" }),
     'resource = "vip"',
     "The resource or group whose state on the local node triggers the script.",
   ),
   on: optionalKey(
-    listReader(choiceReader([...NOTIFY_STATES])),
+    tomlListReader(tomlChoiceReader([...NOTIFY_STATES])),
     [...NOTIFY_STATES],
     'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
       'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down.',
   ),
-  command: markSensitive(
+  command: markKeySensitive(
     "command",
     requiredKey(
-      listReader(commandArgumentReader),
+      tomlListReader(commandArgumentReader),
       'command = ["/usr/local/bin/on-failover"]',
       "The program and its arguments. hb does not pass them through a shell.",
     ),
   ),
   append_state: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     false,
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
   priority: optionalKey(
-    withValueHelp(freeFormTableReader(integerReader(1, 255), explainInvalidName), {
+    withConfigValueHelp(freeFormTableReader(tomlIntegerReader(1, 255), explainInvalidName), {
       example: { node1: 150 },
     }),
     {},
@@ -52,25 +57,25 @@ export const NOTIFY_SCRIPT_SCHEMA = {
       "not affect placement.",
   ),
   nodes: optionalKey(
-    listReader(nodeReferenceReader),
+    tomlListReader(nodeReferenceReader),
     [],
     "The nodes that run the script.",
     "all nodes",
   ),
   user: optionalKey(
-    withValueHelp(userNameReader, { example: "keepalived_script" }),
+    withConfigValueHelp(userNameReader, { example: "keepalived_script" }),
     null,
     "The user that runs the script.",
     "keepalived_script if that user exists, otherwise root",
   ),
   group: optionalKey(
-    withValueHelp(userNameReader, { is: "group name", example: "keepalived_script" }),
+    withConfigValueHelp(userNameReader, { is: "group name", example: "keepalived_script" }),
     null,
     "The group that runs the script.",
     "the user's primary group",
   ),
   timeout: optionalKey(
-    durationReader("1s", "1h"),
+    tomlDurationReader("1s", "1h"),
     60_000,
     "hb kills the script after this time and continues with the next one.",
   ),

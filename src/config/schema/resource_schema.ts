@@ -1,27 +1,32 @@
 /** The keys of resources, templates, groups, clones, tags and [defaults]. */
-import { ACTIONS_WITH_TIMEOUT, INFINITY, type Millis, type ResourceMeta } from "../../model/mod.ts";
+import {
+  ACTIONS_WITH_TIMEOUT,
+  INFINITY,
+  type Millis,
+  type ResourceMetaAttributes,
+} from "../../model/mod.ts";
 import {
   type DecodedTable,
   encodeTomlTable,
-  listReader,
-  markSensitive,
+  markKeySensitive,
   optionalFreeFormTable,
   optionalKey,
   optionalTableWithDefaults,
   requiredKey,
   tableArrayReader,
-  tableReader,
-  withValueHelp,
+  tomlListReader,
+  tomlTableReader,
+  withConfigValueHelp,
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
-import { healthCheckReader } from "./check_schema.ts";
+import { healthCheckTomlReader } from "./check_schema.ts";
 import { UNSUPPORTED_VALUES } from "./not_supported.ts";
 import {
-  booleanReader,
-  choiceReader,
-  durationReader,
-  integerReader,
-  scoreReader,
+  tomlBooleanReader,
+  tomlChoiceReader,
+  tomlDurationReader,
+  tomlIntegerReader,
+  tomlScoreReader,
 } from "./values.ts";
 import {
   agentParamReader,
@@ -38,14 +43,16 @@ import {
 /** The default interval between monitors. */
 export const DEFAULT_MONITOR_INTERVAL: Millis = 10_000;
 
-const OPERATION_TIME = withValueHelp(durationReader("100ms", "24h"), { example: "2m" });
-const MONITOR = withValueHelp(durationReader("100ms", "24h", { off: 0 }), { example: "30s" });
-const ON_FAIL = withValueHelp(
-  choiceReader(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
+const OPERATION_TIME = withConfigValueHelp(tomlDurationReader("100ms", "24h"), { example: "2m" });
+const MONITOR = withConfigValueHelp(tomlDurationReader("100ms", "24h", { off: 0 }), {
+  example: "30s",
+});
+const ON_FAIL = withConfigValueHelp(
+  tomlChoiceReader(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
   { example: "restart" },
 );
-const SIZE = integerReader(0, 2_147_483_647);
-const COUNT = integerReader(1, 10_000);
+const SIZE = tomlIntegerReader(0, 2_147_483_647);
+const COUNT = tomlIntegerReader(1, 10_000);
 
 export const UTILIZATION_FIELD = optionalFreeFormTable(
   SIZE,
@@ -55,11 +62,11 @@ export const UTILIZATION_FIELD = optionalFreeFormTable(
     'Ignored if placement_strategy is "default".',
 );
 
-const THRESHOLD = withValueHelp(scoreReader(1), { example: 3 });
-const FAILURE_TIMEOUT = withValueHelp(durationReader("1s", "8784h", { never: 0 }), {
+const THRESHOLD = withConfigValueHelp(tomlScoreReader(1), { example: 3 });
+const FAILURE_TIMEOUT = withConfigValueHelp(tomlDurationReader("1s", "8784h", { never: 0 }), {
   example: "10m",
 });
-const STICKINESS = scoreReader(-INFINITY);
+const STICKINESS = tomlScoreReader(-INFINITY);
 
 const THRESHOLD_HELP =
   "The number of failures on a node after which the resource moves to another node. With " +
@@ -84,7 +91,7 @@ export const FAILURE_HANDLING_SCHEMA = {
 /** The meta attributes that resources, templates, groups, clones and [defaults] share. */
 export const META_ATTRIBUTES_SCHEMA = {
   target_role: optionalKey(
-    withValueHelp(choiceReader(["started", "stopped", "unpromoted", "promoted"]), {
+    withConfigValueHelp(tomlChoiceReader(["started", "stopped", "unpromoted", "promoted"]), {
       example: "stopped",
     }),
     null,
@@ -93,32 +100,32 @@ export const META_ATTRIBUTES_SCHEMA = {
     '"started"',
   ),
   managed: optionalKey(
-    withValueHelp(booleanReader, { example: false }),
+    withConfigValueHelp(tomlBooleanReader, { example: false }),
     null,
     "If false, hb monitors the resource but does not start or stop it.",
     "true",
   ),
   maintenance: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, hb does not start, stop or monitor the resource.",
     "false",
   ),
   priority: optionalKey(
-    scoreReader(-INFINITY),
+    tomlScoreReader(-INFINITY),
     null,
     "If not all resources can run, hb stops those with a lower priority first.",
     "0",
   ),
   critical: optionalKey(
-    withValueHelp(booleanReader, { example: false }),
+    withConfigValueHelp(tomlBooleanReader, { example: false }),
     null,
     "If true, a resource that reaches migration_threshold moves together with its group " +
       "and the resources that it is colocated with. If false, it stops and they stay.",
     "true",
   ),
   multiple_active: optionalKey(
-    choiceReader(["stop_start", "block", "stop_only", "stop_unexpected"]),
+    tomlChoiceReader(["stop_start", "block", "stop_only", "stop_unexpected"]),
     null,
     'The recovery for a resource that is active on several nodes. "stop_start" stops it ' +
       'everywhere and starts it on one node. "stop_only" stops it everywhere and does not ' +
@@ -127,9 +134,12 @@ export const META_ATTRIBUTES_SCHEMA = {
     "keep the resource running on one node and stop it on the others",
   ),
   requires: optionalKey(
-    withValueHelp(choiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
-      example: "fencing",
-    }),
+    withConfigValueHelp(
+      tomlChoiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires),
+      {
+        example: "fencing",
+      },
+    ),
     null,
     'The precondition for a start. "fencing" requires quorum and waits until all unclean ' +
       'nodes are fenced. "quorum" does not wait for fencing. "nothing" waits for neither, ' +
@@ -139,14 +149,14 @@ export const META_ATTRIBUTES_SCHEMA = {
       "clone, all unclean nodes)",
   ),
   allow_migrate: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, the resource moves by live migration (the agent's migrate_to and " +
       "migrate_from actions). If false, it is stopped and then started.",
     "false",
   ),
   allow_unhealthy_nodes: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, node health scores do not ban this resource from a node.",
     "false",
@@ -205,7 +215,7 @@ export const DEFAULTS_SCHEMA = {
 };
 
 const PREFER = optionalKey(
-  listReader(nodeReferenceReader),
+  tomlListReader(nodeReferenceReader),
   [],
   "The preferred nodes, with the most preferred first. See also auto_failback.",
 );
@@ -218,7 +228,7 @@ export const GROUP_SCHEMA = {
   ),
   prefer: PREFER,
   members: requiredKey(
-    listReader(resourceReferenceReader),
+    tomlListReader(resourceReferenceReader),
     'members = ["vip", "nginx"]',
     "The group's resources, which start in this order and stop in reverse order.",
   ),
@@ -228,7 +238,7 @@ export const GROUP_SCHEMA = {
 
 export const CLONE_META_SCHEMA = {
   promotable: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, instances start unpromoted and hb promotes up to promoted_max of them. " +
       "Requires an OCF agent that supports promote and demote.",
@@ -247,7 +257,7 @@ export const CLONE_META_SCHEMA = {
     "1",
   ),
   max: optionalKey(
-    withValueHelp(COUNT, { example: 2 }),
+    withConfigValueHelp(COUNT, { example: 2 }),
     null,
     "The maximum number of instances in the cluster.",
     "one for each node",
@@ -259,33 +269,33 @@ export const CLONE_META_SCHEMA = {
     "1",
   ),
   min: optionalKey(
-    integerReader(0, 10_000),
+    tomlIntegerReader(0, 10_000),
     null,
     "The number of instances that must run before resources ordered after the clone can start.",
     "0",
   ),
   interleave: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "Applies to constraints between clones. If true, an instance depends only on the other " +
       "clone's instance on the same node. If false, it depends on all instances.",
     "false",
   ),
   notify: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, hb calls the agent's notify action before and after any instance starts, " +
       "stops or changes role.",
     "false",
   ),
   ordered: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, instances start one at a time. If false, they start concurrently.",
     "false",
   ),
   unique: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, each instance has a distinct identity and number (Pacemaker's " +
       "globally-unique). This requires OCF agents. If false, instances are interchangeable.",
@@ -312,12 +322,12 @@ export const CLONE_SCHEMA = {
 
 const OPERATION = {
   name: requiredKey(
-    choiceReader(ACTIONS_WITH_TIMEOUT),
+    tomlChoiceReader(ACTIONS_WITH_TIMEOUT),
     'name = "monitor", "start" or another action',
     "The agent action that these settings apply to.",
   ),
   interval: optionalKey(
-    withValueHelp(OPERATION_TIME, { example: "30s" }),
+    withConfigValueHelp(OPERATION_TIME, { example: "30s" }),
     null,
     "The interval between runs of a monitor. Each monitor of a resource needs a different " +
       "interval.",
@@ -331,26 +341,26 @@ const OPERATION = {
       "otherwise 20s",
   ),
   depth: optionalKey(
-    integerReader(0, 100),
+    tomlIntegerReader(0, 100),
     0,
     "The check level of a monitor (OCF_CHECK_LEVEL). 0 is the basic check; many agents " +
       "check more thoroughly at 10 or 20.",
   ),
   role: optionalKey(
-    choiceReader(["promoted", "unpromoted"]),
+    tomlChoiceReader(["promoted", "unpromoted"]),
     null,
     "Runs this monitor only on instances of a promotable clone that have this role.",
     "both",
   ),
   on_fail: optionalKey(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
   start_delay: optionalKey(
-    durationReader("0s", "24h"),
+    tomlDurationReader("0s", "24h"),
     null,
     "The delay between the resource's start and the first run of this monitor.",
     "0s",
   ),
   enabled: optionalKey(
-    withValueHelp(booleanReader, { example: false }),
+    withConfigValueHelp(tomlBooleanReader, { example: false }),
     null,
     "If false, this monitor does not run.",
     "true",
@@ -358,10 +368,10 @@ const OPERATION = {
 };
 
 const SETTINGS = {
-  agent: markSensitive(
+  agent: markKeySensitive(
     "agent",
     optionalKey(
-      withValueHelp(resourceAgentReader, { example: "ocf:heartbeat:pgsql" }),
+      withConfigValueHelp(resourceAgentReader, { example: "ocf:heartbeat:pgsql" }),
       null,
       "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
         "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
@@ -369,7 +379,7 @@ const SETTINGS = {
       "inherited from the template; required otherwise",
     ),
   ),
-  params: markSensitive(
+  params: markKeySensitive(
     "params",
     optionalFreeFormTable(
       agentParamReader,
@@ -385,24 +395,24 @@ const SETTINGS = {
     'The interval between monitors of the resource. "off" disables them.',
     "monitor in [defaults]",
   ),
-  preflight: markSensitive(
+  preflight: markKeySensitive(
     "command",
     optionalKey(
-      withValueHelp(listReader(commandArgumentReader), { example: ["nginx", "-t"] }),
+      withConfigValueHelp(tomlListReader(commandArgumentReader), { example: ["nginx", "-t"] }),
       null,
       "A command that tests whether a node could start the resource. Each node runs it as root " +
         "every minute. If it fails, hb warns and refuses planned moves to that node.",
     ),
   ),
   check: optionalKey(
-    healthCheckReader,
+    healthCheckTomlReader,
     null,
     "An HTTP, TCP or command health check. A start is complete when " +
       "the check passes. If the check fails, the resource moves to another node, but it never " +
       "stops on all nodes.",
   ),
   overlap: optionalKey(
-    booleanReader,
+    tomlBooleanReader,
     null,
     "If true, a planned move starts the resource on the new node before the group's " +
       "virtual IP moves, which reduces downtime. Use it only for services that can safely " +
@@ -421,27 +431,27 @@ export const RESOURCE_SCHEMA = {
     "The resource's name in commands and constraints.",
   ),
   template: optionalKey(
-    withValueHelp(objectNameReader, { example: "web-server" }),
+    withConfigValueHelp(objectNameReader, { example: "web-server" }),
     null,
     "The [[template]] that supplies the settings that this resource omits.",
   ),
   ...SETTINGS,
   operation: optionalKey(
-    tableArrayReader(tableReader(OPERATION, "[[resource.operation]]")),
+    tableArrayReader(tomlTableReader(OPERATION, "[[resource.operation]]")),
     [],
     "Settings for one operation: its timeout, its failure handling, or an additional monitor.",
   ),
 };
 
 /** Converts meta attributes to the TOML keys that set them. */
-export const encodeMetaAttributes = (meta: ResourceMeta): TomlTable =>
+export const encodeMetaAttributes = (meta: ResourceMetaAttributes): TomlTable =>
   encodeTomlTable(
     { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA, ...CLONE_META_SCHEMA },
     meta,
   ) ?? {};
 
 /** Returns true if any of the meta attributes applies only to clones. */
-export const hasCloneOnlyMeta = (meta: ResourceMeta): boolean =>
+export const hasCloneOnlyMetaAttribute = (meta: ResourceMetaAttributes): boolean =>
   encodeTomlTable(CLONE_META_SCHEMA, meta) !== undefined;
 
 /** The keys of [[template]], which holds settings that several resources share. */
@@ -453,7 +463,7 @@ export const TEMPLATE_SCHEMA = {
   ),
   ...SETTINGS,
   operation: optionalKey(
-    tableArrayReader(tableReader(OPERATION, "[[template.operation]]")),
+    tableArrayReader(tomlTableReader(OPERATION, "[[template.operation]]")),
     [],
     "Operation settings that the template's resources inherit.",
   ),
@@ -463,15 +473,15 @@ export const TEMPLATE_SCHEMA = {
 export const TAG_SCHEMA = {
   name: requiredKey(objectNameReader, 'name = "front"', "The tag's name in constraints."),
   members: requiredKey(
-    listReader(unitReferenceReader),
+    tomlListReader(unitReferenceReader),
     'members = ["web", "db"]',
     "The resources, groups and clones that the tag refers to.",
   ),
 };
 
-export type GroupDraft = DecodedTable<typeof GROUP_SCHEMA>;
-export type CloneDraft = DecodedTable<typeof CLONE_SCHEMA>;
-export type ResourceDraft = DecodedTable<typeof RESOURCE_SCHEMA>;
-export type TemplateDraft = DecodedTable<typeof TEMPLATE_SCHEMA>;
-export type OperationDraft = DecodedTable<typeof OPERATION>;
-export type DefaultsDraft = DecodedTable<typeof DEFAULTS_SCHEMA>;
+export type ParsedGroupTable = DecodedTable<typeof GROUP_SCHEMA>;
+export type ParsedCloneTable = DecodedTable<typeof CLONE_SCHEMA>;
+export type ParsedResourceTable = DecodedTable<typeof RESOURCE_SCHEMA>;
+export type ParsedTemplateTable = DecodedTable<typeof TEMPLATE_SCHEMA>;
+export type ParsedOperationTable = DecodedTable<typeof OPERATION>;
+export type ParsedDefaultsTable = DecodedTable<typeof DEFAULTS_SCHEMA>;

@@ -1,84 +1,91 @@
 /** Readers for scalar values: strings, booleans, integers, scores, choices and durations. */
-import { didYouMean } from "../../base/mod.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
 import { formatMillis, formatScore, INFINITY, type Millis, type Score } from "../../model/mod.ts";
-import { rejectValue, type TomlValueReader, withTomlEncoder, withValueHelp } from "./decode.ts";
-import { equivalentValueOf } from "./foreign_names.ts";
+import {
+  rejectTomlValue,
+  type TomlValueReader,
+  withConfigValueHelp,
+  withTomlEncoder,
+} from "./decode.ts";
+import { translatePacemakerValue } from "./foreign_names.ts";
 
 /**
  * Reads a string. `refusal` returns the reason why a value is invalid, or null.
  * @param is the description of the value in the help.
  * @param example a valid value for the help.
  */
-export function stringReader(
+export function tomlStringReader(
   refusal: (value: string) => string | null,
   is = "text",
   example?: string,
 ): TomlValueReader<string> {
-  return withValueHelp((tree, reading) => {
+  return withConfigValueHelp((tree, reading) => {
     if (tree.kind !== "string") {
-      return rejectValue(
+      return rejectTomlValue(
         tree,
         reading,
         `it must be a string; write ${reading.what} = "${tree.text}"`,
       );
     }
     const reason = refusal(tree.value);
-    return reason === null ? tree.value : rejectValue(tree, reading, reason);
+    return reason === null ? tree.value : rejectTomlValue(tree, reading, reason);
   }, { is, ...example === undefined ? {} : { example } });
 }
 
-export const booleanReader: TomlValueReader<boolean> = withValueHelp(
+export const tomlBooleanReader: TomlValueReader<boolean> = withConfigValueHelp(
   (tree, reading) =>
     tree.kind === "boolean"
       ? tree.value
-      : rejectValue(tree, reading, "it must be true or false, unquoted"),
+      : rejectTomlValue(tree, reading, "it must be true or false, unquoted"),
   { is: "true or false", example: true },
 );
 
-export function integerReader(low: number, high: number): TomlValueReader<number> {
+export function tomlIntegerReader(low: number, high: number): TomlValueReader<number> {
   const is = `whole number from ${low} to ${high}`;
-  return withValueHelp(
+  return withConfigValueHelp(
     (tree, reading) =>
       tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
         tree.value <= high
         ? tree.value
-        : rejectValue(tree, reading, `it must be a ${is}, unquoted`),
+        : rejectTomlValue(tree, reading, `it must be a ${is}, unquoted`),
     { is, example: Math.max(low, 1) },
   );
 }
 
 /** Encodes a score for the file: a number, "INFINITY" or "-INFINITY". */
-export const encodeScore = (score: Score): string | number =>
+export const encodeScoreAsToml = (score: Score): string | number =>
   Math.abs(score) >= INFINITY ? formatScore(score) : score;
 
 /** Reads a score: an integer, or "INFINITY" as in Pacemaker. */
-export function scoreReader(low: number): TomlValueReader<Score> {
+export function tomlScoreReader(low: number): TomlValueReader<Score> {
   const is = `whole number from ${low} to ${INFINITY}, or "INFINITY"`;
-  return withTomlEncoder(encodeScore, (tree, reading) => {
+  return withTomlEncoder(encodeScoreAsToml, (tree, reading) => {
     if (tree.kind === "string" && /^\+?INFINITY$/i.test(tree.value)) return INFINITY;
     if (tree.kind === "string" && low < 0 && /^-INFINITY$/i.test(tree.value)) return -INFINITY;
     const isScore = tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
       tree.value <= INFINITY;
-    return isScore ? tree.value : rejectValue(tree, reading, `it must be a ${is}`);
+    return isScore ? tree.value : rejectTomlValue(tree, reading, `it must be a ${is}`);
   }, { is, example: 100 });
 }
 
 /** Reads one of `words`. A value in `unsupported` is rejected as not supported yet. */
-export function choiceReader<const Word extends string>(
+export function tomlChoiceReader<const Word extends string>(
   words: readonly Word[],
   unsupported: readonly string[] = [],
 ): TomlValueReader<Word> {
   const allowed = words.map((candidate) => `"${candidate}"`).join(", ");
-  return withValueHelp((tree, reading) => {
+  return withConfigValueHelp((tree, reading) => {
     const found = tree.kind === "string" ? tree.value : tree.text;
     const word = words.find((candidate) => candidate === found);
     if (word !== undefined && tree.kind === "string") return word;
     if (unsupported.includes(found)) {
-      return rejectValue(tree, reading, "it is not supported by this version of hb");
+      return rejectTomlValue(tree, reading, "it is not supported by this version of hb");
     }
-    const foreign = equivalentValueOf(found, words);
-    const hint = foreign === null ? didYouMean(found, words) : `; in hb this is "${foreign}"`;
-    return rejectValue(tree, reading, `it must be one of ${allowed}${hint}`);
+    const foreign = translatePacemakerValue(found, words);
+    const hint = foreign === null
+      ? formatSpellingSuggestion(found, words)
+      : `; in hb this is "${foreign}"`;
+    return rejectTomlValue(tree, reading, `it must be one of ${allowed}${hint}`);
   }, { is: words.length === 1 ? allowed : `one of ${allowed}`, example: words[0] ?? "" });
 }
 
@@ -95,7 +102,7 @@ const USUAL_TIMES = ["5s", "1s"];
  * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1m" or "1h".
  * @param words keywords that are also accepted, with their values: `{ off: 0 }`.
  */
-export function durationReader(
+export function tomlDurationReader(
   low: string,
   high: string,
   words: Readonly<Record<string, Millis>> = {},
@@ -103,14 +110,15 @@ export function durationReader(
   const beside = Object.keys(words).map((word) => `, or "${word}"`).join("");
   const is = `time from ${low} to ${high}${beside}`;
   const isWithin = (time: string) => {
-    const millis = parseTime(time) ?? NaN;
-    return millis >= (parseTime(low) ?? 0) && millis <= (parseTime(high) ?? Infinity);
+    const millis = parseDurationMillis(time) ?? NaN;
+    return millis >= (parseDurationMillis(low) ?? 0) &&
+      millis <= (parseDurationMillis(high) ?? Infinity);
   };
   const write = (time: Millis) =>
     Object.keys(words).find((word) => words[word] === time) ?? formatMillis(time);
   return withTomlEncoder(write, (tree, reading) => {
     if (tree.kind === "number" && tree.value > 0) {
-      return rejectValue(
+      return rejectTomlValue(
         tree,
         reading,
         `a time needs a unit; write ${reading.what} = "${tree.text}s"`,
@@ -118,11 +126,11 @@ export function durationReader(
     }
     const found = tree.kind === "string" ? tree.value : tree.text;
     if (Object.hasOwn(words, found)) return words[found];
-    const millis = parseTime(found);
+    const millis = parseDurationMillis(found);
     if (millis === null) {
-      return rejectValue(tree, reading, `${explainTime(found, Object.keys(words))}${beside}`);
+      return rejectTomlValue(tree, reading, `${explainTime(found, Object.keys(words))}${beside}`);
     }
-    return isWithin(found) ? millis : rejectValue(tree, reading, `it must be a ${is}`);
+    return isWithin(found) ? millis : rejectTomlValue(tree, reading, `it must be a ${is}`);
   }, { is, example: USUAL_TIMES.find(isWithin) ?? low });
 }
 
@@ -132,13 +140,13 @@ export function durationReader(
 function explainTime(found: string, words: readonly string[]): string {
   const [, number, unit] = /^\s*([\d.]+)\s*(ms|s|m|h)[a-z]*\s*$/i.exec(found) ?? [];
   const meant = `${number}${unit?.toLowerCase()}`;
-  if (number !== undefined && parseTime(meant) !== null) return `write "${meant}"`;
-  const hint = didYouMean(found, words);
+  if (number !== undefined && parseDurationMillis(meant) !== null) return `write "${meant}"`;
+  const hint = formatSpellingSuggestion(found, words);
   return hint === "" ? 'it must be a number with a unit, e.g. "200ms", "10s", "1m"' : hint.slice(2);
 }
 
 /** Parses a duration into milliseconds. Returns null if `value` is not a valid duration. */
-export function parseTime(value: string): Millis | null {
+export function parseDurationMillis(value: string): Millis | null {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(value) ?? [];
   return number === undefined ? null : Math.round(Number(number) * (UNITS[unit] ?? 0));
 }

@@ -1,11 +1,11 @@
 /** The parameters of the built-in agent `hb:vip`. */
-import { parseTime } from "./values.ts";
-import { didYouMean } from "../../base/mod.ts";
+import { parseDurationMillis } from "./values.ts";
+import { formatSpellingSuggestion } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { explainUnusableAddress, isIpv6, isLinkLocalIpv6, parseIpv4Cidr } from "./address.ts";
-import { parseRoutes } from "./vip_routes.ts";
+import { parseVipRoutes } from "./vip_routes.ts";
 
-export interface VipParam {
+export interface VipParamDefinition {
   readonly help: string;
   /**
    * Returns the reason why the value is invalid, or null if it is valid.
@@ -63,7 +63,7 @@ export const VIP_PARAMS = {
       'commas: "10.1.0.0/16 via 10.0.0.254, default via 10.0.0.1 table 7". A route without via or ' +
       "dev uses the address's interface.",
     explain: (text) => {
-      const routes = parseRoutes(text);
+      const routes = parseVipRoutes(text);
       return routes.ok ? null : routes.problem;
     },
   },
@@ -112,7 +112,7 @@ export const VIP_PARAMS = {
         ? null
         : "it must be true or false",
   },
-} satisfies Readonly<Record<string, VipParam>>;
+} satisfies Readonly<Record<string, VipParamDefinition>>;
 
 /** Splits a list parameter into its items. A TOML list is stored as one space-separated string. */
 export const splitListParam = (text: string): readonly string[] =>
@@ -131,7 +131,7 @@ export const parseNodeInterfaces = (text: string): ReadonlyMap<string, string> =
  * Returns the interface that is configured for a virtual IP on a node. If it is undefined, hb uses
  * the interface in the address's subnet.
  */
-export const vipInterface = (
+export const configuredVipInterface = (
   params: Readonly<Record<string, string>>,
   node: string,
 ): string | undefined =>
@@ -143,7 +143,7 @@ export const vipInterface = (
  */
 export function parseGarpRefresh(text = "60s"): Millis | null {
   if (text === "off") return Infinity;
-  const interval = parseTime(text);
+  const interval = parseDurationMillis(text);
   return interval !== null && interval >= 1000 && interval <= 86_400_000 ? interval : null;
 }
 
@@ -156,7 +156,8 @@ export const parseLifetime = (text = "forever"): number | null =>
 
 function oneOf(...words: readonly string[]): (text: string) => string | null {
   const allowed = words.map((word) => `"${word}"`).join(" or ");
-  return (text) => words.includes(text) ? null : `it must be ${allowed}${didYouMean(text, words)}`;
+  return (text) =>
+    words.includes(text) ? null : `it must be ${allowed}${formatSpellingSuggestion(text, words)}`;
 }
 
 const EXAMPLES =

@@ -24,7 +24,7 @@ export interface VipRoute {
   readonly isOnLink: boolean;
 }
 
-export function parseRoutes(text = ""): Result<readonly VipRoute[], string> {
+export function parseVipRoutes(text = ""): Result<readonly VipRoute[], string> {
   const routes: VipRoute[] = [];
   const lines = text.split(/[,\n]/).map((one) => one.trim()).filter(Boolean);
   for (const line of lines) {

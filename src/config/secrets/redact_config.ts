@@ -11,7 +11,7 @@ import {
 import type { AgentDescriptions } from "../host/agents.ts";
 import type { RedactionRule, TableSchema } from "../schema/decode.ts";
 import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA } from "../schema/fence_schema.ts";
-import { configFieldNameOf } from "../schema/model_names.ts";
+import { configFieldOfTomlKey } from "../schema/model_names.ts";
 import { NOTIFY_SCRIPT_SCHEMA } from "../schema/notify_schema.ts";
 import {
   ALERT_SCHEMA,
@@ -22,7 +22,7 @@ import { RESOURCE_SCHEMA } from "../schema/resource_schema.ts";
 import {
   createRedactor,
   extractSecretStrings,
-  privateParamNames,
+  privateAgentParameterNames,
   type SensitiveConfigValue,
   type SensitiveValueRewriter,
 } from "./rules.ts";
@@ -38,7 +38,7 @@ export const redactConfig = (
   agents: AgentDescriptions = new Map(),
 ): ClusterConfig =>
   rewriteSensitiveValues(config, (values, agent) => {
-    const privateNames = privateParamNames(agents, agent);
+    const privateNames = privateAgentParameterNames(agents, agent);
     return createRedactor(extractSecretStrings(values, privateNames), privateNames);
   });
 
@@ -46,7 +46,7 @@ export const redactConfig = (
  * Redacts an agent reference for the status, because the reference of a Heartbeat script includes
  * its arguments.
  */
-export function redactAgent(agent: AgentRef): AgentRef {
+export function redactAgentArguments(agent: AgentRef): AgentRef {
   if (agent.class !== "heartbeat") return agent;
   const value: SensitiveConfigValue = { mark: "agent", name: "agent", words: agent.args };
   return { ...agent, args: createRedactor(extractSecretStrings([value], []), [])(value) };
@@ -108,7 +108,7 @@ function rewriteTable<Table extends object>(
   const result = { ...table } as Record<string, unknown>;
   for (const [key, { mark, read: { form } }] of Object.entries(schema)) {
     if (mark === undefined && form?.keys === undefined) continue;
-    const name = configFieldNameOf(key);
+    const name = configFieldOfTomlKey(key);
     const value = result[name];
     if (value === undefined || value === null) continue;
     result[name] = mark === undefined

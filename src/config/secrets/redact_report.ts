@@ -2,10 +2,14 @@
  * Stricter redaction for diagnostic reports, which are sent to third parties. It also removes all
  * command arguments, because programs accept passwords in too many forms to recognize.
  */
-import { type ClusterConfig, REDACTED, secretsAmong } from "../../model/mod.ts";
+import { type ClusterConfig, findSecretsInParams, REDACTED } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import { redactConfig, rewriteSensitiveValues } from "./redact_config.ts";
-import { extractSecretStrings, privateParamNames, type SensitiveConfigValue } from "./rules.ts";
+import {
+  extractSecretStrings,
+  privateAgentParameterNames,
+  type SensitiveConfigValue,
+} from "./rules.ts";
 
 /**
  * Matches the password X in `-pX`, `-P X`, `-a X`, `-w X`, `-u user:X` and `MYSQL_PWD=X`, unless X
@@ -37,9 +41,9 @@ export function secretsForDiagnosticReport(
     const passwords = lines.flatMap((line) => [...line.matchAll(PASSWORD_ARGUMENT)])
       .flatMap(([, password]) => password ?? []);
     secrets.push(
-      ...extractSecretStrings(values, privateParamNames(agents, agent)),
+      ...extractSecretStrings(values, privateAgentParameterNames(agents, agent)),
       ...[...lines.filter((line) => line.includes(" ")), ...passwords]
-        .flatMap((secret) => secretsAmong({ secret })),
+        .flatMap((secret) => findSecretsInParams({ secret })),
     );
     return ({ words }) => words;
   });

@@ -1,5 +1,5 @@
 /** Redacts free text, such as a log or a comment: the known secrets, and whatever resembles one. */
-import { isSecretName, redact, secretsAmong } from "../../model/mod.ts";
+import { findSecretsInParams, isSecretName, redact } from "../../model/mod.ts";
 
 /**
  * Matches a key and its value in TOML (`passwd = "…"`) or JSON (`"token": "…"`), with any quoting.
@@ -19,7 +19,7 @@ export function redactText(text: string, secrets: readonly string[]): string {
     .replace(URL_PATH, "$1/****")
     .replace(BEARER, "$1 ****")
     .split("\n")
-    .map((line) => redact(line, secretsAmong({ line })))
+    .map((line) => redact(line, findSecretsInParams({ line })))
     .join("\n")
     .replace(SETTING, (whole, quote: string, name: string, sign: string, value: string) => {
       if (!isSecretName(name) || /^(null|true|false|\d{1,3})$/.test(value)) return whole;

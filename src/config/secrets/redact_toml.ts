@@ -11,7 +11,7 @@ import { redactText } from "./redact_text.ts";
 import {
   createRedactor,
   extractSecretStrings,
-  privateParamNames,
+  privateAgentParameterNames,
   type SensitiveConfigValue,
 } from "./rules.ts";
 
@@ -21,7 +21,7 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
   assert(spans !== null, "a valid configuration is valid TOML");
   // If any agent declares a parameter private, treat that parameter name as secret in every table.
   // A table does not always name its agent, because a resource may inherit it from a template.
-  const privateNames = privateParamNames(agents);
+  const privateNames = privateAgentParameterNames(agents);
   const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {
     if (path === null) return redactText(value, secrets);

@@ -2,7 +2,7 @@
  * The redaction rule for each kind of sensitive key (`RedactionRule`). Every output of the
  * configuration uses these rules.
  */
-import { isSecretName, redact, REDACTED, secretsAmong } from "../../model/mod.ts";
+import { findSecretsInParams, isSecretName, redact, REDACTED } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import type { RedactionRule } from "../schema/decode.ts";
 
@@ -25,7 +25,10 @@ export type SensitiveValueRewriter = (value: SensitiveConfigValue) => readonly s
  * Returns the parameters that the agent's meta-data declares private. Without `agent`, it returns
  * those of all agents.
  */
-export const privateParamNames = (agents: AgentDescriptions, agent?: string): readonly string[] =>
+export const privateAgentParameterNames = (
+  agents: AgentDescriptions,
+  agent?: string,
+): readonly string[] =>
   (agent === undefined ? [...agents.values()] : [agents.get(agent)])
     .flatMap((metadata) => metadata?.ok ? metadata.value.parameters : [])
     .flatMap(({ name, secret }) => secret ? [name] : []);
@@ -37,7 +40,7 @@ export function extractSecretStrings(
 ): readonly string[] {
   const secrets = values.flatMap(({ mark, name, words }) =>
     // Join a list into one command line, because `--password` and its value are separate items.
-    secretsAmong({ [name]: words.join(" ") }, mark === "secret" ? [name] : privateNames)
+    findSecretsInParams({ [name]: words.join(" ") }, mark === "secret" ? [name] : privateNames)
   );
   return [...new Set(secrets)].toSorted((one, other) => other.length - one.length);
 }

@@ -7,7 +7,7 @@ import type { TomlTable, TomlValue } from "./toml_text.ts";
 import { buildTomlTree, keyPartsOf, type TableTree, type TomlPath, type TomlTree } from "./tree.ts";
 
 /** A table with a header, a key with its value, or an array element. */
-export interface TomlDefinition {
+export interface TomlValueDefinition {
   readonly path: TomlPath;
   readonly node: AST.TOMLTable | AST.TOMLKeyValue | AST.TOMLContentNode;
   /**
@@ -22,7 +22,7 @@ export interface TomlDocument {
   readonly text: string;
   readonly root: TomlTable;
   /** All definitions, in source order. */
-  readonly definitions: readonly TomlDefinition[];
+  readonly definitions: readonly TomlValueDefinition[];
 }
 
 export function parseDocument(source: string): Result<TomlDocument, string> {
@@ -44,7 +44,7 @@ export function parseDocument(source: string): Result<TomlDocument, string> {
   });
 }
 
-export const tomlDefinitionsOf = (program: AST.TOMLProgram): readonly TomlDefinition[] =>
+export const tomlDefinitionsOf = (program: AST.TOMLProgram): readonly TomlValueDefinition[] =>
   program.body[0].body.flatMap((node) =>
     node.type === "TOMLKeyValue" ? inPair([], node) : [
       { path: node.resolvedKey, node, depth: 0 },
@@ -52,12 +52,12 @@ export const tomlDefinitionsOf = (program: AST.TOMLProgram): readonly TomlDefini
     ]
   );
 
-function inPair(parent: TomlPath, node: AST.TOMLKeyValue): readonly TomlDefinition[] {
+function inPair(parent: TomlPath, node: AST.TOMLKeyValue): readonly TomlValueDefinition[] {
   const path = [...parent, ...keyPartsOf(node.key)];
   return [{ path, node, depth: parent.length }, ...inValue(path, node.value)];
 }
 
-function inValue(parent: TomlPath, value: AST.TOMLContentNode): readonly TomlDefinition[] {
+function inValue(parent: TomlPath, value: AST.TOMLContentNode): readonly TomlValueDefinition[] {
   if (value.type === "TOMLValue") return [];
   if (value.type === "TOMLInlineTable") return value.body.flatMap((pair) => inPair(parent, pair));
   return value.elements.flatMap((node, index) => [
@@ -90,7 +90,7 @@ export const isTable = (value: TomlValue | undefined): value is TomlTable =>
  * The result of resolving a path: its longest existing prefix, the value there, and the missing
  * remainder.
  */
-export interface ResolvedPath {
+export interface TomlPathResolution {
   /**
    * The part of the requested path that exists, with array elements identified by numeric index.
    */
@@ -103,7 +103,7 @@ export interface ResolvedPath {
  * Follows a path into the table as far as it exists. A string that indexes an array selects the
  * first table with that `name`.
  */
-export function resolveTomlPath(root: TomlTable, wanted: TomlPath): ResolvedPath {
+export function resolveTomlPath(root: TomlTable, wanted: TomlPath): TomlPathResolution {
   const path: (string | number)[] = [];
   let value: TomlValue = root;
   for (const step of wanted) {
@@ -124,7 +124,7 @@ export function resolveTomlPath(root: TomlTable, wanted: TomlPath): ResolvedPath
 export const definitionsUnder = (
   document: TomlDocument,
   path: TomlPath,
-): readonly TomlDefinition[] =>
+): readonly TomlValueDefinition[] =>
   document.definitions.filter((each) => path.every((step, index) => each.path[index] === step));
 
 /** Returns the value at `path`, or undefined if it is absent or the text is not valid TOML. */

@@ -6,7 +6,7 @@
  *     ["resource", "web", "params", "port"]   a key of the [[resource]] with the name web
  *     ["link", 0]                             the first [[link]]
  */
-import { closestMatch, ok, refuse, type Result } from "../../base/mod.ts";
+import { findClosestSpelling, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   arrayItemsOf,
   definitionsUnder,
@@ -14,9 +14,9 @@ import {
   isTable,
   parseDocument,
   readTomlValue,
-  type ResolvedPath,
   resolveTomlPath,
   type TomlDocument,
+  type TomlPathResolution,
 } from "./document.ts";
 import { replaceTextRange } from "./layout.ts";
 import { addTomlArrayItem, addTomlKey, removeDefinition, tomlNodeAt } from "./structure.ts";
@@ -33,7 +33,7 @@ export const composeTomlEdits = (edits: readonly Edit[]): Edit => (text) =>
   edits.reduce<Edited>((result, edit) => result.ok ? edit(result.value) : result, ok(text));
 
 const editAt =
-  (path: TomlPath, edit: (document: TomlDocument, found: ResolvedPath) => Edited): Edit =>
+  (path: TomlPath, edit: (document: TomlDocument, found: TomlPathResolution) => Edited): Edit =>
   (
     text,
   ) => {
@@ -67,7 +67,7 @@ export const setTomlValue = (wanted: TomlPath, value: TomlValue): Edit =>
 function create(
   document: TomlDocument,
   wanted: TomlPath,
-  found: ResolvedPath,
+  found: TomlPathResolution,
   value: TomlValue,
 ): Edited {
   const parent = wanted.slice(0, found.path.length).join(".");
@@ -87,7 +87,7 @@ function create(
 }
 
 export function explainUnknownName(kind: string, name: string, names: readonly string[]): string {
-  const meant = closestMatch(name, names);
+  const meant = findClosestSpelling(name, names);
   const known = names.length === 0 ? "" : `; the file defines ${names.join(", ")}`;
   return `there is no ${kind} ${name}${meant === null ? known : `; did you mean ${meant}?`}`;
 }

@@ -41,11 +41,14 @@ const beginsLine = (text: string, at: number): boolean =>
  * Inserts whole lines into the text.
  * @param at the offset of the start of a line, or of the end of the text.
  */
-export const insertLines = (text: string, at: number, lines: string): string =>
+export const insertWholeLines = (text: string, at: number, lines: string): string =>
   replaceTextRange(text, at, at, `${at === 0 || text[at - 1] === "\n" ? "" : "\n"}${lines}\n`);
 
-export const insertLineAfter = (text: string, { range }: AST.TOMLNode, line: string): string =>
-  insertLines(text, nextLine(text, range[1]), indentAt(text, range[0]) + line);
+export const insertLineAfterTomlNode = (
+  text: string,
+  { range }: AST.TOMLNode,
+  line: string,
+): string => insertWholeLines(text, nextLine(text, range[1]), indentAt(text, range[0]) + line);
 
 /** Returns the text range of a table, including the adjacent comment lines that belong to it. */
 export function tomlTableTextRange(text: string, table: AST.TOMLTable): readonly [number, number] {
@@ -68,7 +71,7 @@ export function tomlTableTextRange(text: string, table: AST.TOMLTable): readonly
 export function insertTomlTables(text: string, at: number, lines: string): string {
   const before = at === 0 || lineAt(text, at - 1) === "" ? "" : "\n";
   const after = at === text.length || lineAt(text, at) === "" ? "" : "\n";
-  return insertLines(text, at, before + lines + after);
+  return insertWholeLines(text, at, before + lines + after);
 }
 
 export function removeTomlTable(text: string, table: AST.TOMLTable): string {
@@ -78,7 +81,7 @@ export function removeTomlTable(text: string, table: AST.TOMLTable): string {
   return replaceTextRange(text, leavesTwoBlanks ? lineStart(text, start - 1) : start, end);
 }
 
-export const removeLines = (text: string, { range }: AST.TOMLNode): string =>
+export const removeLinesOfTomlNode = (text: string, { range }: AST.TOMLNode): string =>
   replaceTextRange(text, lineStart(text, range[0]), nextLine(text, range[1]));
 
 const membersOf = (container: Container): readonly AST.TOMLNode[] =>
@@ -119,8 +122,8 @@ export function insertTomlElement(
   const [end, comma] = [last.range[1], commaAfter(text, last)];
   if (!hasOwnLines(text, last)) return replaceTextRange(text, end, end, `, ${member}`);
   return comma !== null && comma < nextLine(text, end)
-    ? insertLineAfter(text, last, `${member},`)
-    : replaceTextRange(insertLineAfter(text, last, member), end, end, ",");
+    ? insertLineAfterTomlNode(text, last, `${member},`)
+    : replaceTextRange(insertLineAfterTomlNode(text, last, member), end, end, ",");
 }
 
 export function removeTomlElement(
@@ -135,7 +138,7 @@ export function removeTomlElement(
   const [start, end] = member.range;
   const comma = commaAfter(text, member);
   const rest = comma === null ? text : replaceTextRange(text, comma, comma + 1);
-  if (hasOwnLines(rest, member)) return removeLines(rest, member);
+  if (hasOwnLines(rest, member)) return removeLinesOfTomlNode(rest, member);
   // When the last member is removed, the preceding comma is removed only if it is on the same line.
   // A comma on an earlier line is harmless, because only arrays span lines and they allow a
   // trailing comma.

@@ -30,10 +30,10 @@ export interface TomlOutline {
    * The keys that are set twice in one table, in file order. A duplicate whose value spans several
    * lines is not listed.
    */
-  readonly again: readonly RepeatedKey[];
+  readonly again: readonly DuplicateTomlKey[];
 }
 
-export interface RepeatedKey {
+export interface DuplicateTomlKey {
   readonly line: number;
   readonly first: number;
 }
@@ -58,7 +58,7 @@ class Outliner {
   #excess: TomlOutline["excess"] = null;
   /** The line of each key in the current table. */
   #seen = new Map<string, number>();
-  readonly #again: RepeatedKey[] = [];
+  readonly #again: DuplicateTomlKey[] = [];
 
   constructor(private readonly text: string) {}
 

@@ -1,8 +1,8 @@
 /** An error or warning in a configuration file, with its source position. */
-import { printable } from "../../base/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
 import { isSecretName } from "../../model/mod.ts";
 
-export interface Problem {
+export interface ConfigProblem {
   /** An error makes hb reject the file; a warning describes a risk. */
   readonly severity: "error" | "warning";
   readonly file: string;
@@ -30,7 +30,7 @@ export interface FilePosition {
  * Formats a problem like a compiler diagnostic, so that editors can jump to it: `cluster.toml:12:7:
  * error: …`.
  */
-export function formatProblem(problem: Problem): string {
+export function formatProblem(problem: ConfigProblem): string {
   const { file, line, column, severity, message } = problem;
   return `${file}:${line}:${column}: ${severity}: ${message}`;
 }
@@ -53,7 +53,7 @@ interface Kind {
 /** Collects the problems of one file, and limits the number of similar ones. */
 export class ProblemList {
   readonly #file: string;
-  readonly #problems: Problem[] = [];
+  readonly #problems: ConfigProblem[] = [];
   readonly #kinds = new Map<string, Kind>();
   #hasErrors = false;
 
@@ -77,20 +77,22 @@ export class ProblemList {
    * Returns the problems in file order. If there were too many similar problems, one "and N more"
    * entry stands for the omitted ones.
    */
-  inOrder(): readonly Problem[] {
-    const more = [...this.#kinds].flatMap(([kind, { count: all, more }]): readonly Problem[] => {
-      if (more === null) return [];
-      const severity = kind.startsWith("error") ? "error" : "warning";
-      const count = all - MAX_REPORTED_PER_KIND;
-      const message = `and ${formatCount(count)} more of this kind`;
-      return [{ severity, file: this.#file, ...more, message, count }];
-    });
+  inOrder(): readonly ConfigProblem[] {
+    const more = [...this.#kinds].flatMap(
+      ([kind, { count: all, more }]): readonly ConfigProblem[] => {
+        if (more === null) return [];
+        const severity = kind.startsWith("error") ? "error" : "warning";
+        const count = all - MAX_REPORTED_PER_KIND;
+        const message = `and ${formatCount(count)} more of this kind`;
+        return [{ severity, file: this.#file, ...more, message, count }];
+      },
+    );
     return [...this.#problems, ...more].toSorted((one, other) =>
       one.line - other.line || one.column - other.column
     );
   }
 
-  #add(severity: Problem["severity"], { line, column }: FilePosition, message: string): void {
+  #add(severity: ConfigProblem["severity"], { line, column }: FilePosition, message: string): void {
     if (severity === "error") this.#hasErrors = true;
     const kind = this.#kindOf(severity, message);
     kind.count += 1;
@@ -98,7 +100,7 @@ export class ProblemList {
       kind.more ??= { line, column };
       return;
     }
-    const shown = printable(withoutSecret(message));
+    const shown = escapeUnprintable(withoutSecret(message));
     this.#problems.push({ severity, file: this.#file, line, column, message: shown });
   }
 
@@ -106,7 +108,7 @@ export class ProblemList {
    * Returns the counter for the group of similar messages to which this message belongs. At most
    * `MAX_KINDS` groups get their own counter. Further messages are counted only by severity.
    */
-  #kindOf(severity: Problem["severity"], message: string): Kind {
+  #kindOf(severity: ConfigProblem["severity"], message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;
     const name = this.#kinds.has(reason) || this.#kinds.size < MAX_KINDS ? reason : severity;
     const kind = this.#kinds.get(name) ?? { count: 0, more: null };

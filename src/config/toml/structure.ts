@@ -9,15 +9,15 @@ import {
   definitionsUnder,
   isArray,
   isTable,
-  type TomlDefinition,
   type TomlDocument,
+  type TomlValueDefinition,
 } from "./document.ts";
 import {
-  insertLineAfter,
-  insertLines,
+  insertLineAfterTomlNode,
   insertTomlElement,
   insertTomlTables,
-  removeLines,
+  insertWholeLines,
+  removeLinesOfTomlNode,
   removeTomlElement,
   removeTomlTable,
   tomlTableTextRange,
@@ -82,14 +82,14 @@ export function addTomlKey(
   if (path.length === 0) {
     return isTable(value) || isTableArray(value)
       ? insertTomlTables(text, text.length, sectionText([key], value))
-      : insertLines(text, 0, pair);
+      : insertWholeLines(text, 0, pair);
   }
   const node = tomlNodeAt(document, path);
   if (node?.type === "TOMLInlineTable") return insertTomlElement(text, node, pair);
   if (node?.type === "TOMLTable") {
     return isTableArray(value)
       ? beside(document, "after", path, sectionText([...path, key], value))
-      : insertLineAfter(text, node.body.at(-1) ?? node.key, pair);
+      : insertLineAfterTomlNode(text, node.body.at(-1) ?? node.key, pair);
   }
   const sibling = definitionsUnder(document, path)
     .findLast(({ node, depth }) => node.type === "TOMLKeyValue" && depth < path.length);
@@ -99,7 +99,7 @@ export function addTomlKey(
   const dottedPair = pairText([...path.slice(sibling.depth), key], value);
   return sibling.node.parent.type === "TOMLInlineTable"
     ? insertTomlElement(text, sibling.node.parent, dottedPair)
-    : insertLineAfter(text, sibling.node, dottedPair);
+    : insertLineAfterTomlNode(text, sibling.node, dottedPair);
 }
 
 /**
@@ -123,10 +123,10 @@ export function addTomlArrayItem(
     : beside(document, "before", [...path, index], lines);
 }
 
-export function removeDefinition(text: string, { node }: TomlDefinition): string {
+export function removeDefinition(text: string, { node }: TomlValueDefinition): string {
   if (node.type === "TOMLTable") return removeTomlTable(text, node);
   const { parent } = node;
   return parent.type === "TOMLArray" || parent.type === "TOMLInlineTable"
     ? removeTomlElement(text, parent, node)
-    : removeLines(text, node);
+    : removeLinesOfTomlNode(text, node);
 }

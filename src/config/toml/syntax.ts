@@ -36,7 +36,7 @@ const SET_ASIDE = "set aside";
  * Returns the tree, or null if the file exceeds a limit or has a syntax error that parsing cannot
  * recover from.
  */
-export function readToml(text: string, problems: ProblemList): TableTree | null {
+export function parseTomlWithRecovery(text: string, problems: ProblemList): TableTree | null {
   if (text.length > MAX_LENGTH) {
     problems.error(
       { line: 1, column: 1 },

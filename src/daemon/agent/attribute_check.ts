@@ -9,17 +9,17 @@ import {
   attributeNameOfCheckAgent,
   checkAgentCommandTimeout,
   checkAgentParamsProblem,
+  fileCheckWeightOf,
   type Operation,
-  trackedFileWeight,
 } from "../../engine/executor/mod.ts";
 import {
-  type CheckResult,
-  type CheckStatus,
-  countCheckResult,
+  countHealthCheckResult,
+  type HealthCheckResult,
+  type HealthCheckStatus,
   type ResourceConfig,
   type RiseFallCounter,
 } from "../../model/mod.ts";
-import { runCheck } from "../checks/probe/run_check.ts";
+import { runHealthCheckOnce } from "../checks/probe/run_check.ts";
 import {
   checkTrackedFile,
   failedTrackedFileResult,
@@ -63,7 +63,7 @@ export async function runAttributeCheck(
 
   const before = action === "start" ? null : readState(path);
   if (action !== "start" && before === null) return exited(OCF.notRunning);
-  const hasScore = trackedFileWeight(params) !== 0;
+  const hasScore = fileCheckWeightOf(params) !== 0;
   if (action === "probe" && !hasScore) {
     const healthy = before?.healthy === true;
     const checkStatus = statusOf(resource, healthy, "saved result");
@@ -75,7 +75,7 @@ export async function runAttributeCheck(
   }
   const countsImmediately = hasScore || (before === null && params["init_fail"] !== "true");
   const needed = (param: string): number => countsImmediately ? 1 : Number(params[param] || 1);
-  const count = countCheckResult(
+  const count = countHealthCheckResult(
     before ?? { healthy: false, streak: 0 },
     // A check that cannot run counts as failed, so that the node does not stay eligible for
     // resources.
@@ -94,7 +94,7 @@ function statusOf(
   { params }: ResourceConfig,
   healthy: boolean,
   detail: string,
-): CheckStatus | undefined {
+): HealthCheckStatus | undefined {
   if (params["warn"] === "false") return undefined;
   // Show only the program's name, because the rest of the command line may contain secrets.
   const program = /^[\w./-]+(?=\s|$)/.exec(params["command"] ?? "")?.[0] ?? "command";
@@ -113,8 +113,8 @@ export async function validateAttributeCheck(
     : exited(OCF.success);
 }
 
-const lookUpUser = (user: string): Promise<CheckResult> =>
-  runCheck({ command: ["id", "--", user], timeout: 5000 });
+const lookUpUser = (user: string): Promise<HealthCheckResult> =>
+  runHealthCheckOnce({ command: ["id", "--", user], timeout: 5000 });
 
 const userExists = new Map<string, boolean>();
 
@@ -136,13 +136,13 @@ async function attempt(
   operation: Operation,
   host: AgentHostSettings,
   signal: AbortSignal,
-): Promise<{ readonly result: CheckResult; readonly score?: number }> {
+): Promise<{ readonly result: HealthCheckResult; readonly score?: number }> {
   const { params } = operation.resource;
   const timeout = checkAgentCommandTimeout(operation);
   if (params["file"]) {
     return await awaitWithTimeout(
       timeout,
-      checkTrackedFile(params["file"], trackedFileWeight(params)),
+      checkTrackedFile(params["file"], fileCheckWeightOf(params)),
       signal,
     ) ??
       failedTrackedFileResult("reading the file timed out");
@@ -152,7 +152,7 @@ async function attempt(
   const command = ["/bin/sh", "-c", 'eval "$OCF_RESKEY_command"'];
   const env = { ...agentInvocationOf(operation, host)?.env, LC_ALL: "" };
   return {
-    result: await runCheck({ command, user: await userOf(operation), timeout }, {
+    result: await runHealthCheckOnce({ command, user: await userOf(operation), timeout }, {
       env,
       signal,
     }),

@@ -9,7 +9,7 @@ import { type Instant, instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { SpawnedChild } from "../../host/process/child.ts";
 import { signalProcessGroup } from "../../host/process/kill.ts";
-import { startTimeOf } from "../../host/process/start_time.ts";
+import { processStartTimeOf } from "../../host/process/start_time.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 interface AgentProcessRecord {
@@ -54,7 +54,7 @@ export class LeftoverAgents {
   async settle(resource: ResourceId, signal: AbortSignal): Promise<void> {
     if (this.#settled.has(resource)) return;
     const note = this.#read(resource);
-    while (note !== null && startTimeOf(note.pid) === note.startedAt && !signal.aborted) {
+    while (note !== null && processStartTimeOf(note.pid) === note.startedAt && !signal.aborted) {
       if (bootNow() >= note.until) signalProcessGroup(note.pid);
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }

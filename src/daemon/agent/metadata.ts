@@ -10,22 +10,22 @@ import {
   AGENT_TRAITS_WITHOUT_METADATA,
   type AgentHostSettings,
   agentInvocationOf,
+  agentProvidesMetadata,
   type AgentTraits,
+  agentTraitsFromMetadata,
   type AgentTraitsMap,
-  agentTraitsOf,
   agentTraitsOfScript,
-  hasMetadata,
-  METADATA_TIMEOUT,
-  metadataFromOutcome,
-  standaloneOperation,
+  createOneOffOperation,
+  METADATA_QUERY_TIMEOUT,
+  parseMetadataQueryOutcome,
   TIMEOUT_WITHOUT_METADATA,
 } from "../../engine/executor/mod.ts";
 import {
   formatAgentRef,
   formatMillis,
+  isInProcessAgent,
   type Millis,
   type ResourceConfig,
-  runsInProcess,
 } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
@@ -93,13 +93,13 @@ export class AgentTraitsCache {
   ): Promise<AgentTraitsMap> {
     this.#isLoading = true;
     if (this.#disk === null) await (this.#disk = this.#restore());
-    const external = resources.filter(({ agent }) => !runsInProcess(agent));
+    const external = resources.filter(({ agent }) => !isInProcessAgent(agent));
     const distinct = [...new Map(external.map((each) => [nameOf(each), each])).values()];
     const pending = new Set(distinct);
     await awaitWithTimeout(this.timing.wait, this.#queryAll(pending, host));
     const problem = `no response within ${formatMillis(this.timing.wait)}`;
     for (const resource of pending) {
-      if (hasMetadata(resource.agent)) this.#fallBack(nameOf(resource), problem, true);
+      if (agentProvidesMetadata(resource.agent)) this.#fallBack(nameOf(resource), problem, true);
     }
     this.#repeat(distinct, host);
     this.#isLoading = false;
@@ -151,17 +151,17 @@ export class AgentTraitsCache {
 
   async #query(resource: ResourceConfig, host: AgentHostSettings): Promise<void> {
     const name = nameOf(resource);
-    const outcome = await queryAgent(resource, "meta-data", host, METADATA_TIMEOUT);
+    const outcome = await queryAgent(resource, "meta-data", host, METADATA_QUERY_TIMEOUT);
     if (this.#isClosed) return;
     if (outcome === null) return this.#use(name, await readScript(resource, host));
-    const metadata = metadataFromOutcome(resource.agent, outcome);
+    const metadata = parseMetadataQueryOutcome(resource.agent, outcome);
     if (!metadata.ok) {
       // An OCF agent that exits without valid meta-data gets hb's default timeouts. Other failures
       // get long provisional timeouts until a query succeeds.
       const hasNone = outcome.kind === "exited" && resource.agent.class === "ocf";
       return this.#fallBack(name, metadata.problem, !hasNone);
     }
-    const traits = agentTraitsOf(metadata.value);
+    const traits = agentTraitsFromMetadata(metadata.value);
     this.#failed.delete(name);
     this.#save(name, traits);
     this.#use(name, traits);
@@ -204,7 +204,7 @@ export class AgentTraitsCache {
 const nameOf = ({ agent }: ResourceConfig): string => formatAgentRef(agent);
 
 async function readScript(resource: ResourceConfig, host: AgentHostSettings): Promise<AgentTraits> {
-  const monitor = standaloneOperation(resource, "monitor", METADATA_TIMEOUT);
+  const monitor = createOneOffOperation(resource, "monitor", METADATA_QUERY_TIMEOUT);
   for (const path of agentInvocationOf(monitor, host)?.programs ?? []) {
     const text = await readText(path);
     if (text.ok) return agentTraitsOfScript(text.value);

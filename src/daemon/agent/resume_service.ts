@@ -1,8 +1,8 @@
 /** Sends SIGCONT to a service. After SIGSTOP it would ignore its stop command until a timeout. */
 import type { Operation } from "../../engine/executor/mod.ts";
-import { fullSystemdUnitName, runsInProcess } from "../../model/mod.ts";
-import { RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
-import { runTool } from "../../host/process/run_tool.ts";
+import { fullSystemdUnitName, isInProcessAgent } from "../../model/mod.ts";
+import { PROCESS_TREE_ID_VARIABLE } from "../../host/process/kill.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
 
 /**
  * Sends SIGCONT to the suspended processes of a service. If systemd does not run the service, its
@@ -11,13 +11,19 @@ import { runTool } from "../../host/process/run_tool.ts";
  * - those whose environment contains `mark`, the ID of the operation that started the service;
  * - the descendants of both.
  */
-export async function resumeService(
+export async function resumeSuspendedService(
   { resource: { agent }, pidFiles = [] }: Operation,
   mark: string | undefined,
 ): Promise<void> {
-  if (runsInProcess(agent)) return;
+  if (isInProcessAgent(agent)) return;
   if (agent.class === "systemd") {
-    await runTool(["systemctl", "kill", "--signal=SIGCONT", "--", fullSystemdUnitName(agent.type)]);
+    await runHostUtility([
+      "systemctl",
+      "kill",
+      "--signal=SIGCONT",
+      "--",
+      fullSystemdUnitName(agent.type),
+    ]);
     return;
   }
   const roots = new Set((await Promise.all(pidFiles.map(read))).map((text) => parseInt(text)));
@@ -36,7 +42,9 @@ export async function resumeService(
 async function belongs(pid: number, roots: ReadonlySet<number>, mark?: string): Promise<boolean> {
   for (; pid > 1; pid = (await statOf(pid)).parent) {
     if (roots.has(pid)) return true;
-    if (mark && (await read(`/proc/${pid}/environ`)).includes(`${RUN_MARK_VARIABLE}=${mark}`)) {
+    if (
+      mark && (await read(`/proc/${pid}/environ`)).includes(`${PROCESS_TREE_ID_VARIABLE}=${mark}`)
+    ) {
       return true;
     }
   }

@@ -2,13 +2,13 @@
 import {
   type AgentHostSettings,
   agentInvocationOf,
-  AgentLog,
   type AgentLogMessage,
   type AgentOutcome,
+  AgentOutputLogFilter,
   type AgentQueryAction,
   agentQueryInvocationOf,
   CHECK_AGENT_METADATA_XML,
-  interpretOutcome,
+  interpretAgentOutcome,
   isCheckAgent,
   needsStatusCheckAfterStop,
   type Operation,
@@ -17,13 +17,13 @@ import {
 } from "../../engine/executor/mod.ts";
 import {
   type AgentAction,
+  findSecretsInParams,
+  isInProcessAgent,
   isVirtualIp,
   later,
   type Millis,
   type ResourceConfig,
   type ResourceId,
-  runsInProcess,
-  secretsAmong,
   since,
 } from "../../model/mod.ts";
 import type { SpawnedChild } from "../../host/process/child.ts";
@@ -33,16 +33,16 @@ import {
   runProgram,
 } from "../../host/process/program.ts";
 import { runLocalHealthCheck } from "../checks/probe/local_check.ts";
-import { resumeService } from "./resume_service.ts";
+import { resumeSuspendedService } from "./resume_service.ts";
 import { bootNow, monotonicNow } from "../../host/system/clock.ts";
 import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
 import { LeftoverAgents } from "./leftovers.ts";
-import { killMarkedProcesses, newRunMark } from "../../host/process/kill.ts";
+import { killProcessTreeById, newProcessTreeId } from "../../host/process/kill.ts";
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
 import { StartSequenceTracker } from "./start_sequence.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
+import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
 
 export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
@@ -56,7 +56,7 @@ export class AgentRunner {
   readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceExitWatcher;
   readonly #starts = new StartSequenceTracker(monotonicNow);
-  readonly #output = new AgentLog();
+  readonly #output = new AgentOutputLogFilter();
   readonly #lastOperations = new Map<ResourceId, Operation>();
 
   /**
@@ -110,7 +110,7 @@ export class AgentRunner {
     }
     this.#lastOperations.set(id, operation);
     if (operation.resumesService) {
-      resumeService(operation, this.#startMarks.get(id)).catch((error) =>
+      resumeSuspendedService(operation, this.#startMarks.get(id)).catch((error) =>
         this.log({ level: "warning", text: `Cannot send SIGCONT to ${id}: ${error}` })
       );
     }
@@ -118,7 +118,7 @@ export class AgentRunner {
       queueVipAddressChanges(operation, signal, this.host.node);
     }
     // A built-in agent has no processes to track.
-    const outcome = runsInProcess(operation.resource.agent)
+    const outcome = isInProcessAgent(operation.resource.agent)
       ? await this.#runQueued(operation, { signal })
       : await this.#runAlone(operation, signal);
     for (const message of this.#output.messages(operation, outcome, bootNow())) this.log(message);
@@ -133,8 +133,9 @@ export class AgentRunner {
     operation: Operation,
     options: RunOptions & { signal: AbortSignal },
   ): Promise<AgentOutcome> {
-    const begin = (): Promise<AgentOutcome> => runOperation(operation, this.host, options);
-    return await workQueue.run(priorityOf(operation.action), begin, options.signal) ?? CANCELLED;
+    const begin = (): Promise<AgentOutcome> => runAgentOperation(operation, this.host, options);
+    return await workQueue.run(workPriorityOfAction(operation.action), begin, options.signal) ??
+      CANCELLED;
   }
 
   /**
@@ -144,7 +145,7 @@ export class AgentRunner {
   async #runAlone(operation: Operation, signal: AbortSignal): Promise<AgentOutcome> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
-    const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newRunMark() } : {};
+    const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newProcessTreeId() } : {};
     const changes = CHANGES_STATE.has(action);
     const spawned = (child: SpawnedChild) =>
       changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
@@ -159,7 +160,7 @@ export class AgentRunner {
     if (outcome.kind === "timedOut" && mark !== undefined) {
       this.#spared.set(id, [...this.#spared.get(id) ?? [], mark]);
     }
-    const { verdict } = interpretOutcome(operation.resource.agent, action, outcome);
+    const { verdict } = interpretAgentOutcome(operation.resource.agent, action, outcome);
     this.#starts.end(operation, verdict);
     const runs = verdict === "running" || (verdict === "done" && action === "start");
     if (runs) void this.#services.watchMainProcess(operation, outcome);
@@ -175,7 +176,7 @@ export class AgentRunner {
   async #endSpared(id: ResourceId): Promise<void> {
     const marks = this.#spared.get(id) ?? [];
     this.#spared.delete(id);
-    for (const mark of marks) await killMarkedProcesses(mark);
+    for (const mark of marks) await killProcessTreeById(mark);
   }
 
   /** Aborts a running operation as if it had timed out. */
@@ -207,7 +208,7 @@ const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
 ]);
 
 /** Runs one operation to its end. Never rejects. */
-export const runOperation = (
+export const runAgentOperation = (
   operation: Operation,
   host: AgentHostSettings,
   options: RunOptions = {},
@@ -276,7 +277,7 @@ export async function queryAgent(
 }
 
 const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] = []) =>
-  secretsAmong(
+  findSecretsInParams(
     agent.class === "heartbeat" ? { ...params, args: agent.args.join(" ") } : params,
     named,
   );

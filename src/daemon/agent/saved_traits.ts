@@ -2,7 +2,7 @@
 import * as v from "valibot";
 import type { AgentTraits, AgentTraitsMap } from "../../engine/executor/mod.ts";
 import { ACTIONS_WITH_TIMEOUT } from "../../model/mod.ts";
-import { writeDurably } from "../../host/file/durable_file.ts";
+import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
 const FILE = "agents.json";
@@ -34,7 +34,7 @@ export async function readSavedAgentTraits(directory: string): Promise<AgentTrai
 
 /** Saves the agents' meta-data in the state directory. @throws the file system's error. */
 export const saveAgentTraits = (directory: string, agents: AgentTraitsMap): Promise<void> =>
-  writeDurably(directory, FILE, serialize(Object.fromEntries(agents)));
+  writeFileDurably(directory, FILE, serialize(Object.fromEntries(agents)));
 
 export const areSameAgentTraits = (one: AgentTraits | undefined, other: AgentTraits): boolean =>
   serialize(one) === serialize(other);

@@ -10,8 +10,8 @@ import type { AgentOutcome, Operation } from "../../engine/executor/mod.ts";
 import { fullSystemdUnitName, type ResourceId } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { ProcessExitWatcher } from "../../host/process/exit_watcher.ts";
-import { runTool } from "../../host/process/run_tool.ts";
-import { startTimeOf } from "../../host/process/start_time.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
+import { processStartTimeOf } from "../../host/process/start_time.ts";
 
 export class ServiceExitWatcher {
   readonly #deaths = new ProcessExitWatcher();
@@ -63,7 +63,7 @@ async function mainProcess(
     // process. Do not do that right after a start, because the PID file may still be from an
     // earlier run.
     const exited = action === "start" ? undefined : pids[0];
-    return pids.find((pid) => startTimeOf(pid) !== null) ?? exited ?? 0;
+    return pids.find((pid) => processStartTimeOf(pid) !== null) ?? exited ?? 0;
   }
   const asked = [
     "systemctl",
@@ -72,7 +72,7 @@ async function mainProcess(
     "--",
     fullSystemdUnitName(agent.type),
   ] as const;
-  const { output } = action === "start" ? await runTool(asked) : outcome;
+  const { output } = action === "start" ? await runHostUtility(asked) : outcome;
   return Number(/^MainPID=(\d+)$/m.exec(output)?.[1] ?? 0);
 }
 

@@ -13,10 +13,10 @@ import { createHash } from "node:crypto";
 import { TOOL_NAMES_FOR_AGENTS } from "../../interop/tools/mod.ts";
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import { AGENT_TOOLS_FALLBACK_DIRECTORY } from "./client_directory.ts";
-import { makeDirectory, statOf } from "../../host/file/stat.ts";
+import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { cString, libc } from "../../host/system/libc.ts";
-import { runTool } from "../../host/process/run_tool.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
 
 /**
  * The agents nfsnotify and clvm expect these programs in HA_SBIN_DIR, next to Pacemaker's tools.
@@ -50,14 +50,14 @@ export interface AgentPaths {
  * @returns warnings.
  * @throws the file system's error.
  */
-export function makeAgentTools(
+export function installPacemakerToolsForAgents(
   directory: string,
   socket: string,
   fallback: string = AGENT_TOOLS_FALLBACK_DIRECTORY,
 ): readonly string[] {
   // The directory must also be accessible to agents that switch to another user.
   makeDirectory(directory, 0o755, true);
-  const script = statOf(PERL)?.isFile ? inPerl(socket) : inShell();
+  const script = statOrNull(PERL)?.isFile ? inPerl(socket) : inShell();
   const client = installClient(script, [directory, fallback]);
   const target = client.ok ? client.value : Deno.execPath();
   for (const tool of TOOL_NAMES_FOR_AGENTS) link(target, `${directory}/${tool}`);
@@ -93,7 +93,7 @@ function installClient(script: string, directories: readonly string[]): Result<s
 function writeScript(path: string, script: string): void {
   // Skipping an unchanged script lets the daemon restart while the file system is full.
   const installed = readTextSync(path);
-  const isExecutable = ((statOf(path)?.mode ?? 0) & 0o777) === 0o755;
+  const isExecutable = ((statOrNull(path)?.mode ?? 0) & 0o777) === 0o755;
   if (installed.ok && installed.value === script && isExecutable) return;
   replaceAtomically(path, (temporary) => {
     Deno.writeTextFileSync(temporary, script);
@@ -121,7 +121,7 @@ function replaceAtomically(path: string, create: (temporary: string) => void): v
     create(temporary);
     Deno.renameSync(temporary, path);
   } finally {
-    if (statOf(temporary) !== null) Deno.removeSync(temporary);
+    if (statOrNull(temporary) !== null) Deno.removeSync(temporary);
   }
 }
 
@@ -132,7 +132,7 @@ export function makeAgentDirectories(
   try {
     makeDirectory(runtime, 0o755);
     makeDirectory(agents, 0o755, true);
-    return ok(makeAgentTools(tools, socket));
+    return ok(installPacemakerToolsForAgents(tools, socket));
   } catch (error) {
     const { message } = error as Error;
     return refuse(`Cannot create the resource agent directories in ${runtime}: ${message}`);
@@ -143,9 +143,9 @@ export function makeAgentDirectories(
  * Runs `crm_attribute --version` as an agent would, to detect a broken Perl or a security policy.
  * @returns a warning, or null.
  */
-export async function testAgentTools(directory: string): Promise<string | null> {
+export async function verifyAgentToolsRun(directory: string): Promise<string | null> {
   const command = [`${directory}/crm_attribute`, "--version"] as const;
-  const { status, output } = await runTool(command);
+  const { status, output } = await runHostUtility(command);
   if (status === 0) return null;
   return `Resource agents cannot run hb's tools: ${command.join(" ")} exited with ${status} ` +
     `(${output}). Agents cannot set node attributes or promotion scores until you fix this`;

@@ -9,9 +9,9 @@
  * finished.
  */
 import { fullSystemdUnitName, type ResourceConfig } from "../../model/mod.ts";
-import { makeDirectory, statOf } from "../../host/file/stat.ts";
+import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { runTool } from "../../host/process/run_tool.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
 
 const UNITS = "/run/systemd/system";
 /**
@@ -30,7 +30,7 @@ export class SystemdDropIns {
    */
   async configure(resources: readonly ResourceConfig[]): Promise<void> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
-    if (statOf(UNITS) === null) return;
+    if (statOrNull(UNITS) === null) return;
     const units = new Set(
       resources.flatMap(({ agent }) =>
         agent.class === "systemd" ? [fullSystemdUnitName(agent.type)] : []
@@ -43,7 +43,7 @@ export class SystemdDropIns {
       ...this.#units.map((unit) => this.#writeOverride(unit)),
     ];
     if (!changes.includes(true)) return;
-    const { status, output } = await runTool(["systemctl", "daemon-reload"]);
+    const { status, output } = await runHostUtility(["systemctl", "daemon-reload"]);
     if (status !== 0) this.logError(`Cannot reload the systemd configuration: ${output}`);
   }
 

@@ -4,7 +4,7 @@
  * nor the engine.
  */
 import { type AlertConfig, type Instant, SENDMAIL_PATH } from "../../model/mod.ts";
-import { type Alert, formatAlertMail, webhookBody } from "../../views/status/mod.ts";
+import { type Alert, formatAlertMail, formatAlertWebhookBody } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, WebhookSender } from "./webhook.ts";
@@ -118,7 +118,9 @@ export class AlertDispatcher {
    */
   #deliver(alert: AlertConfig, queued: QueuedAlert): Promise<string | null> {
     const { command, webhook, mail, timeout } = alert;
-    if (webhook !== null) return this.#webhooks.post(alert, webhookBody(queued), queued.at);
+    if (webhook !== null) {
+      return this.#webhooks.post(alert, formatAlertWebhookBody(queued), queued.at);
+    }
     if (mail !== null) {
       const { sendmail = SENDMAIL_PATH } = this.options;
       return run([sendmail, "-t", "-i"], {}, timeout, formatAlertMail(queued, mail));

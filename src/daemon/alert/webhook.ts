@@ -5,7 +5,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
-import { createHttpClient, proxyFor, type SelectedProxy } from "../../host/net/proxy.ts";
+import { createHttpClient, type SelectedProxy, selectProxyForUrl } from "../../host/net/proxy.ts";
 
 /** The delays between attempts. A failover may disconnect this host for a while. */
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
@@ -58,7 +58,7 @@ export class WebhookSender {
     let route = "";
     try {
       const url = new URL(webhook ?? "");
-      const proxy = proxyFor(url);
+      const proxy = selectProxyForUrl(url);
       if (proxy !== null) route = ` (through the ${proxy.label})`;
       const open = () => openClient(this.options.authorities ?? CA_BUNDLES, proxy);
       const answer = await fetch(url, {

@@ -11,9 +11,9 @@
  * are linearizable. Source: etcd.io, "KV API guarantees" and "Lease API".
  */
 import type {
-  ArbiterAnswer,
   ArbiterRecord,
   ArbiterRequest,
+  ArbiterResponse,
   ArbiterStore,
 } from "../../engine/arbiter/mod.ts";
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
@@ -32,7 +32,7 @@ export class EtcdStore implements ArbiterStore {
     this.#turn = encode(`${config.key}/turn`);
   }
 
-  async ask(request: ArbiterRequest): Promise<ArbiterAnswer> {
+  async ask(request: ArbiterRequest): Promise<ArbiterResponse> {
     const answer = await this.#gateway.within((call) => this.#answer(request, call));
     return answer.ok ? answer.value : { kind: "failed", why: answer.problem };
   }
@@ -62,7 +62,7 @@ export class EtcdStore implements ArbiterStore {
     return this.#gateway.close();
   }
 
-  async #answer(request: ArbiterRequest, call: EtcdCall): Promise<ArbiterAnswer> {
+  async #answer(request: ArbiterRequest, call: EtcdCall): Promise<ArbiterResponse> {
     switch (request.kind) {
       case "look":
         return { kind: "found", record: await this.#fetchRecord(call) };
@@ -89,7 +89,7 @@ export class EtcdStore implements ArbiterStore {
   async #acquire(
     { by, keep, ttl, after }: Extract<ArbiterRequest, { readonly kind: "acquire" }>,
     call: EtcdCall,
-  ): Promise<ArbiterAnswer> {
+  ): Promise<ArbiterResponse> {
     const lease = await grantLease(keep, call);
     const { revision, record } = await this.#writeAfter(after, [
       { request_put: { key: this.#key, value: encode(by), lease } },
@@ -151,7 +151,7 @@ export class ArbiterClient {
 
   constructor(
     config: ArbiterConfig | null,
-    private readonly answered: (request: number, answer: ArbiterAnswer) => void,
+    private readonly answered: (request: number, answer: ArbiterResponse) => void,
   ) {
     this.#store = openStore(config);
   }

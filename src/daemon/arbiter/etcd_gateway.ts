@@ -3,7 +3,7 @@
  * timeout covers all attempts. Source: etcd.io, "gRPC gateway" (`/v3/…`: etcd 3.4 and later).
  */
 import type { Result } from "../../base/mod.ts";
-import { type ArbiterConfig, type Millis, truncate } from "../../model/mod.ts";
+import { type ArbiterConfig, type Millis, truncateWithEllipsis } from "../../model/mod.ts";
 import { readText, readTextSync } from "../../host/file/text_file.ts";
 import { createHttpClient } from "../../host/net/proxy.ts";
 
@@ -200,7 +200,7 @@ function readFields(text: string, status: number): JsonFields {
   } catch {
     // Invalid JSON is reported below.
   }
-  const body = JSON.stringify(truncate(text.trim(), MAX_QUOTE));
+  const body = JSON.stringify(truncateWithEllipsis(text.trim(), MAX_QUOTE));
   throw new Error(
     `invalid etcd response (HTTP status ${status}): ${body}${adviceOn(status, text)}`,
   );

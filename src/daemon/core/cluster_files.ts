@@ -1,19 +1,19 @@
 /** Reads cluster.toml and the keys file. */
 import {
-  checkHost,
+  checkConfigAgainstHost,
+  type ConfigProblem,
   formatProblem,
   parseConfig,
   type ParsedConfig,
   parseKeysFile,
-  type Problem,
   reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type ClusterConfig, type ClusterKeys, type NodeName, nodeName } from "../../model/mod.ts";
-import { readPreviousRun } from "../state/state.ts";
+import { readPreviousDaemonState } from "../state/state.ts";
 import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
-import { type FileMark, fileMarkOf } from "../../host/file/stat.ts";
-import { hostFacts, hostname } from "../../host/facts/host.ts";
+import { type FileFingerprint, fileFingerprintOf } from "../../host/file/stat.ts";
+import { collectHostFacts, hostname } from "../../host/facts/host.ts";
 import { readText } from "../../host/file/text_file.ts";
 
 export interface ClusterFiles {
@@ -32,8 +32,8 @@ export interface ClusterFiles {
 }
 
 export interface ClusterFileMarks {
-  readonly config: FileMark;
-  readonly keys: FileMark;
+  readonly config: FileFingerprint;
+  readonly keys: FileFingerprint;
 }
 
 /**
@@ -48,7 +48,7 @@ export async function readClusterFiles(
   node: string | undefined,
   when: "start" | "reload",
 ): Promise<Result<ClusterFiles, readonly string[]>> {
-  const mark = fileMarkOf(path);
+  const mark = fileFingerprintOf(path);
   const text = await readText(path);
   if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
   return await clusterFilesOf(text.value, mark, path, node, when);
@@ -66,7 +66,7 @@ export async function readClusterFilesAtStartup(
   const paths = daemonPathsOf(options);
   const files = await readClusterFiles(path, node, "start");
   if (!mayHaveRunningResources(paths)) return files;
-  const { configText } = await readPreviousRun(paths.state, paths.copies);
+  const { configText } = await readPreviousDaemonState(paths.state, paths.copies);
   if (configText === null || (files.ok && files.value.text === configText)) return files;
   const saved = await clusterFilesOf(configText, null, path, node, "start");
   if (!saved.ok) return files;
@@ -87,7 +87,7 @@ export async function readClusterFilesAtStartup(
  */
 async function clusterFilesOf(
   text: string,
-  mark: FileMark,
+  mark: FileFingerprint,
   path: string,
   node: string | undefined,
   when: "start" | "reload",
@@ -95,11 +95,16 @@ async function clusterFilesOf(
   const parsed = parseConfig(text, path);
   if (parsed.config === null) return refuse(errorsOf(parsed.problems));
   const self = nodeName(node ?? hostname());
-  const found = checkHost(parsed, self, hostFacts(parsed.config.keysFile), path);
+  const found = checkConfigAgainstHost(
+    parsed,
+    self,
+    collectHostFacts(parsed.config.keysFile),
+    path,
+  );
   const fatal = when === "reload" ? found : fatalHostProblems(parsed, parsed.config, self, path);
   const problems = [...parsed.problems, ...found];
   if (errorsOf(fatal).length > 0) return refuse(errorsOf(problems));
-  const keysMark = fileMarkOf(parsed.config.keysFile);
+  const keysMark = fileFingerprintOf(parsed.config.keysFile);
   const keys = await readKeys(parsed.config.keysFile);
   if (!keys.ok) return refuse([...errorsOf(problems), ...keys.problem]);
   const marks = { config: mark, keys: keysMark };
@@ -116,11 +121,11 @@ async function clusterFilesOf(
 }
 
 /** Formats only the errors, so that warnings do not obscure why the file was rejected. */
-const errorsOf = (problems: readonly Problem[]): readonly string[] =>
+const errorsOf = (problems: readonly ConfigProblem[]): readonly string[] =>
   problems.filter(({ severity }) => severity === "error").map(formatProblem);
 
 /** Returns null if this host could reload the text as its cluster.toml, else the problem. */
-export async function validateConfigText(
+export async function validateConfigTextForReload(
   text: string,
   { config: path, node }: DaemonOptions,
 ): Promise<string | null> {
@@ -137,9 +142,9 @@ function fatalHostProblems(
   config: ClusterConfig,
   self: NodeName,
   path: string,
-): readonly Problem[] {
+): readonly ConfigProblem[] {
   const bare = { ...parsed, config: { ...config, links: [], resources: [], status: {} } };
-  return checkHost(bare, self, hostFacts(config.keysFile), path);
+  return checkConfigAgainstHost(bare, self, collectHostFacts(config.keysFile), path);
 }
 
 async function readKeys(path: string): Promise<Result<ClusterKeys, readonly string[]>> {

@@ -4,14 +4,14 @@ import { type ClusterConfig, type NodeName, nodesLackingFeature } from "../../mo
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import {
   buildTimeline,
+  type ClusterEventTimeline,
   type EventHistorySource,
   type LocalEventHistory,
-  type PeerHistory,
-  type Timeline,
+  type PeerEventHistory,
 } from "../../views/status/mod.ts";
 import {
   MAX_PEER_HISTORY_BYTES,
-  type PeerHistoryHost,
+  type PeerHistoryDependencies,
   PeerHistoryTransfers,
 } from "./peer_events.ts";
 
@@ -21,7 +21,7 @@ import {
  */
 const PAGE_HISTORY = 128 * 1024;
 
-export interface ClusterHistoryHost extends PeerHistoryHost {
+export interface ClusterHistoryDependencies extends PeerHistoryDependencies {
   readonly config: () => ClusterConfig;
   readonly snapshot: () => Snapshot;
 }
@@ -29,7 +29,10 @@ export interface ClusterHistoryHost extends PeerHistoryHost {
 export class ClusterHistory implements EventHistorySource {
   readonly transfers: PeerHistoryTransfers;
 
-  constructor(private readonly stateDirectory: string, private readonly host: ClusterHistoryHost) {
+  constructor(
+    private readonly stateDirectory: string,
+    private readonly host: ClusterHistoryDependencies,
+  ) {
     this.transfers = new PeerHistoryTransfers(host);
   }
 
@@ -42,13 +45,13 @@ export class ClusterHistory implements EventHistorySource {
   async ofPeer(
     node: NodeName,
     bytes = MAX_PEER_HISTORY_BYTES,
-  ): Promise<Result<PeerHistory, string>> {
+  ): Promise<Result<PeerEventHistory, string>> {
     const peer = this.host.snapshot().nodes.find(({ name }) => name === node);
-    const why = eventTransferProblem(peer, this.host.config());
+    const why = explainWhyPeerCannotSendEvents(peer, this.host.config());
     return why === null ? await this.transfers.fetch(node, bytes) : refuse(why);
   }
 
-  async recent(): Promise<Timeline> {
+  async recent(): Promise<ClusterEventTimeline> {
     const bytes = Math.floor(PAGE_HISTORY / this.host.config().nodes.length);
     const own = await this.own(bytes);
     return await buildTimeline(own.node, own, own.peers, (peer) => this.ofPeer(peer, bytes));
@@ -59,7 +62,7 @@ export class ClusterHistory implements EventHistorySource {
  * Explains why this node cannot fetch the peer's event history, or returns null if it can. The
  * history is never relayed through a third node, which might forward it over a slow serial link.
  */
-export function eventTransferProblem(
+export function explainWhyPeerCannotSendEvents(
   peer: NodeView | undefined,
   { links, heartbeat }: Pick<ClusterConfig, "links" | "heartbeat">,
 ): string | null {

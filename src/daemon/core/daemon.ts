@@ -14,14 +14,14 @@ import { describeBug } from "../../base/mod.ts";
 import type { ClusterConfig, LogConfig, NodeName } from "../../model/mod.ts";
 import {
   type Effect,
+  type EngineExitCode,
   type Event,
-  type ExitCode,
   Node,
   resumeConfig,
 } from "../../engine/node/mod.ts";
 import {
+  addConfigRevisionRoutes,
   addEventRoutes,
-  addRevisionRoutes,
   createControlApp,
   createStatusApp,
   FRESH_STATUS_URL_PATH,
@@ -33,11 +33,11 @@ import { ExternalCheckMonitor } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
-import { type ClusterFiles, validateConfigText } from "./cluster_files.ts";
+import { type ClusterFiles, validateConfigTextForReload } from "./cluster_files.ts";
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
   absolutePath,
-  buildAgentHost,
+  buildAgentHostSettings,
   buildFenceAgentHostConfig,
   type DaemonOptions,
   type DaemonPaths,
@@ -57,17 +57,17 @@ import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 import { ConfigSourceTexts, SAVED_CONFIG_UNUSABLE_WARNING } from "../state/saved_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
-import { Links } from "../link/links.ts";
+import { LinkManager } from "../link/links.ts";
 import { NotifyScriptDispatcher } from "../notify/notifier.ts";
 import { makeEngine } from "./make_engine.ts";
-import { Reloader } from "./reloader.ts";
-import { awaitWrites, checkInPlaceUpgrade, checkSystemdRestart } from "./restart.ts";
+import { ConfigReloader } from "./reloader.ts";
+import { awaitPendingDiskWrites, checkInPlaceUpgrade, checkSystemdRestart } from "./restart.ts";
 import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
-import { realHostPower, selfFenceHost } from "../fence/panic.ts";
+import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
-import { testAgentTools } from "../agent/tools.ts";
+import { verifyAgentToolsRun } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
-import { FenceRunner } from "../fence/run_fence.ts";
+import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateStore } from "../state/state.ts";
@@ -88,7 +88,7 @@ export class Daemon {
   readonly #driver: Driver;
   readonly #catalog: AgentTraitsCache;
   readonly #runner: AgentRunner;
-  readonly #links: Links;
+  readonly #links: LinkManager;
   readonly #services: DaemonServices;
   readonly #notifier: NotifyScriptDispatcher;
   readonly #external: ExternalCheckMonitor | null;
@@ -103,7 +103,7 @@ export class Daemon {
   readonly #nodeHistory: NodeHistory;
   readonly #clusterHistory: ClusterHistory;
   readonly #history: ConfigHistory;
-  readonly #reloader: Reloader;
+  readonly #reloader: ConfigReloader;
   readonly #unloadedFile: UnloadedConfigWatcher;
   readonly #events = new SummarizingEventLog((level, text) => {
     this.#logger[level](text);
@@ -164,7 +164,7 @@ export class Daemon {
       (warning) => this.#logger.warning(warning),
     );
     if (kept !== null && before === null) this.#logger.warning(SAVED_CONFIG_UNUSABLE_WARNING);
-    this.#links = earlyHeartbeat?.links ?? new Links();
+    this.#links = earlyHeartbeat?.links ?? new LinkManager();
     this.#services = new DaemonServices(
       self,
       config,
@@ -200,20 +200,20 @@ export class Daemon {
       (warning) => this.#logger.warning(warning),
     );
     this.#runner = new AgentRunner(
-      buildAgentHost(config.name, self, paths),
+      buildAgentHostSettings(config.name, self, paths),
       (operation, outcome, took) =>
         this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
     );
-    const fencer = new FenceRunner(
+    const fencer = new FenceOperationRunner(
       buildFenceAgentHostConfig(config.name, self),
       (operation, outcome, took) =>
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
     this.#restartHint = new RestartHintWriter(store, paths.runtime, options.version);
-    this.#reloader = new Reloader(options, paths.runtime, {
+    this.#reloader = new ConfigReloader(options, paths.runtime, {
       logger: () => this.#logger,
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
       load: (files) => this.#load(files),
@@ -251,7 +251,7 @@ export class Daemon {
       config: (effect) => this.#applyConfigEffect(effect),
       file: (task) =>
         runConfigFileTask(task, options.config, {
-          validate: (text) => validateConfigText(text, options),
+          validate: (text) => validateConfigTextForReload(text, options),
           reload: () => this.#reloader.apply(),
         }),
       revision: (revision, text) => this.#history.record(revision, text),
@@ -309,7 +309,7 @@ export class Daemon {
         uid: Deno.uid(),
       },
     );
-    addRevisionRoutes(app, this.#history, Deno.uid());
+    addConfigRevisionRoutes(app, this.#history, Deno.uid());
     addEventRoutes(app, this.#clusterHistory);
     const handler = withToolEndpoint(
       (request, asker) => {
@@ -359,12 +359,12 @@ export class Daemon {
 
   async #testTools(): Promise<void> {
     if (!this.#config.resources.some(({ agent }) => agent.class === "ocf")) return;
-    const problem = await testAgentTools(this.paths.tools);
+    const problem = await verifyAgentToolsRun(this.paths.tools);
     if (problem !== null) this.#logger.warning(problem);
   }
 
   #askAgents({ name, resources }: ClusterConfig): Promise<AgentTraitsMap> {
-    return this.#catalog.load(resources, buildAgentHost(name, this.#self, this.paths));
+    return this.#catalog.load(resources, buildAgentHostSettings(name, this.#self, this.paths));
   }
 
   #document(): StatusDocument {
@@ -424,7 +424,7 @@ export class Daemon {
     this.#events.flush();
     this.#report({ kind: "restarting" });
     this.crashLoop.forget();
-    return awaitWrites([
+    return awaitPendingDiskWrites([
       this.#store.idle(),
       this.#nodeHistory.idle(),
       this.#history.idle(),
@@ -493,13 +493,13 @@ export class Daemon {
     complain(`Self-fencing this host now: ${why}`);
     selfFenceHost(
       this.#config.fencing.panic,
-      realHostPower(buildFenceAgentHostConfig(this.#config.name, this.#self)),
+      createHostPowerControl(buildFenceAgentHostConfig(this.#config.name, this.#self)),
       complain,
     );
   }
 
   /** Shuts down all components. The links close last, after the final heartbeat has been sent. */
-  async #finish(code: ExitCode): Promise<void> {
+  async #finish(code: EngineExitCode): Promise<void> {
     this.#external?.close();
     this.#failover?.close();
     this.#unloadedFile.close();
@@ -511,7 +511,7 @@ export class Daemon {
       this.#endpoint.close(),
       this.#catalog.close(),
       this.#store.close(code !== "again"),
-      awaitWrites([this.#history.idle()]),
+      awaitPendingDiskWrites([this.#history.idle()]),
       this.#services.leave(),
     ]);
     this.#links.close();

@@ -1,7 +1,7 @@
 /**
  * The main loop: passes inputs to the engine one at a time, and executes the resulting effects.
  *
- *     inputs ─► queue ─► engine.step(input, now) ─► effects, in order ─► DriverHost
+ *     inputs ─► queue ─► engine.step(input, now) ─► effects, in order ─► EngineEffectHandlers
  *                              deadline() ─► one timer ─► wake
  *
  * The clock is read before each input. If the engine's deadline has passed, the engine is woken
@@ -14,9 +14,10 @@
  */
 import type { Operation } from "../../engine/executor/mod.ts";
 import type { ArbiterRequest } from "../../engine/arbiter/mod.ts";
-import type { FenceOperation } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import {
   type ClusterState,
+  type ConfigRevision,
   earliest,
   type InheritedLease,
   type Instant,
@@ -25,7 +26,6 @@ import {
   type NodeName,
   type ResourceConfig,
   type ResourceId,
-  type Revision,
   since,
 } from "../../model/mod.ts";
 import type {
@@ -33,9 +33,9 @@ import type {
   ConfigFileTask,
   Datagram,
   Effect,
+  EngineExitCode,
+  EngineInput,
   Event,
-  ExitCode,
-  Input,
   Request,
   SavedState,
   Snapshot,
@@ -48,8 +48,8 @@ import { workQueue } from "../../host/system/work_queue.ts";
 type MessageKind = (Effect & { kind: "send" })["messageKind"];
 
 /** The state machine that the loop drives: `Node`, or a member of a Heartbeat 3 cluster. */
-export interface Engine {
-  step(input: Input, now: Instant): readonly Effect[];
+export interface ClusterEngine {
+  step(input: EngineInput, now: Instant): readonly Effect[];
   deadline(): Instant;
   snapshot(now: Instant): Snapshot;
   /**
@@ -67,7 +67,7 @@ export interface Engine {
 }
 
 /** Executes the engine's effects. No method may throw. */
-export interface DriverHost {
+export interface EngineEffectHandlers {
   now(): Instant;
   wall(): number;
   send(datagram: Uint8Array, to: NodeName | null, messageKind: MessageKind): void;
@@ -75,7 +75,7 @@ export interface DriverHost {
   waiting(): readonly Datagram[];
   runAgent(operation: Operation): void;
   cancelAgent(operation: number): void;
-  runFence(operation: FenceOperation): void;
+  runFence(operation: FenceAgentOperation): void;
   askArbiter(request: ArbiterRequest): void;
   feedWatchdog(): void;
   ping(): void;
@@ -100,12 +100,12 @@ export interface DriverHost {
   /**
    * Receives the revision and text of the loaded cluster.toml, at startup and after each change.
    */
-  revision(revision: Revision, text: string): void;
+  revision(revision: ConfigRevision, text: string): void;
   /** Saves the lease, so that a daemon that restarts during this boot can inherit it. */
   lease(left: InheritedLease | null): void;
   report(event: Event): void;
   /** Called when the engine has finished. */
-  exit(code: ExitCode): void;
+  exit(code: EngineExitCode): void;
   /** Called when the engine throws. The engine is never called again. */
   crash(error: unknown): void;
 }
@@ -137,17 +137,17 @@ const STALE_AFTER: Millis = 500;
  */
 const MAX_BATCH = 250;
 
-const batchOf = (inputs: readonly Input[]): Input =>
+const batchOf = (inputs: readonly EngineInput[]): EngineInput =>
   (inputs.length === 1 ? inputs[0] : undefined) ?? { kind: "batch", inputs };
 
 export class Driver {
-  readonly #posted: Input[] = [];
+  readonly #posted: EngineInput[] = [];
   /**
    * A cached snapshot of the engine's state. It is discarded whenever the engine processes an
    * input.
    */
   #snapshot: Snapshot | null = null;
-  readonly #queue: Input[] = [];
+  readonly #queue: EngineInput[] = [];
   readonly #waiting = new Map<number, (reply: ControlReply) => void>();
   #requests = 0;
   /**
@@ -161,7 +161,10 @@ export class Driver {
   #timerDueAt: Instant | null = null;
   #turnedAt: Instant;
 
-  constructor(private readonly engine: Engine, private readonly world: DriverHost) {
+  constructor(
+    private readonly engine: ClusterEngine,
+    private readonly world: EngineEffectHandlers,
+  ) {
     this.#turnedAt = world.now();
   }
 
@@ -173,7 +176,7 @@ export class Driver {
   }
 
   /** Adds an input. It is processed before this returns, unless another one is being processed. */
-  turn(input: Input): void {
+  turn(input: EngineInput): void {
     this.#queue.push(input);
     this.#turnAll();
   }
@@ -182,7 +185,7 @@ export class Driver {
    * Queues an input, so that the engine processes it in one batch with other queued inputs. Use it
    * for inputs that many resources may produce at once.
    */
-  post(input: Input): void {
+  post(input: EngineInput): void {
     this.#posted.push(input);
     workQueue.add("result", this.#deliver);
   }
@@ -269,18 +272,18 @@ export class Driver {
     }
   }
 
-  #wakeIfLate(next: Input): void {
+  #wakeIfLate(next: EngineInput): void {
     if (next.kind !== "wake" && this.world.now() >= this.engine.deadline()) {
       this.#step(this.#wake());
     }
   }
 
-  #wake(): Input {
+  #wake(): EngineInput {
     const isLate = since(this.engine.deadline(), this.world.now()) > MAX_TIMER_DELAY;
     return isLate ? { kind: "wake", queued: this.world.waiting() } : { kind: "wake" };
   }
 
-  #step(input: Input): void {
+  #step(input: EngineInput): void {
     if (this.#isOver) return;
     this.#turnedAt = this.world.now();
     this.#snapshot = null;
@@ -363,7 +366,7 @@ export class Driver {
     const cancelled = new Set(
       instead.flatMap((effect) => effect.kind === "cancelAgent" ? [effect.operation] : []),
     );
-    const notBegun: Input[] = [];
+    const notBegun: EngineInput[] = [];
     const left = effects.filter((effect) => {
       switch (effect.kind) {
         case "send":
@@ -385,12 +388,12 @@ export class Driver {
     return [...left, ...instead];
   }
 
-  #notBegun({ id }: Operation): Input {
+  #notBegun({ id }: Operation): EngineInput {
     const outcome = { kind: "notSpawned", why: STALLED, transient: true } as const;
     return { kind: "agentFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
   }
 
-  #notFenced({ id }: FenceOperation): Input {
+  #notFenced({ id }: FenceAgentOperation): EngineInput {
     const outcome = { kind: "failed", why: STALLED } as const;
     return { kind: "fenceFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
   }

@@ -18,12 +18,12 @@ import { type ClusterKey, firstClusterKey, type Instant, nodeName } from "../../
 import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow } from "../../host/system/clock.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
-import { type FileMark, fileMarkOf } from "../../host/file/stat.ts";
-import { isReservedGeneration, lockDirectory } from "../state/own_directory.ts";
+import { type FileFingerprint, fileFingerprintOf } from "../../host/file/stat.ts";
+import { isReservedGeneration, lockStateDirectory } from "../state/own_directory.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { LeaseFile } from "../state/lease_file.ts";
-import { Links } from "../link/links.ts";
-import { type RestartHint, takeRestartHint } from "../state/restart_hint.ts";
+import { LinkManager } from "../link/links.ts";
+import { readAndDeleteRestartHint, type RestartHint } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /**
@@ -36,7 +36,7 @@ export interface EarlyHeartbeat {
   /** When the daemon sent its first heartbeat, which has the sequence number 1. */
   readonly at: Instant;
   /** The open links. They buffer incoming datagrams until the daemon listens. */
-  readonly links: Links;
+  readonly links: LinkManager;
   /** Unlocks the state directory. */
   readonly unlock: () => void;
 }
@@ -52,7 +52,7 @@ export function sendEarlyHeartbeat(
   const taken = claimRestartHint(options, paths);
   if (taken === null) return null;
   const { hint, key, unlock } = taken;
-  const links = new Links();
+  const links = new LinkManager();
   links.configure(hint.links, hint.self);
   const at = bootNow();
   const { cluster, self, generation } = hint;
@@ -92,9 +92,9 @@ export function claimRestartHint(
   options: DaemonOptions,
   paths: DaemonPaths,
 ): ClaimedRestartHint | null {
-  const unlock = lockDirectory(paths.state);
+  const unlock = lockStateDirectory(paths.state);
   if (!unlock.ok) return null;
-  const left = takeRestartHint(paths.runtime, options.version);
+  const left = readAndDeleteRestartHint(paths.runtime, options.version);
   const key = left !== null && isHintCurrent(left, options, paths) ? keyIn(left.keys.path) : null;
   if (left !== null && key !== null) return { hint: left, key, unlock: unlock.value };
   unlock.value();
@@ -114,8 +114,8 @@ function isHintCurrent(
     isSame(left.config) && isSame(left.keys);
 }
 
-const isSame = (mark: NonNullable<FileMark>): boolean =>
-  JSON.stringify(fileMarkOf(mark.path)) === JSON.stringify(mark);
+const isSame = (mark: NonNullable<FileFingerprint>): boolean =>
+  JSON.stringify(fileFingerprintOf(mark.path)) === JSON.stringify(mark);
 
 function keyIn(path: string): ClusterKey | null {
   const text = readTextSync(path);

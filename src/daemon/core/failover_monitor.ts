@@ -3,8 +3,8 @@ import { describeBug } from "../../base/mod.ts";
 import { type Event, type Millis, since } from "../../model/mod.ts";
 import {
   type FailoverPredictionInput,
+  type FailoverReadinessView,
   FailoverTracker,
-  type FailoverView,
 } from "../../engine/node/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -39,7 +39,7 @@ export class FailoverReadinessMonitor {
 
   constructor(private readonly self: string, private readonly host: FailoverMonitorCallbacks) {}
 
-  get view(): FailoverView | null {
+  get view(): FailoverReadinessView | null {
     return this.#tracker.view;
   }
 

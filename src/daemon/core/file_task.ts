@@ -1,5 +1,5 @@
 /** Executes the engine's operations on cluster.toml. */
-import { hashOfText } from "../../config/mod.ts";
+import { hashOfConfigText } from "../../config/mod.ts";
 import type { ConfigFileResult, ConfigFileTask } from "../../engine/node/mod.ts";
 import { testRunHealthChecks } from "../checks/probe/try_checks.ts";
 import { TwoPhaseFileReplacement } from "../../host/file/staged_file.ts";
@@ -23,7 +23,7 @@ export async function runConfigFileTask(
   }
   const before = await readText(path);
   if (!before.ok) return { problem: `cannot read ${path}: ${before.problem}`, found: null };
-  const found = hashOfText(before.value);
+  const found = hashOfConfigText(before.value);
   if (task.replaces?.includes(found) === false) return { problem: manualEdit(path), found };
   try {
     const problem = await loader.validate(task.text) ??

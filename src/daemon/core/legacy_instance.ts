@@ -7,14 +7,15 @@
  * names the instance that owns them.
  */
 import { writeFilesAtomically } from "../../host/file/durable_file.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { GENERATION_FILE } from "../state/own_directory.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
 
 const OWNER = "instance";
 
-const hasState = (directory: string): boolean => statOf(`${directory}/${GENERATION_FILE}`) !== null;
+const hasState = (directory: string): boolean =>
+  statOrNull(`${directory}/${GENERATION_FILE}`) !== null;
 
 /**
  * Switches the daemon's options to /var/lib/hb and /run/hb if this hb@NAME instance used those

@@ -8,7 +8,7 @@ import type { ClusterKeys, InheritedLease, Instant, NodeName } from "../../model
 import { Node, type resumeConfig, type SavedState } from "../../engine/node/mod.ts";
 import { PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
-import type { Engine } from "./driver.ts";
+import type { ClusterEngine } from "./driver.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 
 export interface EngineOptions {
@@ -29,7 +29,7 @@ export interface EngineOptions {
   readonly heartbeat: Heartbeat3Identity | null;
 }
 
-export function makeEngine(needs: EngineOptions): Engine {
+export function makeEngine(needs: EngineOptions): ClusterEngine {
   const { resumed, heartbeat, version, earlyHeartbeatAt, saved, lease, ...identity } = needs;
   const common = {
     ...identity,

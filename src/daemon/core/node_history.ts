@@ -9,7 +9,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { Event, Snapshot } from "../../engine/node/mod.ts";
-import type { EventDescription, HistoryTail, StatusDocument } from "../../views/status/mod.ts";
+import type { EventDescription, EventHistoryTail, StatusDocument } from "../../views/status/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { ActivityLog } from "../log/activity_log.ts";
 import { EventLog } from "../log/event_log.ts";
@@ -61,7 +61,7 @@ export class NodeHistory {
     return { events: this.#events.list(), activity: this.#activity.list() };
   }
 
-  tail(bytes?: number): Promise<HistoryTail> {
+  tail(bytes?: number): Promise<EventHistoryTail> {
     return this.#events.tail(bytes);
   }
 

@@ -16,7 +16,7 @@ import {
 } from "./paths.ts";
 
 /** Fixes the node's name for the lifetime of this process, unless --node has set it. */
-export function withNodeName(options: DaemonOptions, paths: DaemonPaths): DaemonOptions {
+export function withResolvedNodeName(options: DaemonOptions, paths: DaemonPaths): DaemonOptions {
   if (options.node !== undefined) return options;
   const kept = mayHaveRunningResources(paths)
     ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`)

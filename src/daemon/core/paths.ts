@@ -5,7 +5,7 @@
 import type { AgentHostSettings } from "../../engine/executor/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import type { FenceAgentHostConfig } from "../fence/call.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 
 export interface DaemonOptions {
   /** The path of cluster.toml. */
@@ -71,7 +71,7 @@ export function daemonPathsOf(options: DaemonOptions): DaemonPaths {
  * cleanly.
  */
 export const mayHaveRunningResources = ({ copies }: DaemonPaths): boolean =>
-  statOf(copies) !== null;
+  statOrNull(copies) !== null;
 
 const directoryOf = (path: string): string => absolutePath(path).replace(/\/[^/]*$/, "");
 
@@ -87,7 +87,7 @@ const systemdDirectory = (variable: string): string | undefined =>
  * Builds the settings that resource agents need on this host: their directories and the daemon's
  * socket. `paths` is null if agents run without a daemon.
  */
-export const buildAgentHost = (
+export const buildAgentHostSettings = (
   cluster: string,
   node: NodeName,
   paths: DaemonPaths | null,

@@ -9,7 +9,7 @@ import { Buffer } from "node:buffer";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
-import type { HistoryTail, PeerHistory } from "../../views/status/mod.ts";
+import type { EventHistoryTail, PeerEventHistory } from "../../views/status/mod.ts";
 import {
   EVENT_CHUNK_LENGTH,
   type EventChunk,
@@ -34,9 +34,9 @@ const ATTEMPTS = 8;
  */
 const TRANSFER_TIMEOUT: Millis = 7000;
 
-export interface PeerHistoryHost {
+export interface PeerHistoryDependencies {
   readonly send: (to: NodeName, message: EventTransfer) => void;
-  readonly tail: (bytes?: number) => Promise<HistoryTail>;
+  readonly tail: (bytes?: number) => Promise<EventHistoryTail>;
   readonly wall: () => WallTime;
 }
 
@@ -61,14 +61,14 @@ export class PeerHistoryTransfers {
   /** For each peer, the promise of the last queued history fetch. A new fetch waits for it. */
   readonly #queues = new Map<NodeName, Promise<unknown>>();
 
-  constructor(private readonly host: PeerHistoryHost) {}
+  constructor(private readonly host: PeerHistoryDependencies) {}
 
   receive(from: NodeName, message: EventTransfer): void {
     if (message.kind === "events") this.#awaited.get(from)?.(message);
     else void this.#serve(from, message);
   }
 
-  fetch(node: NodeName, bytes: number): Promise<Result<PeerHistory, string>> {
+  fetch(node: NodeName, bytes: number): Promise<Result<PeerEventHistory, string>> {
     const deadline = performance.now() + TRANSFER_TIMEOUT;
     const result = Promise.resolve(this.#queues.get(node))
       .then(() => this.#transfer(node, bytes, deadline));
@@ -101,7 +101,7 @@ export class PeerHistoryTransfers {
     node: NodeName,
     bytes: number,
     deadline: Millis,
-  ): Promise<Result<PeerHistory, string>> {
+  ): Promise<Result<PeerEventHistory, string>> {
     const [id = 0] = crypto.getRandomValues(new Uint32Array(1));
     const replies: Reply[] = [];
     let data = "";
@@ -146,7 +146,7 @@ export class PeerHistoryTransfers {
   }
 }
 
-const pack = ({ lines, truncated }: HistoryTail): Packed => ({
+const pack = ({ lines, truncated }: EventHistoryTail): Packed => ({
   data: deflateRawSync(Buffer.from(lines.join("\n"))).toString("base64"),
   truncated,
 });

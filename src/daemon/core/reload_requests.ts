@@ -10,7 +10,7 @@
  */
 const FAILED = ".failed";
 
-export class ReloadRequests {
+export class SystemdReloadResponder {
   readonly #root: string;
   readonly #directory: string;
 

@@ -1,15 +1,15 @@
 /** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
 import { changedHealthChecks } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import { joinAbbreviated, type RejectedFileKind } from "../../views/status/mod.ts";
+import { formatAbbreviatedList, type RejectedReloadFileKind } from "../../views/status/mod.ts";
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { notifySystemd } from "../log/systemd.ts";
 import { type ClusterFiles, readClusterFiles } from "./cluster_files.ts";
 import type { DaemonOptions } from "./paths.ts";
-import { ReloadRequests } from "./reload_requests.ts";
+import { SystemdReloadResponder } from "./reload_requests.ts";
 
-export interface ReloadTarget {
+export interface ReloadableDaemon {
   logger(): Logger;
   /**
    * Replaces this process with the installed hb executable if that file was updated. Returns null
@@ -20,21 +20,21 @@ export interface ReloadTarget {
   load(files: ClusterFiles): Promise<string | null>;
 }
 
-export class Reloader {
-  readonly #requests: ReloadRequests;
-  readonly #rejected = new Set<RejectedFileKind>();
+export class ConfigReloader {
+  readonly #requests: SystemdReloadResponder;
+  readonly #rejected = new Set<RejectedReloadFileKind>();
   #queue: Promise<unknown> = Promise.resolve();
   #loaded: ClusterConfig | null = null;
 
   constructor(
     private readonly options: DaemonOptions,
     runtime: string,
-    private readonly target: ReloadTarget,
+    private readonly target: ReloadableDaemon,
   ) {
-    this.#requests = new ReloadRequests(runtime, (text) => target.logger().warning(text));
+    this.#requests = new SystemdReloadResponder(runtime, (text) => target.logger().warning(text));
   }
 
-  get rejected(): readonly RejectedFileKind[] {
+  get rejected(): readonly RejectedReloadFileKind[] {
     return [...this.#rejected];
   }
 
@@ -79,7 +79,7 @@ export class Reloader {
     if (changed.length === 0) return;
     this.target.logger().warning(
       `Health check not tried: the reload changed the check of ${
-        joinAbbreviated(changed.map(({ resource }) => resource))
+        formatAbbreviatedList(changed.map(({ resource }) => resource))
       }, ` +
         "and a wrong check can restart or move a healthy service. See the result in hb status. To " +
         "try a file before you copy it, run: hb apply FILE --dry-run",

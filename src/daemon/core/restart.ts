@@ -17,8 +17,8 @@ import {
 } from "../../model/mod.ts";
 import { ownExecutablePath } from "../../host/system/own_process.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { fileMarkOf } from "../../host/file/stat.ts";
-import { runTool } from "../../host/process/run_tool.ts";
+import { fileFingerprintOf } from "../../host/file/stat.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
 import { readClusterFiles, readClusterFilesAtStartup } from "./cluster_files.ts";
 import { absolutePath, type DaemonOptions } from "./paths.ts";
 
@@ -39,7 +39,7 @@ const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
 const PROGRAM = ownExecutablePath();
 /** The executable's metadata at startup, for detecting an update. */
-const INITIAL_PROGRAM_MARK = JSON.stringify(fileMarkOf(PROGRAM));
+const INITIAL_PROGRAM_MARK = JSON.stringify(fileFingerprintOf(PROGRAM));
 
 /** The timeout for querying systemd's jobs. An unresponsive systemd must not block the shutdown. */
 const ANSWER_WITHIN: Millis = 5000;
@@ -92,20 +92,23 @@ export async function checkInPlaceUpgrade(
  * blocked on a disk, and the node would send no heartbeats meanwhile.
  * @returns null, or the reason why this process must keep running.
  */
-export async function awaitWrites(writes: readonly Promise<void>[]): Promise<string | null> {
+export async function awaitPendingDiskWrites(
+  writes: readonly Promise<void>[],
+): Promise<string | null> {
   if (await awaitWithTimeout(WRITES_WITHIN, Promise.all(writes)) !== null) return null;
   return `a write to the state directory or log file did not finish in ${
     formatMillis(WRITES_WITHIN)
   }`;
 }
 
-const isReplaced = (): boolean => JSON.stringify(fileMarkOf(PROGRAM)) !== INITIAL_PROGRAM_MARK;
+const isReplaced = (): boolean =>
+  JSON.stringify(fileFingerprintOf(PROGRAM)) !== INITIAL_PROGRAM_MARK;
 
 async function isRestarting(): Promise<boolean> {
   if (Deno.env.get("NOTIFY_SOCKET") === undefined) return false;
   const [unit] = /[^/\n]+\.service$/m.exec(Deno.readTextFileSync("/proc/self/cgroup")) ?? [];
   if (unit === undefined) return false;
-  const { output } = await runTool(
+  const { output } = await runHostUtility(
     ["systemctl", "list-jobs", "--no-legend", unit],
     ANSWER_WITHIN,
   );
@@ -139,7 +142,7 @@ async function whyNotResumed(
   if (!isReplaced()) return null;
   // Let the new executable check cluster.toml, because its version may not support every key. All
   // released versions accept these arguments.
-  const { status, output } = await runTool(
+  const { status, output } = await runHostUtility(
     [PROGRAM, "check", "--node", files.value.self, absolutePath(options.config)],
     CHECK_WITHIN,
     CHECK_OUTPUT_BYTES,

@@ -6,7 +6,7 @@
 import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
 import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
-import { withNodeName } from "./node_name.ts";
+import { withResolvedNodeName } from "./node_name.ts";
 import { enableRealtimePriority, protectFromSwapAndOomKiller } from "../../host/system/realtime.ts";
 import { DaemonSignals } from "../../host/system/signals.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
@@ -28,7 +28,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
     printLater,
   );
   const paths = daemonPathsOf(located);
-  const options = withNodeName(located, paths);
+  const options = withResolvedNodeName(located, paths);
   if (options.cleanup !== undefined && !mayHaveRunningResources(paths)) return 0;
   if (options.cleanup === "local") {
     const { stopAbandonedResources } = await import("./stop_abandoned.ts");

@@ -8,23 +8,23 @@ import {
   type Event,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Input, Snapshot } from "../../engine/node/mod.ts";
-import { alertOf, type SupervisedProgramStatus } from "../../views/status/mod.ts";
+import type { EngineInput, Snapshot } from "../../engine/node/mod.ts";
+import { alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { SystemdDropIns } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { swapWarning } from "./swap.ts";
+import { missingSwapProtectionWarning } from "./swap.ts";
 import { ArbiterClient } from "../arbiter/etcd.ts";
 import { ArbiterWriteChecker } from "../arbiter/write_check.ts";
 import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { PingNodeMonitor } from "../ping/pings.ts";
-import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
+import { VirtualIpPinger } from "../ping/virtual_ip_pings.ts";
 import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { closedLinkPorts } from "../../host/facts/closed_link_ports.ts";
 import { readText } from "../../host/file/text_file.ts";
-import { runTool } from "../../host/process/run_tool.ts";
-import { hostFacts } from "../../host/facts/host.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
+import { collectHostFacts } from "../../host/facts/host.ts";
 import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
 import { resourceVirtualIps } from "../checks/readiness/verify.ts";
@@ -38,7 +38,7 @@ export class DaemonServices {
   readonly arbiterWrites: ArbiterWriteChecker;
   readonly watchdog: Watchdog;
   readonly pings: PingNodeMonitor;
-  readonly virtualIpPings: VirtualIpPings;
+  readonly virtualIpPings: VirtualIpPinger;
   readonly readiness: ReadinessVerifier;
   readonly #sbd: SbdMonitor;
   readonly #alerts: AlertDispatcher;
@@ -57,8 +57,8 @@ export class DaemonServices {
   constructor(
     private readonly self: NodeName,
     private config: ClusterConfig,
-    turn: (input: Input) => void,
-    post: (input: Input) => void,
+    turn: (input: EngineInput) => void,
+    post: (input: EngineInput) => void,
     private readonly log: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
   ) {
@@ -78,14 +78,14 @@ export class DaemonServices {
       onAnswer: (ping) => turn({ kind: "pingAnswered", ping }),
       onProblem: complain,
     });
-    this.virtualIpPings = new VirtualIpPings(
+    this.virtualIpPings = new VirtualIpPinger(
       self,
       (address) => turn({ kind: "virtualIpAnswered", address }),
       complain,
     );
     this.readiness = new ReadinessVerifier(
       self,
-      () => hostFacts(this.config.keysFile),
+      () => collectHostFacts(this.config.keysFile),
       new PrivateRunDirectory(complain),
       turn,
     );
@@ -122,7 +122,7 @@ export class DaemonServices {
     this.#programs.start(this.config.runs);
     this.readiness.start();
     this.#strays.start(this.config);
-    const swap = swapWarning();
+    const swap = missingSwapProtectionWarning();
     if (swap !== null) this.log("warning", swap);
     void this.#warnOfFirewall();
   }
@@ -133,9 +133,9 @@ export class DaemonServices {
    */
   async #warnOfFirewall(): Promise<void> {
     const closed = await closedLinkPorts(this.config, this.self, {
-      runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+      runTool: (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
       readFile: readText,
-      hostFacts,
+      hostFacts: collectHostFacts,
     });
     for (const { message } of closed) this.log("warning", message);
   }
@@ -167,7 +167,7 @@ export class DaemonServices {
   /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
   sendAlerts(event: Event, snapshot: () => Snapshot): void {
     const { alerts } = this.config;
-    const alert = alerts.length === 0 ? null : alertOf(event, snapshot());
+    const alert = alerts.length === 0 ? null : alertForEvent(event, snapshot());
     if (alert !== null) this.#alerts.send(alert, alerts);
   }
 

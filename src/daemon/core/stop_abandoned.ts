@@ -9,14 +9,14 @@ import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { hostname } from "../../host/facts/host.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
 import { type Logger, openLogger, printError } from "../log/log.ts";
-import { lockDirectory } from "../state/own_directory.ts";
-import { readPreviousRun, StateStore } from "../state/state.ts";
+import { lockStateDirectory } from "../state/own_directory.ts";
+import { readPreviousDaemonState, StateStore } from "../state/state.ts";
 import {
-  buildAgentHost,
+  buildAgentHostSettings,
   type DaemonOptions,
   type DaemonPaths,
   mayHaveRunningResources,
@@ -38,7 +38,7 @@ export async function stopAbandonedResources(
   paths: DaemonPaths,
 ): Promise<boolean> {
   if (!mayHaveRunningResources(paths)) return true;
-  const lock = statOf(paths.state)?.isDirectory ? lockDirectory(paths.state) : null;
+  const lock = statOrNull(paths.state)?.isDirectory ? lockStateDirectory(paths.state) : null;
   if (lock?.ok === false) return cannotStop(`the state directory ${paths.state} is locked`);
   try {
     if (await mayBeListening(paths.socket)) return cannotStop(`${paths.socket} is in use`);
@@ -54,7 +54,7 @@ function cannotStop(reason: string): false {
 }
 
 async function mayBeListening(path: string): Promise<boolean> {
-  if (!statOf(path)?.isSocket) return false;
+  if (!statOrNull(path)?.isSocket) return false;
   try {
     (await Deno.connect({ transport: "unix", path })).close();
     return true;
@@ -64,7 +64,7 @@ async function mayBeListening(path: string): Promise<boolean> {
 }
 
 async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): Promise<boolean> {
-  const { saved, configText } = await readPreviousRun(paths.state, paths.copies);
+  const { saved, configText } = await readPreviousDaemonState(paths.state, paths.copies);
   const config = parseConfig(configText ?? "", options.config).config ??
     await readConfig(options.config);
   if (config === null) {
@@ -107,7 +107,7 @@ async function runStops(
   paths: DaemonPaths,
   logger: Logger,
 ): Promise<void> {
-  const host = buildAgentHost(config.name, self, paths);
+  const host = buildAgentHostSettings(config.name, self, paths);
   const done = Promise.withResolvers<void>();
   const runner = new AgentRunner(
     host,

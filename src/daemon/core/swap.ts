@@ -4,7 +4,7 @@ import { readTextSync } from "../../host/file/text_file.ts";
 /**
  * Returns a warning if the host has swap and uses the memory controller of cgroup v1, or else null.
  */
-export function swapWarning(
+export function missingSwapProtectionWarning(
   cgroups: string = contentOf("/proc/self/cgroup"),
   swaps: string = contentOf("/proc/swaps"),
 ): string | null {

@@ -6,8 +6,8 @@
  * Sources: FenceAgentAPI.md of ClusterLabs' fence-agents, and the meta-data of fence_* (4.12).
  */
 import { createHash } from "node:crypto";
-import type { FenceOperation } from "../../engine/fencing/mod.ts";
-import { type AgentMetadata, parseMetadata } from "../../engine/executor/mod.ts";
+import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
+import { type AgentMetadata, parseAgentMetadataXml } from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
@@ -82,7 +82,7 @@ export async function queryFenceMetadata(
   switch (outcome.kind) {
     case "exited":
       return outcome.status === 0
-        ? parseMetadata(outcome.output)
+        ? parseAgentMetadataXml(outcome.output)
         : refuse(`${name} did not return its metadata: exit status ${outcome.status}`);
     case "timedOut":
       return refuse(`${name} did not return its metadata in time`);
@@ -108,7 +108,7 @@ function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
 /** Builds the call of a fence agent, or returns why the agent cannot perform the action. */
 export function buildFenceAgentCall(
   name: string,
-  operation: FenceOperation,
+  operation: FenceAgentOperation,
   traits: FenceTraits,
   host: FenceAgentHostConfig,
 ): Result<FenceCall, string> {
@@ -165,7 +165,7 @@ const linesOf = (options: readonly (readonly [string, string])[]): string =>
  */
 function actionOf(
   name: string,
-  action: FenceOperation["action"],
+  action: FenceAgentOperation["action"],
   { actions }: FenceTraits,
 ): Result<string, string> {
   if (actions === null) return ok(action);

@@ -1,8 +1,8 @@
 /** Types and helpers that are shared by all kinds of fence devices. */
 import type { AgentInvocation, AgentOutcome } from "../../engine/executor/mod.ts";
-import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import { stripControlCodes } from "../../base/mod.ts";
-import { type NodeName, truncate } from "../../model/mod.ts";
+import { type NodeName, truncateWithEllipsis } from "../../model/mod.ts";
 
 /** Where fence agents are installed, and the names that hb passes to them. */
 export interface FenceAgentHostConfig {
@@ -28,7 +28,7 @@ export interface FenceCall extends AgentInvocation {
  * Returns the name by which the fence device knows the target node, such as a plug number. Empty if
  * there is no target.
  */
-export const fencePlugOf = ({ device, target }: FenceOperation): string =>
+export const fencePlugOf = ({ device, target }: FenceAgentOperation): string =>
   target === null ? "" : device.targets[target] ?? target;
 
 /** The environment of all agents. Nothing is inherited from the daemon. */
@@ -58,7 +58,10 @@ export function fenceProgramPaths(
  * action. 2 for `status` means "power is off". Anything else is a failure. Source: FenceAgentAPI.md
  * of fence-agents, "Agent return codes".
  */
-export function fenceOutcomeOf({ action }: FenceOperation, outcome: AgentOutcome): FenceOutcome {
+export function interpretFenceAgentOutcome(
+  { action }: FenceAgentOperation,
+  outcome: AgentOutcome,
+): FenceOutcome {
   switch (outcome.kind) {
     case "exited": {
       if (outcome.status === 0) return { kind: "done" };
@@ -84,7 +87,7 @@ const MAX_REASON_LENGTH = 200;
 export function extractFenceFailureReason(output: string): string {
   const lines = output.split("\n").map(plain).filter((line) => line !== "");
   const line = lines.findLast((line) => !UNINFORMATIVE_LINE.test(line)) ?? lines.at(-1) ?? "";
-  return truncate(line, MAX_REASON_LENGTH);
+  return truncateWithEllipsis(line, MAX_REASON_LENGTH);
 }
 
 /**

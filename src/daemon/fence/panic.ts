@@ -66,7 +66,7 @@ const COMMAND_WITHIN: Millis = 300_000;
  * The implementation of `HostPowerControl` that really resets or powers off this host. Only the
  * daemon may use it; tests use fakes.
  */
-export const realHostPower = (host: FenceAgentHostConfig): HostPowerControl => ({
+export const createHostPowerControl = (host: FenceAgentHostConfig): HostPowerControl => ({
   sysrq: (key) => {
     try {
       Deno.writeTextFileSync(TRIGGER, key, { create: false });

@@ -6,7 +6,7 @@
  * loads; -E makes it read the environment too. Sources: README.external and external.c of
  * cluster-glue 1.0.12, and Pacemaker's fence_legacy.
  */
-import type { FenceOperation } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   fenceAgentEnv,
@@ -19,9 +19,9 @@ import {
 const EXTERNAL = "external/";
 
 /** Builds the call of a STONITH plugin, or returns why the plugin cannot perform the action. */
-export function fencePluginCall(
+export function buildStonithPluginCall(
   name: string,
-  operation: FenceOperation,
+  operation: FenceAgentOperation,
   host: FenceAgentHostConfig,
 ): Result<FenceCall, string> {
   const { action, device } = operation;

@@ -5,14 +5,14 @@
  * fencing action cancels a running monitor. A hung monitor must not delay a failover, and many
  * devices allow only one login.
  */
-import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type FenceDeviceConfig,
   type FenceDeviceName,
+  findSecretsInParams,
   isSbdDevice,
   type Millis,
-  secretsAmong,
   since,
 } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
@@ -23,18 +23,18 @@ import {
   fenceAgentEnv,
   type FenceAgentHostConfig,
   type FenceCall,
-  fenceOutcomeOf,
   fencePlugOf,
   fenceProgramPaths,
+  interpretFenceAgentOutcome,
 } from "./call.ts";
-import { fencePluginCall } from "./plugin_call.ts";
+import { buildStonithPluginCall } from "./plugin_call.ts";
 
 interface Monitor {
   readonly controller: AbortController;
   readonly ended: Promise<FenceOutcome>;
 }
 
-export class FenceRunner {
+export class FenceOperationRunner {
   readonly #agents: FenceMetadataCache;
   readonly #monitors = new Map<FenceDeviceName, Monitor>();
 
@@ -46,7 +46,7 @@ export class FenceRunner {
     this.#agents = new FenceMetadataCache(host);
   }
 
-  run(operation: FenceOperation): void {
+  run(operation: FenceAgentOperation): void {
     const start = bootNow();
     const ended = operation.action === "monitor"
       ? this.#monitor(operation)
@@ -54,7 +54,7 @@ export class FenceRunner {
     ended.then((outcome) => this.finished(operation.id, outcome, since(start, bootNow())));
   }
 
-  async #monitor(operation: FenceOperation): Promise<FenceOutcome> {
+  async #monitor(operation: FenceAgentOperation): Promise<FenceOutcome> {
     const { name } = operation.device;
     const controller = new AbortController();
     const ended = runFenceOperation(operation, this.host, this.#agents, controller.signal);
@@ -66,7 +66,7 @@ export class FenceRunner {
       : outcome;
   }
 
-  async #fence(operation: FenceOperation): Promise<FenceOutcome> {
+  async #fence(operation: FenceAgentOperation): Promise<FenceOutcome> {
     const monitor = this.#monitors.get(operation.device.name);
     monitor?.controller.abort();
     await monitor?.ended;
@@ -79,7 +79,7 @@ const METADATA_SHARE = 0.25;
 
 /** Runs one operation to its end. Never rejects. */
 export async function runFenceOperation(
-  operation: FenceOperation,
+  operation: FenceAgentOperation,
   host: FenceAgentHostConfig,
   agents = new FenceMetadataCache(host),
   signal?: AbortSignal,
@@ -103,17 +103,17 @@ export async function runFenceOperation(
       setTimeout(resolve, Math.max(0, operation.timeout - since(start, bootNow())))
     );
   }
-  return fenceOutcomeOf(operation, outcome);
+  return interpretFenceAgentOutcome(operation, outcome);
 }
 
 const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
-  secretsAmong(
+  findSecretsInParams(
     agent.kind === "command" ? { ...params, command: agent.command.join(" ") } : params,
   );
 
 /** Builds the call for the device's kind of agent, or returns why there is nothing to call. */
 async function callOf(
-  operation: FenceOperation,
+  operation: FenceAgentOperation,
   host: FenceAgentHostConfig,
   agents: FenceMetadataCache,
   signal?: AbortSignal,
@@ -126,7 +126,7 @@ async function callOf(
       return buildFenceAgentCall(agent.name, operation, traits, host);
     }
     case "stonith":
-      return fencePluginCall(agent.name, operation, host);
+      return buildStonithPluginCall(agent.name, operation, host);
     case "command":
       return commandCall(agent.command, operation, host);
     case "manual":
@@ -142,7 +142,7 @@ async function callOf(
  */
 function commandCall(
   [program, ...args]: readonly string[],
-  operation: FenceOperation,
+  operation: FenceAgentOperation,
   host: FenceAgentHostConfig,
 ): Result<FenceCall, string> {
   if (program === undefined) return refuse("the fence command is empty");

@@ -11,10 +11,10 @@ import {
   MAX_REASON_LENGTH,
   type Millis,
   type NodeName,
+  type SbdDaemonReport,
   sbdDevicesFor,
   sbdDisks,
-  type SbdReport,
-  truncate,
+  truncateWithEllipsis,
 } from "../../model/mod.ts";
 import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
@@ -33,7 +33,7 @@ export class SbdMonitor {
 
   constructor(
     private readonly self: NodeName,
-    private readonly onState: (reports: readonly SbdReport[]) => void,
+    private readonly onState: (reports: readonly SbdDaemonReport[]) => void,
     private readonly root = "",
   ) {}
 
@@ -60,8 +60,8 @@ export class SbdMonitor {
     clearTimeout(this.#timer);
   }
 
-  async #report(device: FenceDeviceConfig): Promise<SbdReport> {
-    const bounded = (text: string): string => truncate(text, MAX_REASON_LENGTH);
+  async #report(device: FenceDeviceConfig): Promise<SbdDaemonReport> {
+    const bounded = (text: string): string => truncateWithEllipsis(text, MAX_REASON_LENGTH);
     const problem = await this.#problem(device);
     return {
       device: device.name,

@@ -14,7 +14,7 @@ import {
 import { bootNow } from "../../host/system/clock.ts";
 import { openWatchdogDevice, type WatchdogDevice } from "./watchdog_device.ts";
 
-export interface WatchdogEvents {
+export interface WatchdogListener {
   /** Called whenever the watchdog's state changes. */
   onState(state: WatchdogDeviceStatus): void;
   /** Reports a limitation of the device when it is armed or disarmed. */
@@ -43,7 +43,7 @@ export class Watchdog {
   #lastReported = "";
 
   constructor(
-    private readonly events: WatchdogEvents,
+    private readonly events: WatchdogListener,
     private readonly open = openWatchdogDevice,
     private readonly now = bootNow,
   ) {}

@@ -35,7 +35,7 @@ export interface WatchdogDevice {
 }
 
 /** Opens a watchdog device, which starts its timer. On failure, returns the reason. */
-export type OpenWatchdog = (path: string) => Result<WatchdogDevice, string>;
+export type WatchdogDeviceOpener = (path: string) => Result<WatchdogDevice, string>;
 
 const O_NONBLOCK = 0o4000;
 
@@ -48,7 +48,7 @@ const WDIOF_MAGICCLOSE = 0x0100;
 const FOOD: Bytes = new Uint8Array(1);
 const MAGIC: Bytes = Uint8Array.of("V".charCodeAt(0));
 
-export const openWatchdogDevice: OpenWatchdog = (path) => {
+export const openWatchdogDevice: WatchdogDeviceOpener = (path) => {
   // Without O_NONBLOCK, opening a FIFO that was configured by mistake would wait for a reader.
   const fd = libc().open(cString(path), O_WRONLY | O_CLOEXEC | O_NONBLOCK, 0);
   if (fd < 0) return refuse(whyNotOpened(path, lastSystemError()));

@@ -4,13 +4,13 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
-import { describeUser, groupId } from "../../host/facts/host.ts";
+import { describeUser, lookUpGroupId } from "../../host/facts/host.ts";
 import {
   type HttpCaller,
   type HttpClientIdentity,
   type HttpHandler,
   HttpServer,
-  UNKNOWN_CALLER,
+  UNKNOWN_HTTP_CALLER,
 } from "./server.ts";
 import { PeerCredentials } from "./peer_credentials.ts";
 
@@ -91,7 +91,7 @@ function listen(path: string): Deno.UnixListener {
   } finally {
     Deno.umask(before);
   }
-  const group = groupId(GROUP);
+  const group = lookUpGroupId(GROUP);
   if (group !== null) setGroup(path, group);
   Deno.chmodSync(path, MODE);
   return listener;
@@ -130,7 +130,7 @@ function serve(path: string, listener: Deno.UnixListener, handler: HttpHandler):
 
 const admissionOf = (uid: number | null): HttpClientIdentity =>
   uid === null
-    ? { peer: "unknown", asker: UNKNOWN_CALLER }
+    ? { peer: "unknown", asker: UNKNOWN_HTTP_CALLER }
     : { peer: String(uid), asker: new User(uid) };
 
 /** A local caller. Its user name is looked up only on demand. */

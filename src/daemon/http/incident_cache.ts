@@ -4,7 +4,11 @@
  */
 import { describeBug } from "../../base/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
-import { type Incident, latestIncident, type Timeline } from "../../views/status/mod.ts";
+import {
+  type ClusterEventTimeline,
+  latestIncident,
+  type LatestIncidentSummary,
+} from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
@@ -18,23 +22,23 @@ const MAX_AGE: Millis = 30_000;
 const MAX_WAIT: Millis = 500;
 
 export class IncidentCache {
-  #incident: Incident | null = null;
+  #incident: LatestIncidentSummary | null = null;
   #refreshedAt = -Infinity as Instant;
   #refreshing: Promise<void> | null = null;
 
   constructor(
-    private readonly timeline: () => Promise<Timeline>,
+    private readonly timeline: () => Promise<ClusterEventTimeline>,
     private readonly now: () => Instant = bootNow,
   ) {}
 
   /** Returns the cached result, and begins a refresh if one is due. */
-  peek(): Incident | null {
+  peek(): LatestIncidentSummary | null {
     const age = this.now() - this.#refreshedAt;
     if (age >= REFRESH_AFTER) this.#refreshing ??= this.#refresh();
     return age < MAX_AGE ? this.#incident : null;
   }
 
-  async get(): Promise<Incident | null> {
+  async get(): Promise<LatestIncidentSummary | null> {
     this.peek();
     if (this.#refreshing !== null) await awaitWithTimeout(MAX_WAIT, this.#refreshing);
     return this.peek();
@@ -51,7 +55,7 @@ export class IncidentCache {
  * Returns a placeholder incident that shows the error, because a damaged event history must not
  * crash the daemon.
  */
-const unreadable = (error: unknown): Incident => ({
+const unreadable = (error: unknown): LatestIncidentSummary => ({
   from: wallNow(),
   cause: `Cannot summarize the event history: ${describeBug(error)}`,
   actions: [],

@@ -5,7 +5,7 @@
  *     listener ─ accept ─► connection limits ─► request ─► handler ─► response, each with a timeout
  *         └ out of descriptors: pause              └──────── keep-alive ◄─────┘
  */
-import { printable } from "../../base/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { serializeRejection, serializeResponse } from "./response.ts";
 import { isEventStream, sendEventStream } from "./event_stream.ts";
@@ -23,7 +23,7 @@ export interface HttpCaller {
   readonly uid: number | null;
 }
 
-export const UNKNOWN_CALLER: HttpCaller = { by: null, uid: null };
+export const UNKNOWN_HTTP_CALLER: HttpCaller = { by: null, uid: null };
 
 /** Answers a request. */
 export type HttpHandler = (request: Request, asker: HttpCaller) => Response | Promise<Response>;
@@ -168,7 +168,9 @@ const answerOf = async (
   try {
     return await handler(request, asker);
   } catch (error) {
-    return new Response(`Internal server error: ${printable(String(error))}\n`, { status: 500 });
+    return new Response(`Internal server error: ${escapeUnprintable(String(error))}\n`, {
+      status: 500,
+    });
   }
 };
 

@@ -6,21 +6,23 @@ import { Buffer } from "node:buffer";
 import { createHash, timingSafeEqual } from "node:crypto";
 import { explainExposedSecretFile } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { StatusConfig } from "../../model/mod.ts";
+import type { HttpStatusEndpointConfig } from "../../model/mod.ts";
 import { isHealthEndpoint } from "../../views/status/mod.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import type { HttpCaller, HttpHandler } from "./server.ts";
 import { type TlsKeyPair, tlsKeyPairProblem } from "./tls_listener.ts";
 
-export interface StatusAccess {
+export interface StatusPortCredentials {
   readonly tls: TlsKeyPair | null;
   /** Null if every client that can connect may read the status. */
   readonly token: string | null;
 }
 
 /** Reads the status port's certificate and token files. On failure, returns the reason. */
-export function readStatusAccess({ tls, tokenFile }: StatusConfig): Result<StatusAccess, string> {
+export function readStatusPortCredentials(
+  { tls, tokenFile }: HttpStatusEndpointConfig,
+): Result<StatusPortCredentials, string> {
   const pair = tls === undefined ? ok(null) : readPair(tls);
   if (!pair.ok) return pair;
   const token = tokenFile === undefined ? ok(null) : readToken(tokenFile);
@@ -28,7 +30,7 @@ export function readStatusAccess({ tls, tokenFile }: StatusConfig): Result<Statu
 }
 
 function readPair(
-  { certificate, key }: NonNullable<StatusConfig["tls"]>,
+  { certificate, key }: NonNullable<HttpStatusEndpointConfig["tls"]>,
 ): Result<TlsKeyPair, string> {
   const [cert, secret] = [readTextSync(certificate), readTextSync(key)];
   if (!cert.ok) return refuse(`${certificate}: ${cert.problem}`);
@@ -46,7 +48,7 @@ function readPair(
 const MIN_TOKEN_LENGTH = 16;
 
 function readToken(path: string): Result<string, string> {
-  const found = statOf(path);
+  const found = statOrNull(path);
   const open = found &&
     explainExposedSecretFile(path, found.mode, found.uid === Deno.uid() ? 0 : found.uid);
   if (open) return refuse(`${path}: ${open}`);

@@ -1,10 +1,14 @@
 /** The status port: a read-only HTTP or HTTPS server. Failing to open it is never fatal. */
 import { type IpNetwork, isInNetwork, parseNetwork } from "../../config/mod.ts";
-import { printable } from "../../base/mod.ts";
-import type { Millis, StatusConfig } from "../../model/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
+import type { HttpStatusEndpointConfig, Millis } from "../../model/mod.ts";
 import { isAllowedHostHeader } from "../../views/status/mod.ts";
-import { type HttpHandler, HttpServer, UNKNOWN_CALLER } from "./server.ts";
-import { handleIfAuthorized, readStatusAccess, type StatusAccess } from "./status_access.ts";
+import { type HttpHandler, HttpServer, UNKNOWN_HTTP_CALLER } from "./server.ts";
+import {
+  handleIfAuthorized,
+  readStatusPortCredentials,
+  type StatusPortCredentials,
+} from "./status_access.ts";
 import { Throttle } from "./throttle.ts";
 import { TlsConnection, TlsListener } from "./tls_listener.ts";
 
@@ -20,8 +24,8 @@ type Port = TlsListener | Deno.TcpListener;
 
 export class StatusEndpoint {
   /** The configuration with which the port is open, or is being opened. */
-  #config: StatusConfig = {};
-  #access: StatusAccess | null = null;
+  #config: HttpStatusEndpointConfig = {};
+  #access: StatusPortCredentials | null = null;
   #names: readonly string[] = [];
   /** The networks that may connect, or null for all. */
   #allowed: readonly IpNetwork[] | null = null;
@@ -42,14 +46,14 @@ export class StatusEndpoint {
    * are read again; if the new ones are unusable, the old ones stay in use.
    * @param nodes host names that the server accepts in addition to the configured ones.
    */
-  async configure(config: StatusConfig, nodes: readonly string[] = []): Promise<void> {
+  async configure(config: HttpStatusEndpointConfig, nodes: readonly string[] = []): Promise<void> {
     const { hosts = [], allow } = config;
     this.#names = [...nodes, ...hosts];
     this.#allowed = allow?.flatMap((text) => parseNetwork(text) ?? []) ?? null;
     const { listen, tls, tokenFile } = this.#config;
     const isSame = isEqual([listen, tls, tokenFile], [config.listen, config.tls, config.tokenFile]);
     if (isSame && this.#server !== null) {
-      const access = readStatusAccess(config);
+      const access = readStatusPortCredentials(config);
       if (!access.ok) {
         return this.#explain(access.problem, "the previously loaded settings remain in use");
       }
@@ -86,7 +90,7 @@ export class StatusEndpoint {
     const { listen } = this.#config;
     if (listen === undefined) return;
     try {
-      const access = readStatusAccess(this.#config);
+      const access = readStatusPortCredentials(this.#config);
       if (!access.ok) throw new Error(access.problem);
       this.#access = access.value;
       const { tls } = access.value;
@@ -101,7 +105,7 @@ export class StatusEndpoint {
         throttle: new Throttle(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
           peer: connectionLimitKeyOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
-          asker: UNKNOWN_CALLER,
+          asker: UNKNOWN_HTTP_CALLER,
         }),
       });
       this.#lastError = "";
@@ -129,7 +133,9 @@ export class StatusEndpoint {
     // Browsers always send a host. Load balancers with HTTP/1.0 do not.
     if (host === null || isAllowedHostHeader(host, this.#names)) return null;
     const text =
-      `Unknown host name ${printable(host)}: connect by IP address, or add the name to hosts ` +
+      `Unknown host name ${
+        escapeUnprintable(host)
+      }: connect by IP address, or add the name to hosts ` +
       "in [status]\n";
     return new Response(text, { status: 421, headers: { "x-content-type-options": "nosniff" } });
   }

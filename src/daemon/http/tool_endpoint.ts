@@ -15,10 +15,10 @@ import {
   runTool,
   TOOL_REFUSAL_CONTROL_PATH,
 } from "../../interop/tools/mod.ts";
-import { ok, printable } from "../../base/mod.ts";
+import { escapeUnprintable, ok } from "../../base/mod.ts";
 import { resourceId } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { type HttpCaller, type HttpHandler, UNKNOWN_CALLER } from "./server.ts";
+import { type HttpCaller, type HttpHandler, UNKNOWN_HTTP_CALLER } from "./server.ts";
 
 const PATH = "/tool";
 
@@ -42,7 +42,7 @@ export const withToolEndpoint = (
  * Treats a request from a resource agent as anonymous, so that its changes are not logged as an
  * administrator's commands. Only root may claim to be an agent.
  */
-const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_CALLER : asker;
+const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_HTTP_CALLER : asker;
 
 async function acceptRefusal(
   request: Request,
@@ -85,7 +85,7 @@ async function answerTool(
   // runs hb itself (`agent/tools.ts`).
   return typeof outcome === "number"
     ? new Response(`${outcome}\n${outputLines.join("")}`)
-    : new Response(`the daemon does not implement the command ${printable(name)}\n`, {
+    : new Response(`the daemon does not implement the command ${escapeUnprintable(name)}\n`, {
       status: 404,
     });
 }

@@ -12,7 +12,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { Datagram } from "../../engine/node/mod.ts";
-import { type NetworkInterfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import { type NetworkInterfaces, readNetworkInterfaces } from "../../host/net/interfaces.ts";
 import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { NetworkLink } from "./network_link.ts";
 import { SerialLink } from "./serial_link.ts";
@@ -23,7 +23,7 @@ import { LinkMonitor } from "./monitor.ts";
  */
 const MAX_KEPT = 1000;
 
-export class Links {
+export class LinkManager {
   readonly #monitor: LinkMonitor;
   #events: LinkEventHandlers | null = null;
   /** Datagrams and state changes that arrived before `listen`. */
@@ -119,7 +119,7 @@ export class Links {
   }
 
   #review(): void {
-    const interfaces = readInterfaces();
+    const interfaces = readNetworkInterfaces();
     // If the query fails, the links keep their last known state.
     if (!interfaces.ok) return;
     for (const link of this.#links.values()) link.review(interfaces.value);

@@ -7,10 +7,10 @@ import type { Millis } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import {
   ACTIVITY_HISTORY_SCHEMA,
-  type ActivityHistory,
-  recordActivity,
+  extendActivityHistory,
+  type ResourceActivityHistory,
 } from "../../views/status/mod.ts";
-import { replaceFileSync, writeDurably } from "../../host/file/durable_file.ts";
+import { replaceFileSync, writeFileDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 
@@ -29,7 +29,7 @@ const MAX_MIB = 16;
 const NAME = "activity.json";
 
 export class ActivityLog {
-  #activity: ActivityHistory;
+  #activity: ResourceActivityHistory;
   #savedAt = wallNow();
 
   constructor(private readonly directory: string) {
@@ -37,7 +37,7 @@ export class ActivityLog {
     globalThis.addEventListener("unload", () => this.#saveLast());
   }
 
-  list(): ActivityHistory {
+  list(): ResourceActivityHistory {
     return this.#activity;
   }
 
@@ -52,12 +52,12 @@ export class ActivityLog {
    */
   async #sample(snapshot: () => Snapshot): Promise<void> {
     const now = wallNow();
-    this.#activity = recordActivity(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
+    this.#activity = extendActivityHistory(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
     if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
     this.#savedAt = now;
     // A failure is ignored. Nothing depends on this file, and a failed state write is already
     // reported.
-    await writeDurably(this.directory, NAME, JSON.stringify(this.#activity)).catch(() => {});
+    await writeFileDurably(this.directory, NAME, JSON.stringify(this.#activity)).catch(() => {});
   }
 
   #saveLast(): void {
@@ -70,7 +70,7 @@ export class ActivityLog {
 }
 
 /** Returns an empty record if the file is missing or invalid. */
-function read(path: string): ActivityHistory {
+function read(path: string): ResourceActivityHistory {
   const text = readTextSync(path, MAX_MIB);
   try {
     const found = v.safeParse(ACTIVITY_HISTORY_SCHEMA, text.ok ? JSON.parse(text.value) : []);

@@ -9,13 +9,13 @@ import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event } from "../../engine/node/mod.ts";
 import {
   describeEvent,
-  type HistoryTail,
+  type EventHistoryTail,
   mergeRecentHistoryLines,
   type RecordedEvent,
 } from "../../views/status/mod.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { limitHistoryTail, readHistoryTail } from "./history_tail.ts";
+import { limitEventHistoryTail, readEventHistoryTail } from "./history_tail.ts";
 import { openLineAppender } from "./line_file.ts";
 import type { LineWriter } from "./line_writer.ts";
 
@@ -42,7 +42,7 @@ export class EventLog {
    * The pending read of the history file. Concurrent calls share it, so that a hung disk blocks
    * only one thread.
    */
-  #reading: Promise<HistoryTail> | null = null;
+  #reading: Promise<EventHistoryTail> | null = null;
   readonly #path: string;
   readonly #file: LineWriter;
   #size: number;
@@ -55,7 +55,7 @@ export class EventLog {
   ) {
     this.#path = `${directory}/history.jsonl`;
     this.#file = openLineAppender(this.#path, "history", warn);
-    this.#size = statOf(this.#path)?.size ?? 0;
+    this.#size = statOrNull(this.#path)?.size ?? 0;
     globalThis.addEventListener("unload", () => this.#file.flushAtExit());
   }
 
@@ -87,11 +87,13 @@ export class EventLog {
   /**
    * Returns the most recent lines of the event history. It works even if the disk is full or hung.
    */
-  async tail(bytes = MAX_TAIL): Promise<HistoryTail> {
-    this.#reading ??= readHistoryTail(this.#path, MAX_TAIL).finally(() => this.#reading = null);
+  async tail(bytes = MAX_TAIL): Promise<EventHistoryTail> {
+    this.#reading ??= readEventHistoryTail(this.#path, MAX_TAIL).finally(() =>
+      this.#reading = null
+    );
     const { lines = [], truncated = true } = await awaitWithTimeout(READ_TIMEOUT, this.#reading) ??
       {};
-    return limitHistoryTail(
+    return limitEventHistoryTail(
       { lines: mergeRecentHistoryLines(lines, this.#lines), truncated },
       bytes,
     );

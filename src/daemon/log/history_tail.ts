@@ -1,5 +1,5 @@
 /** Reads the end of the event history. Files are read on another thread. */
-import type { HistoryTail } from "../../views/status/mod.ts";
+import type { EventHistoryTail } from "../../views/status/mod.ts";
 
 const NEWLINE = 0x0a;
 
@@ -7,7 +7,7 @@ const NEWLINE = 0x0a;
  * Returns the complete lines within the last `bytes` of the history, which spans the file and its
  * rotated `.old` copy.
  */
-export async function readHistoryTail(path: string, bytes: number): Promise<HistoryTail> {
+export async function readEventHistoryTail(path: string, bytes: number): Promise<EventHistoryTail> {
   let lines: readonly string[] = [];
   let remaining = bytes;
   for (const file of [path, `${path}.old`]) {
@@ -30,7 +30,10 @@ export async function readHistoryTail(path: string, bytes: number): Promise<Hist
 }
 
 /** Drops the oldest lines until the others fit into `bytes`. */
-export function limitHistoryTail({ lines, truncated }: HistoryTail, bytes: number): HistoryTail {
+export function limitEventHistoryTail(
+  { lines, truncated }: EventHistoryTail,
+  bytes: number,
+): EventHistoryTail {
   let remaining = bytes;
   const dropped = lines.findLastIndex((line) => (remaining -= line.length + 1) < 0) + 1;
   return { lines: lines.slice(dropped), truncated: truncated || dropped > 0 };

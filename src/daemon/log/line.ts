@@ -1,5 +1,5 @@
 /** Formats an event as one log line. */
-import { printable } from "../../base/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
 import { formatLocalTime, type NodeName, type WallTime } from "../../model/mod.ts";
 
 export type LogLevel = "debug" | "info" | "warning" | "error";
@@ -24,4 +24,4 @@ export function formatLogLine(
 
 /** Joins lines with ` | `, so that an agent's output cannot look like further events. */
 export const joinIntoOneLine = (text: string): string =>
-  printable(text.trim().replace(/[\r\n]+/g, " | "));
+  escapeUnprintable(text.trim().replace(/[\r\n]+/g, " | "));

@@ -4,7 +4,7 @@
  * fatal.
  */
 import { configureSync, getLogger, type LogRecord, type Sink } from "@logtape/logtape";
-import { printable } from "../../base/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
 import type { LogConfig, NodeName, WallTime } from "../../model/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { type Bytes, libc, POLLOUT } from "../../host/system/libc.ts";
@@ -56,7 +56,7 @@ export function openLogger(config: LogConfig, node: NodeName): Logger {
 }
 
 /** Writes a line to standard error without blocking, for use while no logger is open. */
-export const printError = (text: string): void => STANDARD_ERROR.write(printable(text));
+export const printError = (text: string): void => STANDARD_ERROR.write(escapeUnprintable(text));
 
 const openFiles = new Set<LineWriter>();
 

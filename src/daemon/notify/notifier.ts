@@ -13,17 +13,17 @@ import {
   type NodeName,
   NOTIFY_STATES,
   type NotifyScript,
-  type NotifyState,
+  type NotifyScriptState,
 } from "../../model/mod.ts";
 import {
-  createNotifyStateObserver,
-  type LastNotifyState,
+  createVrrpStateObserver,
+  type LastNotifiedVrrpState,
   notifyTransitions,
   type Snapshot,
 } from "../../engine/node/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type NotifyLog, NotifyScriptQueue } from "./script_queue.ts";
+import { type NotifyScriptLogger, NotifyScriptQueue } from "./script_queue.ts";
 
 /**
  * The resource states are also polled this often, because node attributes can change them without
@@ -38,7 +38,7 @@ const EVENT_DELAY: Millis = 20;
 
 export class NotifyScriptDispatcher {
   readonly #queue: NotifyScriptQueue;
-  readonly #states = new Map<string, LastNotifyState>();
+  readonly #states = new Map<string, LastNotifiedVrrpState>();
   readonly #scores = new Map<string, number>();
   /**
    * Unmanaged resources that are active here. They get no STOP script at shutdown, because they
@@ -55,7 +55,7 @@ export class NotifyScriptDispatcher {
     private readonly self: NodeName,
     private readonly stateFile: string,
     private readonly snapshot: () => Snapshot,
-    private readonly log: NotifyLog,
+    private readonly log: NotifyScriptLogger,
   ) {
     this.#queue = new NotifyScriptQueue(log, () => this.#save());
     const saved = readTextSync(stateFile);
@@ -116,7 +116,7 @@ export class NotifyScriptDispatcher {
   #update(): void {
     this.#pending = undefined;
     const snapshot = this.snapshot();
-    const observe = createNotifyStateObserver(snapshot, this.#locations, wallNow() / 1000);
+    const observe = createVrrpStateObserver(snapshot, this.#locations, wallNow() / 1000);
     let changed = false;
     for (const resource of this.#scripts.keys()) {
       const part = this.#parts.get(resource);
@@ -135,7 +135,7 @@ export class NotifyScriptDispatcher {
     if (changed) this.#save();
   }
 
-  #enter(resource: string, state: LastNotifyState): void {
+  #enter(resource: string, state: LastNotifiedVrrpState): void {
     this.#states.set(resource, state);
     if (state === "INIT") return;
     for (const script of this.#scripts.get(resource) ?? []) {
@@ -144,7 +144,7 @@ export class NotifyScriptDispatcher {
     }
   }
 
-  #commandOf(script: NotifyScript, state: NotifyState): readonly string[] {
+  #commandOf(script: NotifyScript, state: NotifyScriptState): readonly string[] {
     if (!script.appendState) return script.command;
     const base = script.priority[this.self];
     const weight = Math.trunc((this.#scores.get(script.resource) ?? 0) / 10);

@@ -1,8 +1,13 @@
 /** Runs notify scripts: sequentially for each resource, and for a few resources concurrently. */
-import { type Millis, type NotifyScript, type NotifyState, secretsAmong } from "../../model/mod.ts";
+import {
+  findSecretsInParams,
+  type Millis,
+  type NotifyScript,
+  type NotifyScriptState,
+} from "../../model/mod.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { EXEC_AS_USER_SCRIPT } from "../../host/process/as_user.ts";
-import { newRunMark } from "../../host/process/kill.ts";
+import { newProcessTreeId } from "../../host/process/kill.ts";
 import {
   describeProgramFailure,
   retryTransientSpawn,
@@ -10,11 +15,11 @@ import {
 } from "../../host/process/program.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
-export type NotifyLog = (level: "info" | "warning", text: string) => void;
+export type NotifyScriptLogger = (level: "info" | "warning", text: string) => void;
 
 interface Call {
   readonly script: NotifyScript;
-  readonly state: NotifyState;
+  readonly state: NotifyScriptState;
   readonly command: readonly string[];
 }
 
@@ -33,7 +38,7 @@ export class NotifyScriptQueue {
   #isClosing = false;
 
   /** @param onIdle called whenever the last queued script has finished. */
-  constructor(private readonly log: NotifyLog, private readonly onIdle: () => void) {}
+  constructor(private readonly log: NotifyScriptLogger, private readonly onIdle: () => void) {}
 
   has(resource: string): boolean {
     return this.#queued.has(resource);
@@ -99,10 +104,10 @@ async function runScript({ script, command }: Call): Promise<string | null> {
     args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER_SCRIPT}`, "notify", ...command],
     env: { ...COMMAND_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
-  const secrets = secretsAmong({ words: command.join(" ") });
+  const secrets = findSecretsInParams({ words: command.join(" ") });
   // After a timeout, kill only the script's process group. The option `sparedMark` protects
   // processes that have left that group, such as a daemon that the script started.
-  const options = { timeout, secrets, sparedMark: newRunMark() };
+  const options = { timeout, secrets, sparedMark: newProcessTreeId() };
   const outcome = await retryTransientSpawn(() => runProgram(invocation, options), timeout);
   return describeProgramFailure(outcome, `killed after ${timeout / 1000} s`);
 }

@@ -29,9 +29,9 @@ import {
   BPF_DROP_PACKET,
   BPF_JUMP_IF_EQUAL,
   BPF_LOAD_BYTE,
-  BPF_LOAD_BYTE_AT_X,
-  BPF_LOAD_HALF,
-  BPF_LOAD_HALF_AT_X,
+  BPF_LOAD_BYTE_INDEXED,
+  BPF_LOAD_HALFWORD,
+  BPF_LOAD_HALFWORD_INDEXED,
   BPF_LOAD_IPV4_HEADER_LENGTH,
   type BpfInstruction,
 } from "../../host/net/socket_filter.ts";
@@ -98,8 +98,8 @@ export class IcmpSocket {
  */
 function repliesTo(version: IpVersion, identifier: number): readonly BpfInstruction[] {
   const [first, byte, half]: [BpfInstruction[], number, number] = version === 4
-    ? [[[BPF_LOAD_IPV4_HEADER_LENGTH, 0, 0, 0]], BPF_LOAD_BYTE_AT_X, BPF_LOAD_HALF_AT_X]
-    : [[], BPF_LOAD_BYTE, BPF_LOAD_HALF];
+    ? [[[BPF_LOAD_IPV4_HEADER_LENGTH, 0, 0, 0]], BPF_LOAD_BYTE_INDEXED, BPF_LOAD_HALFWORD_INDEXED]
+    : [[], BPF_LOAD_BYTE, BPF_LOAD_HALFWORD];
   return [
     ...first,
     [byte, 0, 0, 0],
@@ -112,7 +112,7 @@ function repliesTo(version: IpVersion, identifier: number): readonly BpfInstruct
 }
 
 /** The target of a ping. */
-export interface PingAddress {
+export interface PingTargetAddress {
   readonly version: IpVersion;
   readonly to: SocketAddress;
 }
@@ -121,7 +121,7 @@ export interface PingAddress {
  * Parses an IP address, which may have a zone as in `fe80::1%eth0`. Returns null if it is invalid
  * or the interface does not exist.
  */
-export function parsePingAddress(text: string): PingAddress | null {
+export function parsePingAddress(text: string): PingTargetAddress | null {
   const ipv4 = parseIpv4(text);
   if (ipv4 !== null) return { version: 4, to: ipv4SocketAddress(ipv4, 0) };
   const [address = "", zone] = text.split("%");

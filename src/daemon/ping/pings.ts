@@ -8,7 +8,7 @@ import {
   type Instant,
   type Millis,
   type PingConfig,
-  type PingName,
+  type PingNodeName,
   since,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
@@ -16,9 +16,9 @@ import type { IpVersion } from "./icmp_echo.ts";
 import { IcmpSocket, parsePingAddress } from "./icmp_socket.ts";
 import type { Bytes, SystemError } from "../../host/system/libc.ts";
 
-export interface PingEvents {
+export interface PingMonitorCallbacks {
   /** Called when one of the ping node's addresses has replied. */
-  onAnswer(ping: PingName): void;
+  onAnswer(ping: PingNodeName): void;
   /** Called once for each reason why an address cannot be pinged. */
   onProblem(problem: string): void;
 }
@@ -55,7 +55,7 @@ export class PingNodeMonitor {
    */
   readonly #problems = new Map<string, string>();
 
-  constructor(private readonly events: PingEvents) {}
+  constructor(private readonly events: PingMonitorCallbacks) {}
 
   /** Replaces the set of ping nodes. */
   configure(configs: readonly PingConfig[]): void {
@@ -124,7 +124,7 @@ export class PingNodeMonitor {
   }
 
   #readReplies(): void {
-    const answered = new Set<PingName>();
+    const answered = new Set<PingNodeName>();
     const replies = [...this.#sockets.values()].flatMap((socket) => socket.receive());
     for (const { sequence, token } of replies) {
       const asked = this.#pending.get(sequence);

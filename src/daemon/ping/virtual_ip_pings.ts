@@ -5,8 +5,8 @@
  */
 import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";
-import { ADDRESS_PING_INTERVAL } from "../../engine/node/mod.ts";
-import { type NetworkInterfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import { VIRTUAL_IP_PING_INTERVAL } from "../../engine/node/mod.ts";
+import { type NetworkInterfaces, readNetworkInterfaces } from "../../host/net/interfaces.ts";
 import {
   addressEntriesOn,
   findVipInterface,
@@ -22,7 +22,7 @@ import { PingNodeMonitor } from "./pings.ts";
  */
 const MAX_ADDRESSES = 16;
 
-export class VirtualIpPings {
+export class VirtualIpPinger {
   readonly #pings: PingNodeMonitor;
   #problem: string | null = null;
 
@@ -35,7 +35,7 @@ export class VirtualIpPings {
   }
 
   ask(resources: readonly ResourceConfig[]): void {
-    const interfaces = readInterfaces();
+    const interfaces = readNetworkInterfaces();
     if (!interfaces.ok) {
       const problem = `Cannot list this host's addresses: ${interfaces.problem.text}`;
       if (problem !== this.#problem) this.#warn(problem);
@@ -54,7 +54,7 @@ export class VirtualIpPings {
       this.#pings.ask({
         name: pingName(address),
         addresses: [address],
-        interval: ADDRESS_PING_INTERVAL,
+        interval: VIRTUAL_IP_PING_INTERVAL,
       });
     }
   }

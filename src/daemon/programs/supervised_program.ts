@@ -8,10 +8,10 @@
  * So two copies never run together.
  */
 import {
+  findSecretsInParams,
   type Instant,
   type Millis,
   redact,
-  secretsAmong,
   since,
   type SupervisedProgramConfig,
 } from "../../model/mod.ts";
@@ -19,15 +19,15 @@ import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { type SpawnedChild, startChild } from "../../host/process/child.ts";
-import { execProblem } from "../../host/process/exec_problem.ts";
+import { diagnoseExecFailure } from "../../host/process/exec_problem.ts";
 import {
-  killMarkedProcesses,
-  RUN_MARK_VARIABLE,
+  killProcessTreeById,
+  PROCESS_TREE_ID_VARIABLE,
   signalProcessGroup,
 } from "../../host/process/kill.ts";
 import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../host/process/as_user.ts";
-import { runTool } from "../../host/process/run_tool.ts";
-import { startTimeOf } from "../../host/process/start_time.ts";
+import { runHostUtility } from "../../host/process/run_tool.ts";
+import { processStartTimeOf } from "../../host/process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
@@ -36,7 +36,7 @@ const STEADY_AFTER: Millis = 60_000;
 const MAX_PAUSE: Millis = 300_000;
 
 /** Returns the restart delay after this many consecutive exits: 1 s, 2 s, 4 s … 5 min. */
-export const restartDelayAfter = (ends: number): Millis =>
+export const restartDelayAfterExits = (ends: number): Millis =>
   Math.min(1000 * 2 ** (ends - 1), MAX_PAUSE);
 
 /** The grace period between SIGTERM and SIGKILL. */
@@ -78,7 +78,7 @@ export class SupervisedProgram {
     free: Promise<void>,
     private readonly log: ProgramLog,
   ) {
-    this.#secrets = secretsAmong({ words: config.command.join(" ") });
+    this.#secrets = findSecretsInParams({ words: config.command.join(" ") });
     this.#over = free.then(() => this.#keepRunning());
   }
 
@@ -111,7 +111,7 @@ export class SupervisedProgram {
           `[[run]] program ${name} exited and will not be restarted: ${why.text}`,
         );
       }
-      const pause = restartDelayAfter(this.#ends);
+      const pause = restartDelayAfterExits(this.#ends);
       this.log(
         "warning",
         `[[run]] program ${name} exited: ${why.text}; restarting in ${pause / 1000} s`,
@@ -133,7 +133,7 @@ export class SupervisedProgram {
       const child = await startChild({
         script: AS_USER,
         operands: ["sh", ...command],
-        env: { ...COMMAND_ENV, USER: user, LOGNAME: user, [RUN_MARK_VARIABLE]: this.note },
+        env: { ...COMMAND_ENV, USER: user, LOGNAME: user, [PROCESS_TREE_ID_VARIABLE]: this.note },
         stdin: "/dev/null",
         stdout: output.path,
         stderr: output.path,
@@ -164,7 +164,7 @@ export class SupervisedProgram {
     }
     signal.removeEventListener("abort", stop);
     signalProcessGroup(pid);
-    await killMarkedProcesses(this.note);
+    await killProcessTreeById(this.note);
     const status = await ended;
     removeNote(this.note);
     return status;
@@ -184,10 +184,10 @@ async function explain(
 ): Promise<Ending> {
   const text = `exit status ${status}`;
   if (status === NO_RESPAWN_STATUS) return { text, isFinal: true };
-  if (status === EXIT_NO_SUCH_USER && (await runTool(["id", "--", user])).status !== 0) {
+  if (status === EXIT_NO_SUCH_USER && (await runHostUtility(["id", "--", user])).status !== 0) {
     return { text: `user ${user} does not exist`, isFinal: false };
   }
-  const known = status === 126 || status === 127 ? await execProblem(program, path) : null;
+  const known = status === 126 || status === 127 ? await diagnoseExecFailure(program, path) : null;
   return { text: known?.why ?? text, isFinal: false };
 }
 
@@ -215,12 +215,12 @@ function removeNote(path: string): void {
 /** Terminates a program that an earlier daemon left running. */
 export async function killLeftoverProgram(note: string): Promise<void> {
   const [pid = "", startedAt] = (await Deno.readTextFile(note).catch(() => "")).split(" ");
-  const runs = () => pid !== "" && startTimeOf(Number(pid)) === startedAt;
+  const runs = () => pid !== "" && processStartTimeOf(Number(pid)) === startedAt;
   if (runs()) signalProcessGroup(Number(pid), "SIGTERM");
   for (const begun = bootNow(); runs() && since(begun, bootNow()) < ENDS_WITHIN;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
   }
   if (runs()) signalProcessGroup(Number(pid));
-  await killMarkedProcesses(note);
+  await killProcessTreeById(note);
   removeNote(note);
 }

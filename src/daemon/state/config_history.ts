@@ -8,9 +8,13 @@
  */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type Infer, type Revision, REVISION_SCHEMA } from "../../model/mod.ts";
-import type { RevisionListEntry, RevisionListing, RevisionSource } from "../../views/status/mod.ts";
-import { writeDurably } from "../../host/file/durable_file.ts";
+import { type ConfigRevision, type Infer, REVISION_SCHEMA } from "../../model/mod.ts";
+import type {
+  ConfigRevisionListEntry,
+  ConfigRevisionListing,
+  ConfigRevisionSource,
+} from "../../views/status/mod.ts";
+import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { listDirectoryNames, NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 
 const STORED_REVISION_SCHEMA = v.object({
@@ -27,7 +31,7 @@ interface Limits {
   readonly bytes: number;
 }
 
-export class ConfigHistory implements RevisionSource {
+export class ConfigHistory implements ConfigRevisionSource {
   readonly #directory: string;
   #writes: Promise<void> = Promise.resolve();
   #latest: { readonly id: number; readonly stored: Stored } | null = null;
@@ -46,7 +50,7 @@ export class ConfigHistory implements RevisionSource {
    * Saves a revision of cluster.toml in the background. If it equals the latest saved revision,
    * only that revision's metadata is updated.
    */
-  record(revision: Revision, text: string): void {
+  record(revision: ConfigRevision, text: string): void {
     this.#writes = this.#writes.then(async () => {
       // If the previous revision could not be saved, retry now, before the new one replaces it in
       // memory. Its failure was already logged.
@@ -65,11 +69,11 @@ export class ConfigHistory implements RevisionSource {
     return this.#writes;
   }
 
-  async list(): Promise<RevisionListing> {
+  async list(): Promise<ConfigRevisionListing> {
     await this.#writes;
     const saved = await this.#savedIds();
     const problems: string[] = saved.ok ? [] : [saved.problem];
-    const entries: RevisionListEntry[] = [];
+    const entries: ConfigRevisionListEntry[] = [];
     const ids = new Set<number>(saved.ok ? saved.value : []);
     if (this.#latest !== null) ids.add(this.#latest.id);
     for (const id of ids) {
@@ -105,7 +109,7 @@ export class ConfigHistory implements RevisionSource {
     if (this.#isSaved) return null;
     try {
       await Deno.mkdir(this.#directory, { recursive: true, mode: 0o700 });
-      await writeDurably(this.#directory, `${id}.json`, `${json}\n`);
+      await writeFileDurably(this.#directory, `${id}.json`, `${json}\n`);
       this.#isSaved = true;
       return null;
     } catch (error) {

@@ -6,12 +6,12 @@
  * entries"). A full disk prevents rewriting state.json, but not removing this file.
  */
 import type { SavedState } from "../../engine/node/mod.ts";
-import { syncDirectory, writeDurably } from "../../host/file/durable_file.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { syncDirectory, writeFileDurably } from "../../host/file/durable_file.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 
 const NAME = "entries-valid";
 
-export class NodeEntriesMarker {
+export class DownNodeRecordsValidityFile {
   /**
    * Whether the file `entries-valid` exists, or null if that is unknown. It is known once this
    * process has created or removed the file.
@@ -29,7 +29,7 @@ export class NodeEntriesMarker {
    * They are up to date only while the file `entries-valid` exists.
    */
   screen(state: SavedState | null): SavedState | null {
-    const isValid = state?.nodes === undefined || statOf(`${this.directory}/${NAME}`) !== null;
+    const isValid = state?.nodes === undefined || statOrNull(`${this.directory}/${NAME}`) !== null;
     return isValid ? state : { ...state, nodes: {} };
   }
 
@@ -42,7 +42,7 @@ export class NodeEntriesMarker {
     if (this.#exists || Object.keys(nodes).length === 0) return null;
     this.#exists = null;
     try {
-      await writeDurably(this.directory, NAME, "");
+      await writeFileDurably(this.directory, NAME, "");
       this.#exists = true;
       return null;
     } catch (error) {

@@ -2,7 +2,7 @@
 import { type AuthKeys, parseAuthkeys } from "../../interop/heartbeat3/protocol/mod.ts";
 import type { HeartbeatConfig, WallTime } from "../../model/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { writeDurably } from "../../host/file/durable_file.ts";
+import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
 export interface Heartbeat3Identity {
@@ -37,7 +37,7 @@ export async function loadHeartbeat3Identity(
   // next one will be greater anyway.
   await Promise.all(
     directories.map((directory) =>
-      writeDurably(directory, GENERATION, `${heartbeatGeneration}\n`).catch(() => {})
+      writeFileDurably(directory, GENERATION, `${heartbeatGeneration}\n`).catch(() => {})
     ),
   );
   return ok({ authkeys: authkeys.value, heartbeatGeneration });

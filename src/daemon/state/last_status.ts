@@ -2,7 +2,7 @@
  * Saves the last status in /run, so that `hb status` can show it when no daemon is running. The
  * write is delayed by a few seconds, so that a burst of events costs one write.
  */
-import { printableJson } from "../../base/mod.ts";
+import { toEscapedJson } from "../../base/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { replaceFileSync } from "../../host/file/durable_file.ts";
 
@@ -37,7 +37,7 @@ export class LastStatusFile {
     const count = document.snapshot.units.reduce((sum, unit) => sum + unit.resources.length, 0);
     if (count > MAX_RESOURCES) return;
     try {
-      replaceFileSync(this.#path, printableJson(document), 0o644);
+      replaceFileSync(this.#path, toEscapedJson(document), 0o644);
     } catch {
       // If the write fails, the previous status file remains, and its timestamp shows its age.
     }

@@ -15,7 +15,7 @@ import { cString, lastSystemError, libc, O_CLOEXEC } from "../../host/system/lib
 export const GENERATION_FILE = "generation";
 
 /** Parses the generation file. On failure, returns the reason. */
-export function readGeneration(text: string): Result<number, string> {
+export function parseGenerationFile(text: string): Result<number, string> {
   const digits = text.trim();
   if (!/^\d+$/.test(digits)) {
     return refuse(`${JSON.stringify(text.slice(0, 40))} is not a whole number`);
@@ -31,7 +31,7 @@ export function readGeneration(text: string): Result<number, string> {
  */
 export function isReservedGeneration(directory: string, generation: number): boolean {
   const text = readTextSync(`${directory}/${GENERATION_FILE}`);
-  const stored = text.ok ? readGeneration(text.value) : text;
+  const stored = text.ok ? parseGenerationFile(text.value) : text;
   return stored.ok && stored.value === generation;
 }
 
@@ -49,7 +49,7 @@ const LOCK_UN = 8;
  * Unlocking uses LOCK_UN, because closing the descriptor is not enough. A forked child shares the
  * descriptor until it calls exec, and would keep the lock.
  */
-export function lockDirectory(path: string): Result<() => void, string> {
+export function lockStateDirectory(path: string): Result<() => void, string> {
   const fd = libc().open(cString(path), O_DIRECTORY | O_CLOEXEC, 0);
   if (fd < 0) return refuse(`Cannot open state directory ${path}: ${lastSystemError().text}`);
   if (libc().flock(fd, LOCK_EX | LOCK_NB) === 0) {

@@ -16,7 +16,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import { replaceFileSync } from "../../host/file/durable_file.ts";
-import { FILE_MARK_SCHEMA } from "../../host/file/stat.ts";
+import { FILE_FINGERPRINT_SCHEMA } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 const RESTART_HINT_SCHEMA = v.object({
@@ -41,8 +41,8 @@ const RESTART_HINT_SCHEMA = v.object({
    * The file metadata of cluster.toml and of the keys file. After a restart, the daemon uses it to
    * detect whether either file has changed.
    */
-  config: FILE_MARK_SCHEMA,
-  keys: FILE_MARK_SCHEMA,
+  config: FILE_FINGERPRINT_SCHEMA,
+  keys: FILE_FINGERPRINT_SCHEMA,
 });
 export interface RestartHint extends Infer<typeof RESTART_HINT_SCHEMA> {}
 
@@ -63,7 +63,7 @@ export function writeRestartHint(directory: string, hint: RestartHint): void {
  * immediately. Returns null if the file is missing, is invalid, comes from another hb version or
  * cannot be deleted.
  */
-export function takeRestartHint(directory: string, version: string): RestartHint | null {
+export function readAndDeleteRestartHint(directory: string, version: string): RestartHint | null {
   const path = pathIn(directory);
   const text = readTextSync(path);
   if (!text.ok) return null;

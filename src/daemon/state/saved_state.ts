@@ -15,7 +15,7 @@
  * - Every format stays readable forever; `tests/unit/daemon/saved/` has a file of each.
  */
 import * as v from "valibot";
-import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
+import { ok, refuse, type Result, toEscapedJson } from "../../base/mod.ts";
 import {
   MAX_SAVED_EPOCH,
   MAX_SAVED_LOGICAL_TIMESTAMP,
@@ -40,7 +40,7 @@ export function serializeSavedState(state: SavedState): string {
     ),
     cleaned: entriesUpTo(MAX_SAVED_LOGICAL_TIMESTAMP, state.cleaned, (counter) => counter),
   };
-  return `${printableJson({ format: SAVED_STATE_FORMAT, ...bounded }, 1)}\n`;
+  return `${toEscapedJson({ format: SAVED_STATE_FORMAT, ...bounded }, 1)}\n`;
 }
 
 const entriesUpTo = <Value>(

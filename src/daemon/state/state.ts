@@ -20,13 +20,13 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";
 import type { SavedState } from "../../engine/node/mod.ts";
-import { writeDurably } from "../../host/file/durable_file.ts";
-import { NodeEntriesMarker } from "./entries_marker.ts";
-import { GENERATION_FILE, lockDirectory, readGeneration } from "./own_directory.ts";
+import { writeFileDurably } from "../../host/file/durable_file.ts";
+import { DownNodeRecordsValidityFile } from "./entries_marker.ts";
+import { GENERATION_FILE, lockStateDirectory, parseGenerationFile } from "./own_directory.ts";
 import { newerStateFormatOf, readSavedState, serializeSavedState } from "./saved_state.ts";
 import { parseSavedConfigTexts, type SavedConfigTexts } from "./saved_config.ts";
 import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
-import { statOf } from "../../host/file/stat.ts";
+import { statOrNull } from "../../host/file/stat.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const STATE = "state.json";
@@ -73,7 +73,7 @@ export async function openStateDirectory(
   copies: string | null = null,
 ): Promise<Result<OpenedStateDirectory, string>> {
   const problems: string[] = [];
-  const marker = new NodeEntriesMarker(directory);
+  const marker = new DownNodeRecordsValidityFile(directory);
   const readKept = async () => {
     const saved = marker.screen(await read(directory, STATE, readSavedState, problems));
     return {
@@ -98,14 +98,14 @@ export async function openStateDirectory(
   } catch (error) {
     return refuse(`Cannot create state directory ${directory}: ${(error as Error).message}`);
   }
-  const unlock = lockDirectory(directory);
+  const unlock = lockStateDirectory(directory);
   if (!unlock.ok) return unlock;
-  const stored = await read(directory, GENERATION_FILE, readGeneration, problems);
+  const stored = await read(directory, GENERATION_FILE, parseGenerationFile, problems);
   const { saved, config } = await readKept();
   const generation = Math.max((stored ?? 0) + 1, Math.floor(wall));
   const store = new StateStore(directory, generation, unlock.value, false, copies);
   const written = store.reserveGeneration().then((problem) => ({ problem }));
-  const isRestart = copies !== null && statOf(copies) !== null;
+  const isRestart = copies !== null && statOrNull(copies) !== null;
   const { problem } =
     await (isRestart ? awaitWithTimeout(RESTART_WRITE_LIMIT, written) : written) ??
       { problem: `Slow state directory: ${directory}/${GENERATION_FILE} is still being written` };
@@ -116,14 +116,17 @@ export async function openStateDirectory(
 }
 
 /** The state that the previous daemon left behind. */
-export interface PreviousRun {
+export interface PreviousDaemonState {
   readonly saved: SavedState | null;
   /** The text of the previous daemon's configuration, or null if none was saved. */
   readonly configText: string | null;
 }
 
 /** Reads the previous daemon's state without locking the directory or writing to it. */
-export async function readPreviousRun(directory: string, copies: string): Promise<PreviousRun> {
+export async function readPreviousDaemonState(
+  directory: string,
+  copies: string,
+): Promise<PreviousDaemonState> {
   const newest = async <Value>(name: string, parse: (text: string) => Result<Value, string>) =>
     await readCopy(copies, name, parse, []) ?? await readCopy(directory, name, parse, []);
   const accepted = await readCopy<string>(copies, ACCEPTED, ok, []);
@@ -135,7 +138,7 @@ export async function readPreviousRun(directory: string, copies: string): Promis
 }
 
 export class StateStore {
-  readonly marker: NodeEntriesMarker;
+  readonly marker: DownNodeRecordsValidityFile;
   #generationSaved: boolean;
   /** The text that was last written to disk, or null if that is unknown. */
   #written: string | null = null;
@@ -159,7 +162,7 @@ export class StateStore {
     private readonly copies: string | null,
   ) {
     this.#generationSaved = isSaved;
-    this.marker = new NodeEntriesMarker(directory);
+    this.marker = new DownNodeRecordsValidityFile(directory);
   }
 
   /**
@@ -299,7 +302,7 @@ export class StateStore {
     if (this.copies === null) return;
     try {
       await Deno.mkdir(this.copies, { recursive: true, mode: 0o700 });
-      await writeDurably(this.copies, name, text);
+      await writeFileDurably(this.copies, name, text);
     } catch {
       await Deno.remove(`${this.copies}/${name}`).catch(() => {});
     }
@@ -307,7 +310,7 @@ export class StateStore {
 
   async #replace(name: string, text: string): Promise<string | null> {
     try {
-      await writeDurably(this.directory, name, text);
+      await writeFileDurably(this.directory, name, text);
       return null;
     } catch (error) {
       return `Cannot write ${this.directory}/${name}: ${(error as Error).message}`;

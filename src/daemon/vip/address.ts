@@ -8,11 +8,11 @@
 import { type IpAddress, ok, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import {
-  addAddress,
+  addAddressToInterface,
   type NetworkInterface,
   type NetworkInterfaces,
-  readInterfaces,
-  removeAddress,
+  readNetworkInterfaces,
+  removeAddressFromInterface,
 } from "../../host/net/interfaces.ts";
 import { formatIpv4 } from "../../host/net/ip.ts";
 import type { Bytes, SystemError } from "../../host/system/libc.ts";
@@ -52,10 +52,10 @@ export interface VipAddress {
    *
    * @param isPresent true skips the check, because the kernel has just confirmed the address.
    */
-  advertise(isPresent?: boolean): AdvertiseResult;
+  advertise(isPresent?: boolean): VipAnnouncementResult;
 }
 
-export type AdvertiseResult = SystemError | "sent" | "nothing";
+export type VipAnnouncementResult = SystemError | "sent" | "nothing";
 
 export interface AddressChange {
   /** The arguments of `ip addr add` or `ip addr del`: `["10.0.0.5/24", "brd", "10.0.0.255"]`. */
@@ -70,7 +70,7 @@ export interface AssignedAddress extends AddressChange {
   readonly refused: boolean;
 }
 
-export function vipAddress(
+export function createVipAddress(
   vip: VipParams,
   place: NetworkInterface,
   interfaces: NetworkInterfaces,
@@ -92,11 +92,11 @@ export function vipAddress(
     held: addressEntriesOn(place, address).map((each) => ({
       refused: each.refused,
       ipArguments: [`${name}/${each.prefix}`],
-      make: () => removeAddress(place, each),
+      make: () => removeAddressFromInterface(place, each),
     })),
     adding: {
       ipArguments: [`${name}/${wanted.prefix}`, ...more],
-      make: () => addAddress(index, wanted),
+      make: () => addAddressToInterface(index, wanted),
     },
     probeDuplicate: async (patience, signal) => {
       if (mac === null) return ok(null);
@@ -115,8 +115,8 @@ export function vipAddress(
  * Sends gratuitous ARP or a neighbour advertisement if the interface still has the address. The
  * interface is read again, because it may have changed.
  */
-function announceIfHeld(address: IpAddress, at: string): AdvertiseResult {
-  const interfaces = readInterfaces();
+function announceIfHeld(address: IpAddress, at: string): VipAnnouncementResult {
+  const interfaces = readNetworkInterfaces();
   if (!interfaces.ok) return interfaces.problem;
   const found = interfaces.value.get(at);
   const isHeld = found !== undefined && addressEntriesOn(found, address).length > 0;
@@ -131,7 +131,7 @@ const INFINIBAND: SystemError = {
 function announce(
   address: IpAddress,
   { index, name, mac, isInfiniBand }: NetworkInterface,
-): AdvertiseResult {
+): VipAnnouncementResult {
   if (isInfiniBand) return INFINIBAND;
   if (mac === null) return "nothing";
   const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"

@@ -22,14 +22,14 @@ import {
   type InterfaceAddress,
   type NetworkInterface,
   type NetworkInterfaces,
-  readInterfaces,
+  readNetworkInterfaces,
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
 import { netlinkChangeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
 import type { HostAddressTracker } from "./host_addresses.ts";
 import { addressEntriesOn, findVipInterface, newVipEntry, type VipParams } from "./params.ts";
-import type { VipRepairs } from "./repairs.ts";
-import { removeRoutes } from "./vip_routes.ts";
+import type { MissingVipRestorer } from "./repairs.ts";
+import { removeVipRoutes } from "./vip_routes.ts";
 
 /** The batch size. The kernel needs about 5 ms for this many addresses. */
 const ADDRESSES_PER_CALL = 100;
@@ -43,7 +43,7 @@ interface Pending {
   readonly isUrgent?: boolean;
 }
 
-export class AddressBatch {
+export class VipAddressChangeBatch {
   readonly #pending: Record<Change, Pending[]> = { add: [], remove: [] };
   readonly #tasks: Record<Change, () => void> = {
     add: () => this.#send("add"),
@@ -57,7 +57,7 @@ export class AddressBatch {
   #beforeAdding: Result<NetworkInterfaces, SystemError> | null = null;
 
   constructor(
-    private readonly repairs: Pick<VipRepairs, "forget" | "supervisor">,
+    private readonly repairs: Pick<MissingVipRestorer, "forget" | "supervisor">,
     private readonly host: HostAddressTracker,
   ) {}
 
@@ -90,7 +90,7 @@ export class AddressBatch {
   #send(change: Change): void {
     const next = this.#pending[change].splice(0, ADDRESSES_PER_CALL);
     if (this.#pending[change].length > 0) workQueue.add(change, this.#tasks[change]);
-    const interfaces = change === "add" ? this.#readBeforeAdding() : readInterfaces();
+    const interfaces = change === "add" ? this.#readBeforeAdding() : readNetworkInterfaces();
     if (!interfaces.ok) return;
     const messages = next.flatMap(({ resource, vip, signal }) => {
       const place = signal.aborted ? undefined : findVipInterface(vip, interfaces.value);
@@ -109,7 +109,7 @@ export class AddressBatch {
       this.#resetConnections(planned, interfaces.value);
       for (const { vip } of planned) {
         if (vip.routes.length > 0) {
-          removeRoutes(vip.routes, findVipInterface(vip, interfaces.value));
+          removeVipRoutes(vip.routes, findVipInterface(vip, interfaces.value));
         }
       }
       netlinkChangeUnconfirmed(RTM_DELADDR, 0, messages);
@@ -132,7 +132,7 @@ export class AddressBatch {
 
   /** Returns the cached interfaces. A failed read is not cached. */
   #readBeforeAdding(): Result<NetworkInterfaces, SystemError> {
-    if (!this.#beforeAdding?.ok) this.#beforeAdding = readInterfaces();
+    if (!this.#beforeAdding?.ok) this.#beforeAdding = readNetworkInterfaces();
     return this.#beforeAdding;
   }
 }

@@ -11,7 +11,6 @@
 import {
   carrierAttributeName,
   type ClusterConfig,
-  type Connectivity,
   CONNECTIVITY_LEVELS,
   type Instant,
   isAttachedToLink,
@@ -22,19 +21,20 @@ import {
   type NodeName,
   type ResourceId,
   since,
+  type VirtualIpConnectivity,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { DefaultRouteMonitor } from "./default_routes.ts";
 import type { HostAddressTracker } from "./host_addresses.ts";
 import { addressEntriesOn, readVipParams, type VipParams } from "./params.ts";
-import type { VipRepairs } from "./repairs.ts";
+import type { MissingVipRestorer } from "./repairs.ts";
 
 export interface VipInterfaceListener {
   /** Called when the resource's interface is enabled or disabled. */
   onSwitch(id: ResourceId, isOn: boolean): void;
   /** Called with the initial connectivity, and after each change. */
-  onConnectivity(id: ResourceId, connectivity: Connectivity): void;
+  onConnectivity(id: ResourceId, connectivity: VirtualIpConnectivity): void;
 }
 
 /**
@@ -54,7 +54,7 @@ const FLAP_WINDOW: Millis = 60_000;
 
 interface Watched {
   readonly isOn: Debounced<boolean>;
-  readonly connectivity: Debounced<Connectivity>;
+  readonly connectivity: Debounced<VirtualIpConnectivity>;
   wasEverOn: boolean;
   /** The last two losses of connectivity, the latest first. */
   lostAt: readonly Instant[];
@@ -73,7 +73,7 @@ export class VipInterfaceMonitor {
   constructor(
     private readonly self: NodeName,
     private readonly host: HostAddressTracker,
-    private readonly repairs: Pick<VipRepairs, "isTracked">,
+    private readonly repairs: Pick<MissingVipRestorer, "isTracked">,
     private readonly events: VipInterfaceListener,
   ) {}
 
@@ -149,7 +149,7 @@ export class VipInterfaceMonitor {
       );
   }
 
-  #connectivityOf(placed: readonly Placed[]): Connectivity {
+  #connectivityOf(placed: readonly Placed[]): VirtualIpConnectivity {
     const isCutOff = placed.some(({ vip, place }) => {
       const obstacle = this.host.obstacle(vip, place);
       return obstacle !== null && obstacle !== "settling";
@@ -163,7 +163,10 @@ export class VipInterfaceMonitor {
     const { events } = this;
     const watched = {
       isOn: new Debounced((value) => events.onSwitch(id, value), isOn),
-      connectivity: new Debounced<Connectivity>((value) => events.onConnectivity(id, value), null),
+      connectivity: new Debounced<VirtualIpConnectivity>(
+        (value) => events.onConnectivity(id, value),
+        null,
+      ),
       wasEverOn: isOn,
       lostAt: [],
     };

@@ -34,7 +34,7 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
 const MAX_REPEAT_LATENESS: Millis = 250;
 
 /** Settings for repeating the gratuitous ARP of a virtual IP after its start. */
-export interface AnnouncementRefresh {
+export interface GratuitousArpRepeatSettings {
   /** The time between periodic announcements. Infinity disables them. */
   readonly interval: Millis;
   /**
@@ -50,7 +50,7 @@ export interface AnnouncementRefresh {
 }
 
 interface Known {
-  readonly refresh: AnnouncementRefresh;
+  readonly refresh: GratuitousArpRepeatSettings;
   readonly address: VipAddress;
   readonly mac: string;
   /** True if the interface was up and had a carrier. */
@@ -80,7 +80,7 @@ export class GratuitousArpSender {
    */
   announce(
     address: VipAddress,
-    refresh: AnnouncementRefresh,
+    refresh: GratuitousArpRepeatSettings,
     isPresent = false,
   ): SystemError | null {
     this.#cancelTimer(address);
@@ -94,7 +94,7 @@ export class GratuitousArpSender {
    * Tracks a virtual IP that a monitor found on this host, so that gratuitous ARP is sent for it
    * periodically and after its interface changes.
    */
-  found(address: VipAddress, refresh: AnnouncementRefresh): void {
+  found(address: VipAddress, refresh: GratuitousArpRepeatSettings): void {
     const key = keyOf(address);
     if (!this.#held.has(key)) this.#held.set(key, knownOf(address, refresh));
     if (!this.#timers.has(key)) this.#refresh(address, refresh);
@@ -160,7 +160,12 @@ export class GratuitousArpSender {
   }
 
   /** Schedules gratuitous ARP number `round` of the initial burst, which began at `start`. */
-  #repeat(address: VipAddress, refresh: AnnouncementRefresh, round: number, start: Instant): void {
+  #repeat(
+    address: VipAddress,
+    refresh: GratuitousArpRepeatSettings,
+    round: number,
+    start: Instant,
+  ): void {
     const after = repeatsWith(refresh.delay)[round];
     if (after === undefined) return this.#refresh(address, refresh);
     const due = start + after;
@@ -172,7 +177,7 @@ export class GratuitousArpSender {
     });
   }
 
-  #refresh(address: VipAddress, refresh: AnnouncementRefresh): void {
+  #refresh(address: VipAddress, refresh: GratuitousArpRepeatSettings): void {
     if (refresh.interval === Infinity) return this.#cancelTimer(address);
     // The jitter spreads the announcements of addresses that started together.
     const timer = this.#schedule(address, refresh.interval * (1 - Math.random() / 10), () => {
@@ -202,7 +207,7 @@ export class GratuitousArpSender {
 
 const keyOf = ({ name, place }: VipAddress): string => `${place.name} ${name}`;
 
-const knownOf = (address: VipAddress, refresh: AnnouncementRefresh): Known => ({
+const knownOf = (address: VipAddress, refresh: GratuitousArpRepeatSettings): Known => ({
   refresh,
   address,
   mac: macOf(address.place),

@@ -3,9 +3,9 @@
  * primary address of the subnet.
  */
 import {
-  addAddress,
+  addAddressToInterface,
   type NetworkInterface,
-  removeAddress,
+  removeAddressFromInterface,
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
 import type { HostAddressTracker } from "./host_addresses.ts";
@@ -39,12 +39,13 @@ export const doesVipHideNodeIsolation = (
 ): boolean => host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
 
 /** Removes the virtual IP from the interface. Returns false if the kernel refuses. */
-export const withdrawVip = (vip: VipParams, place: NetworkInterface): boolean =>
-  addressEntriesOn(place, vip.address).every((held) => removeAddress(place, held).ok);
+export const removeVipFromInterface = (vip: VipParams, place: NetworkInterface): boolean =>
+  addressEntriesOn(place, vip.address).every((held) => removeAddressFromInterface(place, held).ok);
 
 /**
  * Removes the virtual IP and adds it again, so that it becomes a secondary address of its subnet.
  * Its connections survive.
  */
 export const makeVipSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
-  withdrawVip(vip, place) && addAddress(place.index, newVipEntry(vip, place)).ok;
+  removeVipFromInterface(vip, place) &&
+  addAddressToInterface(place.index, newVipEntry(vip, place)).ok;

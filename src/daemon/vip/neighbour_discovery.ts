@@ -7,7 +7,7 @@ import {
   BPF_DROP_PACKET,
   BPF_JUMP_IF_EQUAL,
   BPF_LOAD_BYTE,
-  BPF_LOAD_HALF,
+  BPF_LOAD_HALFWORD,
 } from "../../host/net/socket_filter.ts";
 
 export const ETH_P_IPV6 = 0x86dd;
@@ -43,7 +43,7 @@ export const buildIpv6DuplicateAddressProbe = (
   index,
   protocol: ETH_P_IPV6,
   filter: [
-    [BPF_LOAD_HALF, 0, 0, 12],
+    [BPF_LOAD_HALFWORD, 0, 0, 12],
     [BPF_JUMP_IF_EQUAL, 0, 5, ETH_P_IPV6],
     [BPF_LOAD_BYTE, 0, 0, ETHERNET + 6],
     [BPF_JUMP_IF_EQUAL, 0, 3, ICMPV6],

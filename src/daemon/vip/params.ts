@@ -1,9 +1,9 @@
 /** Parses the parameters of `hb:vip`, and selects the interface for each address. */
 import {
+  configuredVipInterface,
   parseGarpRefresh,
   parseLifetime,
-  parseRoutes,
-  vipInterface,
+  parseVipRoutes,
   type VipRoute,
 } from "../../config/mod.ts";
 import {
@@ -88,14 +88,14 @@ function parseVipParams(params: Params, node: string): Parsed {
   if (conflict !== "warn" && conflict !== "refuse") {
     return refuse(`Cannot use params.conflict: got "${conflict}"; expected "warn" or "refuse"`);
   }
-  const at = vipInterface(params, node) ?? null;
+  const at = configuredVipInterface(params, node) ?? null;
   const refresh = parseGarpRefresh(params["garp_refresh"]);
   const garpDelay = parseGarpRefresh(params["garp_delay"] ?? "off");
   if (refresh === null || garpDelay === null) {
     const name = refresh === null ? "garp_refresh" : "garp_delay";
     return refuse(`Cannot use params.${name}: expected "off" or a duration from "1s" to "24h"`);
   }
-  const routes = parseRoutes(params["routes"]);
+  const routes = parseVipRoutes(params["routes"]);
   if (!routes.ok) return refuse(`Cannot use params.routes: ${routes.problem}`);
   const lifetime = parseLifetime(params["preferred_lft"]);
   if (lifetime === null) {

@@ -16,9 +16,9 @@ import type { LogSummaryKey } from "../log/mass_events.ts";
 import {
   type NetworkInterface,
   type NetworkInterfaces,
-  readInterfaces,
+  readNetworkInterfaces,
 } from "../../host/net/interfaces.ts";
-import { type VipAddress, vipAddress } from "./address.ts";
+import { createVipAddress, type VipAddress } from "./address.ts";
 import {
   type HostAddressTracker,
   INTERFACE_NOT_READY_TEXTS,
@@ -27,8 +27,8 @@ import {
 import {
   doesVipHideNodeIsolation,
   makeVipSecondary,
+  removeVipFromInterface,
   vipDisplacesHostAddress,
-  withdrawVip,
 } from "./host_precedence.ts";
 import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
 
@@ -90,7 +90,7 @@ const WINDOW: Millis = 60_000;
  */
 const SLICE: Millis = 10;
 
-export class VipRepairs {
+export class MissingVipRestorer {
   supervisor: VipRepairSupervisor | null = null;
   /**
    * How often each resource's virtual IPs have been restored. There is an entry for every resource
@@ -162,7 +162,9 @@ export class VipRepairs {
       } else if (
         doesVipHideNodeIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())
       ) {
-        if (supervisor.mayClaim(resource) && withdrawVip(vip, place)) tracked.absence = "withdrawn";
+        if (supervisor.mayClaim(resource) && removeVipFromInterface(vip, place)) {
+          tracked.absence = "withdrawn";
+        }
       }
     }
   }
@@ -187,7 +189,7 @@ export class VipRepairs {
     interfaces: NetworkInterfaces,
   ): void {
     const isDone = makeVipSecondary(vip, place);
-    if (isDone) this.steps.announce(resource, vip, vipAddress(vip, place, interfaces));
+    if (isDone) this.steps.announce(resource, vip, createVipAddress(vip, place, interfaces));
     const topic = isDone ? "Virtual IP made secondary" : "Cannot make virtual IP secondary";
     const text = `${
       formatVipAddress(vip)
@@ -218,11 +220,11 @@ export class VipRepairs {
   #advance(tracked: Tracked, repair: Repair): void {
     const { supervisor } = this;
     const { resource, vip } = tracked;
-    const interfaces = readInterfaces();
+    const interfaces = readNetworkInterfaces();
     if (!interfaces.ok) return this.#giveUp(tracked, interfaces.problem.text);
     const place = interfaces.value.get(vip.interface);
     if (!place?.up) return this.#giveUp(tracked, "the interface is down or missing");
-    const address = vipAddress(vip, place, interfaces.value);
+    const address = createVipAddress(vip, place, interfaces.value);
     if (supervisor === null || address.held.length > 0) return this.#finish(tracked);
     const now = bootNow();
     const recent = tracked.repairedAt.filter((at) => since(at, now) < WINDOW);

@@ -13,26 +13,26 @@ import {
   type ResourceId,
   since,
 } from "../../model/mod.ts";
-import { AddressBatch } from "./address_batch.ts";
-import { type AnnouncementRefresh, GratuitousArpSender } from "./gratuitous_arp.ts";
+import { VipAddressChangeBatch } from "./address_batch.ts";
+import { type GratuitousArpRepeatSettings, GratuitousArpSender } from "./gratuitous_arp.ts";
 import {
   HostAddressTracker,
   INTERFACE_NOT_READY_TEXTS,
   type InterfaceNotReadyReason,
 } from "./host_addresses.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
+import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
 import {
   interfaceCache,
   type NetworkInterfaces,
-  readInterfaces,
+  readNetworkInterfaces,
 } from "../../host/net/interfaces.ts";
 import { setDefaultRouteSource } from "../../host/net/routes.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { isResourceExhaustion, type SystemError } from "../../host/system/libc.ts";
 import type { AddressProbeTiming } from "./packet_socket.ts";
-import { VipRepairs } from "./repairs.ts";
-import { type AddressChange, type VipAddress, vipAddress } from "./address.ts";
+import { MissingVipRestorer } from "./repairs.ts";
+import { type AddressChange, createVipAddress, type VipAddress } from "./address.ts";
 import {
   addressEntriesOn,
   explainMissingInterface,
@@ -41,7 +41,7 @@ import {
   readVipParams,
   type VipParams,
 } from "./params.ts";
-import { addRoutes, removeRoutes } from "./vip_routes.ts";
+import { addVipRoutes, removeVipRoutes } from "./vip_routes.ts";
 
 const OCF_SUCCESS = 0;
 const OCF_ERR_GENERIC = 1;
@@ -85,7 +85,7 @@ const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
 export const hostAddressTracker: HostAddressTracker = new HostAddressTracker();
 
-export const vipRepairs: VipRepairs = new VipRepairs({
+export const vipRepairs: MissingVipRestorer = new MissingVipRestorer({
   async checkConflict(address) {
     const other = await probeWithoutStall({ address, signal: new AbortController().signal });
     if (!other.ok) return describeProbeError(other.problem);
@@ -105,7 +105,7 @@ export const vipRepairs: VipRepairs = new VipRepairs({
 const mayClaim = (resource: ResourceId): boolean =>
   vipRepairs.supervisor?.mayClaim(resource) ?? false;
 
-const refreshOf = ({ resource, vip }: ActionContext): AnnouncementRefresh => ({
+const refreshOf = ({ resource, vip }: ActionContext): GratuitousArpRepeatSettings => ({
   interval: vip.refresh,
   delay: vip.garpDelay,
   isAllowed: () => mayClaim(resource),
@@ -121,7 +121,7 @@ export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): v
   vipRepairs.review(interfaces);
 }
 
-const batch = new AddressBatch(vipRepairs, hostAddressTracker);
+const batch = new VipAddressChangeBatch(vipRepairs, hostAddressTracker);
 
 /**
  * Adds the addresses of a starting or stopping resource to a batch. One system call can then add or
@@ -157,7 +157,9 @@ export async function runVipAction(
     combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
         const begin = (): Promise<AgentOutcome> => runOne(action, vip, signal, id);
-        const outcome = index === 0 ? begin() : workQueue.run(priorityOf(action), begin, signal);
+        const outcome = index === 0
+          ? begin()
+          : workQueue.run(workPriorityOfAction(action), begin, signal);
         return await outcome ?? exited(OCF_ERR_GENERIC, "cancelled");
       })),
     );
@@ -200,7 +202,7 @@ function removeObsoleteRoutes(
   wanted: readonly VipParams[],
 ): readonly string[] {
   const stay = new Set(wanted.flatMap(({ routes }) => routes).map(({ text }) => text));
-  return removeRoutes(old.flatMap(({ routes }) => routes).filter(({ text }) => !stay.has(text)));
+  return removeVipRoutes(old.flatMap(({ routes }) => routes).filter(({ text }) => !stay.has(text)));
 }
 
 /**
@@ -251,7 +253,7 @@ async function runOne(
   }
   const place = hostAddressTracker.placeOf(vip, interfaces.value);
   if (place === undefined) return outcomeWithoutInterface(action, vip);
-  const address = vipAddress(vip, place, interfaces.value);
+  const address = createVipAddress(vip, place, interfaces.value);
   return await act(action, { address, vip, resource, signal });
 }
 
@@ -260,12 +262,12 @@ async function runOne(
  * kernel again, because the kernel does not announce every added IPv6 address.
  */
 function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemError> {
-  const interfaces = readInterfaces();
+  const interfaces = readNetworkInterfaces();
   if (!interfaces.ok || vip.version === 4) return interfaces;
   const place = findVipInterface(vip, interfaces.value);
   if (place !== undefined && addressEntriesOn(place, vip.address).length > 0) return interfaces;
   interfaceCache.refreshIpv6(place?.index ?? 0, vip.address);
-  return readInterfaces();
+  return readNetworkInterfaces();
 }
 
 async function act(action: AgentAction, context: ActionContext): Promise<AgentOutcome> {
@@ -302,7 +304,7 @@ function outcomeWithoutInterface(action: AgentAction, vip: VipParams): Exited {
       return exited(status, `Cannot start ${formatVipAddress(vip)}: ${why}`);
     }
     case "stop":
-      return exited(OCF_SUCCESS, removeRoutes(vip.routes).join("; "));
+      return exited(OCF_SUCCESS, removeVipRoutes(vip.routes).join("; "));
     default:
       return unknown(action);
   }
@@ -343,7 +345,7 @@ async function start(context: ActionContext): Promise<AgentOutcome> {
       return refusedBy(other.problem, `${cannot}: ${describeProbeError(other.problem)}`);
     }
     if (other.value !== null) return exited(OCF_ERR_GENERIC, `${cannot}: ${inUse(other.value)}`);
-    const latest = readInterfaces();
+    const latest = readNetworkInterfaces();
     const now = latest.ok ? latest.value.get(place.name) : undefined;
     const arisen = hostAddressTracker.obstacle(context.vip, now ?? place);
     if (arisen !== null) return deferStart(context, arisen);
@@ -421,7 +423,7 @@ async function stop(context: ActionContext): Promise<AgentOutcome> {
   announcer.stop(address);
   // Remove the routes before the address. If the daemon dies in between, the next probe finds the
   // address, but it would not find a leftover route.
-  const problems = removeRoutes(context.vip.routes, address.place);
+  const problems = removeVipRoutes(context.vip.routes, address.place);
   for (const held of address.held) {
     const removed = held.make();
     if (removed.ok || ["ENODEV", "EADDRNOTAVAIL"].includes(removed.problem.name)) continue;
@@ -456,7 +458,7 @@ function announceHeld(context: ActionContext): Exited {
  * resource: a wrong route would fail on every node, so a failover would not help.
  */
 const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
-  ...addRoutes(vip.routes, address.place),
+  ...addVipRoutes(vip.routes, address.place),
   ...setSourceAddress(vip, address),
 ];
 

@@ -5,11 +5,11 @@
 import { isLinkLocalIpv6, type VipRoute } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import type { SystemError } from "../../host/system/libc.ts";
-import { type NetworkInterface, readInterfaces } from "../../host/net/interfaces.ts";
+import { type NetworkInterface, readNetworkInterfaces } from "../../host/net/interfaces.ts";
 import { addRoute, removeRoute } from "../../host/net/routes.ts";
 
 /** Adds the missing routes. @param place the virtual IP's interface. */
-export const addRoutes = (
+export const addVipRoutes = (
   routes: readonly VipRoute[],
   place: NetworkInterface,
 ): readonly string[] =>
@@ -28,7 +28,7 @@ export const addRoutes = (
  *
  * @param place the virtual IP's interface. If it is omitted, a route may be on any interface.
  */
-export const removeRoutes = (
+export const removeVipRoutes = (
   routes: readonly VipRoute[],
   place?: NetworkInterface,
 ): readonly string[] =>
@@ -52,7 +52,7 @@ function interfaceOf(
   place: NetworkInterface | undefined,
 ): Result<number | null | undefined, SystemError> {
   if (device !== null) {
-    const interfaces = readInterfaces();
+    const interfaces = readNetworkInterfaces();
     return interfaces.ok ? ok(interfaces.value.get(device)?.index) : interfaces;
   }
   const needsInterface = gateway === null || isOnLink || isLinkLocalIpv6(gateway);

@@ -17,7 +17,7 @@ import {
   type NodeName,
   since,
 } from "../../model/mod.ts";
-import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "./arbiter_request.ts";
+import type { ArbiterRecord, ArbiterRequest, ArbiterResponse } from "./arbiter_request.ts";
 
 /**
  * How long a node counts the arbiter's vote after it sent the request, as a fraction of `ttl`.
@@ -158,7 +158,7 @@ export class ArbiterLease {
    * Handles a response from the arbiter's store. A late response to an earlier request is ignored.
    * That is safe, because the next read of the store shows whether that request took effect.
    */
-  answered(id: number, answer: ArbiterAnswer, now: Instant): readonly Event[] {
+  answered(id: number, answer: ArbiterResponse, now: Instant): readonly Event[] {
     if (this.#pending?.request.id !== id) return [];
     const { request, sentAt } = this.#pending;
     this.#pending = null;
@@ -381,7 +381,7 @@ export class ArbiterLease {
 }
 
 /** The reason to log if this response costs the node its vote. */
-function lossReasonOf(answer: ArbiterAnswer): string {
+function lossReasonOf(answer: ArbiterResponse): string {
   if (answer.kind === "failed") return answer.why;
   if (answer.kind === "held") return "the response arrived too late";
   const { record } = answer;

@@ -39,7 +39,7 @@ export type ArbiterRequest =
     release: { lease: string; revision: string };
   }>;
 
-export type ArbiterAnswer =
+export type ArbiterResponse =
   /**
    * The node has acquired or renewed the arbiter's vote. This happened at an unknown time after the
    * request was sent.
@@ -55,5 +55,5 @@ export type ArbiterAnswer =
  * rejects.
  */
 export interface ArbiterStore {
-  ask(request: ArbiterRequest): Promise<ArbiterAnswer>;
+  ask(request: ArbiterRequest): Promise<ArbiterResponse>;
 }

@@ -1,7 +1,7 @@
 /**
  * The arbiter's vote: a lease in a consensus store, comparable to corosync's quorum device.
  *
- *     want ─► ArbiterLease ─► ArbiterRequest ─► (io: etcd) ─► ArbiterAnswer ─► until
+ *     want ─► ArbiterLease ─► ArbiterRequest ─► (daemon: etcd) ─► ArbiterResponse ─► until
  *
  * These rules keep the vote on one node despite pauses and lost, delayed or duplicated messages:
  * - The vote counts for ¾ `ttl` on the local clock, from when the successful request was sent.
@@ -13,8 +13,8 @@
  */
 export { ArbiterLease, type ArbiterView } from "./arbiter_lease.ts";
 export type {
-  ArbiterAnswer,
   ArbiterRecord,
   ArbiterRequest,
+  ArbiterResponse,
   ArbiterStore,
 } from "./arbiter_request.ts";

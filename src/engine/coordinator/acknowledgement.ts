@@ -12,7 +12,7 @@ import {
 } from "../../model/mod.ts";
 import type { Leadership } from "./leadership.ts";
 
-export interface PartitionView {
+export interface ClusterPartitionState {
   readonly self: NodeName;
   readonly membership: Membership;
   readonly leadership: Leadership;
@@ -25,7 +25,7 @@ export interface PartitionView {
  */
 export function isAcknowledgementQuorum(
   nodes: readonly NodeName[],
-  { self, membership, leadership }: PartitionView,
+  { self, membership, leadership }: ClusterPartitionState,
   now: Instant,
 ): boolean {
   if (membership.shareOf(nodes) > 1 / 2) return true;

@@ -16,17 +16,17 @@ import {
   isMember,
   isUnitFullyActive,
   type NodeName,
-  type Overrides,
   type ResourceId,
+  type RuntimeResourceOverrides,
   since,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
 import {
   activeNodesOf,
-  type ConfiguredInstance,
   configuredInstancesOf,
-  isMultipleActive,
+  type ConfiguredResourceInstance,
+  isWronglyActiveOnSeveralNodes,
   type PlannedAction,
 } from "../scheduler/mod.ts";
 import {
@@ -52,7 +52,7 @@ export class LastActiveNodes {
    */
   readonly #mayHaveMoved = new Set<ResourceId>();
   #config: ClusterConfig | null = null;
-  #instances: readonly ConfiguredInstance[] = [];
+  #instances: readonly ConfiguredResourceInstance[] = [];
 
   get byResource(): ReadonlyMap<ResourceId, NodeName> {
     return this.#lastNodes;
@@ -116,7 +116,7 @@ export class LastActiveNodes {
     exempt: ReadonlySet<ResourceId>,
     nodes: readonly ClusterNodeState[],
     config: ClusterConfig,
-    overrides: Overrides,
+    overrides: RuntimeResourceOverrides,
   ): void {
     const parts = configPartsByName(config);
     for (const id of exempt) {
@@ -211,7 +211,7 @@ interface Resolution extends SplitBrainWinner {
   readonly wasCloned: boolean;
 }
 
-export interface SplitBrainInput {
+export interface SplitBrainResolverInput {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly units: readonly Unit[];
@@ -249,7 +249,7 @@ export class SplitBrainResolver {
    * ended.
    */
   resolve(
-    view: SplitBrainInput,
+    view: SplitBrainResolverInput,
     nodes: readonly ClusterNodeState[],
     now: Instant,
   ): readonly Event[] {
@@ -257,7 +257,9 @@ export class SplitBrainResolver {
     this.#units = view.units;
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
-      const activeNodes = isMultipleActive(unit, nodes, view) ? activeNodesOf(unit, nodes) : [];
+      const activeNodes = isWronglyActiveOnSeveralNodes(unit, nodes, view)
+        ? activeNodesOf(unit, nodes)
+        : [];
       if (known === undefined && activeNodes.length < 2) return [];
       if (known === undefined) {
         const kept = chooseSplitBrainWinner(
@@ -303,7 +305,7 @@ export class SplitBrainResolver {
 function activeCopyOn(
   name: NodeName,
   nodes: readonly ClusterNodeState[],
-  { cutOffFor }: SplitBrainInput,
+  { cutOffFor }: SplitBrainResolverInput,
 ): SplitBrainCandidate {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";

@@ -15,15 +15,15 @@ import {
   type NodeName,
   type Settings,
 } from "../../model/mod.ts";
-import { dueCleanups } from "../settings/mod.ts";
+import { pendingCleanupsForNode } from "../settings/mod.ts";
 
-export interface CleanupWaitInput {
+export interface FailcountCleanupBarrierInput {
   readonly settings: Settings;
   /** Returns the runtime settings that the node included in its last report. */
   readonly settingsOf: (node: NodeName) => Settings;
 }
 
-export class CleanupWait {
+export class FailcountCleanupBarrier {
   #awaited: ReadonlySet<string> = new Set();
   #settings: Settings = {};
   #until: Instant = NEVER;
@@ -44,7 +44,7 @@ export class CleanupWait {
 
   /** Whether planning must wait. Each cleanup delays it for at most `timeout`. */
   mustWait(
-    view: CleanupWaitInput,
+    view: FailcountCleanupBarrierInput,
     nodes: readonly ClusterNodeState[],
     timeout: Millis,
     now: Instant,
@@ -61,8 +61,8 @@ const newCleanups = (
   settings: Settings,
   known: Settings,
   node: NodeName,
-): ReturnType<typeof dueCleanups> =>
-  dueCleanups(settings, node, {}).filter(({ key, counter }) =>
+): ReturnType<typeof pendingCleanupsForNode> =>
+  pendingCleanupsForNode(settings, node, {}).filter(({ key, counter }) =>
     (known[key]?.stamp.counter ?? -1) < counter
   );
 
@@ -72,7 +72,7 @@ const newCleanups = (
  */
 const outstandingOn = (
   { name, resources }: ClusterNodeState,
-  { settings, settingsOf }: CleanupWaitInput,
+  { settings, settingsOf }: FailcountCleanupBarrierInput,
 ): readonly string[] =>
   newCleanups(settings, settingsOf(name), name).filter(({ resource }) =>
     Object.entries(resources ?? {}).some(([id, { failcount }]) =>

@@ -21,7 +21,7 @@ import { bansIn, pendingMoves, runtimeOverridesIn } from "../settings/mod.ts";
  */
 export type ObservedNodeState = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
 
-export interface ClusterStateSources {
+export interface ClusterStateInputs {
   readonly config: ClusterConfig;
   readonly definitions: ClusterState["definitions"];
   readonly settings: Settings;
@@ -36,14 +36,14 @@ export interface ClusterStateSources {
  * The state that only the DC tracks, such as each resource's last active node. The DC builds it up
  * during its epoch, and the nodes' reports do not contain it. See `active_nodes.ts`.
  */
-export interface CoordinatorMemory {
+export interface CoordinatorEpochState {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;
   readonly announce: ReadonlySet<UnitName>;
   readonly lastHolders: ReadonlyMap<ResourceId, NodeName>;
   readonly isFailbackDue: boolean;
 }
 
-export const EMPTY_COORDINATOR_MEMORY: CoordinatorMemory = {
+export const EMPTY_COORDINATOR_MEMORY: CoordinatorEpochState = {
   kept: new Map(),
   announce: new Set(),
   lastHolders: new Map(),
@@ -52,9 +52,9 @@ export const EMPTY_COORDINATOR_MEMORY: CoordinatorMemory = {
 
 export const buildClusterState = (
   { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }:
-    ClusterStateSources,
+    ClusterStateInputs,
   nodes: readonly ClusterNodeState[],
-  { kept, announce, lastHolders, isFailbackDue }: CoordinatorMemory,
+  { kept, announce, lastHolders, isFailbackDue }: CoordinatorEpochState,
 ): ClusterState => ({
   config,
   coordinator,

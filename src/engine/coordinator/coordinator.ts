@@ -30,27 +30,31 @@ import {
   configuredInstancesOf,
   nextScheduleInput,
   nodeReadinessComparisonKey,
-  type Placement,
+  type PlacementDecision,
   type PlannedAction,
 } from "../scheduler/mod.ts";
 import { leaseExemptionOf, runtimeOverridesIn } from "../settings/mod.ts";
-import { type ActionLimits, CloneNotifications, InFlightActions } from "../transition/mod.ts";
+import {
+  CloneNotificationTracker,
+  type ConcurrentActionLimits,
+  InFlightActions,
+} from "../transition/mod.ts";
 import type { DispatchedAction } from "../wire/mod.ts";
 import { LastActiveNodes, SplitBrainResolver, UnitLocationTracker } from "./active_nodes.ts";
-import { CleanupWait, type CleanupWaitInput } from "./cleanup_wait.ts";
+import { FailcountCleanupBarrier, type FailcountCleanupBarrierInput } from "./cleanup_wait.ts";
 import {
   buildClusterState,
-  type ClusterStateSources,
-  type CoordinatorMemory,
+  type ClusterStateInputs,
+  type CoordinatorEpochState,
   type ObservedNodeState,
   withOutstandingOrders,
 } from "./cluster_state.ts";
 import {
+  type ConfirmedEndedGeneration,
   CoordinatorFencing,
   type CoordinatorFencingView,
-  type EndedGeneration,
 } from "./coordinator_fencing.ts";
-import { FailbackDelay } from "./failback_delay.ts";
+import { FailbackDelayTimer } from "./failback_delay.ts";
 import {
   endImpossibleMoves,
   finishRestartsOnceStopped,
@@ -63,7 +67,10 @@ import { ResourceChangeTracker } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
 export interface CoordinatorInput
-  extends ClusterStateSources, CleanupWaitInput, Omit<CoordinatorFencingView, "fencing"> {
+  extends
+    ClusterStateInputs,
+    FailcountCleanupBarrierInput,
+    Omit<CoordinatorFencingView, "fencing"> {
   readonly units: readonly Unit[];
   readonly nodes: readonly ObservedNodeState[];
   readonly cutOffFor: (node: NodeName) => number | null;
@@ -81,12 +88,12 @@ export interface CoordinatorDecision {
    * The nodes whose fencing was just confirmed. Each entry also identifies the daemon run
    * (generation) that the fencing ended.
    */
-  readonly ended: readonly EndedGeneration[];
+  readonly ended: readonly ConfirmedEndedGeneration[];
 }
 
 export class Coordinator {
   readonly #orders: InFlightActions;
-  readonly #notices = new CloneNotifications();
+  readonly #notices = new CloneNotificationTracker();
   readonly #splitBrainResolver = new SplitBrainResolver();
   readonly #splitBrains = new SplitBrainRecorder();
   readonly #lastActiveNodes = new LastActiveNodes();
@@ -95,8 +102,8 @@ export class Coordinator {
   /** Since when each unit has been blocked. */
   readonly #waitingSince = new Map<UnitName, Instant>();
   readonly #planner = new Planner();
-  readonly #cleanups = new CleanupWait();
-  readonly #failback = new FailbackDelay();
+  readonly #cleanups = new FailcountCleanupBarrier();
+  readonly #failback = new FailbackDelayTimer();
   readonly #removed = new RemovedResourceTracker();
   readonly #seen = new ResourceChangeTracker();
   readonly fencing: CoordinatorFencing;
@@ -117,7 +124,7 @@ export class Coordinator {
     return this.#blocked;
   }
 
-  get placements(): readonly Placement[] {
+  get placements(): readonly PlacementDecision[] {
     return this.last?.transition.placements ?? [];
   }
 
@@ -275,7 +282,7 @@ export class Coordinator {
   }
 
   /** The state that this DC has accumulated in its epoch, in addition to the nodes' reports. */
-  get memory(): CoordinatorMemory {
+  get memory(): CoordinatorEpochState {
     const { kept, announce } = this.#splitBrainResolver;
     const isFailbackDue = this.#failback.isDue;
     return { kept, announce, lastHolders: this.#lastActiveNodes.byResource, isFailbackDue };
@@ -356,7 +363,7 @@ const isUnderWay = (reason: Reason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||
   (reason.kind === "unknown" && members.has(reason.node));
 
-const limitsOf = ({ options }: ClusterConfig): ActionLimits => ({
+const limitsOf = ({ options }: ClusterConfig): ConcurrentActionLimits => ({
   cluster: options.batchLimit === 0 ? Infinity : options.batchLimit,
   node: options.nodeActionLimit === 0 ? Infinity : options.nodeActionLimit,
 });

@@ -2,7 +2,7 @@
  * The DC's side of fencing: which nodes must be fenced, the progress of each, and the confirmed
  * results.
  */
-import { Fencer, type FencerView, type NodeToFence, provesTargetFenced } from "../fencing/mod.ts";
+import { Fencer, type FencerInput, type NodeToFence, provesTargetFenced } from "../fencing/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -12,7 +12,7 @@ import {
   type FenceOrder,
   type FencingReport,
   type Instant,
-  isStorageFencing,
+  isStorageFenceAttempt,
   NEVER,
   type NodeName,
   powerFenceDevicesOf,
@@ -30,7 +30,7 @@ import {
   type IsGenerationAlive,
 } from "../settings/mod.ts";
 
-export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
+export interface CoordinatorFencingView extends Omit<FencerInput, "fencing"> {
   readonly self: NodeName;
   readonly config: ClusterConfig;
   readonly quorum: boolean;
@@ -50,7 +50,7 @@ export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
  * The confirmation that a node's daemon has ended. It covers the given generation and all earlier
  * ones.
  */
-export interface EndedGeneration {
+export interface ConfirmedEndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
   /**
@@ -63,7 +63,7 @@ export interface EndedGeneration {
 export interface CompletedFencingResults {
   /** The runtime settings, with completed fence requests removed. */
   readonly settings: Settings;
-  readonly ended: readonly EndedGeneration[];
+  readonly ended: readonly ConfirmedEndedGeneration[];
 }
 
 export class CoordinatorFencing {
@@ -205,7 +205,7 @@ function withoutCompletedRequests(
       const isDone = attempts.some((attempt) =>
         attempt.target === node && attempt.wall >= requestedAt * 1000 &&
         (attempt.action === action ||
-          (action === "reboot" && isStorageFencing(config.fencing, attempt))) &&
+          (action === "reboot" && isStorageFenceAttempt(config.fencing, attempt))) &&
         provesTargetFenced(config.fencing, attempt)
       );
       return isDone ? clearFenceRequest(all, node, self) : all;

@@ -16,7 +16,7 @@ import {
 } from "../../model/mod.ts";
 import { nodeReadinessComparisonKey } from "../scheduler/mod.ts";
 
-export class FailbackDelay {
+export class FailbackDelayTimer {
   #conditions = "";
   #stableSince: Instant = NEVER;
   #deadline: Instant = NEVER;

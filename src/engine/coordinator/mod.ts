@@ -17,7 +17,10 @@ export {
   withOutstandingOrders,
 } from "./cluster_state.ts";
 export { Coordinator, type CoordinatorDecision, type CoordinatorInput } from "./coordinator.ts";
-export { type CoordinatorFencingView, type EndedGeneration } from "./coordinator_fencing.ts";
+export {
+  type ConfirmedEndedGeneration,
+  type CoordinatorFencingView,
+} from "./coordinator_fencing.ts";
 export { electCoordinator, type ElectionInput } from "./election.ts";
 export { followsCoordinator, Leadership } from "./leadership.ts";
 export { DampenedPingCounts } from "./ping_scores.ts";

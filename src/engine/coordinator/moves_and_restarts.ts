@@ -15,13 +15,13 @@ import {
   type Unit,
 } from "../../model/mod.ts";
 import {
-  type Placement,
+  type PlacementDecision,
   type PlannedAction,
   type Transition,
   withColocatedResources,
 } from "../scheduler/mod.ts";
 import {
-  clearMove,
+  clearPendingMove,
   nodeToRestartOn,
   pendingMoves,
   requestMove,
@@ -45,7 +45,7 @@ export const endImpossibleMoves = (
     const unit = units.find((each) => each.name === name);
     const target = nodes.find((node) => node.name === to);
     const canGo = unit !== undefined && (to === null || target?.standing === "online");
-    return canGo ? all : clearMove(all, name, self, 0);
+    return canGo ? all : clearPendingMove(all, name, self, 0);
   }, settings);
 
 const hasArrived = ({ members, clone }: Unit, target: ClusterNodeState | undefined): boolean =>
@@ -85,7 +85,7 @@ export const updatePendingMoves = (
     const candidates = placement?.candidates ?? [];
     const bestFit = Math.max(1, ...candidates.map(({ room }) => room));
     const unit = units.find((each) => each.name === name);
-    const isDestination = ({ node, parts }: Placement["candidates"][number]): boolean => {
+    const isDestination = ({ node, parts }: PlacementDecision["candidates"][number]): boolean => {
       if (to !== null) return node === to;
       return unit?.clone?.meta.promotable === true
         ? gainsPromotedRole(unit, nodes.find((each) => each.name === node), actions)
@@ -99,7 +99,7 @@ export const updatePendingMoves = (
       const isTied = (id: string) => tied.has(baseResourceId(id as ResourceId));
       const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||
         nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
-      return hasPendingActions ? all : clearMove(all, name, self, 0);
+      return hasPendingActions ? all : clearPendingMove(all, name, self, 0);
     }
     if (to !== null) return all;
     const chosen = destinations.find((node) => node === placement?.node) ??

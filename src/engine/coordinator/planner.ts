@@ -6,10 +6,10 @@ import { type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import {
   computePlan,
   computePlanInStages,
-  cycleRetryDelay,
   hasExternalChange,
   inputForCycleRetry,
-  isPausedByCycle,
+  isPausedBySchedulingCycle,
+  retryDelayAfterPlanCycle,
   type ScheduleInput,
   type Transition,
 } from "../scheduler/mod.ts";
@@ -171,8 +171,8 @@ export class Planner {
       later(now, MIN_PLAN_INTERVAL),
       later(this.#bucketEmptyAt, -bucketCapacity(size)),
     ) as Instant;
-    if (!isPausedByCycle(transition)) this.#retryAt = NEVER;
-    else if (this.#retryAt === NEVER) this.#retryAt = later(now, cycleRetryDelay(input));
+    if (!isPausedBySchedulingCycle(transition)) this.#retryAt = NEVER;
+    else if (this.#retryAt === NEVER) this.#retryAt = later(now, retryDelayAfterPlanCycle(input));
     this.#cacheKey = cacheKey;
     this.#last = { input, transition };
     this.#planning = null;

@@ -8,8 +8,8 @@
 import {
   type ClusterNodeState,
   type Instant,
-  isKnownToHaveRun,
   isMember,
+  isResourceKnownToHaveRun,
   later,
   type Millis,
   type NodeName,
@@ -23,9 +23,9 @@ import {
 import { configuredInstancesOf } from "../scheduler/mod.ts";
 import { recordSplitBrains } from "../settings/mod.ts";
 import type { SplitBrainResolver } from "./active_nodes.ts";
-import type { ClusterStateSources } from "./cluster_state.ts";
+import type { ClusterStateInputs } from "./cluster_state.ts";
 
-interface RecorderView extends Pick<ClusterStateSources, "config" | "wallSeconds"> {
+interface RecorderView extends Pick<ClusterStateInputs, "config" | "wallSeconds"> {
   readonly self: NodeName;
   readonly units: readonly Unit[];
 }
@@ -105,7 +105,7 @@ export class SplitBrainRecorder {
 }
 
 const hasRun = (report: ResourceReport | undefined): boolean =>
-  report !== undefined && isKnownToHaveRun(report);
+  report !== undefined && isResourceKnownToHaveRun(report);
 
 function startedTwice(
   { members }: Unit,

@@ -10,21 +10,21 @@ import {
   isVirtualIp,
   MAX_REASON_LENGTH,
   type Millis,
-  truncate,
+  truncateWithEllipsis,
   type WallTime,
 } from "../../model/mod.ts";
 import { recordHealthCheckStatus } from "./monitoring/check_status.ts";
 import {
+  buildFailCountEvent,
   configuredOnFail,
-  failCountEvent,
   failcountOf,
   recordFailure,
 } from "./failure/failures.ts";
 import {
+  actualAndExpectedOcfStatus,
+  interpretAgentOutcome,
   type InterpretedAgentResult,
-  interpretOutcome,
   isHardFailure,
-  ocfStatusesOf,
 } from "./agent/exit_status.ts";
 import {
   clearMonitors,
@@ -33,12 +33,12 @@ import {
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
 import type { AgentOutcome, Operation } from "./operation.ts";
-import { didSystemdUnitCrashAtStart, exitReasonOf } from "./agent/output.ts";
+import { didSystemdUnitCrashAtStart, extractAgentExitReason } from "./agent/output.ts";
 import {
-  addToHistory,
+  addToOperationHistory,
   isPromotable,
-  noteMigratedAway,
-  noteStopped,
+  markResourceMigratedAway,
+  markResourceStopped,
   type ResourceRecord,
 } from "./resource_record.ts";
 import { adjustResultOfUnavailableAgent } from "./stop_evidence.ts";
@@ -100,7 +100,7 @@ export function applyOperationResult(
     return applyMissingResult(record, operation, noResultReason, isLasting, ended);
   }
   const wasUnwatched = record.monitorProblem !== null;
-  const reported = interpretOutcome(operation.resource.agent, action, outcome);
+  const reported = interpretAgentOutcome(operation.resource.agent, action, outcome);
   const proven = adjustResultOfUnavailableAgent(record, action, outcome, reported);
   const meaning = checkCrash(
     record,
@@ -110,12 +110,12 @@ export function applyOperationResult(
     ended,
   );
   const { status, text } = meaning;
-  const reason = truncate(meaning.reason, MAX_REASON_LENGTH);
+  const reason = truncateWithEllipsis(meaning.reason, MAX_REASON_LENGTH);
   const { wall, took } = ended;
   const origin = notBegun && !outcome.transient ? { notExecuted: true } : {};
   const entry = { action, interval, role, status, meaning: text, reason, wall, took, ...origin };
   const repeated = isRepeated(record, operation, meaning);
-  if (!repeated && action !== "notify") addToHistory(record, entry);
+  if (!repeated && action !== "notify") addToOperationHistory(record, entry);
   const before = failcountOf(record);
   const state = stateOf(record);
   const result: Result = { operation, meaning, entry, ended, notBegun };
@@ -133,7 +133,7 @@ export function applyOperationResult(
       ...checked,
       ...events,
       ...changes,
-      ...failcount > before && action !== "probe" ? [failCountEvent(record)] : [],
+      ...failcount > before && action !== "probe" ? [buildFailCountEvent(record)] : [],
     ],
     changesReport: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
       stateOf(record) !== state || record.check?.detail !== check?.detail,
@@ -156,7 +156,7 @@ function missingResultReason(
   }
   const isSystemdUnresponsive = outcome.kind === "timedOut" && resource.agent.class === "systemd" &&
     wasAwaitingSystemd(outcome.output);
-  return isSystemdUnresponsive ? exitReasonOf(outcome.output) : null;
+  return isSystemdUnresponsive ? extractAgentExitReason(outcome.output) : null;
 }
 
 /**
@@ -172,7 +172,7 @@ function applyMissingResult(
 ): ResourceUpdate {
   const { action } = operation;
   const wasReported = record.monitorProblem !== null;
-  record.monitorProblem = truncate(why, MAX_REASON_LENGTH);
+  record.monitorProblem = truncateWithEllipsis(why, MAX_REASON_LENGTH);
   if (action === "monitor") rescheduleMonitor(record, operation, now);
   else if (isLasting) record.state = "started";
   if (action === "probe" && record.state === "started") scheduleMonitors(record, now);
@@ -268,7 +268,7 @@ function apply(record: ResourceRecord, result: Result, repeated: boolean): reado
       else applyFailure(record, result);
       return [];
     case "migrate_to":
-      if (good) noteMigratedAway(record);
+      if (good) markResourceMigratedAway(record);
       else applyFailure(record, result);
       return [];
     case "notify":
@@ -295,7 +295,7 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       scheduleMonitors(record, now);
       return [{ kind: "adopted", resource: record.id }];
     case "stopped":
-      noteStopped(record);
+      markResourceStopped(record);
       // If the probe finds the resource stopped but reports a hard error, its software is not
       // installed on this node. Count a failure now, so that the resource is not moved here later
       // only to fail.
@@ -342,7 +342,7 @@ function applyStart(record: ResourceRecord, result: Result): void {
   // agent is an exception. It may have added some addresses before it ran out of file descriptors.
   const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
-    noteStopped(record);
+    markResourceStopped(record);
     return recordFailure(record, entry, isHardFailure(meaning), now);
   }
   record.state = "failed";
@@ -358,7 +358,7 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
     record.promoted ||= meaning.promoted && isPromotable(record);
     return recordFailure(record, entry, true, ended.now);
   }
-  noteStopped(record);
+  markResourceStopped(record);
   record.addressConflicts.clear();
 }
 
@@ -406,7 +406,7 @@ function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result)
   if (quiet) return [];
   const fields = { resource: record.id, action, good, meaning: meaning.text, reason, took };
   if (good) return [{ kind: "operation", ...fields }];
-  const failure = { ...ocfStatusesOf(operation, meaning, record.promoted), interval };
+  const failure = { ...actualAndExpectedOcfStatus(operation, meaning, record.promoted), interval };
   return [{ kind: "operation", ...fields, failure }];
 }
 

@@ -5,7 +5,7 @@ import {
   isUniqueClone,
   type ResourceConfig,
   type ResourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
   stripInstanceSuffix,
   unitsOf,
 } from "../../model/mod.ts";
@@ -62,7 +62,7 @@ function traitsByResource(
  * Returns a clone's settings, with the defaults from Pacemaker Explained 2.1, "Clones" and
  * "Promotable clones".
  */
-function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): CloneSettings {
+function traitsOfClone(all: ResourceMetaAttributes, unique: boolean, nodes: number): CloneSettings {
   const promoted = { max: all.promotedMax ?? 1, nodeMax: all.promotedNodeMax ?? 1 };
   return {
     max: all.cloneMax ?? nodes,

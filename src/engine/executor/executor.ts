@@ -22,19 +22,19 @@ import { hasOnlyPendingOperations, LocalResourceChangeTracker } from "./changes.
 import { baseResourceId } from "./clone_traits.ts";
 import { applyCancellation, applyOperationResult, type ResourceUpdate } from "./apply_result.ts";
 import {
-  appliesNewDefinition,
+  appliesConfiguredDefinition,
   liveMigrationOf,
-  persistentMetaVariables,
+  metaVariablesValidAfterStart,
   type RequestedAction,
   shouldCancelRunningAction,
-  storesMetaVariables,
+  shouldStoreMetaVariables,
 } from "./requested_action.ts";
 import { ResourceFailureClearer } from "./failure/failure_clearing.ts";
 import { HealthChecks } from "./monitoring/health_checks.ts";
-import { interpretOutcome } from "./agent/exit_status.ts";
+import { interpretAgentOutcome } from "./agent/exit_status.ts";
 import {
   clearMonitors,
-  dueMonitor,
+  findDueMonitor,
   monitorsDueAt,
   scheduleImmediateMonitor,
   scheduleMonitors,
@@ -42,14 +42,14 @@ import {
 import type { ExecutorEffect, FinishedOperation, Operation } from "./operation.ts";
 import { OperationFactory } from "./operation_factory.ts";
 import {
-  hasFinishedStopping,
+  hasResourceFinishedStopping,
   isBlockedByFailedStop,
-  isStaleOrder,
-  isUnpromoted,
+  isRunningUnpromoted,
+  isStaleActionFromDc,
   keepDefinitionOfRemovedResource,
-  mayBeActive,
+  markResourceStopped,
+  mayResourceBeActive,
   newResourceRecord,
-  noteStopped,
   pendingActionOf,
   type ResourceRecord,
 } from "./resource_record.ts";
@@ -61,7 +61,7 @@ import {
   type SavedResources,
   savedResourcesOf,
 } from "./resource_report.ts";
-import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitors.ts";
+import { PausedMonitors, type ResourceIdPredicate } from "./monitoring/paused_monitors.ts";
 import { nextLocalStopActions } from "./local_stop.ts";
 import { mayShareServiceWithRemoved, wasRenamedTo } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
@@ -167,7 +167,7 @@ export class Executor {
     meta: Readonly<Record<string, string>> = {},
   ): void {
     const record = this.#records.get(id);
-    if (record === undefined || isStaleOrder(record, instruction)) return;
+    if (record === undefined || isStaleActionFromDc(record, instruction)) return;
     record.instruction = { ...instruction, finished: false };
     this.#changes.note(record);
     this.#begin(record, { action, meta });
@@ -179,7 +179,7 @@ export class Executor {
    */
   decline(id: ResourceId, instruction: OrderId): void {
     const record = this.#records.get(id);
-    if (record === undefined || isStaleOrder(record, instruction)) return;
+    if (record === undefined || isStaleActionFromDc(record, instruction)) return;
     record.instruction = { ...instruction, finished: true };
     this.#changes.note(record);
   }
@@ -189,17 +189,17 @@ export class Executor {
    * a DC. Resources for which `spared` returns true keep running.
    * @returns true once no resource is left to stop.
    */
-  stopLocally(order: readonly StopStep[], spared: ResourceFilter): boolean {
+  stopLocally(order: readonly StopStep[], spared: ResourceIdPredicate): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
     for (const [record, action] of nextLocalStopActions(order, records)) {
       this.#begin(record, { action, meta: {}, isLocal: true });
     }
-    return records.every(hasFinishedStopping);
+    return records.every(hasResourceFinishedStopping);
   }
 
   /** Resources that run, may run, or are being started or stopped. */
   active(): readonly ResourceId[] {
-    return [...this.#records.values()].filter(mayBeActive).map(({ id }) => id);
+    return [...this.#records.values()].filter(mayResourceBeActive).map(({ id }) => id);
   }
 
   /** Returns the ids of all resources and clone instances that this node knows. */
@@ -210,7 +210,9 @@ export class Executor {
   /** The active resources, and those whose probe has not finished. */
   notStopped(): readonly ResourceId[] {
     return [...this.#records.values()]
-      .filter((record) => record.state === "unknown" || mayBeActive(record)).map(({ id }) => id);
+      .filter((record) => record.state === "unknown" || mayResourceBeActive(record)).map(({ id }) =>
+        id
+      );
   }
 
   /** Whether any resource is still in the state "unknown". */
@@ -269,7 +271,7 @@ export class Executor {
   /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
   isUnpromoted(id: ResourceId): boolean {
     const record = this.#records.get(id);
-    return record !== undefined && isUnpromoted(record);
+    return record !== undefined && isRunningUnpromoted(record);
   }
 
   /** Whether the resource is starting or healthy, and no stop or probe is pending. */
@@ -328,7 +330,7 @@ export class Executor {
   }
 
   /** Pauses the monitors of the matching resources. Resources whose pause ends are probed. */
-  pauseMonitors(which: ResourceFilter): void {
+  pauseMonitors(which: ResourceIdPredicate): void {
     const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
     this.reprobe((id) => resumed.has(id));
   }
@@ -357,9 +359,9 @@ export class Executor {
   #execute(record: ResourceRecord, requested: RequestedAction): void {
     const { action, meta } = requested;
     if (action === "start") this.#failures.noteStart(record);
-    if (storesMetaVariables(action)) record.meta = persistentMetaVariables(meta);
+    if (shouldStoreMetaVariables(action)) record.meta = metaVariablesValidAfterStart(meta);
     const operation = this.#operations.action(record, requested);
-    if (appliesNewDefinition(action)) {
+    if (appliesConfiguredDefinition(action)) {
       // Record the new definition before the agent runs, because the service may use it as soon as
       // the operation begins.
       record.runningAs = operation.resource;
@@ -407,7 +409,7 @@ export class Executor {
     }
     if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
     const succeeded =
-      interpretOutcome(done.resource.agent, done.action, outcome).verdict === "done";
+      interpretAgentOutcome(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
     // Decide whether the service may still be starting up. That is possible if a probe finds it
     // after a daemon restart interrupted its start. It is also possible after a demotion or reload,
@@ -457,7 +459,7 @@ export class Executor {
   #dropFormerName(record: ResourceRecord, successor: ResourceId): void {
     this.#cancel(record);
     clearMonitors(record);
-    noteStopped(record);
+    markResourceStopped(record);
     this.#noteChange(record, [{ kind: "renamed", resource: successor, from: record.id }]);
     this.#dropRemoved([record]);
   }
@@ -517,7 +519,7 @@ export class Executor {
       this.#run(record, this.#operations.probe(record));
       return this.#changes.note(record);
     }
-    const due = dueMonitor(record, now);
+    const due = findDueMonitor(record, now);
     const repeatsProbe = record.retry?.cause === "probe" && record.retry.stage === "due" &&
       record.running === null;
     if ((due === null && !repeatsProbe) || this.#paused.isPaused(record)) return;

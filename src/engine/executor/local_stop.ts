@@ -8,7 +8,7 @@
 import { isIpAddressAgent } from "../../model/mod.ts";
 import { baseResourceId } from "./clone_traits.ts";
 import {
-  hasFinishedStopping,
+  hasResourceFinishedStopping,
   isPromotable,
   pendingActionOf,
   type ResourceRecord,
@@ -24,7 +24,7 @@ export function nextLocalStopActions(
 ): ReadonlyMap<ResourceRecord, Action> {
   // Treat a resource that has not been probed yet as still running. The resources that it depends
   // on must therefore not stop yet.
-  const remaining = records.filter((record) => !hasFinishedStopping(record));
+  const remaining = records.filter((record) => !hasResourceFinishedStopping(record));
   const instances = Map.groupBy(remaining, ({ id }) => baseResourceId(id));
   const configured = new Set(order.map(({ resource }) => resource));
   const removed = [...instances.keys()].filter((id) => !configured.has(id));

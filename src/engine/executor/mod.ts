@@ -1,8 +1,8 @@
 /**
  * Resource agents: calling conventions, exit statuses, and the local executor.
  *
- *     Operation ─► invocationOf ─► (daemon runs it) ─► Outcome ─► interpretOutcome
- *     meta-data ─► parseMetadata ─► agentTraitsOf ─► actionTimeoutOf, canReloadDefinition
+ *     Operation ─► invocationOf ─► (daemon runs it) ─► Outcome ─► interpretAgentOutcome
+ *     meta-data ─► parseAgentMetadataXml ─► agentTraitsFromMetadata ─► actionTimeoutOf, canReloadDefinition
  *
  *     order, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
  *
@@ -19,7 +19,7 @@
  *
  * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
  */
-export { AgentLog, type AgentLogMessage } from "./agent/agent_log.ts";
+export { type AgentLogMessage, AgentOutputLogFilter } from "./agent/agent_log.ts";
 export * from "./agent/agent_traits.ts";
 export { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "./agent/refused_call.ts";
 export * from "./agent/check_agent.ts";
@@ -39,5 +39,5 @@ export {
 } from "./resource_report.ts";
 export { localStopOrder, type StopStep } from "./stop_order.ts";
 export type { HealthCheckAttempt } from "./operation.ts";
-export { exitReasonOf, parseSystemdUnitProperties } from "./agent/output.ts";
+export { extractAgentExitReason, parseSystemdUnitProperties } from "./agent/output.ts";
 export { parseTimespan } from "./agent/metadata_query.ts";

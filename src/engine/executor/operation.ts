@@ -1,9 +1,9 @@
 /** The types for one run of a resource agent: the operation and its outcome. */
 import type {
   AgentAction,
-  CheckResult,
-  CheckStatus,
   HealthCheckRequest,
+  HealthCheckResult,
+  HealthCheckStatus,
   Millis,
   OperationRole,
   PublishEventEffect,
@@ -65,13 +65,13 @@ export interface HealthCheckAttempt {
 export type ReloadAction = "reload-agent" | "reload";
 
 /** Builds a one-off operation that neither the DC nor a recurring monitor has requested. */
-export const standaloneOperation = (
+export const createOneOffOperation = (
   resource: ResourceConfig,
   action: AgentAction,
   timeout: Millis,
 ): Operation => ({ id: 0, resource, action, depth: 0, interval: 0, role: null, meta: {}, timeout });
 
-/** The raw result of an agent run. `interpretOutcome` maps it to a resource state. */
+/** The raw result of an agent run. `interpretAgentOutcome` maps it to a resource state. */
 export type AgentOutcome =
   | {
     readonly kind: "exited";
@@ -84,14 +84,14 @@ export type AgentOutcome =
      * The status of the health check that the built-in agent `ocf:hb:check` runs. Absent if the
      * agent reports no status, or if the status has not changed.
      */
-    readonly checkStatus?: CheckStatus;
+    readonly checkStatus?: HealthCheckStatus;
     /** The node attribute that `ocf:hb:check` sets; null deletes it. */
     readonly attribute?: { readonly name: string; readonly value: string | null };
     /**
      * The result of the health check. Present only if the operation ran a health check instead of
      * the agent.
      */
-    readonly checkResult?: CheckResult;
+    readonly checkResult?: HealthCheckResult;
   }
   | { readonly kind: "timedOut"; readonly after: Millis; readonly output: string }
   /**

@@ -3,10 +3,10 @@ import { formatAgentRef, type HealthCheck, type MonitorConfig } from "../../mode
 import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
 import { cloneMetaVariables } from "./clone_traits.ts";
 import type { ExecutorSettings } from "./executor_rules.ts";
-import { expectedRoleOf } from "./monitoring/monitors.ts";
-import { type Operation, standaloneOperation } from "./operation.ts";
+import { roleExpectedByMonitor } from "./monitoring/monitors.ts";
+import { createOneOffOperation, type Operation } from "./operation.ts";
 import type { RequestedAction } from "./requested_action.ts";
-import { definitionForAction, type ResourceRecord } from "./resource_record.ts";
+import { resourceConfigForAction, type ResourceRecord } from "./resource_record.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
 
@@ -26,8 +26,8 @@ export class OperationFactory {
       (record.state === "failed" || record.check?.state !== "passing");
     return this.#build(record, {
       action,
-      resource: definitionForAction(record, action),
-      ...action === "reload" ? { before: definitionForAction(record, "monitor") } : {},
+      resource: resourceConfigForAction(record, action),
+      ...action === "reload" ? { before: resourceConfigForAction(record, "monitor") } : {},
       ...mayBeFrozen ? { resumesService: true } : {},
       ...isLocal && { isLocal },
       ...{ depth: 0, interval: 0, role: null, meta },
@@ -44,7 +44,11 @@ export class OperationFactory {
 
   checkAttempt(record: ResourceRecord, check: HealthCheck): Operation {
     return {
-      ...standaloneOperation(definitionForAction(record, "monitor"), "monitor", check.timeout),
+      ...createOneOffOperation(
+        resourceConfigForAction(record, "monitor"),
+        "monitor",
+        check.timeout,
+      ),
       id: this.#lastId += 1,
       attempt: { check, virtualIps: this.rules().virtualIps ?? new Set() },
     };
@@ -52,8 +56,8 @@ export class OperationFactory {
 
   #query(record: ResourceRecord, action: "probe" | "monitor", monitor: MonitorConfig): Operation {
     const { depth, interval, timeout } = monitor;
-    const resource = definitionForAction(record, action);
-    const role = action === "monitor" ? expectedRoleOf(record) : null;
+    const resource = resourceConfigForAction(record, action);
+    const role = action === "monitor" ? roleExpectedByMonitor(record) : null;
     return this.#build(record, { action, resource, depth, interval, role, meta: {} }, timeout);
   }
 

@@ -12,10 +12,10 @@
 import {
   earliest,
   type Instant,
+  isInProcessAgent,
   later,
   type Millis,
   NEVER,
-  runsInProcess,
   since,
 } from "../../model/mod.ts";
 import type { Operation } from "./operation.ts";
@@ -93,4 +93,4 @@ function take(queue: Map<number, Operation>, count: number): Operation[] {
 const isMonitor = ({ action }: Operation): boolean => action === "probe" || action === "monitor";
 
 const isBuiltIn = ({ resource, action }: Operation): boolean =>
-  runsInProcess(resource.agent) || action === "announce";
+  isInProcessAgent(resource.agent) || action === "announce";

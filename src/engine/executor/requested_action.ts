@@ -2,7 +2,12 @@
  * Defines an action that this node has been asked to run on a resource. Also decides whether such
  * an action cancels the operation that is already running.
  */
-import type { AgentAction, DispatchedActionName, Migration, NodeName } from "../../model/mod.ts";
+import type {
+  AgentAction,
+  DispatchedActionName,
+  LiveMigrationReport,
+  NodeName,
+} from "../../model/mod.ts";
 
 export interface RequestedAction {
   readonly action: DispatchedActionName;
@@ -46,28 +51,30 @@ export function shouldCancelRunningAction(
 }
 
 /** Whether the resource runs with its currently configured definition after this action. */
-export const appliesNewDefinition = (action: AgentAction): boolean =>
+export const appliesConfiguredDefinition = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 
 /**
  * Whether the action's `CRM_meta` variables must be stored for later operations. They are stored so
  * that a reload receives the same clone variables as the start did.
  */
-export const storesMetaVariables = (action: AgentAction): boolean =>
+export const shouldStoreMetaVariables = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from";
 
 /**
  * Returns the `CRM_meta` variables that remain valid after the start: all except those of
  * notifications and migrations.
  */
-export const persistentMetaVariables = (meta: RequestedAction["meta"]): RequestedAction["meta"] =>
+export const metaVariablesValidAfterStart = (
+  meta: RequestedAction["meta"],
+): RequestedAction["meta"] =>
   Object.fromEntries(Object.entries(meta).filter(([name]) => !/^(notify|migrate)_/.test(name)));
 
 /**
  * Returns the direction and the peer of a live migration, from Pacemaker's `migrate_source` and
  * `migrate_target` variables.
  */
-export function liveMigrationOf({ action, meta }: RequestedAction): Migration | null {
+export function liveMigrationOf({ action, meta }: RequestedAction): LiveMigrationReport | null {
   const { migrate_target: target, migrate_source: source } = meta;
   if (action === "migrate_to" && target !== undefined) {
     return { kind: "to", node: target as NodeName };

@@ -4,12 +4,12 @@
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
-  type CheckStatus,
   compareEpochs,
   formatAgentRef,
+  type HealthCheckStatus,
   type HistoryEntry,
   type Instant,
-  type Migration,
+  type LiveMigrationReport,
   type Millis,
   type OperationFailures,
   type OrderId,
@@ -18,9 +18,9 @@ import {
   type ResourceState,
   type RetryStatus,
 } from "../../model/mod.ts";
-import type { Backoff } from "./failure/backoff.ts";
+import type { RetryBackoff } from "./failure/backoff.ts";
 import type { CloneSettings } from "./clone_traits.ts";
-import { appliesNewDefinition, type RequestedAction } from "./requested_action.ts";
+import { appliesConfiguredDefinition, type RequestedAction } from "./requested_action.ts";
 import type { Operation } from "./operation.ts";
 
 /** The mutable state of one local resource. Only the `Executor` changes it. */
@@ -38,7 +38,7 @@ export interface ResourceRecord {
   state: ResourceState;
   /** True if the resource is promoted, or might be. */
   promoted: boolean;
-  migration: Migration | null;
+  migration: LiveMigrationReport | null;
   startedAt: Instant | null;
   /**
    * The additional `CRM_meta` variables that the agent received at the start, such as the clone
@@ -57,7 +57,7 @@ export interface ResourceRecord {
   lastFailure: HistoryEntry | null;
   /** The digest of the resource's definition at the time of its last failure. */
   failedAs: string | null;
-  backoff: Backoff | null;
+  backoff: RetryBackoff | null;
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
@@ -94,7 +94,7 @@ export interface ResourceRecord {
   readonly addressConflicts: Map<string, string>;
   /** The reason why the last probe or monitor produced no result. Null if it produced one. */
   monitorProblem: string | null;
-  check: CheckStatus | null;
+  check: HealthCheckStatus | null;
   /**
    * True if the resource is in the state "failed" because its health check failed. A successful
    * monitor operation does not clear this kind of failure.
@@ -176,8 +176,11 @@ export function newResourceRecord(
  * the current configuration. Other actions use the configuration with which the resource was
  * started. If the preferred one is missing, the other is used.
  */
-export function definitionForAction(record: ResourceRecord, action: AgentAction): ResourceConfig {
-  const definition = appliesNewDefinition(action)
+export function resourceConfigForAction(
+  record: ResourceRecord,
+  action: AgentAction,
+): ResourceConfig {
+  const definition = appliesConfiguredDefinition(action)
     ? record.config ?? record.runningAs
     : record.runningAs ?? record.config;
   assert(definition !== null, "a resource that is not configured is kept with what it runs as");
@@ -214,11 +217,11 @@ export function pendingActionOf(record: ResourceRecord): AgentAction | null {
 }
 
 /** Whether the resource is stopped or has failed to stop, and has no pending action. */
-export const hasFinishedStopping = (record: ResourceRecord): boolean =>
+export const hasResourceFinishedStopping = (record: ResourceRecord): boolean =>
   (record.state === "stopped" || record.state === "stopFailed") && pendingActionOf(record) === null;
 
 /** Whether the resource is running, may be running, or is being started or stopped. */
-export function mayBeActive(record: ResourceRecord): boolean {
+export function mayResourceBeActive(record: ResourceRecord): boolean {
   const busy = pendingActionOf(record);
   // The state is unknown after a daemon restart. If `runningAs` is set, the resource was running
   // before that restart.
@@ -228,7 +231,7 @@ export function mayBeActive(record: ResourceRecord): boolean {
 }
 
 /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
-export function isUnpromoted(record: ResourceRecord): boolean {
+export function isRunningUnpromoted(record: ResourceRecord): boolean {
   const busy = pendingActionOf(record);
   return record.state === "started" && !record.promoted && (busy === null || busy === "notify");
 }
@@ -241,13 +244,13 @@ export const isBlockedByFailedStop = (record: ResourceRecord): boolean =>
  * Returns true if an action from the DC (`order`) is a duplicate or outdated. That is the case if
  * this node has already accepted the same or a later action for the resource.
  */
-export function isStaleOrder(record: ResourceRecord, order: OrderId): boolean {
+export function isStaleActionFromDc(record: ResourceRecord, order: OrderId): boolean {
   if (record.instruction === null) return false;
   const epochs = compareEpochs(order.epoch, record.instruction.epoch);
   return epochs < 0 || (epochs === 0 && order.serial <= record.instruction.serial);
 }
 
-export function addToHistory(record: ResourceRecord, entry: HistoryEntry): void {
+export function addToOperationHistory(record: ResourceRecord, entry: HistoryEntry): void {
   const others = record.history.filter((old) =>
     old.action !== entry.action || old.interval !== entry.interval
   );
@@ -255,7 +258,7 @@ export function addToHistory(record: ResourceRecord, entry: HistoryEntry): void 
 }
 
 /** Marks the resource as stopped, and resets the state of its last run. */
-export function noteStopped(record: ResourceRecord): void {
+export function markResourceStopped(record: ResourceRecord): void {
   record.state = "stopped";
   record.promoted = false;
   record.migration = null;
@@ -268,7 +271,7 @@ export function noteStopped(record: ResourceRecord): void {
  * Marks the resource as migrated to another node. The configuration with which it ran (`runningAs`)
  * is kept, because this node still needs it for the stop that follows a migration.
  */
-export function noteMigratedAway(record: ResourceRecord): void {
+export function markResourceMigratedAway(record: ResourceRecord): void {
   record.state = "stopped";
   record.promoted = false;
   record.startedAt = null;

@@ -8,8 +8,8 @@ import {
   historyEntrySchema,
   type Infer,
   type Instant,
+  liveMigrationReportSchema,
   MAX_REASON_LENGTH,
-  migrationSchema,
   nameSchema,
   narrowSchemaType,
   operationFailuresSchema,
@@ -20,7 +20,7 @@ import {
   type ResourceReport,
   SAVED_FIELD_SCHEMAS,
   since,
-  truncate,
+  truncateWithEllipsis,
 } from "../../model/mod.ts";
 import { type AgentTraitsMap, canReloadDefinition } from "./agent/agent_traits.ts";
 import { nextBackoff } from "./failure/backoff.ts";
@@ -87,7 +87,7 @@ const SAVED_RESOURCE = v.object({
   running: v.nullable(RESOURCE_CONFIG_SCHEMA),
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
-  migration: SAVED_FIELD_SCHEMAS.addedLater(migrationSchema(SAVED_FIELD_SCHEMAS)),
+  migration: SAVED_FIELD_SCHEMAS.addedLater(liveMigrationReportSchema(SAVED_FIELD_SCHEMAS)),
   /** The additional `CRM_meta` variables that the agent received when it started the resource. */
   meta: v.optional(recordByNameSchema(v.string()), {}),
 });
@@ -132,7 +132,7 @@ export function restoreSavedResourceState(
 function metadataRemark(running: ResourceConfig | null, agents: AgentTraitsMap): string | null {
   const problem = running && agents.get(formatAgentRef(running.agent))?.problem;
   return problem
-    ? truncate(
+    ? truncateWithEllipsis(
       `agent meta-data unavailable, using provisional timeouts: ${problem}`,
       MAX_REASON_LENGTH,
     )

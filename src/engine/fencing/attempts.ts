@@ -9,7 +9,7 @@ import {
   MAX_REASON_LENGTH,
   type Millis,
   type OrderId,
-  truncate,
+  truncateWithEllipsis,
 } from "../../model/mod.ts";
 
 const MAX_ATTEMPTS = 24;
@@ -92,7 +92,7 @@ export class FenceAttemptHistory {
     took: Millis,
   ): FenceAttempt | null {
     const before = this.#all.find((attempt) =>
-      attempt.state === "underWay" && isSameOrder(attempt.id, id)
+      attempt.state === "underWay" && isSameOrderId(attempt.id, id)
     );
     if (before === undefined) return null;
     const ended = clipped({ ...before, state, why, took });
@@ -105,13 +105,13 @@ export class FenceAttemptHistory {
 /** Truncates the attempt's `why` and `because` texts to the length that peers accept. */
 const clipped = (attempt: FenceAttempt): FenceAttempt => ({
   ...attempt,
-  why: truncate(attempt.why, MAX_REASON_LENGTH),
-  because: truncate(attempt.because, MAX_REASON_LENGTH),
+  why: truncateWithEllipsis(attempt.why, MAX_REASON_LENGTH),
+  because: truncateWithEllipsis(attempt.because, MAX_REASON_LENGTH),
 });
 
 const isSameFailure = (one: FenceAttempt, other: FenceAttempt): boolean =>
   one.state === "failed" && other.state === "failed" && one.why === other.why &&
   one.device === other.device && one.target === other.target && one.action === other.action;
 
-export const isSameOrder = (one: OrderId, other: OrderId): boolean =>
+export const isSameOrderId = (one: OrderId, other: OrderId): boolean =>
   one.serial === other.serial && compareEpochs(one.epoch, other.epoch) === 0;

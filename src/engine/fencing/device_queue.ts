@@ -11,7 +11,7 @@ import {
   NEVER,
   type OrderId,
 } from "../../model/mod.ts";
-import type { FenceCallVerdict, FenceOperation } from "./fence_operation.ts";
+import type { FenceAgentOperation, FenceCallVerdict } from "./fence_operation.ts";
 
 /**
  * The daemon aborts a fence agent at its timeout. If no result has arrived this long after the
@@ -23,15 +23,15 @@ const FIRST_MONITOR: Millis = 10_000;
 /** A failed device is monitored at least this often, so that its repair is noticed. */
 const MONITOR_FAILED: Millis = 60_000;
 
-export interface FenceTask {
+export interface QueuedFenceOrder {
   readonly id: OrderId;
   readonly order: FenceOrder;
 }
 
 interface Call {
-  readonly operation: FenceOperation;
+  readonly operation: FenceAgentOperation;
   /** Null if the call is a monitor of the device. */
-  readonly task: FenceTask | null;
+  readonly task: QueuedFenceOrder | null;
   readonly begunAt: Instant;
   readonly givenUpAt: Instant;
 }
@@ -41,7 +41,7 @@ export interface FenceDeviceQueue {
   /** The device was removed from the configuration. Its queue stays until the running call ends. */
   isRemoved: boolean;
   call: Call | null;
-  waiting: readonly FenceTask[];
+  waiting: readonly QueuedFenceOrder[];
   monitorDueAt: Instant;
   state: FenceDeviceReport["state"];
   why: string;
@@ -97,13 +97,13 @@ export function reconfigureFenceDeviceQueue(
 /** Creates the call for `task`, or a monitor of the device if `task` is null. */
 export function newFenceDeviceCall(
   { device }: FenceDeviceQueue,
-  task: FenceTask | null,
+  task: QueuedFenceOrder | null,
   id: number,
   now: Instant,
 ): Call {
   const { timeout } = device;
   const { action, target } = task?.order ?? { action: "monitor" as const, target: null };
-  const operation: FenceOperation = { id, device, action, target, timeout };
+  const operation: FenceAgentOperation = { id, device, action, target, timeout };
   return {
     operation,
     task,

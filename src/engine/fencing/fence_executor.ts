@@ -20,13 +20,13 @@ import {
   reasonToRefuseFencing,
   type WallTime,
 } from "../../model/mod.ts";
-import { FenceAttemptHistory, isSameOrder } from "./attempts.ts";
+import { FenceAttemptHistory, isSameOrderId } from "./attempts.ts";
 import {
   type FenceDeviceQueue,
   fenceDeviceQueueDeadline,
-  type FenceTask,
   newFenceDeviceCall,
   newFenceDeviceQueue,
+  type QueuedFenceOrder,
   reconfigureFenceDeviceQueue,
   updateFenceDeviceHealth,
 } from "./device_queue.ts";
@@ -37,7 +37,7 @@ import {
   type FenceExecutorEffect,
   type FenceOutcome,
 } from "./fence_operation.ts";
-import { Unfencer, type UnfencingObstacle } from "./unfencer.ts";
+import { type ReasonNotToUnfence, Unfencer } from "./unfencer.ts";
 
 /** The maximum number of queued calls for one device. */
 const MAX_WAITING = MAX_NODES;
@@ -122,7 +122,7 @@ export class FenceExecutor {
    * Storage fencing therefore counts as successful only if this node can still access the storage
    * afterwards.
    */
-  unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
+  unfence(obstacle: ReasonNotToUnfence | null, now: Instant): void {
     const { unfencer } = this;
     unfencer.advance(obstacle, now);
     for (const { id, judgement, took } of unfencer.isChecking ? [] : this.#unchecked.splice(0)) {
@@ -172,7 +172,7 @@ export class FenceExecutor {
   #isKnown(id: OrderId): boolean {
     return this.#attempts.knows(id) ||
       [...this.#queues.values()].some(({ waiting }) =>
-        waiting.some((task) => isSameOrder(task.id, id))
+        waiting.some((task) => isSameOrderId(task.id, id))
       );
   }
 
@@ -256,12 +256,12 @@ export class FenceExecutor {
     this.#effects.push({ kind: "runFence", operation: queue.call.operation });
   }
 
-  #refuse(task: FenceTask, why: string, now: Instant): void {
+  #refuse(task: QueuedFenceOrder, why: string, now: Instant): void {
     this.#begin(task, now);
     this.#end(task.id, { good: false, why }, 0);
   }
 
-  #begin({ id, order }: FenceTask, now: Instant): void {
+  #begin({ id, order }: QueuedFenceOrder, now: Instant): void {
     const { target, targetGeneration: generation, action, device, because } = order;
     const wall = Math.round(this.#wallOffset + now);
     this.#attempts.begin({

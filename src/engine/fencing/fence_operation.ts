@@ -7,7 +7,7 @@ import type {
   PublishEventEffect,
 } from "../../model/mod.ts";
 
-export interface FenceOperation {
+export interface FenceAgentOperation {
   /** The ID of the call, unique within this daemon process. */
   readonly id: number;
   readonly device: FenceDeviceConfig;
@@ -18,7 +18,7 @@ export interface FenceOperation {
 }
 
 export type FenceExecutorEffect =
-  | { readonly kind: "runFence"; readonly operation: FenceOperation }
+  | { readonly kind: "runFence"; readonly operation: FenceAgentOperation }
   | PublishEventEffect;
 
 /** The result of a fence agent. `why` is one truncated line of its output. */
@@ -39,7 +39,7 @@ export interface FenceCallVerdict {
  * Decides whether a call achieved its purpose. A `status` call succeeds only if the target is off.
  */
 export function evaluateFenceOutcome(
-  action: FenceOperation["action"],
+  action: FenceAgentOperation["action"],
   outcome: FenceOutcome,
 ): FenceCallVerdict {
   switch (outcome.kind) {

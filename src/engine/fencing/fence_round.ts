@@ -124,7 +124,7 @@ function abandonDevice(round: FenceRound): FenceRound {
 }
 
 /** Describes the round's failures for the log. Null if there are none. */
-export function describeRoundFailure({ problems, levels, action }: FenceRound): string | null {
+export function describeFenceRoundFailure({ problems, levels, action }: FenceRound): string | null {
   if (levels.length === 0) {
     return action === "on"
       ? "no fence device can power on the node"

@@ -14,13 +14,13 @@ import {
   type PendingFencing,
 } from "../../model/mod.ts";
 import { type FenceCallResult, FenceCallTracker } from "./fence_call.ts";
-import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
-import { TargetFencing } from "./target_fencing.ts";
+import type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
+import { NodeFencingProcedure } from "./target_fencing.ts";
 
 export class Fencer {
   readonly #calls: FenceCallTracker;
-  readonly #targets = new Map<NodeName, TargetFencing>();
-  readonly #results: FenceResult[] = [];
+  readonly #targets = new Map<NodeName, NodeFencingProcedure>();
+  readonly #results: ConfirmedFenceResult[] = [];
   readonly #events: Event[] = [];
 
   constructor(epoch: Epoch, private readonly random: Random) {
@@ -30,7 +30,7 @@ export class Fencer {
   /**
    * Sets the nodes that must be fenced, and requests every fence device call that can begin now.
    */
-  want(needs: readonly NodeToFence[], view: FencerView, now: Instant): void {
+  want(needs: readonly NodeToFence[], view: FencerInput, now: Instant): void {
     const byNode = new Map<NodeName, NodeToFence>();
     for (const need of needs) {
       if (need.byOperator || !byNode.has(need.node)) byNode.set(need.node, need);
@@ -38,7 +38,7 @@ export class Fencer {
     for (const result of this.#calls.giveUp(now)) this.#take(result);
     for (const [node, need] of byNode) {
       if (this.#targets.has(node)) continue;
-      this.#targets.set(node, new TargetFencing(node, need, view.fencing, this.random, now));
+      this.#targets.set(node, new NodeFencingProcedure(node, need, view.fencing, this.random, now));
     }
     for (const [node, target] of this.#targets) {
       target.want(byNode.get(node) ?? null, now);
@@ -66,7 +66,7 @@ export class Fencer {
     if (target !== undefined) this.#collect(target);
   }
 
-  #collect(target: TargetFencing): void {
+  #collect(target: NodeFencingProcedure): void {
     const { results, events } = target.drain();
     this.#results.push(...results);
     this.#events.push(...events);
@@ -78,7 +78,7 @@ export class Fencer {
   }
 
   /** Returns and clears the pending results. */
-  drain(): readonly FenceResult[] {
+  drain(): readonly ConfirmedFenceResult[] {
     return this.#results.splice(0);
   }
 

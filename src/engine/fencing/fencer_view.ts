@@ -5,7 +5,7 @@ import type {
   FencingConfig,
   Millis,
   NodeName,
-  SbdReport,
+  SbdDaemonReport,
 } from "../../model/mod.ts";
 
 /**
@@ -31,7 +31,7 @@ export interface NodeToFence {
   readonly needsPowerOff?: boolean;
 }
 
-export interface FencerView {
+export interface FencerInput {
   readonly fencing: FencingConfig;
   /** The members that can execute fence orders, with this node first. */
   readonly usable: readonly NodeName[];
@@ -50,11 +50,11 @@ export interface FencerView {
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
   /** The state of the node's sbd daemon, according to its last report. */
-  readonly sbdOf: (target: NodeName) => readonly SbdReport[];
+  readonly sbdOf: (target: NodeName) => readonly SbdDaemonReport[];
 }
 
 /** A fencing result that all devices of one level have confirmed. */
-export type FenceResult =
+export type ConfirmedFenceResult =
   /** The target no longer runs any resources. */
   | {
     readonly kind: "fenced";

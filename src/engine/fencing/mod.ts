@@ -29,8 +29,8 @@
  * watchdog must have reset the target.
  */
 export { FenceExecutor } from "./fence_executor.ts";
-export type { Unfencer, UnfencingObstacle } from "./unfencer.ts";
-export type { FenceExecutorEffect, FenceOperation, FenceOutcome } from "./fence_operation.ts";
+export type { ReasonNotToUnfence, Unfencer } from "./unfencer.ts";
+export type { FenceAgentOperation, FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
 export { Fencer } from "./fencer.ts";
-export type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
+export type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
 export { provesTargetFenced } from "./fence_level.ts";

@@ -5,6 +5,7 @@
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type Event,
+  explainSbdNotReady,
   type FencingConfig,
   type Instant,
   later,
@@ -14,8 +15,7 @@ import {
   type NodeName,
   type PendingFencing,
   reasonToRefuseFencing,
-  sbdProblem,
-  truncate,
+  truncateWithEllipsis,
 } from "../../model/mod.ts";
 import type { FenceCallResult, FenceCallTracker } from "./fence_call.ts";
 import { fenceLevelsOf, type FenceStep, withOnlyPowerOffLevels } from "./fence_level.ts";
@@ -24,12 +24,12 @@ import {
   advanceFenceRoundOnRefusal,
   advanceFenceRoundOnSuccess,
   beginFenceRound,
-  describeRoundFailure,
+  describeFenceRoundFailure,
   type FenceRound,
   nextFenceStep,
   withFenceTargetGeneration,
 } from "./fence_round.ts";
-import type { FenceResult, FencerView, NodeToFence } from "./fencer_view.ts";
+import type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
 
 /** The back-off after the first failed round. It doubles with each further failure. */
 const FIRST_BACKOFF: Millis = 2000;
@@ -42,12 +42,12 @@ const PAUSE_AFTER_SUCCESS: Millis = 10_000;
 
 /** The inputs for advancing the fencing of one node. */
 interface StepContext {
-  readonly view: FencerView;
+  readonly view: FencerInput;
   readonly calls: FenceCallTracker;
   readonly now: Instant;
 }
 
-export class TargetFencing {
+export class NodeFencingProcedure {
   #need: NodeToFence;
   #isWanted = true;
   #round: FenceRound | null = null;
@@ -56,7 +56,7 @@ export class TargetFencing {
   #problem: string | null = null;
   /** The time by which the target's watchdog must have reset it. */
   #resetAt: Instant = NEVER;
-  readonly #results: FenceResult[] = [];
+  readonly #results: ConfirmedFenceResult[] = [];
   readonly #events: Event[] = [];
 
   constructor(
@@ -127,7 +127,10 @@ export class TargetFencing {
     return this.#isWanted ? this.#nextRoundAt : NEVER;
   }
 
-  drain(): { readonly results: readonly FenceResult[]; readonly events: readonly Event[] } {
+  drain(): {
+    readonly results: readonly ConfirmedFenceResult[];
+    readonly events: readonly Event[];
+  } {
     return { results: this.#results.splice(0), events: this.#events.splice(0) };
   }
 
@@ -203,7 +206,7 @@ export class TargetFencing {
     const again = this.#backoff + this.#delay(fencing);
     this.#nextRoundAt = later(now, again);
     this.#backoff = Math.min(this.#backoff * 2, MAX_BACKOFF);
-    const why = describeRoundFailure(round) ?? "";
+    const why = describeFenceRoundFailure(round) ?? "";
     if (why === this.#problem) return;
     this.#problem = why;
     this.#events.push({ kind: "fencingFailed", node: this.target, why, again });
@@ -219,7 +222,7 @@ export class TargetFencing {
       this.#setRound(advanceFenceRoundOnRefusal(round, refusal));
       return true;
     }
-    const problem = sbdProblem(step.device, this.target, context.view.sbdOf(this.target));
+    const problem = explainSbdNotReady(step.device, this.target, context.view.sbdOf(this.target));
     if (problem !== null && step.action !== "on") {
       this.#setRound(
         advanceFenceRoundOnRefusal(round, `SBD not ready on ${this.target}: ${problem}`),
@@ -275,7 +278,7 @@ export class TargetFencing {
         targetGeneration: begun.generation ?? 0,
         device: device.name,
         action: begun.verifying ? "status" : action,
-        because: truncate(this.#need.because, MAX_REASON_LENGTH),
+        because: truncateWithEllipsis(this.#need.because, MAX_REASON_LENGTH),
       },
       device.timeout,
       now,

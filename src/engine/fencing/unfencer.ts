@@ -22,7 +22,7 @@ import {
   type Millis,
   NEVER,
   type NodeName,
-  truncate,
+  truncateWithEllipsis,
   unfencingDevicesOf,
   type UnfencingReport,
 } from "../../model/mod.ts";
@@ -32,7 +32,7 @@ import type { FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
 const RETRY_AFTER: Millis = 5000;
 
 /** A reason why the node must not unfence itself now. */
-export interface UnfencingObstacle {
+export interface ReasonNotToUnfence {
   readonly why: string;
   /** True if the reason is temporary and will soon disappear without an administrator's help. */
   readonly passing: boolean;
@@ -62,7 +62,7 @@ interface Registration {
 
 export class Unfencer {
   #all: readonly Registration[] = [];
-  #obstacle: UnfencingObstacle | null = null;
+  #obstacle: ReasonNotToUnfence | null = null;
   #hasLostAccess = false;
 
   /**
@@ -124,7 +124,10 @@ export class Unfencer {
     const { why, passing } = failed !== undefined
       ? { why: `${failed.device.name} failed: ${failed.problem}`, passing: false }
       : (this.isMissing ? this.#obstacle : null) ?? IN_PROGRESS;
-    return { state: passing ? "pending" : "blocked", why: truncate(why, MAX_REASON_LENGTH) };
+    return {
+      state: passing ? "pending" : "blocked",
+      why: truncateWithEllipsis(why, MAX_REASON_LENGTH),
+    };
   }
 
   /**
@@ -174,7 +177,7 @@ export class Unfencer {
    * `obstacle` is not null, unfencing is forbidden, and the result of a running `on` call will be
    * ignored.
    */
-  advance(obstacle: UnfencingObstacle | null, now: Instant): void {
+  advance(obstacle: ReasonNotToUnfence | null, now: Instant): void {
     this.#obstacle = obstacle;
     for (const one of this.#all) {
       if (one.call?.action === "on" && obstacle !== null) one.call.isOutdated = true;
@@ -274,7 +277,7 @@ const UNCHECKED = {
   isCheckRequested: false,
   problem: null,
 } as const;
-const IN_PROGRESS: UnfencingObstacle = { why: "unfencing is in progress", passing: true };
+const IN_PROGRESS: ReasonNotToUnfence = { why: "unfencing is in progress", passing: true };
 
 /**
  * Returns a hash of the fence device's agent, its parameters and its target entry for this node. A

@@ -4,7 +4,7 @@
 import {
   type ClusterConfig,
   type Instant,
-  type LastReceivedMessage,
+  type LastReceivedMessageId,
   type Millis,
   type NodeName,
   since,
@@ -73,7 +73,7 @@ export const peerReachabilitySummary = (peers: Peers, config: Config, now: Insta
 /** The generation and highest sequence number received from each live peer. */
 export const lastMessageFromEachPeer = (
   peers: ReadonlyMap<NodeName, Peer>,
-): Readonly<Record<NodeName, LastReceivedMessage>> =>
+): Readonly<Record<NodeName, LastReceivedMessageId>> =>
   Object.fromEntries(
     [...peers].flatMap(([name, peer]) =>
       peer.kind === "alive" ? [[name, { generation: peer.generation, seq: peer.seq }]] : []

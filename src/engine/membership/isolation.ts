@@ -32,7 +32,7 @@ import {
   type NodeName,
   type NodeReport,
   type PingConfig,
-  type PingName,
+  type PingNodeName,
   since,
   usesPingsToDetectIsolation,
 } from "../../model/mod.ts";
@@ -74,7 +74,7 @@ interface Pair {
 }
 
 export class IsolationDetector {
-  readonly #repliedAt = new Map<PingName, Instant>();
+  readonly #repliedAt = new Map<PingNodeName, Instant>();
   #config: ClusterConfig | null = null;
   #attempts: Attempts | null = null;
   #confirmedOff: readonly NodeName[] = [];
@@ -118,7 +118,7 @@ export class IsolationDetector {
     return this.#config === null || this.#repliedAt.size > 0;
   }
 
-  noteReply(ping: PingName, now: Instant): void {
+  noteReply(ping: PingNodeName, now: Instant): void {
     this.#repliedAt.set(ping, now);
   }
 

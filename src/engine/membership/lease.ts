@@ -56,7 +56,7 @@ export function peerMayTakeOver(
 ): boolean {
   if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
   if (peer.kind !== "alive") return false;
-  const echoedSentAt = takeoverTimerStart(peer);
+  const echoedSentAt = peerTakeoverTimerStart(peer);
   // A silent peer may simply be off, so silence does not indicate a takeover. The danger is a peer
   // that keeps sending but acknowledges nothing new. It is running, but does not receive this
   // node's heartbeats.
@@ -80,20 +80,21 @@ const ONE_WAY_FRACTION = 2 / 3;
  * The grace period restarts after a gap in the peer's heartbeats. The heartbeats after the gap may
  * be old ones that were delayed in transit.
  */
-export const takeoverTimerStart = ({ echoedSentAt, graceSince, isolatedAt }: AlivePeer): Instant =>
-  Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
+export const peerTakeoverTimerStart = (
+  { echoedSentAt, graceSince, isolatedAt }: AlivePeer,
+): Instant => Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
 
 /**
  * In a two-node cluster, a peer whose heartbeat declares it isolated grants this node a lease.
  * Returns the end of that lease, or null if the peer does not declare itself isolated.
  */
-export function isolationLeaseEnd(peer: Peer, lease: Millis): Instant | null {
+export function isolatedPeerLeaseEnd(peer: Peer, lease: Millis): Instant | null {
   if (peer.kind !== "alive" || peer.isolatedAt === null) return null;
   return peer.keepalive?.isolated === true ? later(peer.isolatedAt, lease) : null;
 }
 
 /** Votes that count for this node until a given time. */
-export interface VoteGrant {
+export interface ExpiringVotes {
   readonly votes: number;
   readonly until: Instant;
 }
@@ -101,7 +102,7 @@ export interface VoteGrant {
 /**
  * The time until which the grants add up to more than half of `total` votes. Null if they never do.
  */
-export function majorityExpiryOf(grants: readonly VoteGrant[], total: number): Instant | null {
+export function majorityExpiryOf(grants: readonly ExpiringVotes[], total: number): Instant | null {
   let sum = 0;
   for (const { votes, until } of grants.toSorted(byLatestExpiry)) {
     sum += votes;
@@ -110,5 +111,5 @@ export function majorityExpiryOf(grants: readonly VoteGrant[], total: number): I
   return null;
 }
 
-const byLatestExpiry = (one: VoteGrant, other: VoteGrant): number =>
+const byLatestExpiry = (one: ExpiringVotes, other: ExpiringVotes): number =>
   one.until === other.until ? 0 : other.until - one.until;

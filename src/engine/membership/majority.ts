@@ -24,20 +24,20 @@ import {
   type QuorumConfig,
 } from "../../model/mod.ts";
 import {
-  isolationLeaseEnd,
+  type ExpiringVotes,
+  isolatedPeerLeaseEnd,
   type LeaseParams,
   majorityExpiryOf,
   peerLeaseEnd,
   peerMayTakeOver,
-  takeoverTimerStart,
-  type VoteGrant,
+  peerTakeoverTimerStart,
 } from "./lease.ts";
 import { lastMessageFromEachPeer } from "./echoes.ts";
 import type { IsolationDetector } from "./isolation.ts";
 import { isPeerOffline, lastHeartbeat, type Peer } from "./peer.ts";
 import { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";
 import type { QuorumOverride } from "./quorum_override.ts";
-import { WaitForAll } from "./wait_for_all.ts";
+import { WaitForAllTracker } from "./wait_for_all.ts";
 
 export type MajorityLeaseConfig =
   & Pick<ClusterConfig, "nodes" | "arbiter" | "waitForAll" | "deadtime">
@@ -84,7 +84,7 @@ export class MajorityLease {
   readonly #isolation: IsolationDetector;
   readonly #override: QuorumOverride;
   readonly #leaseFraction: number;
-  readonly #waiting: WaitForAll;
+  readonly #waiting: WaitForAllTracker;
   readonly #lastReceived: InheritedLease["heard"];
   /**
    * The peers that hold the arbiter's vote and let this node count it too. `until` is the time at
@@ -115,7 +115,7 @@ export class MajorityLease {
     override.begin(inherited?.proxyFor ?? []);
     // Skip `wait_for_all` if this node still had quorum when its daemon restarted. The previous
     // daemon process had then already completed the wait.
-    this.#waiting = new WaitForAll(
+    this.#waiting = new WaitForAllTracker(
       inherited !== null && (now <= this.#majorityOf(inherited) || override.nodes.length > 0 ||
         Object.keys(inherited.peers).some((name) => this.#inheritsFailure(name as NodeName))),
     );
@@ -362,7 +362,7 @@ export class MajorityLease {
 
   #majorityOf({ peers, arbiter, lent }: InheritedLease): Instant {
     const [quorumConfig] = this.#quorumConfigs;
-    const grants = Object.entries(peers).map(([name, until]): VoteGrant => ({
+    const grants = Object.entries(peers).map(([name, until]): ExpiringVotes => ({
       votes: votesIn(quorumConfig, name),
       until,
     }));
@@ -431,7 +431,7 @@ export class MajorityLease {
     const counts = this.#quorumConfigs.every((quorumConfig) =>
       this.#isPair(quorumConfig) && votesFor(peer, quorumConfig)
     );
-    return (counts ? isolationLeaseEnd(peer, this.lease) : null) ?? DISTANT_PAST;
+    return (counts ? isolatedPeerLeaseEnd(peer, this.lease) : null) ?? DISTANT_PAST;
   }
 
   hasQuorumLease(now: Instant): boolean {
@@ -498,7 +498,7 @@ export class MajorityLease {
   /** Returns the time until which the voters that granted this node a lease form a majority. */
   #majorityLease(quorumConfig: VoteTable, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
     const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, quorumConfig))
-      .map(([name, peer]): VoteGrant => ({
+      .map(([name, peer]): ExpiringVotes => ({
         votes: votesIn(quorumConfig, name),
         until: endOf(name, peer),
       }));
@@ -510,11 +510,11 @@ export class MajorityLease {
 
   #majorityEndUnder(
     quorumConfig: VoteTable,
-    peers: readonly VoteGrant[],
+    peers: readonly ExpiringVotes[],
     arbiter: Instant,
   ): Instant | null {
-    const own: VoteGrant = { votes: votesIn(quorumConfig, this.#self), until: NEVER };
-    const arbiterGrant: VoteGrant = {
+    const own: ExpiringVotes = { votes: votesIn(quorumConfig, this.#self), until: NEVER };
+    const arbiterGrant: ExpiringVotes = {
       votes: quorumConfig.arbiter === null ? 0 : 1,
       until: arbiter,
     };
@@ -525,7 +525,7 @@ export class MajorityLease {
   ends(): readonly Instant[] {
     const ofPeers = [...this.#peers].flatMap(([name, peer]) => [
       this.leaseEnd(name, peer),
-      peer.kind === "alive" ? later(takeoverTimerStart(peer), this.lease) : NEVER,
+      peer.kind === "alive" ? later(peerTakeoverTimerStart(peer), this.lease) : NEVER,
     ]);
     return [
       ...ofPeers,

@@ -39,7 +39,7 @@ import {
 import { PeerLinks } from "./peer_links.ts";
 import type { VoteCount } from "./quorum.ts";
 import { QuorumOverride } from "./quorum_override.ts";
-import { estimateMessageAge, isSignOfLife, type MessageAge } from "./message_age.ts";
+import { estimateMessageAge, isSignOfLife, type MessageAgeEstimate } from "./message_age.ts";
 
 type Config =
   & MajorityLeaseConfig
@@ -236,7 +236,7 @@ export class Membership {
     { from, at, generation }: ReceivedDatagram,
     echoedAt: Instant | null,
     now: Instant,
-  ): MessageAge {
+  ): MessageAgeEstimate {
     const before = this.peer(from);
     const isKnown = before.kind !== "unseen" && before.generation === generation;
     const known = isKnown ? before.offset : null;

@@ -20,7 +20,7 @@ export interface ClockOffset {
 /** The maximum relative drift of two clocks that each run within 5% of real time. */
 const MAX_DRIFT = 0.12;
 
-export interface MessageAge {
+export interface MessageAgeEstimate {
   readonly age: Millis;
   readonly offset: ClockOffset | null;
 }
@@ -38,7 +38,7 @@ export function estimateMessageAge(
   at: Millis,
   echoedSentAt: Instant | null,
   now: Instant,
-): MessageAge {
+): MessageAgeEstimate {
   const offset = now - at;
   const grown = before === null ? offset : before.least + MAX_DRIFT * since(before.notedAt, now);
   const byClock = offset - Math.min(offset, grown);

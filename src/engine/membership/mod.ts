@@ -33,6 +33,6 @@ export {
   type UnreachablePeer,
   type UnseenPeer,
 } from "./peer.ts";
-export { PingNodes } from "./ping_nodes.ts";
+export { PingNodeReachabilityTracker } from "./ping_nodes.ts";
 export { isTwoNodeCluster } from "../../model/mod.ts";
 export { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";

@@ -7,7 +7,7 @@ import {
   type Millis,
   NEVER,
   type PingConfig,
-  type PingName,
+  type PingNodeName,
   since,
 } from "../../model/mod.ts";
 
@@ -33,10 +33,10 @@ interface PingState {
  */
 const RECOVERY_FRACTION = 0.5;
 
-export class PingNodes {
-  readonly #states = new Map<PingName, PingState>();
+export class PingNodeReachabilityTracker {
+  readonly #states = new Map<PingNodeName, PingState>();
   #config: readonly PingConfig[] = [];
-  #known: Readonly<Record<PingName, boolean>> | null = null;
+  #known: Readonly<Record<PingNodeName, boolean>> | null = null;
 
   constructor(config: readonly PingConfig[], now: Instant) {
     this.configure(config, now);
@@ -54,7 +54,7 @@ export class PingNodes {
   }
 
   /** Records a reply from an address of `ping`. The next `tick` reports any change of state. */
-  answered(ping: PingName, now: Instant): void {
+  answered(ping: PingNodeName, now: Instant): void {
     const state = this.#states.get(ping);
     const config = this.#config.find(({ name }) => name === ping);
     if (state === undefined || config === undefined) return;
@@ -101,7 +101,7 @@ export class PingNodes {
   /**
    * The known ping results, for this node's report. It is the same object until a result changes.
    */
-  get states(): Readonly<Record<PingName, boolean>> {
+  get states(): Readonly<Record<PingNodeName, boolean>> {
     return this.#known ??= Object.fromEntries(
       [...this.#states].flatMap(([ping, { reached }]) => reached === null ? [] : [[ping, reached]]),
     );

@@ -6,7 +6,7 @@
 import type { NodeName } from "../../model/mod.ts";
 import { type AlivePeer, type Peer } from "./peer.ts";
 
-export class WaitForAll {
+export class WaitForAllTracker {
   #isOver: boolean;
   #absent: readonly NodeName[] = [];
   #assumedOff: readonly NodeName[] = [];

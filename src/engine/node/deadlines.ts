@@ -2,10 +2,10 @@
 import { earliest, type Instant, NEVER } from "../../model/mod.ts";
 
 /** Maps each component's name to a function that returns its next deadline. */
-export type DeadlineSources = Readonly<Record<string, () => Instant>>;
+export type DeadlineGettersByComponent = Readonly<Record<string, () => Instant>>;
 
 export class ComponentDeadlines {
-  constructor(private readonly parts: DeadlineSources) {}
+  constructor(private readonly parts: DeadlineGettersByComponent) {}
 
   /** The earliest deadline of any component. */
   get next(): Instant {

@@ -1,7 +1,7 @@
 /** The side effects that the engine requests. The driver executes them in order. */
 import type { Operation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
-import type { FenceOperation } from "../fencing/mod.ts";
+import type { FenceAgentOperation } from "../fencing/mod.ts";
 import type { Event, InheritedLease, NodeName, ResourceConfig } from "../../model/mod.ts";
 import type { ConfigEffect } from "../reconfiguration/mod.ts";
 import type { EventTransfer, WireMessage } from "../wire/mod.ts";
@@ -27,7 +27,7 @@ export type Effect =
   /**
    * Calls a fence device's agent. The engine later receives the result as a `fenceFinished` input.
    */
-  | { readonly kind: "runFence"; readonly operation: FenceOperation }
+  | { readonly kind: "runFence"; readonly operation: FenceAgentOperation }
   /**
    * Sends a request to the arbiter (etcd). The engine later receives the result as an
    * `arbiterAnswered` input.
@@ -83,6 +83,6 @@ export type Effect =
    * - 1: a resource failed to stop.
    * - "again": the daemon restarts immediately, and adopts the running resources.
    */
-  | { readonly kind: "exit"; readonly code: ExitCode };
+  | { readonly kind: "exit"; readonly code: EngineExitCode };
 
-export type ExitCode = 0 | 1 | "again";
+export type EngineExitCode = 0 | 1 | "again";

@@ -17,7 +17,7 @@ import {
 } from "../wire/mod.ts";
 import type { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
-import type { Input } from "./input.ts";
+import type { EngineInput } from "./input.ts";
 import type { NodeParts } from "./node_parts.ts";
 
 /**
@@ -34,7 +34,7 @@ const PEER_TIMEOUTS = ["membership"];
  * The kinds of input that may leave an idle node unchanged, such as a repeated heartbeat or monitor
  * result.
  */
-const MAY_REPEAT: readonly Input["kind"][] = ["wake", "datagram", "agentFinished"];
+const MAY_REPEAT: readonly EngineInput["kind"][] = ["wake", "datagram", "agentFinished"];
 
 export class IdleFastPath {
   /**
@@ -68,7 +68,7 @@ export class IdleFastPath {
    * Starts tracking whether the current `Node.step` call changes anything. Call it at the start of
    * each step.
    */
-  begin(input: Input, now: Instant): void {
+  begin(input: EngineInput, now: Instant): void {
     const { executor, outbox } = this.parts;
     this.#wasDue = outbox.isDue(now);
     this.#hasNews = !mayRepeat(input);
@@ -148,7 +148,7 @@ export class IdleFastPath {
   }
 }
 
-const mayRepeat = (input: Input): boolean =>
+const mayRepeat = (input: EngineInput): boolean =>
   input.kind === "batch" ? input.inputs.every(mayRepeat) : MAY_REPEAT.includes(input.kind);
 
 const isHeartbeatEffect = (effect: Effect): boolean =>

@@ -1,6 +1,6 @@
 /** The inputs that a driver passes to `Node.step`. */
 import type { AgentTraitsMap, FinishedOperation } from "../executor/mod.ts";
-import type { ArbiterAnswer } from "../arbiter/mod.ts";
+import type { ArbiterResponse } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
 import type {
   BanScope,
@@ -9,9 +9,9 @@ import type {
   LinkName,
   Millis,
   NodeName,
-  PingName,
+  PingNodeName,
   ResourceId,
-  SbdReport,
+  SbdDaemonReport,
   StrayResource,
   UnitName,
   WallTime,
@@ -19,14 +19,14 @@ import type {
 } from "../../model/mod.ts";
 import type { ConfigFileRequest, ConfigInput } from "../reconfiguration/mod.ts";
 import type { EventTransfer } from "../wire/mod.ts";
-import type { ReadinessFinding } from "./readiness/findings.ts";
+import type { ResourceReadinessProblem } from "./readiness/findings.ts";
 
 export interface Datagram {
   readonly link: LinkName;
   readonly bytes: Uint8Array;
 }
 
-export type Input =
+export type EngineInput =
   /**
    * A timer wake-up at the time that `Node.deadline()` returned. If the wake-up is late, `queued`
    * holds the datagrams that arrived in the meantime. The engine reads them first, so that it does
@@ -38,7 +38,7 @@ export type Input =
    * Several local inputs, combined into one `Node.step` call. This saves time, because each call
    * goes through all resources.
    */
-  | { readonly kind: "batch"; readonly inputs: readonly Input[] }
+  | { readonly kind: "batch"; readonly inputs: readonly EngineInput[] }
   | { readonly kind: "agentFinished" } & FinishedOperation
   /** A process of a locally running resource has exited unexpectedly. */
   | { readonly kind: "processEnded"; readonly resource: ResourceId }
@@ -55,15 +55,15 @@ export type Input =
     readonly wall: WallTime;
     readonly took: Millis;
   }
-  | { readonly kind: "arbiterAnswered"; readonly request: number; readonly answer: ArbiterAnswer }
+  | { readonly kind: "arbiterAnswered"; readonly request: number; readonly answer: ArbiterResponse }
   /** An address of a ping node or ping group has replied. */
-  | { readonly kind: "pingAnswered"; readonly ping: PingName }
+  | { readonly kind: "pingAnswered"; readonly ping: PingNodeName }
   /** Another host has replied to `pingVirtualIps`. */
   | { readonly kind: "virtualIpAnswered"; readonly address: string }
   /** The state of the watchdog device, whenever it changes. */
   | { readonly kind: "watchdog"; readonly state: WatchdogDeviceStatus }
   /** The result of each check of this host's sbd daemon. */
-  | { readonly kind: "sbd"; readonly reports: readonly SbdReport[] }
+  | { readonly kind: "sbd"; readonly reports: readonly SbdDaemonReport[] }
   /** This node's external health checks have new results. */
   | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
   /**
@@ -76,7 +76,7 @@ export type Input =
    * checks only after it has received this input once.
    */
   | { readonly kind: "readinessDue" }
-  | { readonly kind: "readinessVerified"; readonly findings: readonly ReadinessFinding[] }
+  | { readonly kind: "readinessVerified"; readonly findings: readonly ResourceReadinessProblem[] }
   /** The local interface of a cluster link has gone down or come up. */
   | {
     readonly kind: "linkState";

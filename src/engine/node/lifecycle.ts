@@ -21,7 +21,7 @@ import {
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
-import type { LeaseExemption } from "./safeguards/lease_exemption.ts";
+import type { LeaseExemptionTracker } from "./safeguards/lease_exemption.ts";
 import { resourcesToLeaveRunning } from "./resources/left_running.ts";
 import type { ShutdownProgress } from "./shutdown_progress.ts";
 import type { RuntimeSettings } from "./requests/runtime_settings.ts";
@@ -64,7 +64,7 @@ export class NodeLifecycle {
     private readonly executor: Executor,
     private readonly leadership: Leadership,
     private readonly runtimeSettings: RuntimeSettings,
-    private readonly exemption: LeaseExemption,
+    private readonly exemption: LeaseExemptionTracker,
     private readonly progress: ShutdownProgress,
   ) {}
 

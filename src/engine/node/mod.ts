@@ -29,20 +29,24 @@
  *
  * `docs/internals/safety.md` explains how the engine prevents split brain.
  */
-export { ADDRESS_PING_INTERVAL } from "./safeguards/address_hold.ts";
+export { VIRTUAL_IP_PING_INTERVAL } from "./safeguards/address_hold.ts";
 export * from "./effect.ts";
 export type { Event } from "../../model/mod.ts";
 export type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
-export { cannotFailOver, describeFailoverObstacles, FailoverTracker } from "./failover/tracker.ts";
-export type { FailoverView, UnitFailover } from "./failover/view.ts";
+export {
+  describeWhyFailoverIsBlocked,
+  FailoverTracker,
+  isUnitUnableToFailOver,
+} from "./failover/tracker.ts";
+export type { FailoverReadinessView, UnitFailover } from "./failover/view.ts";
 export { handleHostEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
 export { ComponentDeadlines } from "./deadlines.ts";
 export { RejectedDatagramLog } from "./messaging/limited_events.ts";
 export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
-export type { NodeInit } from "./node_init.ts";
-export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts";
+export type { NodeEngineOptions } from "./node_init.ts";
+export type { ReadinessProblem, ResourceReadinessProblem } from "./readiness/findings.ts";
 export type { ReadinessEntry } from "./readiness/view.ts";
 export {
   type ConfigChangeRequest,
@@ -51,7 +55,7 @@ export {
   type ConfigFileTask,
   describeProposedHealthCheckResult,
   isProposedHealthCheckRejected,
-  type NodeCheckTrials,
+  type NodeHealthCheckTestResults,
   outdatedTwoNodePeerWarning,
   type ProposedHealthCheck,
   type ProposedHealthCheckResult,
@@ -63,7 +67,7 @@ export * from "./saved_state.ts";
 export * from "./snapshot/snapshot.ts";
 export { buildUnitViews } from "./snapshot/unit_view.ts";
 export {
-  createNotifyStateObserver,
-  type LastNotifyState,
+  createVrrpStateObserver,
+  type LastNotifiedVrrpState,
   notifyTransitions,
 } from "./snapshot/notify_state.ts";

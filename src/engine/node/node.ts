@@ -28,22 +28,25 @@ import { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 import { handleHostEvent } from "./resources/host_events.ts";
-import type { Input } from "./input.ts";
-import { ActionDispatch } from "./messaging/action_dispatch.ts";
-import { type NodeInit, stateSavedInThisBoot } from "./node_init.ts";
+import type { EngineInput } from "./input.ts";
+import { ActionDispatcher } from "./messaging/action_dispatch.ts";
+import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { createNodeParts, type NodeParts } from "./node_parts.ts";
 import { storeAttributeFromOperation } from "./requests/operation_attribute.ts";
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
-import { ownStateOf, type PublishedNodeState } from "./messaging/own_state.ts";
-import { excludedResources } from "./readiness/exclusions.ts";
-import type { ReadinessFinding } from "./readiness/findings.ts";
-import { isPlannedMove, reasonToRefuseMove } from "./readiness/planned_move.ts";
-import { acceptRequest } from "./requests/requests.ts";
+import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
+import { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
+import type { ResourceReadinessProblem } from "./readiness/findings.ts";
+import {
+  isRefusableMoveRequest,
+  reasonToRefuseMoveToUnreadyNode,
+} from "./readiness/planned_move.ts";
+import { validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
-import { deriveNodeStates, hasLeftCleanly } from "./node_states.ts";
+import { deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
 import type { Snapshot } from "./snapshot/snapshot.ts";
 import { StorageFencingTracker } from "./safeguards/storage_access.ts";
-import { takeSnapshot } from "./snapshot/take_snapshot.ts";
+import { takeClusterSnapshot } from "./snapshot/take_snapshot.ts";
 
 export class Node {
   #generation: number;
@@ -55,7 +58,7 @@ export class Node {
   readonly #parts: NodeParts;
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
-  readonly #dispatch: ActionDispatch;
+  readonly #dispatch: ActionDispatcher;
   readonly #mismatches = new ConfigMismatchTracker();
   readonly #deadlines: ComponentDeadlines;
   readonly #fastPath: IdleFastPath;
@@ -67,7 +70,7 @@ export class Node {
   #now: Instant = NEVER;
   readonly #out = new EffectQueue<Effect>();
 
-  constructor(init: NodeInit) {
+  constructor(init: NodeEngineOptions) {
     const { generation, lease, now } = init;
     this.#generation = generation;
     this.#succeeds = lease?.generation ?? stateSavedInThisBoot(init)?.generation ?? null;
@@ -77,7 +80,7 @@ export class Node {
       (command, at) => this.#applyRequest(command, at),
     );
     this.#coordination = new Coordination(this.#parts);
-    this.#dispatch = new ActionDispatch(this.#parts);
+    this.#dispatch = new ActionDispatcher(this.#parts);
     this.#fastPath = new IdleFastPath(this.#parts);
     this.#storage = new StorageFencingTracker(this.#parts);
     this.#expected = now;
@@ -113,7 +116,7 @@ export class Node {
    *
    * @param now must never decrease.
    */
-  step(input: Input, now: Instant): readonly Effect[] {
+  step(input: EngineInput, now: Instant): readonly Effect[] {
     this.#now = now;
     this.#fastPath.begin(input, now);
     this.#noticeOwnPause(now);
@@ -168,7 +171,10 @@ export class Node {
   snapshot(now: Instant): Snapshot {
     const view = this.#view(now);
     const seen = deriveNodeStates(this.#parts, view, now);
-    return takeSnapshot({ ...this.#parts, ...view, generation: this.#generation, seen }, now);
+    return takeClusterSnapshot(
+      { ...this.#parts, ...view, generation: this.#generation, seen },
+      now,
+    );
   }
 
   get #activeConfig(): ActiveConfig {
@@ -191,7 +197,7 @@ export class Node {
     this.#emit(...paused.length > 0 ? paused : delayEvents);
   }
 
-  #handleInput(input: Input, now: Instant): void {
+  #handleInput(input: EngineInput, now: Instant): void {
     const { change, executor, lifecycle, links, transactions } = this.#parts;
     const { persistence, safeguards, wall } = this.#parts;
     switch (input.kind) {
@@ -257,16 +263,16 @@ export class Node {
     }
   }
 
-  #noteReadiness(findings: readonly ReadinessFinding[], now: Instant): void {
+  #noteReadiness(findings: readonly ResourceReadinessProblem[], now: Instant): void {
     const { self, readiness } = this.#parts;
     this.#emit(...readiness.finish(findings, () => {
       const picture = this.clusterState(now);
       const attributes = picture.nodes.find(({ name }) => name === self)?.attributes ?? {};
-      return excludedResources({ name: self, attributes }, this.#view(now), picture.now);
+      return resourcesExcludedFromNode({ name: self, attributes }, this.#view(now), picture.now);
     }, now));
   }
 
-  #load(input: Input & { kind: "reconfigure" }, now: Instant): void {
+  #load(input: EngineInput & { kind: "reconfigure" }, now: Instant): void {
     const { change, transactions } = this.#parts;
     const events = change.load(input, this.#parts, now);
     this.#emit(...events);
@@ -374,7 +380,10 @@ export class Node {
   }
 
   /** Validates and applies a request. Returns the reason if it is refused, otherwise null. */
-  #applyRequest({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
+  #applyRequest(
+    { request, by, wall }: EngineInput & { kind: "request" },
+    now: Instant,
+  ): string | null {
     if (isConfigFileRequest(request)) {
       return this.#parts.transactions.request(request, by ?? null, now);
     }
@@ -387,13 +396,13 @@ export class Node {
       snapshot,
       now,
     };
-    const accepted = acceptRequest(by, request, view, wall);
+    const accepted = validateAndApplyAdminRequest(by, request, view, wall);
     if (!accepted.ok) return accepted.problem;
     const { settings, events } = accepted.value;
     const after = (): ClusterState =>
       this.#coordination.clusterState({ ...this.#view(now), settings }, now);
-    const unready = isPlannedMove(request)
-      ? reasonToRefuseMove(request, view, this.clusterState(now), after)
+    const unready = isRefusableMoveRequest(request)
+      ? reasonToRefuseMoveToUnreadyNode(request, view, this.clusterState(now), after)
       : null;
     if (unready === null) this.#adoptSettings(settings, events);
     return unready;
@@ -530,7 +539,7 @@ export class Node {
     this.#emit(...entries.settle({
       config,
       added: isJoint ? added : [],
-      hasLeftCleanly: (name) => hasLeftCleanly(name, this.#parts),
+      hasLeftCleanly: (name) => hasNodeShutDownCleanly(name, this.#parts),
     }, now));
     rejoining.settle(config, this.#generation, persistence.unsavedReturns(entries.saved));
   }
@@ -599,7 +608,7 @@ export class Node {
     const { self, attributes, change, leadership, lifecycle, links, safeguards, runtimeSettings } =
       this.#parts;
     const { config, configDigest } = this.#activeConfig;
-    return ownStateOf(leadership, {
+    return buildPublishedNodeState(leadership, {
       self,
       generation: this.#generation,
       phase: lifecycle.phase,

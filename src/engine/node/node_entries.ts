@@ -9,7 +9,7 @@
  *
  * 1. This node or a member has known it without a gap in its lease, or
  * 2. the nodes that testify to it could not all have missed the node's return
- *    (`wouldNoticeAbsentNodeReturn`).
+ *    (`wouldNoticeIfAbsentNodeReturned`).
  *
  * Testimony that remains on a disk after the node's return would be false, so the node gets no
  * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md
@@ -181,7 +181,7 @@ export class NodeEntries {
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
-    if (!isFencingEnabled(config.fencing) || !wouldNoticeAbsentNodeReturn([self], config)) {
+    if (!isFencingEnabled(config.fencing) || !wouldNoticeIfAbsentNodeReturned([self], config)) {
       return [];
     }
     return membership.names.filter((node) =>
@@ -293,7 +293,7 @@ export class NodeEntries {
         ending: endings?.[node],
       })),
     ].filter((one) => one.generation === generation && one.ending !== undefined);
-    if (!wouldNoticeAbsentNodeReturn(testimony.map(({ by }) => by), config)) return;
+    if (!wouldNoticeIfAbsentNodeReturned(testimony.map(({ by }) => by), config)) return;
     const ending = GENERATION_END_REASON_SCHEMA.options.find((one) =>
       testimony.some(({ ending }) => ending === one)
     );
@@ -362,7 +362,7 @@ export class NodeEntries {
  * Suppose that an absent node had rejoined and run resources. Returns true if at least one of
  * `nodes` would have noticed. In that case their records of its shutdown or fencing can be trusted.
  */
-export function wouldNoticeAbsentNodeReturn(
+export function wouldNoticeIfAbsentNodeReturned(
   nodes: readonly NodeName[],
   config: ClusterConfig,
 ): boolean {

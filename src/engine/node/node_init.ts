@@ -12,10 +12,10 @@ import type {
   Release,
   WallTime,
 } from "../../model/mod.ts";
-import type { ResumedConfig } from "../reconfiguration/mod.ts";
+import type { StartupConfigState } from "../reconfiguration/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
-export interface NodeInit extends ResumedConfig {
+export interface NodeEngineOptions extends StartupConfigState {
   readonly self: NodeName;
   /** Must be higher than every earlier generation of this node. */
   readonly generation: number;
@@ -49,5 +49,5 @@ export interface NodeInit extends ResumedConfig {
  * Returns the saved state if it was written in this boot, otherwise null. Resource states and
  * transient attributes do not survive a reboot.
  */
-export const stateSavedInThisBoot = ({ saved, boot }: NodeInit): SavedState | null =>
+export const stateSavedInThisBoot = ({ saved, boot }: NodeEngineOptions): SavedState | null =>
   saved?.boot === boot ? saved : null;

@@ -3,35 +3,35 @@ import { deriveExecutorSettings, Executor } from "../executor/mod.ts";
 import { Leadership, PeerReports } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
-import { ConfigChange, ConfigTransactions } from "../reconfiguration/mod.ts";
+import { ConfigChangeTracker, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { VirtualIpTakeoverGuard } from "./safeguards/address_hold.ts";
 import { TransientAttributes } from "./requests/attributes.ts";
 import { ExternalCheckResults } from "./resources/external_results.ts";
-import { Inbox } from "./messaging/inbox.ts";
-import { LeaseExemption } from "./safeguards/lease_exemption.ts";
+import { DatagramInbox } from "./messaging/inbox.ts";
+import { LeaseExemptionTracker } from "./safeguards/lease_exemption.ts";
 import { NodeLifecycle } from "./lifecycle.ts";
 import { RuntimeSettingExpirer } from "./requests/setting_expiry.ts";
 import { ManualChangeDetector } from "./resources/manual_control.ts";
-import { type NodeInit, stateSavedInThisBoot } from "./node_init.ts";
+import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./messaging/outbox.ts";
 import { LocalLinkStates } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
-import { Persistence } from "./persistence.ts";
-import { Readiness } from "./readiness/readiness.ts";
-import { RejoiningNodes } from "./resources/rejoining.ts";
-import { Safeguards } from "./safeguards/safeguards.ts";
+import { SavedStateWriteTracker } from "./persistence.ts";
+import { ResourceReadinessTracker } from "./readiness/readiness.ts";
+import { RejoiningNodeTracker } from "./resources/rejoining.ts";
+import { SplitBrainSafeguards } from "./safeguards/safeguards.ts";
 import { ShutdownProgress } from "./shutdown_progress.ts";
 import { StrayResourceTracker } from "./resources/strays.ts";
 import { RuntimeSettings } from "./requests/runtime_settings.ts";
 
 export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
 
-export function createNodeParts(init: NodeInit) {
+export function createNodeParts(init: NodeEngineOptions) {
   const { self, generation, saved, lease, boot, random, now } = init;
   const { resources = {}, attributes: kept = {}, unfenced = [] } = stateSavedInThisBoot(init) ?? {};
-  const change = new ConfigChange(init);
+  const change = new ConfigChangeTracker(init);
   const { config, members, peers } = change.active;
   const { name, encrypt } = config;
   const codec = new MessageCodec(name, self, generation, init.keys, peers, init.release, encrypt);
@@ -52,10 +52,17 @@ export function createNodeParts(init: NodeInit) {
     saved?.cleaned ?? {},
     now,
   );
-  const exemption = new LeaseExemption(self, membership, reports, executor, runtimeSettings, {
-    unacknowledged: saved?.unacknowledged ?? null,
-    shutDownCleanly: lease === null,
-  });
+  const exemption = new LeaseExemptionTracker(
+    self,
+    membership,
+    reports,
+    executor,
+    runtimeSettings,
+    {
+      unacknowledged: saved?.unacknowledged ?? null,
+      shutDownCleanly: lease === null,
+    },
+  );
   const shutdown = new ShutdownProgress(executor, leadership, reports);
   const wall = new WallClock();
   wall.note(init.wall, now);
@@ -71,7 +78,7 @@ export function createNodeParts(init: NodeInit) {
     executor,
     exemption,
     external: new ExternalCheckResults(self),
-    inbox: new Inbox(self, codec, membership),
+    inbox: new DatagramInbox(self, codec, membership),
     leadership,
     settingExpiry: new RuntimeSettingExpirer(self, runtimeSettings, leadership, wall),
     lifecycle: new NodeLifecycle(
@@ -87,11 +94,11 @@ export function createNodeParts(init: NodeInit) {
     membership,
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),
-    persistence: new Persistence(boot, saved?.nodes ?? {}),
-    readiness: new Readiness(self, generation, membership, reports, executor),
-    rejoining: new RejoiningNodes(watched),
+    persistence: new SavedStateWriteTracker(boot, saved?.nodes ?? {}),
+    readiness: new ResourceReadinessTracker(self, generation, membership, reports, executor),
+    rejoining: new RejoiningNodeTracker(watched),
     reports,
-    safeguards: new Safeguards(
+    safeguards: new SplitBrainSafeguards(
       config,
       { ...watched, entries },
       saved?.fencing ?? [],

@@ -36,9 +36,9 @@ import {
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import {
   isInMaintenance,
-  isStandby,
+  isNodeInStandby,
   leaseExemptionOf,
-  permanentNodeValues,
+  nodeAttributesOrUtilizationOf,
 } from "../settings/mod.ts";
 import type { Heartbeat, SenderLifecyclePhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
@@ -111,7 +111,7 @@ function attributesOf(
 ): Readonly<Record<string, string>> {
   const configured = config.nodes.find((node) => node.name === name)?.attributes ?? {};
   return {
-    ...permanentNodeValues(settings, "attribute", name, configured),
+    ...nodeAttributesOrUtilizationOf(settings, "attribute", name, configured),
     ...attributes.dampenedOf(name),
   };
 }
@@ -326,7 +326,7 @@ function stateForPhase(
     case "ready":
       if (witness) return "witness";
       if (maintenance) return "maintenance";
-      if (isStandby(settings, name)) return "standby";
+      if (isNodeInStandby(settings, name)) return "standby";
       return rejoining.includes(name) ? "joining" : "online";
     case "leaving":
       return maintenance ? "maintenance" : "leaving";
@@ -353,7 +353,7 @@ export function resourcesLeftRunningOn(
  * - No resource failed to stop.
  * - Any resource that still runs there was declared as running without a lease.
  */
-export function hasLeftCleanly(
+export function hasNodeShutDownCleanly(
   name: NodeName,
   parts: Pick<NodeParts, "membership" | "reports" | "runtimeSettings">,
 ): boolean {

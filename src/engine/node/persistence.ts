@@ -12,11 +12,11 @@ import {
   NEVER,
   type NodeName,
   type Settings,
-  truncate,
+  truncateWithEllipsis,
   type UnsavedStateReport,
 } from "../../model/mod.ts";
 import type { Effect } from "./effect.ts";
-import type { Input } from "./input.ts";
+import type { EngineInput } from "./input.ts";
 import type { SavedNodeEntries } from "./node_entries.ts";
 import type { SavedState } from "./saved_state.ts";
 
@@ -29,7 +29,7 @@ const RETRY_DELAY: Millis = 5000;
  */
 type Contents = Required<Omit<SavedState, "boot" | "resources">>;
 
-export class Persistence {
+export class SavedStateWriteTracker {
   /** The contents of the most recently started write of the state file. */
   #latest: Contents | null = null;
   #executorVersion = -1;
@@ -102,7 +102,7 @@ export class Persistence {
     const value = keys.length === 0 && returns.length === 0 ? undefined : {
       ...saved !== null && { settings: keys },
       returns,
-      problem: problem && truncate(problem, MAX_REASON_LENGTH),
+      problem: problem && truncateWithEllipsis(problem, MAX_REASON_LENGTH),
     };
     this.#unsaved = { of, value };
     return value;
@@ -119,14 +119,17 @@ export class Persistence {
     return [{ kind: "lease", left }];
   }
 
-  note({ problem, keepsEntries }: Input & { kind: "persisted" }, now: Instant): readonly Event[] {
+  note(
+    { problem, keepsEntries }: EngineInput & { kind: "persisted" },
+    now: Instant,
+  ): readonly Event[] {
     const { settings = {}, nodes = {} } = this.#writing.shift() ?? {};
     this.#retryAt = problem === null ? NEVER : later(now, RETRY_DELAY);
     this.written = { settings, problem };
     if (problem === null) [this.savedSettings, this.savedEntries] = [settings, nodes];
     else if (!keepsEntries) this.savedEntries = {};
     const before = this.problem;
-    this.problem = problem && truncate(problem, MAX_REASON_LENGTH);
+    this.problem = problem && truncateWithEllipsis(problem, MAX_REASON_LENGTH);
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];
     return problem === null && before !== null ? [{ kind: "stateSaved" }] : [];
   }

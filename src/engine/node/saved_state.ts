@@ -47,8 +47,8 @@ export const SAVED_STATE_SCHEMA = v.object({
   cleaned: recordByNameSchema(stamp),
   resources: SAVED_RESOURCES_SCHEMA,
   /**
-   * Some resources may keep running when this node loses its lease (`LeaseExemption`). This lists
-   * those for which the peers had not yet acknowledged that exception. Absent if an older hb
+   * Some resources may keep running when this node loses its lease (`LeaseExemptionTracker`). This
+   * lists those for which the peers had not yet acknowledged that exception. Absent if an older hb
    * without this feature saved the state.
    */
   unacknowledged: v.optional(v.array(nameSchema<ResourceId>())),

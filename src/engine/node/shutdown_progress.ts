@@ -18,7 +18,7 @@ import {
   type ResourceReport,
   since,
 } from "../../model/mod.ts";
-import { constraintClosureOf } from "../scheduler/mod.ts";
+import { resourcesLinkedByConstraints } from "../scheduler/mod.ts";
 
 /**
  * The minimum time without progress before a shutdown counts as stalled. The usual limit is twice
@@ -49,7 +49,9 @@ export class ShutdownProgress {
   hasStalled(config: ClusterConfig, now: Instant): boolean {
     const active = this.executor.active();
     const hasChanged = active.join() !== this.#active;
-    if (hasChanged) this.#related = constraintClosureOf(config, active.map(baseResourceId));
+    if (hasChanged) {
+      this.#related = resourcesLinkedByConstraints(config, active.map(baseResourceId));
+    }
     this.#active = active.join();
     if (this.#lastProgressAt === null || hasChanged || this.#isBusy(config, now)) {
       this.#lastProgressAt = now;

@@ -2,7 +2,12 @@
  * Casts this node's votes in configuration transactions (Paxos: acceptor). It votes only on the
  * highest ballot that it has received.
  */
-import { type Instant, MAX_REASON_LENGTH, type Settings, truncate } from "../../model/mod.ts";
+import {
+  type Instant,
+  MAX_REASON_LENGTH,
+  type Settings,
+  truncateWithEllipsis,
+} from "../../model/mod.ts";
 import {
   evaluateProposedHealthChecks,
   proposedHealthCheckRejectionReason,
@@ -13,16 +18,16 @@ import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import {
   ACCEPTED_REVISION_REGISTER,
+  acceptedUncommittedRevision,
+  type ConfigChangePaxosVote,
   decryptRevisionContent,
-  formatBallot,
+  formatPaxosBallot,
+  paxosVoteRegisterOf,
   PROPOSAL_REGISTER,
   type RevisionEntry,
-  type TransactionVote,
-  undecidedRevision,
-  voteRegisterOf,
 } from "./records.ts";
-import { isSameStamp } from "./register.ts";
-import type { TransactionReplica } from "./replica.ts";
+import { isSameLogicalTimestamp } from "./register.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 /**
  * The runtime settings that this node last tried to save to disk, and the error if the write
@@ -52,7 +57,7 @@ export class ConfigPaxosAcceptor {
   #staged: string | null;
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedRevision,
     private readonly tasks: ConfigFileTaskRunner,
   ) {
@@ -68,12 +73,12 @@ export class ConfigPaxosAcceptor {
     ];
     if (proposal === null || ballot === null) return this.#discard();
     const { entry } = proposal;
-    const vote = (state: TransactionVote["state"], problem = "") => {
-      const why = truncate(problem, MAX_REASON_LENGTH);
+    const vote = (state: ConfigChangePaxosVote["state"], problem = "") => {
+      const why = truncateWithEllipsis(problem, MAX_REASON_LENGTH);
       const trials = entry === null ? undefined : this.#checked?.trials;
       this.replica.publish(
-        voteRegisterOf(self),
-        { ballot: formatBallot(ballot), state, why, trials },
+        paxosVoteRegisterOf(self),
+        { ballot: formatPaxosBallot(ballot), state, why, trials },
         now,
       );
     };
@@ -82,10 +87,12 @@ export class ConfigPaxosAcceptor {
       if (this.#checked?.id !== entry.id) return;
       if (this.#checked.problem !== null) return vote("rejected", this.#checked.problem);
     }
-    if (written === null || !isSameStamp(PROPOSAL_REGISTER.stamp(written.settings), ballot)) return;
+    if (
+      written === null || !isSameLogicalTimestamp(PROPOSAL_REGISTER.stamp(written.settings), ballot)
+    ) return;
     if (written.problem !== null) return vote("rejected", written.problem);
     vote(
-      isSameStamp(ACCEPTED_REVISION_REGISTER.stamp(written.settings), ballot)
+      isSameLogicalTimestamp(ACCEPTED_REVISION_REGISTER.stamp(written.settings), ballot)
         ? "accepted"
         : "prepared",
     );
@@ -123,7 +130,7 @@ export class ConfigPaxosAcceptor {
 
   #discard(): void {
     if (this.#staged === null) return;
-    const needed = [this.loaded.missing, undecidedRevision(this.replica.settings)];
+    const needed = [this.loaded.missing, acceptedUncommittedRevision(this.replica.settings)];
     if (needed.some((entry) => entry?.id === this.#staged)) return;
     this.tasks.start({ action: "discard" }, () => {
       this.#staged = null;

@@ -3,28 +3,33 @@
  * and keeps the outcomes for the status.
  */
 import {
-  hashOfText,
+  hashOfConfigText,
   MAX_DISTRIBUTED_FILE_LENGTH,
   parseConfig,
   reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
-import { type ClusterConfig, type Instant, MAX_NAME_LENGTH, truncate } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  MAX_NAME_LENGTH,
+  truncateWithEllipsis,
+} from "../../model/mod.ts";
 import type { RevisionInstaller } from "./installer.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { buildRevisionProposal, type NewRevisionContent } from "./new_entry.ts";
 import {
   CONCURRENT_CHANGE_MESSAGE,
+  type ConfigChangeProposer,
   NO_QUORUM_MESSAGE,
   type PaxosRoundResult,
-  type Proposer,
 } from "./proposer.ts";
 import {
+  acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
   keyedDigestOfConfigText,
   type RevisionEntry,
-  undecidedRevision,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 export interface ConfigChangeRequest {
   /** The request id. The client chooses it, and uses it to look up the outcome. */
@@ -62,10 +67,10 @@ export class ConfigChangeRequestHandler {
   readonly outcomes = new Map<string, ConfigChangeOutcome>();
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedRevision,
     private readonly installer: RevisionInstaller,
-    private readonly proposer: Proposer,
+    private readonly proposer: ConfigChangeProposer,
   ) {}
 
   /**
@@ -171,7 +176,7 @@ export class ConfigChangeRequestHandler {
   #conflicts({ base, withoutQuorum }: ConfigChangeRequest): boolean {
     return base !== this.loaded.saved.hash || this.proposer.isBusy ||
       (this.installer.due !== null && this.installer.problem === null) ||
-      (!withoutQuorum && undecidedRevision(this.replica.settings) !== null);
+      (!withoutQuorum && acceptedUncommittedRevision(this.replica.settings) !== null);
   }
 
   #revisionOf({ text, what, login }: ConfigChangeRequest, by: string | null, now: Instant) {
@@ -182,17 +187,17 @@ export class ConfigChangeRequestHandler {
       number: this.loaded.nextNumber,
       digest: keyedDigestOfConfigText(text, change.keys),
       parent: parent.digest,
-      who: who === "" ? null : truncate(who, MAX_NAME_LENGTH),
+      who: who === "" ? null : truncateWithEllipsis(who, MAX_NAME_LENGTH),
       node: self,
       when: Math.round(wall.at(now)),
-      what: truncate(what, MAX_NAME_LENGTH),
+      what: truncateWithEllipsis(what, MAX_NAME_LENGTH),
     };
   }
 
   #contentOf(
     { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
   ): NewRevisionContent {
-    const hash = hashOfText(text);
+    const hash = hashOfConfigText(text);
     // `expects` lists the hashes of the cluster.toml files that a node may overwrite with the new
     // text. If this node has already loaded the new text, add the hashes of its earlier files. A
     // peer that still has one of those files can then catch up.

@@ -17,17 +17,17 @@ import {
   virtualIpsOf,
 } from "../../config/mod.ts";
 import {
-  type CheckResult,
-  healthCheckName,
+  healthCheckDisplayName,
+  type HealthCheckResult,
   type Infer,
   type Instant,
   nameSchema,
   type ResourceId,
   type ResourceReport,
-  truncate,
+  truncateWithEllipsis,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
-import type { ConfigChange } from "./config_change.ts";
+import type { ConfigChangeTracker } from "./config_change.ts";
 import type { ProposedHealthCheck } from "./config_io.ts";
 
 const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
@@ -65,7 +65,7 @@ export const isProposedHealthCheckRejected = (
 ): boolean => verdict !== "passed" && excuse === null;
 
 export interface ProposedHealthCheckDependencies {
-  readonly change: ConfigChange;
+  readonly change: ConfigChangeTracker;
   readonly executor: Executor;
   readonly runtimeSettings: { readonly unmanaged: { here(id: ResourceId): boolean } };
 }
@@ -132,16 +132,16 @@ const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
  */
 export function evaluateProposedHealthChecks(
   trials: readonly PlannedTrial[],
-  results: readonly CheckResult[],
+  results: readonly HealthCheckResult[],
   isForced: boolean,
 ): ProposedHealthChecksReport {
   const judged = trials.map((trial, index): ProposedHealthCheckResult => {
     const result = results[index] ?? NOT_RUN;
     return {
       resource: trial.resource,
-      name: truncate(healthCheckName(trial.check), MAX_TEXT),
+      name: truncateWithEllipsis(healthCheckDisplayName(trial.check), MAX_TEXT),
       verdict: result.verdict,
-      detail: truncate(result.detail, MAX_TEXT),
+      detail: truncateWithEllipsis(result.detail, MAX_TEXT),
       excuse: result.verdict === "passed"
         ? null
         : excuseFor(trial, result) ?? (isForced ? "forced" : null),
@@ -155,11 +155,15 @@ export function evaluateProposedHealthChecks(
   };
 }
 
-const NOT_RUN: CheckResult = { verdict: "unknown", cause: "cancelled", detail: "it did not run" };
+const NOT_RUN: HealthCheckResult = {
+  verdict: "unknown",
+  cause: "cancelled",
+  detail: "it did not run",
+};
 
 function excuseFor(
   { altersService, isUnmanaged, current }: PlannedTrial,
-  { verdict, cause }: CheckResult,
+  { verdict, cause }: HealthCheckResult,
 ): ProposedHealthCheckResult["excuse"] {
   if (cause === "exhausted" || cause === "cancelled") return "inconclusive";
   const isNoWorse = current === "failing" ||

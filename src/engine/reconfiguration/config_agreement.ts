@@ -22,7 +22,7 @@ import {
   type NodeConfig,
   type NodeName,
 } from "../../model/mod.ts";
-import type { AdvertisedKeys } from "./key_rotation.ts";
+import type { KeyFingerprintsByNode } from "./key_rotation.ts";
 
 /** A condition that blocks the activation of the next configuration. */
 export interface ConfigChangeBlocker {
@@ -192,7 +192,7 @@ export const advertisedQuorumConfigs = (
   membership.names.flatMap((name) => lastHeartbeat(membership.peer(name))?.terms ?? []);
 
 /** Returns the key fingerprints that the reachable peers advertise. */
-export const peerKeyFingerprintsOf = (membership: Membership): AdvertisedKeys =>
+export const peerKeyFingerprintsOf = (membership: Membership): KeyFingerprintsByNode =>
   membership.names.flatMap((name) => {
     const advertised = lastHeartbeat(membership.peer(name));
     return advertised === null ? [] : [[name, advertised.keys] as const];

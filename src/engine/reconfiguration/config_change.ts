@@ -57,7 +57,7 @@ import {
 } from "./config_agreement.ts";
 import type { ConfigEffect, ConfigInput } from "./config_io.ts";
 import { KeyRotation } from "./key_rotation.ts";
-import type { ResumedConfig } from "./resume.ts";
+import type { StartupConfigState } from "./resume.ts";
 
 /** The status of this node's configuration relative to the other nodes. */
 export interface ConfigChangeStatus {
@@ -86,7 +86,7 @@ export interface ConfigChangeStatus {
   readonly keyless: readonly NodeName[];
 }
 
-interface ChangeInit extends ResumedConfig {
+interface ChangeInit extends StartupConfigState {
   readonly self: NodeName;
   readonly keys: ClusterKeys;
   readonly agents: AgentTraitsMap | null;
@@ -104,7 +104,7 @@ type Stage = "settled" | "proposed" | "keeping" | "joint";
 /** The delay before a failed disk write is retried. */
 const WRITE_RETRY_DELAY: Millis = 5000;
 
-export class ConfigChange {
+export class ConfigChangeTracker {
   readonly #self: NodeName;
   #loaded: Loaded;
   #next: Loaded | null;

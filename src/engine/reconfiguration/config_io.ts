@@ -1,11 +1,11 @@
 /** The engine's inputs and effects that concern configuration files. */
 import type { AgentTraitsMap, HealthCheckAttempt } from "../executor/mod.ts";
 import type {
-  CheckResult,
   ClusterConfig,
   ClusterKeys,
+  ConfigRevision,
   HealthCheck,
-  Revision,
+  HealthCheckResult,
 } from "../../model/mod.ts";
 
 interface FileChange {
@@ -45,7 +45,7 @@ export interface ConfigFileResult {
    * The results of the changed health checks that the task tried out, in the order in which the
    * task lists them.
    */
-  readonly checks?: readonly CheckResult[];
+  readonly checks?: readonly HealthCheckResult[];
 }
 
 export type ConfigInput =
@@ -91,4 +91,4 @@ export type ConfigEffect =
    * Tells the daemon which revision of cluster.toml the engine has loaded. The engine emits this
    * effect at startup and after each change.
    */
-  | { readonly kind: "revision"; readonly revision: Revision; readonly text: string };
+  | { readonly kind: "revision"; readonly revision: ConfigRevision; readonly text: string };

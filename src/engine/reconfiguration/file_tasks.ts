@@ -1,14 +1,14 @@
 /** Runs one task on cluster.toml at a time, so that two writes never overlap. */
 import type { Instant } from "../../model/mod.ts";
 import type { ConfigFileResult, ConfigFileTask } from "./config_io.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 type Continuation = (result: ConfigFileResult, now: Instant) => void;
 
 export class ConfigFileTaskRunner {
   #continuation: Continuation | null = null;
 
-  constructor(private readonly replica: TransactionReplica) {}
+  constructor(private readonly replica: ConfigTransactionReplica) {}
 
   get isBusy(): boolean {
     return this.#continuation !== null;

@@ -2,18 +2,24 @@
  * Installs on this node the version of cluster.toml that the cluster has committed (a revision).
  * The local file is overwritten only if it is a known earlier version.
  */
-import { hashOfText } from "../../config/mod.ts";
-import { type Instant, later, MAX_REASON_LENGTH, type Millis, truncate } from "../../model/mod.ts";
+import { hashOfConfigText } from "../../config/mod.ts";
+import {
+  type Instant,
+  later,
+  MAX_REASON_LENGTH,
+  type Millis,
+  truncateWithEllipsis,
+} from "../../model/mod.ts";
 import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
+  type ConfigRevisionContent,
   decryptRevisionContent,
   installResultRegisterOf,
-  type RevisionContent,
   type RevisionEntry,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 const RETRY_INSTALL: Millis = 3000;
 
@@ -26,7 +32,7 @@ export class RevisionInstaller {
   #failure: { readonly id: string; readonly why: string; readonly retryAt: Instant } | null = null;
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedRevision,
     private readonly tasks: ConfigFileTaskRunner,
   ) {}
@@ -99,10 +105,10 @@ export class RevisionInstaller {
 
   #install(
     entry: RevisionEntry,
-    { text, ancestors, completeFrom, reloaded }: RevisionContent,
+    { text, ancestors, completeFrom, reloaded }: ConfigRevisionContent,
   ): void {
     const { passed, staged } = this.loaded.saved;
-    const known = [hashOfText(text), ...ancestors.map(({ hash }) => hash), ...reloaded];
+    const known = [hashOfConfigText(text), ...ancestors.map(({ hash }) => hash), ...reloaded];
     const agreed = staged?.id === entry.id ? [staged.over] : [];
     const isFork = passed !== null && passed.number >= completeFrom &&
       !ancestors.some(({ id }) => id === passed.id);
@@ -119,7 +125,7 @@ export class RevisionInstaller {
   }
 
   #fail({ id, revision: { number } }: RevisionEntry, problem: string, now: Instant): void {
-    const why = truncate(problem, MAX_REASON_LENGTH);
+    const why = truncateWithEllipsis(problem, MAX_REASON_LENGTH);
     if (this.#failure?.id !== id || this.#failure.why !== why) {
       this.replica.out.emit({ kind: "revisionNotInstalled", number, why });
     }

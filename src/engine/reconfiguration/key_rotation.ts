@@ -25,7 +25,7 @@ import {
  * fingerprint is that of the key with which the node signs. The list is null if the node does not
  * advertise its keys.
  */
-export type AdvertisedKeys = readonly (readonly [NodeName, readonly string[] | null])[];
+export type KeyFingerprintsByNode = readonly (readonly [NodeName, readonly string[] | null])[];
 
 export class KeyRotation {
   /** The keys in the most recently loaded keys file. */
@@ -78,7 +78,11 @@ export class KeyRotation {
   }
 
   /** Advances the rotation if that is safe. @returns the events, or null if nothing has changed. */
-  settle(advertised: AdvertisedKeys, deadtime: Millis, now: Instant): readonly Event[] | null {
+  settle(
+    advertised: KeyFingerprintsByNode,
+    deadtime: Millis,
+    now: Instant,
+  ): readonly Event[] | null {
     const first = this.#keys[0];
     if (this.#signing !== first) {
       const print = this.#fingerprint(first);

@@ -3,12 +3,12 @@
  * also gets a revision when a reload or a restart loads it.
  */
 import * as v from "valibot";
-import { hashOfText } from "../../config/mod.ts";
+import { hashOfConfigText } from "../../config/mod.ts";
 import {
+  type ConfigRevision,
   type Infer,
   type Instant,
   NAME_SCHEMA,
-  type Revision,
   REVISION_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
@@ -19,7 +19,7 @@ import {
   REVISION_ANCESTOR_SCHEMA,
   type RevisionEntry,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 export const SAVED_REVISION_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
@@ -58,7 +58,7 @@ export class LoadedRevision {
   isFromStart = true;
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     public text: string,
     saved: SavedRevision | null,
     now: Instant,
@@ -101,7 +101,7 @@ export class LoadedRevision {
     text: string,
     discarded: SavedRevision["discarded"],
   ): void {
-    const hash = hashOfText(text);
+    const hash = hashOfConfigText(text);
     this.text = text;
     const passed = { id, number: revision.number, hash };
     this.#activate({ revision, hash, earlier: [], passed, discarded });
@@ -127,7 +127,7 @@ export class LoadedRevision {
    */
   #load(text: string, what: string, now: Instant): void {
     const before = this.saved;
-    const hash = hashOfText(text);
+    const hash = hashOfConfigText(text);
     if (hash === before.hash) return;
     this.text = text;
     const own = this.#describe(this.nextNumber, before.revision.digest, what, now);
@@ -140,7 +140,7 @@ export class LoadedRevision {
 
   ancestorOf(entry: RevisionEntry | null): SavedRevision["passed"] {
     if (entry === null) return null;
-    const hash = hashOfText(this.replica.contentOf(entry)?.text ?? entry.sealed);
+    const hash = hashOfConfigText(this.replica.contentOf(entry)?.text ?? entry.sealed);
     return { id: entry.id, number: entry.revision.number, hash };
   }
 
@@ -158,11 +158,11 @@ export class LoadedRevision {
     const installed = own?.id === head?.id && own?.state !== "failed" ? head : null;
     const passed = this.ancestorOf(installed);
     const revision = installed?.revision ?? this.#describe(1, null, "first start", now);
-    const hash = passed?.hash ?? hashOfText(this.text);
+    const hash = passed?.hash ?? hashOfConfigText(this.text);
     return { revision, hash, earlier: [], passed, staged: null, discarded: null };
   }
 
-  #describe(number: number, parent: string | null, what: string, now: Instant): Revision {
+  #describe(number: number, parent: string | null, what: string, now: Instant): ConfigRevision {
     const { self: node, change, wall } = this.replica.parts;
     const digest = keyedDigestOfConfigText(this.text, change.keys);
     return { number, digest, parent, who: null, node, when: Math.round(wall.at(now)), what };

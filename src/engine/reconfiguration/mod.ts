@@ -12,7 +12,7 @@ export {
   type ProposedHealthCheckResult,
 } from "./check_trials.ts";
 export { ConfigMismatchTracker } from "./config_agreement.ts";
-export { ConfigChange, type ConfigChangeStatus } from "./config_change.ts";
+export { type ConfigChangeStatus, ConfigChangeTracker } from "./config_change.ts";
 export {
   type ConfigEffect,
   type ConfigFileResult,
@@ -22,13 +22,13 @@ export {
 } from "./config_io.ts";
 export { type ConfigChangeRequest } from "./change_requests.ts";
 export { SAVED_REVISION_SCHEMA } from "./loaded_revision.ts";
-export { resumeConfig, type ResumedConfig, type SavedConfigState } from "./resume.ts";
+export { resumeConfig, type SavedConfigState, type StartupConfigState } from "./resume.ts";
 export {
   type ConfigFileRequest,
   type ConfigRevisionsView,
   ConfigTransactions,
   isConfigFileRequest,
-  type NodeCheckTrials,
+  type NodeHealthCheckTestResults,
 } from "./transactions.ts";
 export { outdatedTwoNodePeerWarning } from "./two_node_peer.ts";
 export { type ConfigValidationView } from "./two_step_requests.ts";

@@ -1,35 +1,35 @@
 /** Builds a new revision of cluster.toml to propose as the successor of the committed one. */
 import {
+  type ConfigRevision,
   type Instant,
-  jsonBytes,
+  jsonByteLength,
   MAX_SETTINGS_BYTES,
-  type Revision,
   type SettingLogicalTimestamp,
 } from "../../model/mod.ts";
 import { type LoadedRevision, MAX_REMEMBERED_REVISIONS } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
-  committedRevisionId,
+  committedConfigRevisionId,
+  type ConfigRevisionContent,
   encryptRevisionContent,
-  formatBallot,
+  formatPaxosBallot,
   PROPOSAL_REGISTER,
-  type RevisionContent,
   type RevisionEntry,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
-type Ancestry = Pick<RevisionContent, "ancestors" | "completeFrom" | "reloaded">;
-export type NewRevisionContent = Omit<RevisionContent, keyof Ancestry>;
+type Ancestry = Pick<ConfigRevisionContent, "ancestors" | "completeFrom" | "reloaded">;
+export type NewRevisionContent = Omit<ConfigRevisionContent, keyof Ancestry>;
 
 /**
  * Builds a Paxos proposal for a new version of cluster.toml, with its ballot. Returns null if the
  * proposal would make the replicated runtime settings exceed their size limit.
  */
 export function buildRevisionProposal(
-  replica: TransactionReplica,
+  replica: ConfigTransactionReplica,
   loaded: LoadedRevision,
   content: NewRevisionContent,
-  revision: Revision,
+  revision: ConfigRevision,
   now: Instant,
 ): { readonly ballot: SettingLogicalTimestamp; readonly entry: RevisionEntry } | null {
   const { settings, parts: { change } } = replica;
@@ -39,11 +39,16 @@ export function buildRevisionProposal(
   );
   // Check the size limit of the replicated settings. They will contain the encrypted cluster.toml
   // twice: as the Paxos proposal and as the accepted value.
-  if (jsonBytes(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
+  if (jsonByteLength(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
   const ballot = replica.nextStamp(PROPOSAL_REGISTER, now);
   return {
     ballot,
-    entry: { id: formatBallot(ballot), after: committedRevisionId(settings), revision, sealed },
+    entry: {
+      id: formatPaxosBallot(ballot),
+      after: committedConfigRevisionId(settings),
+      revision,
+      sealed,
+    },
   };
 }
 
@@ -51,7 +56,7 @@ export function buildRevisionProposal(
  * Returns the earlier versions of cluster.toml that the proposed version descends from. Other nodes
  * may overwrite their file if it is one of these versions.
  */
-function ancestryOf(replica: TransactionReplica, loaded: LoadedRevision): Ancestry {
+function ancestryOf(replica: ConfigTransactionReplica, loaded: LoadedRevision): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
   const head = COMMITTED_REVISION_REGISTER.read(replica.settings);
   const before = replica.contentOf(head);

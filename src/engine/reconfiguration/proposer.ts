@@ -17,18 +17,18 @@ import {
 } from "../../model/mod.ts";
 import {
   ACCEPTED_REVISION_REGISTER,
+  acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
-  committedRevisionId,
-  formatBallot,
-  makeSettingStamp,
+  committedConfigRevisionId,
+  type ConfigChangePaxosVote,
+  formatPaxosBallot,
+  makeLogicalTimestamp,
+  paxosVoteRegisterOf,
   PROPOSAL_REGISTER,
   type RevisionEntry,
-  type TransactionVote,
-  undecidedRevision,
-  voteRegisterOf,
 } from "./records.ts";
-import { isSameStamp } from "./register.ts";
-import type { TransactionReplica } from "./replica.ts";
+import { isSameLogicalTimestamp } from "./register.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 /**
  * The timeout of a Paxos round. `deadtime` is added, so that an unresponsive node can be declared
@@ -41,7 +41,7 @@ export const NO_QUORUM_MESSAGE =
   "quorum. If most nodes are lost permanently, see --without-quorum in: hb help apply";
 export const CONCURRENT_CHANGE_MESSAGE = "another configuration change was made at the same time";
 
-export type NodeVote = TransactionVote & { readonly node: NodeName };
+export type ConfigChangeVote = ConfigChangePaxosVote & { readonly node: NodeName };
 
 export interface PaxosRoundResult {
   /**
@@ -51,7 +51,7 @@ export interface PaxosRoundResult {
    */
   readonly state: "committed" | "validated" | "refused" | "conflict" | "unknown";
   readonly why: string;
-  readonly votes: readonly NodeVote[];
+  readonly votes: readonly ConfigChangeVote[];
 }
 
 export interface PaxosRound {
@@ -75,10 +75,10 @@ interface RunningRound extends PaxosRound {
   accepted: RevisionEntry | null;
 }
 
-export class Proposer {
+export class ConfigChangeProposer {
   #round: RunningRound | null = null;
 
-  constructor(private readonly replica: TransactionReplica) {}
+  constructor(private readonly replica: ConfigTransactionReplica) {}
 
   /** Whether this node or an online peer is running a Paxos round. */
   get isBusy(): boolean {
@@ -100,7 +100,7 @@ export class Proposer {
     const round = this.#round;
     if (round === null) return this.#recover(now);
     const { settings, parts: { leadership } } = this.replica;
-    if (!isSameStamp(PROPOSAL_REGISTER.stamp(settings), round.ballot)) {
+    if (!isSameLogicalTimestamp(PROPOSAL_REGISTER.stamp(settings), round.ballot)) {
       return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
     }
     if (round.accepted === null) this.#prepare(round, now);
@@ -116,10 +116,10 @@ export class Proposer {
 
   #prepare(round: RunningRound, now: Instant): void {
     const { settings } = this.replica;
-    const undecided = round.withoutQuorum ? null : undecidedRevision(settings);
+    const undecided = round.withoutQuorum ? null : acceptedUncommittedRevision(settings);
     const entry = round.entry ?? undecided;
     if (
-      entry === null || entry.after !== committedRevisionId(settings) ||
+      entry === null || entry.after !== committedConfigRevisionId(settings) ||
       (undecided ?? entry) !== entry
     ) {
       return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
@@ -143,7 +143,7 @@ export class Proposer {
       COMMITTED_REVISION_REGISTER.write(
         settings,
         entry,
-        makeSettingStamp(entry.revision.number, entry.id),
+        makeLogicalTimestamp(entry.revision.number, entry.id),
       ),
     );
     this.#end(round, "committed", "");
@@ -173,18 +173,18 @@ export class Proposer {
       PROPOSAL_REGISTER.read(settings),
       PROPOSAL_REGISTER.stamp(settings),
     ];
-    if (leads && undecidedRevision(settings) !== null) {
+    if (leads && acceptedUncommittedRevision(settings) !== null) {
       this.begin({ ballot: replica.nextStamp(PROPOSAL_REGISTER, now), entry: null }, now);
     } else if (proposal !== null && ballot !== null && (leads || proposal.node === self)) {
       replica.update(PROPOSAL_REGISTER.clear(settings, ballot));
     }
   }
 
-  #votes({ ballot }: PaxosRound): readonly NodeVote[] {
+  #votes({ ballot }: PaxosRound): readonly ConfigChangeVote[] {
     const { settings, parts: { self, membership } } = this.replica;
     return [self, ...membership.names].flatMap((node) => {
-      const vote = voteRegisterOf(node).read(settings);
-      return vote?.ballot === formatBallot(ballot) ? [{ ...vote, node }] : [];
+      const vote = paxosVoteRegisterOf(node).read(settings);
+      return vote?.ballot === formatPaxosBallot(ballot) ? [{ ...vote, node }] : [];
     });
   }
 
@@ -194,7 +194,7 @@ export class Proposer {
     return [self, ...onlinePeers].filter((node) => !voters.includes(node));
   }
 
-  #hasQuorum(round: PaxosRound, wanted: TransactionVote["state"], now: Instant): boolean {
+  #hasQuorum(round: PaxosRound, wanted: ConfigChangePaxosVote["state"], now: Instant): boolean {
     const { onlinePeers, parts } = this.replica;
     const voters = this.#votes(round).flatMap(({ node, state }) => state === wanted ? node : []);
     if (!voters.includes(parts.self)) return false;

@@ -25,7 +25,7 @@ const REVISION_ENTRY_SCHEMA = v.object({
   /** The id of the committed revision that this one follows, or null for the first. */
   after: v.nullable(NAME_SCHEMA),
   revision: REVISION_SCHEMA,
-  /** The encrypted `RevisionContent`, which includes the text of cluster.toml. */
+  /** The encrypted `ConfigRevisionContent`, which includes the text of cluster.toml. */
   sealed: v.string(),
 });
 /** A revision of cluster.toml, in the form in which it is proposed and replicated. */
@@ -73,7 +73,7 @@ const REVISION_CONTENT_SCHEMA = v.object({
    */
   fromDisk: v.optional(v.boolean()),
 });
-export interface RevisionContent extends Infer<typeof REVISION_CONTENT_SCHEMA> {}
+export interface ConfigRevisionContent extends Infer<typeof REVISION_CONTENT_SCHEMA> {}
 
 /**
  * The replicated value that stores the current Paxos proposal for cluster.toml. Its logical
@@ -108,7 +108,7 @@ const VOTE_SCHEMA = v.object({
   /** The results of the node's trial runs of changed health checks. Absent if it ran none. */
   trials: v.optional(PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA),
 });
-export interface TransactionVote extends Infer<typeof VOTE_SCHEMA> {}
+export interface ConfigChangePaxosVote extends Infer<typeof VOTE_SCHEMA> {}
 
 const INSTALL_RECORD_SCHEMA = v.object({
   id: NAME_SCHEMA,
@@ -150,7 +150,7 @@ function perNode<Value>(
  * The replicated values that hold each node's vote, installation result and loaded revision. Each
  * node writes only its own.
  */
-export const voteRegisterOf = perNode<TransactionVote>("vote", VOTE_SCHEMA);
+export const paxosVoteRegisterOf = perNode<ConfigChangePaxosVote>("vote", VOTE_SCHEMA);
 export const installResultRegisterOf = perNode<RevisionInstallRecord>(
   "install",
   INSTALL_RECORD_SCHEMA,
@@ -160,38 +160,41 @@ export const loadedRevisionRegisterOf = perNode<LoadedRevisionRecord>(
   LOADED_RECORD_SCHEMA,
 );
 
-export const makeSettingStamp = (counter: number, tieBreak: string): SettingLogicalTimestamp => ({
+export const makeLogicalTimestamp = (
+  counter: number,
+  tieBreak: string,
+): SettingLogicalTimestamp => ({
   counter,
   by: tieBreak as NodeName,
 });
 
-export const formatBallot = ({ counter, by }: SettingLogicalTimestamp): string =>
+export const formatPaxosBallot = ({ counter, by }: SettingLogicalTimestamp): string =>
   `${counter} ${by}`;
 
-export const committedRevisionId = (settings: Settings): string | null =>
+export const committedConfigRevisionId = (settings: Settings): string | null =>
   COMMITTED_REVISION_REGISTER.read(settings)?.id ?? null;
 
 /**
  * Returns the cluster.toml revision that was accepted in Paxos but is not committed yet, or null. A
  * majority may already have accepted it, so no other revision may replace it.
  */
-export function undecidedRevision(settings: Settings): RevisionEntry | null {
+export function acceptedUncommittedRevision(settings: Settings): RevisionEntry | null {
   const entry = ACCEPTED_REVISION_REGISTER.read(settings);
-  return entry !== null && entry.after === committedRevisionId(settings) ? entry : null;
+  return entry !== null && entry.after === committedConfigRevisionId(settings) ? entry : null;
 }
 
 export const keyedDigestOfConfigText = (text: string, keys: ClusterKeys): string =>
   digestOfEncryptedText(encryptConfigText(text, keys));
 
-export const encryptRevisionContent = (content: RevisionContent, keys: ClusterKeys): string =>
+export const encryptRevisionContent = (content: ConfigRevisionContent, keys: ClusterKeys): string =>
   encryptConfigText(JSON.stringify(content), keys);
 
-const opened = new WeakMap<RevisionEntry, RevisionContent>();
+const opened = new WeakMap<RevisionEntry, ConfigRevisionContent>();
 
 export function decryptRevisionContent(
   entry: RevisionEntry,
   keys: ClusterKeys,
-): Result<RevisionContent, string> {
+): Result<ConfigRevisionContent, string> {
   const known = opened.get(entry);
   if (known !== undefined) return ok(known);
   const json = decryptConfigText(entry.sealed, keys);

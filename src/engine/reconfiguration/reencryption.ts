@@ -7,12 +7,12 @@ import { MAX_NAME_LENGTH } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
+  type ConfigRevisionContent,
   encryptRevisionContent,
-  makeSettingStamp,
-  type RevisionContent,
+  makeLogicalTimestamp,
   type RevisionEntry,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 export class RevisionReencryptor {
   /**
@@ -23,7 +23,7 @@ export class RevisionReencryptor {
   #checked = "";
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedRevision,
   ) {}
 
@@ -46,7 +46,7 @@ export class RevisionReencryptor {
       COMMITTED_REVISION_REGISTER.write(
         settings,
         renewed,
-        makeSettingStamp(stamp.counter, `${stamp.by}!`),
+        makeLogicalTimestamp(stamp.counter, `${stamp.by}!`),
       ),
     );
   }
@@ -56,7 +56,9 @@ export class RevisionReencryptor {
    * is needed if the daemon restarted with new keys and can no longer decrypt the revision. The
    * list of earlier revisions is lost.
    */
-  #rebuild({ id, revision: { number: completeFrom } }: RevisionEntry): RevisionContent | null {
+  #rebuild(
+    { id, revision: { number: completeFrom } }: RevisionEntry,
+  ): ConfigRevisionContent | null {
     const { text, saved: { hash, passed } } = this.loaded;
     return passed?.id === id && passed.hash === hash
       ? { text, expects: [], ancestors: [], completeFrom, reloaded: [], withoutQuorum: false }

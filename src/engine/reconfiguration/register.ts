@@ -67,7 +67,7 @@ export class ReplicatedJsonRegister<Value> {
 
   #parse(settings: Settings, stamp: SettingLogicalTimestamp): Value | null {
     let json = "";
-    for (let at = 0; isSameStamp(settings[this.#key(at)]?.stamp ?? null, stamp); at++) {
+    for (let at = 0; isSameLogicalTimestamp(settings[this.#key(at)]?.stamp ?? null, stamp); at++) {
       json += settings[this.#key(at)]?.value ?? "";
     }
     try {
@@ -78,7 +78,7 @@ export class ReplicatedJsonRegister<Value> {
   }
 }
 
-export const isSameStamp = (
+export const isSameLogicalTimestamp = (
   one: SettingLogicalTimestamp | null,
   other: SettingLogicalTimestamp,
 ): boolean => one?.counter === other.counter && one.by === other.by;

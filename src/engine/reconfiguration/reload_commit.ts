@@ -16,15 +16,15 @@ import {
 } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { buildRevisionProposal } from "./new_entry.ts";
-import type { PaxosRoundResult, Proposer } from "./proposer.ts";
+import type { ConfigChangeProposer, PaxosRoundResult } from "./proposer.ts";
 import {
+  acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
   keyedDigestOfConfigText,
   type LoadedRevisionRecord,
   loadedRevisionRegisterOf,
-  undecidedRevision,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 /**
  * The delay before a refused commit is retried. It is long, because each attempt sends the whole
@@ -46,9 +46,9 @@ export class ReloadedConfigCommitter {
     | null = null;
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedRevision,
-    private readonly proposer: Proposer,
+    private readonly proposer: ConfigChangeProposer,
   ) {}
 
   /** The reason why the loaded revision stays uncommitted, or null. */
@@ -72,7 +72,7 @@ export class ReloadedConfigCommitter {
       now,
     );
     if (!mayPropose || this.#obstacle() !== null) return;
-    if (this.proposer.isBusy || undecidedRevision(replica.settings) !== null) return;
+    if (this.proposer.isBusy || acceptedUncommittedRevision(replica.settings) !== null) return;
     if (this.#proposerNode === self && !this.#isBackingOff(now)) this.#propose(now);
   }
 

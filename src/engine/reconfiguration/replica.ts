@@ -18,16 +18,16 @@ import {
 import type { ProposedHealthCheckDependencies } from "./check_trials.ts";
 import type { ConfigEffect } from "./config_io.ts";
 import {
+  type ConfigRevisionContent,
   decryptRevisionContent,
   type LoadedRevisionRecord,
   loadedRevisionRegisterOf,
-  makeSettingStamp,
-  type RevisionContent,
+  makeLogicalTimestamp,
   type RevisionEntry,
 } from "./records.ts";
 import type { ReplicatedJsonRegister } from "./register.ts";
 
-export interface ReplicaDependencies extends ProposedHealthCheckDependencies {
+export interface ConfigReplicaDependencies extends ProposedHealthCheckDependencies {
   readonly self: NodeName;
   readonly generation: number;
   readonly leadership: Leadership;
@@ -44,10 +44,10 @@ export type ConfigTransactionEffect = ConfigEffect | {
   readonly event: Event;
 };
 
-export class TransactionReplica {
+export class ConfigTransactionReplica {
   readonly out = new EffectQueue<ConfigTransactionEffect>();
 
-  constructor(readonly parts: ReplicaDependencies) {}
+  constructor(readonly parts: ConfigReplicaDependencies) {}
 
   get settings(): Settings {
     return this.parts.runtimeSettings.settings;
@@ -83,7 +83,7 @@ export class TransactionReplica {
    * Returns the decrypted content of a revision. Null if `entry` is null or this node cannot
    * decrypt it.
    */
-  contentOf(entry: RevisionEntry | null): RevisionContent | null {
+  contentOf(entry: RevisionEntry | null): ConfigRevisionContent | null {
     const content = entry === null ? null : decryptRevisionContent(entry, this.parts.change.keys);
     return content?.ok ? content.value : null;
   }
@@ -100,7 +100,7 @@ export class TransactionReplica {
       MAX_LOGICAL_TIMESTAMP,
       Math.max(above, Math.floor(wall.at(now) / 1000)),
     );
-    return makeSettingStamp(counter, `${self} ${generation}`);
+    return makeLogicalTimestamp(counter, `${self} ${generation}`);
   }
 
   /**

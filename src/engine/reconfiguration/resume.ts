@@ -2,7 +2,7 @@
 import { digestOfQuorumConfig, reasonToRefuseLiveConfigChange } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
-export interface ResumedConfig {
+export interface StartupConfigState {
   /**
    * The configuration that was active before the restart, or the one in cluster.toml if none was
    * saved.
@@ -46,7 +46,7 @@ export interface SavedConfigState {
 export function resumeConfig(
   file: ClusterConfig,
   saved: SavedConfigState | null,
-): ResumedConfig {
+): StartupConfigState {
   if (
     saved === null || saved.number === 0 ||
     reasonToRefuseLiveConfigChange(saved.active, file) !== null

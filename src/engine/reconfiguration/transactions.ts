@@ -6,9 +6,9 @@ import { parseConfig } from "../../config/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ConfigRevision,
   type Instant,
   type NodeName,
-  type Revision,
   sameDigest,
   since,
 } from "../../model/mod.ts";
@@ -23,21 +23,21 @@ import type { ConfigFileResult } from "./config_io.ts";
 import { ConfigFileTaskRunner } from "./file_tasks.ts";
 import { RevisionInstaller } from "./installer.ts";
 import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
-import { Proposer } from "./proposer.ts";
+import { ConfigChangeProposer } from "./proposer.ts";
 import {
+  acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
-  committedRevisionId,
+  committedConfigRevisionId,
   installResultRegisterOf,
   type RevisionEntry,
   type RevisionInstallRecord,
-  undecidedRevision,
 } from "./records.ts";
 import { RevisionReencryptor } from "./reencryption.ts";
 import { ReloadedConfigCommitter } from "./reload_commit.ts";
 import {
+  type ConfigReplicaDependencies,
   type ConfigTransactionEffect,
-  type ReplicaDependencies,
-  TransactionReplica,
+  ConfigTransactionReplica,
 } from "./replica.ts";
 import { OutdatedTwoNodePeerTracker } from "./two_node_peer.ts";
 import { type ConfigValidationView, TwoStepConfigRequests } from "./two_step_requests.ts";
@@ -55,12 +55,12 @@ export const isConfigFileRequest = (
   request: { readonly kind: string },
 ): request is ConfigFileRequest => ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
 
-export interface NodeCheckTrials extends ProposedHealthChecksReport {
+export interface NodeHealthCheckTestResults extends ProposedHealthChecksReport {
   readonly node: NodeName;
 }
 
 export interface ConfigRevisionsView {
-  readonly loaded: Revision;
+  readonly loaded: ConfigRevision;
   /** The last committed revision that each node has tried to install. */
   readonly installs: readonly (Omit<RevisionInstallRecord, "id"> & { readonly node: NodeName })[];
   /**
@@ -74,7 +74,7 @@ export interface ConfigRevisionsView {
      * Each node's results from testing the changed health checks before the change is committed.
      * Absent if no node tested any.
      */
-    readonly trials?: readonly NodeCheckTrials[];
+    readonly trials?: readonly NodeHealthCheckTestResults[];
   })[];
   readonly discarded: SavedRevision["discarded"];
   /**
@@ -90,12 +90,12 @@ export interface ConfigRevisionsView {
 }
 
 export class ConfigTransactions {
-  readonly #replica: TransactionReplica;
+  readonly #replica: ConfigTransactionReplica;
   readonly #loaded: LoadedRevision;
   readonly #tasks: ConfigFileTaskRunner;
   readonly #installer: RevisionInstaller;
   readonly #acceptor: ConfigPaxosAcceptor;
-  readonly #proposer: Proposer;
+  readonly #proposer: ConfigChangeProposer;
   readonly #requests: ConfigChangeRequestHandler;
   readonly #twoStep: TwoStepConfigRequests;
   readonly #reloadCommit: ReloadedConfigCommitter;
@@ -104,13 +104,18 @@ export class ConfigTransactions {
   readonly #parsed = new WeakMap<RevisionEntry, ClusterConfig | null>();
   #behindSince: Instant | null = null;
 
-  constructor(parts: ReplicaDependencies, text: string, saved: SavedRevision | null, now: Instant) {
-    const replica = this.#replica = new TransactionReplica(parts);
+  constructor(
+    parts: ConfigReplicaDependencies,
+    text: string,
+    saved: SavedRevision | null,
+    now: Instant,
+  ) {
+    const replica = this.#replica = new ConfigTransactionReplica(parts);
     const loaded = this.#loaded = new LoadedRevision(replica, text, saved, now);
     const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
     this.#installer = new RevisionInstaller(replica, loaded, tasks);
     this.#acceptor = new ConfigPaxosAcceptor(replica, loaded, tasks);
-    this.#proposer = new Proposer(replica);
+    this.#proposer = new ConfigChangeProposer(replica);
     this.#requests = new ConfigChangeRequestHandler(
       replica,
       loaded,
@@ -178,7 +183,7 @@ export class ConfigTransactions {
    */
   isInstalling(peer: NodeName): boolean {
     const { settings, parts: { self } } = this.#replica;
-    return undecidedRevision(settings) !== null ||
+    return acceptedUncommittedRevision(settings) !== null ||
       [self, peer].some((node) => this.installationOn(node) === "installing");
   }
 
@@ -189,7 +194,7 @@ export class ConfigTransactions {
   installationOn(node: NodeName): "installing" | "failed" | null {
     const { settings } = this.#replica;
     const [id, install] = [
-      committedRevisionId(settings),
+      committedConfigRevisionId(settings),
       installResultRegisterOf(node).read(settings),
     ];
     if (id === null) return null;

@@ -9,7 +9,7 @@ import * as v from "valibot";
 import { lastHeartbeat } from "../membership/mod.ts";
 import { type Instant, isTwoNodeCluster, nameSchema, type NodeName } from "../../model/mod.ts";
 import { ReplicatedJsonRegister } from "./register.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 const TWO_NODE_PEER = new ReplicatedJsonRegister("twoNodePeer", v.nullable(nameSchema<NodeName>()));
 
@@ -21,7 +21,7 @@ export class OutdatedTwoNodePeerTracker {
   /** The other node if the active configuration has two votes; otherwise null. */
   #peer: NodeName | null;
 
-  constructor(private readonly replica: TransactionReplica) {
+  constructor(private readonly replica: ConfigTransactionReplica) {
     this.#peer = this.#currentPeer();
   }
 

@@ -12,10 +12,10 @@ import type { LoadedRevision } from "./loaded_revision.ts";
 import { CONCURRENT_CHANGE_MESSAGE } from "./proposer.ts";
 import {
   COMMITTED_REVISION_REGISTER,
-  committedRevisionId,
+  committedConfigRevisionId,
   installResultRegisterOf,
 } from "./records.ts";
-import type { TransactionReplica } from "./replica.ts";
+import type { ConfigTransactionReplica } from "./replica.ts";
 
 export interface ConfigValidationView {
   readonly digest: string;
@@ -43,7 +43,7 @@ export class TwoStepConfigRequests {
   #lastRequest: { readonly request: ConfigChangeRequest; readonly at: Instant } | null = null;
 
   constructor(
-    private readonly replica: TransactionReplica,
+    private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedRevision,
     private readonly requests: ConfigChangeRequestHandler,
   ) {}
@@ -87,7 +87,7 @@ export class TwoStepConfigRequests {
     if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
     const { state, votes, entry: { after, revision: { digest } } } = outcome;
     const isRecent = now - (this.#lastRequest?.at ?? 0) < VERDICT_RETENTION;
-    if (!isRecent && after !== committedRevisionId(settings)) return this.#viewCommitted();
+    if (!isRecent && after !== committedConfigRevisionId(settings)) return this.#viewCommitted();
     if (state === "pending" || state === "unknown") return { digest, verdicts: [] };
     const verdicts = [self, ...onlinePeers].map((node) => {
       const why = votes.find((vote) => vote.node === node)?.why || outcome.why;

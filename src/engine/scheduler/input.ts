@@ -9,7 +9,7 @@ import type {
   OrderConstraint,
   OrderSetConstraint,
   Reason,
-  ResourceMeta,
+  ResourceMetaAttributes,
   Role,
   Score,
   TicketConstraint,
@@ -28,7 +28,7 @@ export interface SchedulerInput {
    */
   readonly resources: readonly ResourceInput[];
   /** Returns the resource defaults for an orphaned resource. If absent, there are no defaults. */
-  readonly defaultsOf?: (agent: AgentName) => ResourceMeta;
+  readonly defaultsOf?: (agent: AgentName) => ResourceMetaAttributes;
   readonly constraints: SchedulerConstraints;
   readonly tickets: readonly TicketInput[];
   /** The state of each resource on each node, in the order in which it was recorded. */
@@ -45,9 +45,9 @@ export interface SchedulerInput {
    */
   readonly histories?: OperationHistories;
   /** Actions that must not begin now, even if they are otherwise runnable. */
-  readonly obstacles?: readonly BlockedTask[];
+  readonly obstacles?: readonly BlockedResourceAction[];
   /** Clone instances that are assigned to a node but will not start there in this plan. */
-  readonly deferredInstances?: readonly DeferredCloneInstance[];
+  readonly deferredInstances?: readonly DeferredCloneInstanceStart[];
   /**
    * Enables extra rules for clones, so that repeated planning reaches a stable placement. Pacemaker
    * 2.1.5 does not always reach one. The rules are:
@@ -87,14 +87,14 @@ export interface PreviouslyChosenNodes {
 export interface OperationHistories {
   readonly facts: () => readonly ResourceStateOnNode[];
   /** Returns a copy of the histories with these executed actions appended in order. */
-  readonly after: (steps: readonly HistoryUpdate[]) => OperationHistories;
+  readonly after: (steps: readonly OperationHistoryUpdate[]) => OperationHistories;
 }
 
 /**
  * An executed action (a fencing or a resource operation) that a simulation appends to a node's
  * operation history.
  */
-export type HistoryUpdate =
+export type OperationHistoryUpdate =
   | { readonly kind: "fenced"; readonly node: string }
   | {
     /** The operation completed with the expected result. */
@@ -114,7 +114,7 @@ export type HistoryUpdate =
   };
 
 /** The reason why an action cannot begin. */
-export interface BlockReason {
+export interface BlockedActionReason {
   readonly reason: Reason;
   /**
    * True if the action is blocked only temporarily, until a running operation or probe finishes.
@@ -122,7 +122,7 @@ export interface BlockReason {
   readonly passing: boolean;
 }
 
-export interface BlockedTask extends BlockReason {
+export interface BlockedResourceAction extends BlockedActionReason {
   /**
    * The id of the primitive resource. An instance of an anonymous clone has no `:N` suffix here.
    */
@@ -133,7 +133,7 @@ export interface BlockedTask extends BlockReason {
   readonly node: string | null;
 }
 
-export interface DeferredCloneInstance {
+export interface DeferredCloneInstanceStart {
   /** The scheduler's id of the clone instance. */
   readonly resource: string;
   readonly node: string;
@@ -242,9 +242,9 @@ export type ResourceInput = PrimitiveInput | GroupInput | CloneInput;
 interface ResourceBase {
   readonly id: string;
   /** The meta attributes set on the resource itself. */
-  readonly meta: ResourceMeta;
+  readonly meta: ResourceMetaAttributes;
   /** The resource defaults (rsc_defaults) that apply to this resource. */
-  readonly defaults: ResourceMeta;
+  readonly defaults: ResourceMetaAttributes;
 }
 
 export interface PrimitiveInput extends ResourceBase {

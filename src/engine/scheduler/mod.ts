@@ -19,7 +19,7 @@
  *     assign/  avoidInstanceSwaps          in a running cluster, keep identical instances in place
  *     act/     scheduleProbes              probe resources whose state is unknown
  *     act/     clearOrphanFailcounts       clear the fail counts of removed resources
- *     act/     createActions               create the actions from the current role to the next
+ *     act/     createResourceActions       create the actions from the current role to the next
  *     run.ts   applyObstacles              make actions with an obstacle unrunnable
  *     act/     scheduleFencing…            fence unclean nodes and shut down leaving nodes
  *     order/   applyOrderings              turn orderings into edges and propagate flags
@@ -46,32 +46,32 @@ export {
   activeNodesOf,
   computePlan,
   computePlanInStages,
-  type ConfiguredInstance,
   configuredInstancesOf,
-  constraintClosureOf,
+  type ConfiguredResourceInstance,
   currentSchedulerInput,
-  cycleRetryDelay,
   forecastPlan,
   hasExternalChange,
   initialScheduleInput,
   inputForCycleRetry,
-  isMultipleActive,
-  isPausedByCycle,
+  isPausedBySchedulingCycle,
+  isWronglyActiveOnSeveralNodes,
   nextScheduleInput,
   nodeReadinessComparisonKey,
   type PreviousPlan,
   type ProjectedPlan,
   projectPlanInStages,
+  resourcesLinkedByConstraints,
   resourceStatusOn,
+  retryDelayAfterPlanCycle,
   type ScheduleInput,
   withColocatedResources,
   withSimulatedEvents,
 } from "./planner/mod.ts";
 export {
-  type ActionId,
   type BlockedUnit,
-  type Placement,
+  type PlacementDecision,
   type PlannedAction,
+  type PlannedActionId,
   type PlannedFencing,
   prerequisitesOf,
   type Transition,
@@ -85,10 +85,10 @@ export type {
   FailureInput,
   FailureReaction,
   GroupInput,
-  HistoryUpdate,
   LiveMigrationState,
   NodeInput,
   OperationHistories,
+  OperationHistoryUpdate,
   PrimitiveInput,
   RecurringOperationState,
   ResourceInput,
@@ -99,10 +99,14 @@ export type {
   TicketInput,
 } from "./input.ts";
 export { runScheduler } from "./run.ts";
-export { allocationScoreLinesOf, hasWorseRankThanAssignedNode, mergeSorted } from "./assign/mod.ts";
+export {
+  allocationScoreLinesOf,
+  glibMergeSort,
+  hasWorseRankThanAssignedNode,
+} from "./assign/mod.ts";
 export { unpackWorkingSet } from "./unpack/mod.ts";
-export { inputAfterPlan } from "./outcome.ts";
-export { type HealthScores, healthScores, readScore } from "./score_text.ts";
+export { schedulerInputAfterPlan } from "./outcome.ts";
+export { type HealthScores, nodeHealthScoresFor, parseScoreText } from "./score_text.ts";
 export { compareVersions, evaluateRule, type RuleContext } from "./rule.ts";
 export {
   childrenOf,
@@ -111,6 +115,7 @@ export {
   type GraphAction,
   type Group,
   nameInOperationHistory,
+  type NodeScoreComponent,
   type Primitive,
   primitivesOf,
   type Resource,
@@ -118,7 +123,6 @@ export {
   roleRank,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
-  type ScorePart,
   topLevelResourceOf,
   type WorkingSet,
 } from "./state/mod.ts";

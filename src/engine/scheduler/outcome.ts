@@ -4,11 +4,16 @@
  * Only actions that run a resource agent change resource states. Other actions, such as a node
  * shutdown or a cleanup, have no agent result and change nothing.
  */
-import { isTrue } from "../../model/mod.ts";
+import { isTrueText } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
-import type { HistoryUpdate, NodeInput, ResourceStateOnNode, SchedulerInput } from "./input.ts";
+import type {
+  NodeInput,
+  OperationHistoryUpdate,
+  ResourceStateOnNode,
+  SchedulerInput,
+} from "./input.ts";
 import {
-  cloneOf,
+  enclosingCloneOf,
   type GraphAction,
   OCF_EXIT_STATUS,
   type Primitive,
@@ -21,7 +26,7 @@ import {
  * Returns the input after all planned actions have succeeded. `order` lists them in execution
  * order.
  */
-export function inputAfterPlan(
+export function schedulerInputAfterPlan(
   input: SchedulerInput,
   working: WorkingSet,
   order: readonly GraphAction[] = working.actions.filter(({ inPlan }) => inPlan),
@@ -57,8 +62,8 @@ export function inputAfterPlan(
 const stepsOf = (
   order: readonly GraphAction[],
   names: ResourceHistoryNames,
-): readonly HistoryUpdate[] =>
-  order.flatMap((action): readonly HistoryUpdate[] => {
+): readonly OperationHistoryUpdate[] =>
+  order.flatMap((action): readonly OperationHistoryUpdate[] => {
     const { resource, node, task, interval, meta } = action;
     if (node === null) return [];
     if (task === "stonith") {
@@ -95,8 +100,8 @@ function switchedOff(node: NodeInput): NodeInput {
     pending: false,
     shutdown: false,
     seen: true,
-    standby: isTrue(attributes.get("standby")),
-    maintenance: isTrue(attributes.get("maintenance")),
+    standby: isTrueText(attributes.get("standby")),
+    maintenance: isTrueText(attributes.get("maintenance")),
     attributes,
   };
 }
@@ -147,7 +152,7 @@ function outcomeOf(
 }
 
 const activeRole = (resource: Primitive): "started" | "unpromoted" =>
-  cloneOf(resource)?.promotable ? "unpromoted" : "started";
+  enclosingCloneOf(resource)?.promotable ? "unpromoted" : "started";
 
 /** Returns the resource's state on a node after a probe that returned its expected result. */
 function probed(before: ResourceStateOnNode, expects: number | null): ResourceStateOnNode {

@@ -7,7 +7,7 @@ import {
   applyConfigChanges,
   clearOrphanFailcounts,
   clearPastFailures,
-  createActions,
+  createResourceActions,
   scheduleFencingAndShutdowns,
   scheduleProbes,
 } from "./act/mod.ts";
@@ -54,7 +54,7 @@ export function* runSchedulerInStages(
   scheduleProbes(working);
   yield;
   clearOrphanFailcounts(working);
-  for (const resource of working.resources) createActions(working, resource);
+  for (const resource of working.resources) createResourceActions(working, resource);
   applyObstacles(working);
   scheduleFencingAndShutdowns(working);
   yield;

@@ -13,7 +13,7 @@ export interface HealthScores {
  * Parses a score: `INFINITY`, a node health colour (red, yellow or green), or an integer at the
  * start of the text. Returns 0 for any other text.
  */
-export function readScore(text: string, health: HealthScores | null): Score {
+export function parseScoreText(text: string, health: HealthScores | null): Score {
   switch (text.toLowerCase()) {
     case "infinity":
     case "+infinity":
@@ -32,7 +32,7 @@ export function readScore(text: string, health: HealthScores | null): Score {
 }
 
 /** The score of each health colour under this node-health-strategy. Source: Pacemaker Explained. */
-export function healthScores(
+export function nodeHealthScoresFor(
   { strategy, red, yellow, green }: ClusterOptions["nodeHealth"],
 ): HealthScores {
   switch (strategy) {

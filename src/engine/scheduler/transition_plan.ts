@@ -8,7 +8,7 @@ import type {
   Score,
   UnitName,
 } from "../../model/mod.ts";
-import type { BlockReason } from "./input.ts";
+import type { BlockedActionReason } from "./input.ts";
 
 export interface Transition {
   readonly actions: readonly PlannedAction[];
@@ -18,7 +18,7 @@ export interface Transition {
    */
   readonly fences: readonly PlannedFencing[];
   readonly blocked: readonly BlockedUnit[];
-  readonly placements: readonly Placement[];
+  readonly placements: readonly PlacementDecision[];
 }
 
 export interface PlannedFencing {
@@ -36,13 +36,13 @@ export interface PlannedFencing {
 
 /** An action to dispatch to a node, extracted from the scheduler's `GraphAction`s. */
 export interface PlannedAction {
-  readonly id: ActionId;
+  readonly id: PlannedActionId;
   readonly kind: DispatchedActionName;
   /** The resource's id as the node knows it. An anonymous clone instance has no `:N` suffix. */
   readonly resource: ResourceId;
   readonly node: NodeName;
   /** The actions of the same plan that must complete first. */
-  readonly after: readonly ActionId[];
+  readonly after: readonly PlannedActionId[];
   /**
    * True if the action must wait for an operation that is still running. The DC does not send such
    * an action to the node; a later plan reconsiders it.
@@ -54,40 +54,40 @@ export interface PlannedAction {
 }
 
 /** An id such as `start vip on node1`, which is unique within a plan. */
-export type ActionId = string;
+export type PlannedActionId = string;
 
 export const formatActionId = (
   kind: PlannedAction["kind"],
   resource: ResourceId,
   node: NodeName,
-): ActionId => `${kind} ${resource} on ${node}`;
+): PlannedActionId => `${kind} ${resource} on ${node}`;
 
 /** The ids of all direct and indirect prerequisites of an action. */
 export function prerequisitesOf(
   { after }: PlannedAction,
-  byId: ReadonlyMap<ActionId, PlannedAction>,
-): ReadonlySet<ActionId> {
+  byId: ReadonlyMap<PlannedActionId, PlannedAction>,
+): ReadonlySet<PlannedActionId> {
   const found = new Set(after);
   for (const id of found) for (const more of byId.get(id)?.after ?? []) found.add(more);
   return found;
 }
 
-export interface BlockedUnit extends BlockReason {
+export interface BlockedUnit extends BlockedActionReason {
   readonly unit: UnitName;
 }
 
 /** The target node of a unit, and the evaluation of each candidate node. */
-export interface Placement {
+export interface PlacementDecision {
   readonly unit: UnitName;
   /**
    * The node chosen for the resource, group or clone, or null if there is none. For a clone, it is
    * the node of one instance, preferably a promoted one.
    */
   readonly node: NodeName | null;
-  readonly candidates: readonly CandidateNode[];
+  readonly candidates: readonly PlacementCandidateNode[];
 }
 
-export interface CandidateNode {
+export interface PlacementCandidateNode {
   readonly node: NodeName;
   /**
    * How many members of the group may run on the node, counting from the first member. A standalone

@@ -4,7 +4,7 @@
  */
 import { isPrototypeKey, ok, refuse, type Result } from "../../base/mod.ts";
 import {
-  jsonBytes,
+  jsonByteLength,
   MAX_NAME_LENGTH,
   MAX_PERMANENT_ATTRIBUTE_BYTES,
   MAX_TEXT_LENGTH,
@@ -12,10 +12,10 @@ import {
   type Settings,
 } from "../../model/mod.ts";
 import type { SettingKind } from "./setting_kind.ts";
-import { SETTING_KINDS } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** An `attribute` is read by rules. A `utilization` value is a capacity that resources consume. */
-export type NodeValueKind = "attribute" | "utilization";
+export type AttributeOrUtilization = "attribute" | "utilization";
 
 type Now = [by: NodeName, wallSeconds: number];
 
@@ -26,26 +26,26 @@ type Now = [by: NodeName, wallSeconds: number];
 export const setPermanentNodeValue = (
   settings: Settings,
   { kind, node, name, value }: {
-    readonly kind: NodeValueKind;
+    readonly kind: AttributeOrUtilization;
     readonly node: NodeName;
     readonly name: string;
     readonly value: string | null;
   },
   ...now: Now
 ): Result<Settings, string> =>
-  setFreeFormValue(settings, SETTING_KINDS[kind], [node, name], value, now);
+  setFreeFormValue(settings, RUNTIME_SETTING_KINDS[kind], [node, name], value, now);
 
 /**
  * The node's attributes or utilization: the configured values, overridden by the runtime settings.
  */
-export const permanentNodeValues = (
+export const nodeAttributesOrUtilizationOf = (
   settings: Settings,
-  kind: NodeValueKind,
+  kind: AttributeOrUtilization,
   node: NodeName,
   configured: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> => ({
   ...configured,
-  ...SETTING_KINDS[kind].valuesIn(settings, node),
+  ...RUNTIME_SETTING_KINDS[kind].valuesIn(settings, node),
 });
 
 export const setClusterProperty = (
@@ -54,20 +54,20 @@ export const setClusterProperty = (
   value: string | null,
   ...now: Now
 ): Result<Settings, string> =>
-  setFreeFormValue(settings, SETTING_KINDS.property, [name], value, now);
+  setFreeFormValue(settings, RUNTIME_SETTING_KINDS.property, [name], value, now);
 
 /** The cluster properties that agents have set. */
 export const clusterPropertiesIn = (settings: Settings): Readonly<Record<string, string>> =>
-  SETTING_KINDS.property.valuesIn(settings);
+  RUNTIME_SETTING_KINDS.property.valuesIn(settings);
 
 /**
  * The kinds of runtime settings for which agents and administrators may choose any name. One size
  * limit applies to all of them together.
  */
 const FREE_FORM_KINDS = [
-  SETTING_KINDS.attribute,
-  SETTING_KINDS.utilization,
-  SETTING_KINDS.property,
+  RUNTIME_SETTING_KINDS.attribute,
+  RUNTIME_SETTING_KINDS.utilization,
+  RUNTIME_SETTING_KINDS.property,
 ];
 
 function setFreeFormValue<Names extends readonly [...string[], string]>(
@@ -79,11 +79,11 @@ function setFreeFormValue<Names extends readonly [...string[], string]>(
 ): Result<Settings, string> {
   const key = kind.keyOf(names);
   if (key.length > MAX_NAME_LENGTH) return refuse(`The name is too long: ${key}`);
-  const problem = validateAttribute(names.at(-1) ?? "", value);
+  const problem = explainInvalidAttribute(names.at(-1) ?? "", value);
   if (problem !== null) return refuse(problem);
   const changed = kind.write(settings, names, value, ...now);
   if (value === null && key in settings) return ok(changed);
-  const bytes = jsonBytes(
+  const bytes = jsonByteLength(
     Object.entries(changed).filter(([key]) =>
       FREE_FORM_KINDS.some((fact) => fact.namesIn(key) !== null)
     ),
@@ -108,7 +108,7 @@ const INVALID_XML_CHAR = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
  * Returns why an attribute's name or value is invalid, or null. Other unprintable characters in a
  * value are stored unchanged and escaped on output.
  */
-export function validateAttribute(name: string, value: string | null): string | null {
+export function explainInvalidAttribute(name: string, value: string | null): string | null {
   if (!NAME.test(name) || name.length > MAX_NAME_LENGTH || isPrototypeKey(name)) {
     return `An attribute name must have 1 to ${MAX_NAME_LENGTH} characters, without spaces or ` +
       "control characters, and must not be a reserved name such as __proto__";

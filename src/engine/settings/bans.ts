@@ -8,7 +8,7 @@ import {
   type Settings,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
-import { SETTING_KINDS } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 type BanName = Pick<ResourceBan, "resource" | "id" | "storedAs">;
 
@@ -19,11 +19,13 @@ function storedNames(ban: BanName): [string, string] {
   return [resource, id];
 }
 
-export const banKey = (ban: BanName): string => SETTING_KINDS.ban.keyOf(storedNames(ban));
+export const banKey = (ban: BanName): string => RUNTIME_SETTING_KINDS.ban.keyOf(storedNames(ban));
 
 /** The bans in the runtime settings, sorted so that all nodes list them in the same order. */
 export const bansIn = (settings: Settings, config: ClusterConfig): readonly ResourceBan[] =>
-  SETTING_KINDS.ban.entriesIn(settings).toSorted((one, other) => one.key < other.key ? -1 : 1)
+  RUNTIME_SETTING_KINDS.ban.entriesIn(settings).toSorted((one, other) =>
+    one.key < other.key ? -1 : 1
+  )
     .map(({ names: [resource, id], value }) => ({
       ...currentName({ id, resource }, config),
       ...value,
@@ -57,14 +59,14 @@ export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
   name,
   scope,
   ...now
-) => SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
+) => RUNTIME_SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
 
 /**
  * Updates a ban like `setBan`, but without overriding a later command from an administrator. Among
  * conflicting writes, the one with the highest counter wins. A command derives its counter from the
  * current time, whereas this function only adds 1.
  */
-export function amendBan(
+export function updateBanUnlessSuperseded(
   settings: Settings,
   name: BanName,
   scope: BanScope | null,

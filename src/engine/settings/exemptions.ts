@@ -13,16 +13,16 @@ import {
   type Settings,
 } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import { SETTING_KINDS, WILDCARD } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
 export type LeaseExemptResources = "all" | readonly ResourceId[];
 
 export function leaseExemptionOf(settings: Settings, node: NodeName): LeaseExemptResources {
-  const names = SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
+  const names = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
     value.split(" ")
   );
-  return names.includes(WILDCARD) ? "all" : names as ResourceId[];
+  return names.includes(SETTING_WILDCARD) ? "all" : names as ResourceId[];
 }
 
 /**
@@ -30,7 +30,7 @@ export function leaseExemptionOf(settings: Settings, node: NodeName): LeaseExemp
  * exemption.
  */
 export function leaseExemptionRevision(settings: Settings, node: NodeName): string | null {
-  const parts = SETTING_KINDS.exemption.entriesIn(settings, node)
+  const parts = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node)
     .map(({ stamp, value }) => `${stamp.counter} ${value}`);
   return parts.length === 0 ? null : parts.toSorted().join("\n");
 }
@@ -45,10 +45,14 @@ export function writeLeaseExemption(
   exemption: LeaseExemptResources,
   by: NodeName,
 ): Settings {
-  const cleared = SETTING_KINDS.exemption.entriesIn(settings, node)
-    .reduce((all, { names }) => SETTING_KINDS.exemption.write(all, names, null, by, 0), settings);
-  return (exemption === "all" ? [WILDCARD] : splitIntoValues(exemption)).reduce(
-    (all, value, index) => SETTING_KINDS.exemption.write(all, [node, String(index)], value, by, 0),
+  const cleared = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node)
+    .reduce(
+      (all, { names }) => RUNTIME_SETTING_KINDS.exemption.write(all, names, null, by, 0),
+      settings,
+    );
+  return (exemption === "all" ? [SETTING_WILDCARD] : splitIntoValues(exemption)).reduce(
+    (all, value, index) =>
+      RUNTIME_SETTING_KINDS.exemption.write(all, [node, String(index)], value, by, 0),
     cleared,
   );
 }
@@ -62,7 +66,7 @@ export const publishLeaseExemption = (
   { node, generation }: NodeGeneration,
   exemption: LeaseExemptResources,
 ): Settings =>
-  SETTING_KINDS.exemptionAuthor.change(
+  RUNTIME_SETTING_KINDS.exemptionAuthor.change(
     writeLeaseExemption(settings, node, exemption, node),
     [node],
     generation,
@@ -79,7 +83,7 @@ export const currentLeaseExemptionOf = (
   settings: Settings,
   { node, generation }: NodeGeneration,
 ): LeaseExemptResources =>
-  SETTING_KINDS.exemptionAuthor.valueIn(settings, node) === generation
+  RUNTIME_SETTING_KINDS.exemptionAuthor.valueIn(settings, node) === generation
     ? leaseExemptionOf(settings, node)
     : [];
 

@@ -5,7 +5,7 @@
  */
 import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import { SETTING_KINDS } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** Whether the daemon process that accepted a fence request is still running. */
 export type IsGenerationAlive = (asker: NodeGeneration) => boolean;
@@ -29,16 +29,22 @@ export const requestFence = (
   by: NodeGeneration,
   wallSeconds: number,
 ): Settings =>
-  SETTING_KINDS.fence.write(settings, [node], [action, by.generation], by.node, wallSeconds);
+  RUNTIME_SETTING_KINDS.fence.write(
+    settings,
+    [node],
+    [action, by.generation],
+    by.node,
+    wallSeconds,
+  );
 
 /** Records an administrator's confirmation that a generation of a node is off. */
-export const confirmNodeOff = (
+export const recordFenceConfirmation = (
   settings: Settings,
   { node, generation }: NodeGeneration,
   by: NodeGeneration,
   wallSeconds: number,
 ): Settings =>
-  SETTING_KINDS.confirmed.write(
+  RUNTIME_SETTING_KINDS.confirmed.write(
     settings,
     [node],
     [generation, by.generation],
@@ -50,7 +56,7 @@ export const fenceRequestsIn = (
   settings: Settings,
   isGenerationAlive: IsGenerationAlive,
 ): readonly PendingFenceRequest[] =>
-  SETTING_KINDS.fence.entriesIn(settings)
+  RUNTIME_SETTING_KINDS.fence.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))
     .map(({ names: [node], value: [action], stamp }) => ({
       node,
@@ -62,15 +68,15 @@ export const fenceConfirmationsIn = (
   settings: Settings,
   isGenerationAlive: IsGenerationAlive,
 ): readonly NodeGeneration[] =>
-  SETTING_KINDS.confirmed.entriesIn(settings)
+  RUNTIME_SETTING_KINDS.confirmed.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))
     .map(({ names: [node], value: [generation] }) => ({ node, generation }));
 
 export const clearFenceRequest = (settings: Settings, node: NodeName, by: NodeName): Settings =>
-  SETTING_KINDS.fence.change(settings, [node], null, by, 0);
+  RUNTIME_SETTING_KINDS.fence.change(settings, [node], null, by, 0);
 
 export const clearFenceConfirmation = (
   settings: Settings,
   node: NodeName,
   by: NodeName,
-): Settings => SETTING_KINDS.confirmed.change(settings, [node], null, by, 0);
+): Settings => RUNTIME_SETTING_KINDS.confirmed.change(settings, [node], null, by, 0);

@@ -8,12 +8,12 @@
  */
 export {
   clusterPropertiesIn,
-  permanentNodeValues,
+  explainInvalidAttribute,
+  nodeAttributesOrUtilizationOf,
   setClusterProperty,
   setPermanentNodeValue,
-  validateAttribute,
 } from "./attributes.ts";
-export { amendBan, banKey, bansIn, setBan } from "./bans.ts";
+export { banKey, bansIn, setBan, updateBanUnlessSuperseded } from "./bans.ts";
 export {
   currentLeaseExemptionOf,
   leaseExemptionOf,
@@ -24,25 +24,25 @@ export {
 export {
   clearFenceConfirmation,
   clearFenceRequest,
-  confirmNodeOff,
   fenceConfirmationsIn,
   fenceRequestsIn,
   type IsGenerationAlive,
+  recordFenceConfirmation,
   requestFence,
 } from "./fence_requests.ts";
 export {
-  clearMove,
-  dueCleanups,
+  clearPendingMove,
   isInMaintenance,
-  isStandby,
+  isNodeInStandby,
   nodeToRestartOn,
+  pendingCleanupsForNode,
   pendingMoves,
   requestCleanup,
   requestMove,
   type RuntimeOverride,
   runtimeOverridesIn,
+  setNodeStandby,
   setRuntimeOverride,
-  setStandby,
 } from "./overrides.ts";
 export { clearResourceSettings } from "./resource_settings.ts";
 export { describeSetting } from "./setting_kinds.ts";
@@ -50,11 +50,11 @@ export {
   acknowledgeSplitBrains,
   recordSplitBrains,
   type SplitBrain,
-  splitBrainsIn,
+  unacknowledgedSplitBrainsIn,
 } from "./split_brains.ts";
 export {
-  expireSetting,
   maintenanceSettingKey,
+  removeExpiredSetting,
   setSettingTimeLimit,
   standbySettingKey,
   type TimeLimitedSetting,

@@ -5,24 +5,24 @@
 import {
   mergeSettings,
   type NodeName,
-  type Overrides,
   type ResourceId,
+  type RuntimeResourceOverrides,
   type SettingLogicalTimestamp,
   type Settings,
   type UnitName,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
-import { SETTING_KINDS, WILDCARD } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
 
-export const isStandby = (settings: Settings, node: NodeName): boolean =>
-  SETTING_KINDS.standby.valueIn(settings, node) === true;
+export const isNodeInStandby = (settings: Settings, node: NodeName): boolean =>
+  RUNTIME_SETTING_KINDS.standby.valueIn(settings, node) === true;
 
-export const setStandby: SettingWriter<[node: NodeName, on: boolean]> = (
+export const setNodeStandby: SettingWriter<[node: NodeName, on: boolean]> = (
   settings,
   node,
   on,
   ...now
-) => SETTING_KINDS.standby.write(settings, [node], on || null, ...now);
+) => RUNTIME_SETTING_KINDS.standby.write(settings, [node], on || null, ...now);
 
 /** A requested move that has not finished. */
 export interface PendingMove {
@@ -32,39 +32,44 @@ export interface PendingMove {
 }
 
 export const pendingMoves = (settings: Settings): readonly PendingMove[] =>
-  SETTING_KINDS.move.entriesIn(settings).map(({ names: [unit], value }) => ({
+  RUNTIME_SETTING_KINDS.move.entriesIn(settings).map(({ names: [unit], value }) => ({
     unit,
     to: nodeIn(value),
   }));
 
-const nodeIn = (place: NodeName | typeof WILDCARD | null): NodeName | null =>
-  place === WILDCARD ? null : place;
+const nodeIn = (place: NodeName | typeof SETTING_WILDCARD | null): NodeName | null =>
+  place === SETTING_WILDCARD ? null : place;
 
 export const requestMove: SettingWriter<[unit: UnitName, to: NodeName | null]> = (
   settings,
   unit,
   to,
   ...now
-) => SETTING_KINDS.move.write(settings, [unit], to ?? WILDCARD, ...now);
+) => RUNTIME_SETTING_KINDS.move.write(settings, [unit], to ?? SETTING_WILDCARD, ...now);
 
-export const clearMove: SettingWriter<[unit: UnitName]> = (settings, unit, ...now) =>
-  SETTING_KINDS.move.write(settings, [unit], null, ...now);
+export const clearPendingMove: SettingWriter<[unit: UnitName]> = (settings, unit, ...now) =>
+  RUNTIME_SETTING_KINDS.move.write(settings, [unit], null, ...now);
 
 /** Requests a cleanup. Null stands for all resources or all nodes. */
 export const requestCleanup: SettingWriter<
   [resources: readonly ResourceId[] | null, node: NodeName | null]
 > = (settings, resources, node, ...now) =>
-  (resources ?? [WILDCARD]).reduce(
+  (resources ?? [SETTING_WILDCARD]).reduce(
     (all, resource) =>
       mergeSettings(
         all,
-        SETTING_KINDS.cleanup.write(settings, [resource, node ?? WILDCARD], "asked", ...now),
+        RUNTIME_SETTING_KINDS.cleanup.write(
+          settings,
+          [resource, node ?? SETTING_WILDCARD],
+          "asked",
+          ...now,
+        ),
       ),
     settings,
   );
 
 /** A cleanup that a node has yet to perform. */
-export interface DueCleanup {
+export interface PendingCleanup {
   readonly key: string;
   readonly resource: ResourceId | null;
   readonly counter: SettingLogicalTimestamp["counter"];
@@ -75,18 +80,18 @@ export interface DueCleanup {
  * @param done the counter of the last performed request for each cleanup. A cleanup that was
  * requested again has a higher counter, and is returned again.
  */
-export const dueCleanups = (
+export const pendingCleanupsForNode = (
   settings: Settings,
   node: NodeName,
   done: Readonly<Record<string, number>>,
-): readonly DueCleanup[] =>
-  SETTING_KINDS.cleanup.entriesIn(settings)
+): readonly PendingCleanup[] =>
+  RUNTIME_SETTING_KINDS.cleanup.entriesIn(settings)
     .filter(({ key, names: [, on], stamp }) =>
-      (on === WILDCARD || on === node) && (done[key] ?? -1) < stamp.counter
+      (on === SETTING_WILDCARD || on === node) && (done[key] ?? -1) < stamp.counter
     )
     .map(({ key, names: [resource], stamp }) => ({
       key,
-      resource: resource === WILDCARD ? null : resource,
+      resource: resource === SETTING_WILDCARD ? null : resource,
       counter: stamp.counter,
     }));
 
@@ -113,30 +118,40 @@ export const setRuntimeOverride: SettingWriter<[wish: RuntimeOverride]> = (
 ) => {
   switch (override.kind) {
     case "target":
-      return SETTING_KINDS.target.write(settings, [override.name], override.value, ...now);
+      return RUNTIME_SETTING_KINDS.target.write(settings, [override.name], override.value, ...now);
     case "managed":
-      return SETTING_KINDS.managed.write(settings, [override.name], override.value, ...now);
+      return RUNTIME_SETTING_KINDS.managed.write(settings, [override.name], override.value, ...now);
     case "restart":
       // Unlike the other settings, a restart request gets no new timestamp if its value is
       // unchanged. It needs none, because hb clears the request automatically.
-      return SETTING_KINDS.restart.change(settings, [override.name], override.value, ...now);
+      return RUNTIME_SETTING_KINDS.restart.change(
+        settings,
+        [override.name],
+        override.value,
+        ...now,
+      );
     case "maintenance":
-      return SETTING_KINDS.maintenance.write(settings, [], override.value, ...now);
+      return RUNTIME_SETTING_KINDS.maintenance.write(settings, [], override.value, ...now);
     case "nodeMaintenance":
-      return SETTING_KINDS.nodeMaintenance.write(settings, [override.node], override.value, ...now);
+      return RUNTIME_SETTING_KINDS.nodeMaintenance.write(
+        settings,
+        [override.node],
+        override.value,
+        ...now,
+      );
   }
 };
 
 export const isInMaintenance = (settings: Settings, node: NodeName): boolean =>
-  SETTING_KINDS.nodeMaintenance.valueIn(settings, node) === true;
+  RUNTIME_SETTING_KINDS.nodeMaintenance.valueIn(settings, node) === true;
 
-export const runtimeOverridesIn = (settings: Settings): Overrides => ({
-  targetRoles: SETTING_KINDS.target.valuesIn(settings),
-  managed: SETTING_KINDS.managed.valuesIn(settings),
-  restarting: Object.keys(SETTING_KINDS.restart.valuesIn(settings)).sort(),
-  maintenance: SETTING_KINDS.maintenance.valueIn(settings),
+export const runtimeOverridesIn = (settings: Settings): RuntimeResourceOverrides => ({
+  targetRoles: RUNTIME_SETTING_KINDS.target.valuesIn(settings),
+  managed: RUNTIME_SETTING_KINDS.managed.valuesIn(settings),
+  restarting: Object.keys(RUNTIME_SETTING_KINDS.restart.valuesIn(settings)).sort(),
+  maintenance: RUNTIME_SETTING_KINDS.maintenance.valueIn(settings),
 });
 
 /** The node to which a restarting resource returns. Null if any node will do. */
 export const nodeToRestartOn = (settings: Settings, name: string): NodeName | null =>
-  nodeIn(SETTING_KINDS.restart.valueIn(settings, name));
+  nodeIn(RUNTIME_SETTING_KINDS.restart.valueIn(settings, name));

@@ -4,7 +4,7 @@
  */
 import { hasDefaultBanId, writeSetting } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
-import { SETTING_KINDS } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
  * Clears the target role, managed flag and bans of every resource whose name satisfies `matches`.
@@ -18,9 +18,9 @@ export const clearResourceSettings: SettingWriter<[matches: (name: string) => bo
   ...now
 ) =>
   [
-    ...SETTING_KINDS.target.entriesIn(settings),
-    ...SETTING_KINDS.managed.entriesIn(settings),
-    ...SETTING_KINDS.ban.entriesIn(settings).filter(({ names: [resource, id], value }) =>
+    ...RUNTIME_SETTING_KINDS.target.entriesIn(settings),
+    ...RUNTIME_SETTING_KINDS.managed.entriesIn(settings),
+    ...RUNTIME_SETTING_KINDS.ban.entriesIn(settings).filter(({ names: [resource, id], value }) =>
       !value.promoted || hasDefaultBanId({ resource, id, ...value })
     ),
   ]

@@ -5,7 +5,7 @@
 import { assert } from "../../base/mod.ts";
 import {
   type NodeName,
-  type Setting,
+  type RuntimeSetting,
   type SettingLogicalTimestamp,
   type Settings,
   writeSetting,
@@ -40,9 +40,12 @@ interface Entry<Names, Value> {
  * Caches the runtime settings grouped by key prefix. A `Settings` object is immutable, so each is
  * grouped only once.
  */
-const entriesByPrefix = new WeakMap<Settings, ReadonlyMap<string, readonly [string, Setting][]>>();
+const entriesByPrefix = new WeakMap<
+  Settings,
+  ReadonlyMap<string, readonly [string, RuntimeSetting][]>
+>();
 
-function entriesWith(prefix: string, settings: Settings): readonly [string, Setting][] {
+function entriesWith(prefix: string, settings: Settings): readonly [string, RuntimeSetting][] {
   const byPrefix = entriesByPrefix.get(settings) ??
     Map.groupBy(Object.entries(settings), ([key]) => key.split("/", 1).join());
   entriesByPrefix.set(settings, byPrefix);

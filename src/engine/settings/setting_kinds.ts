@@ -27,8 +27,8 @@ import { type SettingCodec, SettingKind } from "./setting_kind.ts";
  * The wildcard. In a key it means all resources or nodes, and in a value it lets the planner choose
  * the node.
  */
-export const WILDCARD = "*" as const;
-type Any = typeof WILDCARD;
+export const SETTING_WILDCARD = "*" as const;
+type Any = typeof SETTING_WILDCARD;
 
 const TEXT: SettingCodec<string> = { write: (text) => text, read: (text) => text };
 const FLAG: SettingCodec<boolean> = {
@@ -65,7 +65,7 @@ const withRequester = <Value>(
 });
 
 /** The expiry of a time-limited standby, maintenance mode or ban, or "over" once it has expired. */
-export type OverrideExpiry = "over" | {
+export type RuntimeSettingExpiry = "over" | {
   /** The expiry time, on the wall clock of the node that accepted the command. */
   readonly until: WallTime;
   readonly length: Millis;
@@ -77,7 +77,7 @@ export type OverrideExpiry = "over" | {
   readonly of: number;
 };
 
-const LIFETIME: SettingCodec<OverrideExpiry> = {
+const LIFETIME: SettingCodec<RuntimeSettingExpiry> = {
   write: (lifetime) =>
     lifetime === "over" ? lifetime : `${lifetime.until} ${lifetime.length} ${lifetime.of}`,
   read: (text) => {
@@ -144,7 +144,7 @@ const describeOverrideKey = (key: string): string => {
 
 const isNow = (text: string | null): string => text === null ? "is no longer set" : `is ${text}`;
 
-export const SETTING_KINDS = {
+export const RUNTIME_SETTING_KINDS = {
   standby: new SettingKind<[NodeName], boolean>(
     "standby/NODE",
     FLAG,
@@ -154,7 +154,9 @@ export const SETTING_KINDS = {
     "move/UNIT",
     TARGET_NODE,
     (text, unit) =>
-      text === null ? null : `move ${unit} ${text === WILDCARD ? "elsewhere" : `to ${text}`}`,
+      text === null
+        ? null
+        : `move ${unit} ${text === SETTING_WILDCARD ? "elsewhere" : `to ${text}`}`,
   ),
   ban: new SettingKind<[string, string], BanScope>(
     "ban/RESOURCE/ID",
@@ -169,8 +171,8 @@ export const SETTING_KINDS = {
     "cleanup/RESOURCE/NODE",
     TEXT,
     (_text, resource, node) => {
-      const what = resource === WILDCARD ? "everything" : resource;
-      return `cleanup of ${what} on ${node === WILDCARD ? "every node" : node}`;
+      const what = resource === SETTING_WILDCARD ? "everything" : resource;
+      return `cleanup of ${what} on ${node === SETTING_WILDCARD ? "every node" : node}`;
     },
   ),
   target: new SettingKind<[string], "started" | "stopped">(
@@ -206,7 +208,7 @@ export const SETTING_KINDS = {
    * The expiry of a time-limited standby, maintenance mode or ban, stored under the key of that
    * setting; see `time_limits.ts`.
    */
-  lifetime: new SettingKind<[string], OverrideExpiry>(
+  lifetime: new SettingKind<[string], RuntimeSettingExpiry>(
     "lifetime/WISH",
     LIFETIME,
     (text, key) => {
@@ -238,7 +240,7 @@ export const SETTING_KINDS = {
     SPLIT_BRAIN,
     (text, unit) =>
       text === null
-        ? `split brain of ${unit === WILDCARD ? "further resources" : unit} is acknowledged`
+        ? `split brain of ${unit === SETTING_WILDCARD ? "further resources" : unit} is acknowledged`
         : null,
   ),
   /**
@@ -279,7 +281,7 @@ export const SETTING_KINDS = {
 
 /** Describes a changed setting for the log. Null for internal settings. */
 export function describeSetting(key: string, text: string | null): string | null {
-  for (const kind of Object.values(SETTING_KINDS)) {
+  for (const kind of Object.values(RUNTIME_SETTING_KINDS)) {
     const description = kind.describe(key, text);
     if (description !== undefined) return description;
   }

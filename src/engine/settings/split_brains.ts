@@ -6,7 +6,7 @@
  */
 import { type Millis, type Settings, settingsSizeError } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
-import { SETTING_KINDS, type SplitBrainRecord, WILDCARD } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD, type SplitBrainRecord } from "./setting_kinds.ts";
 
 export interface SplitBrain extends SplitBrainRecord {
   /**
@@ -32,20 +32,23 @@ const MAX_NODES = 8;
  */
 const CLOCK_TOLERANCE: Millis = 2000;
 
-export const splitBrainsIn = (settings: Settings): readonly SplitBrain[] =>
-  SETTING_KINDS.splitBrain.entriesIn(settings)
-    .map(({ names: [unit], value }) => ({ unit: unit === WILDCARD ? null : unit, ...value }));
+export const unacknowledgedSplitBrainsIn = (settings: Settings): readonly SplitBrain[] =>
+  RUNTIME_SETTING_KINDS.splitBrain.entriesIn(settings)
+    .map(({ names: [unit], value }) => ({
+      unit: unit === SETTING_WILDCARD ? null : unit,
+      ...value,
+    }));
 
 /** Adds split brains to the runtime settings, or updates those that are already recorded. */
 export const recordSplitBrains: SettingWriter<
   [incidents: ReadonlyMap<string, Omit<SplitBrainRecord, "count">>]
 > = (settings, incidents, ...now) => {
-  const names = new Set(Object.keys(SETTING_KINDS.splitBrain.valuesIn(settings)));
+  const names = new Set(Object.keys(RUNTIME_SETTING_KINDS.splitBrain.valuesIn(settings)));
   const records = new Map<string, SplitBrainRecord>();
   for (const [unit, incident] of incidents) {
-    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : WILDCARD;
+    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : SETTING_WILDCARD;
     names.add(name);
-    const last = SETTING_KINDS.splitBrain.valueIn(settings, name);
+    const last = RUNTIME_SETTING_KINDS.splitBrain.valueIn(settings, name);
     const isNew = last === null || incident.began > last.began + last.duration + CLOCK_TOLERANCE;
     records.set(name, {
       began: isNew ? incident.began : Math.min(last.began, incident.began),
@@ -55,7 +58,7 @@ export const recordSplitBrains: SettingWriter<
     });
   }
   const written = [...records].reduce(
-    (all, [name, record]) => SETTING_KINDS.splitBrain.change(all, [name], record, ...now),
+    (all, [name, record]) => RUNTIME_SETTING_KINDS.splitBrain.change(all, [name], record, ...now),
     settings,
   );
   return settingsSizeError(written) === null ? written : settings;
@@ -67,7 +70,10 @@ export const acknowledgeSplitBrains: SettingWriter<[unit: string | null]> = (
   unit,
   ...now
 ) =>
-  SETTING_KINDS.splitBrain.entriesIn(settings).filter(({ names: [name] }) =>
+  RUNTIME_SETTING_KINDS.splitBrain.entriesIn(settings).filter(({ names: [name] }) =>
     name === (unit ?? name)
   )
-    .reduce((all, { names }) => SETTING_KINDS.splitBrain.write(all, names, null, ...now), settings);
+    .reduce(
+      (all, { names }) => RUNTIME_SETTING_KINDS.splitBrain.write(all, names, null, ...now),
+      settings,
+    );

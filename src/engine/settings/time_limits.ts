@@ -11,7 +11,7 @@ import {
   writeSetting,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
-import { SETTING_KINDS } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** A runtime setting (standby, maintenance or ban) that is in effect and has a time limit. */
 export interface TimeLimitedSetting {
@@ -31,9 +31,12 @@ export interface TimeLimitedSetting {
   readonly counter: number;
 }
 
-export const standbySettingKey = (node: NodeName): string => SETTING_KINDS.standby.keyOf([node]);
+export const standbySettingKey = (node: NodeName): string =>
+  RUNTIME_SETTING_KINDS.standby.keyOf([node]);
 export const maintenanceSettingKey = (node: NodeName | null): string =>
-  node === null ? SETTING_KINDS.maintenance.keyOf([]) : SETTING_KINDS.nodeMaintenance.keyOf([node]);
+  node === null
+    ? RUNTIME_SETTING_KINDS.maintenance.keyOf([])
+    : RUNTIME_SETTING_KINDS.nodeMaintenance.keyOf([node]);
 
 /**
  * Makes the runtime setting `key` expire after `length`. A null `length` removes its time limit.
@@ -46,7 +49,7 @@ export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | n
 ) => {
   const value = settings[key]?.value ?? null;
   if (value === null || length === null) {
-    return SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
+    return RUNTIME_SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
   // Write the setting again to record this node as its last writer. The last writer must remove the
@@ -54,7 +57,7 @@ export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | n
   const rewritten = writeSetting(settings, key, value, by, seconds);
   const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;
-  return SETTING_KINDS.lifetime.write(rewritten, [key], { until, length, of }, ...now);
+  return RUNTIME_SETTING_KINDS.lifetime.write(rewritten, [key], { until, length, of }, ...now);
 };
 
 /**
@@ -62,24 +65,31 @@ export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | n
  * setting was written again after the limit was set.
  */
 export const timeLimitedSettingsIn = (settings: Settings): readonly TimeLimitedSetting[] =>
-  SETTING_KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
-    const override = settings[key];
-    if (value === "over" || override === undefined || override.value === null) return [];
-    const { stamp } = override;
-    if (stamp.counter !== value.of || stamp.by !== by) return [];
-    const { until, length } = value;
-    const [kind, node = null] = key.split("/") as [TimeLimitedSetting["wish"], NodeName?];
-    return [{
-      wish: kind,
-      node: kind === "ban" ? null : node,
-      key,
-      until,
-      length,
-      by,
-      counter: stamp.counter,
-    }];
-  });
+  RUNTIME_SETTING_KINDS.lifetime.entriesIn(settings).flatMap(
+    ({ names: [key], value, stamp: { by } }) => {
+      const override = settings[key];
+      if (value === "over" || override === undefined || override.value === null) return [];
+      const { stamp } = override;
+      if (stamp.counter !== value.of || stamp.by !== by) return [];
+      const { until, length } = value;
+      const [kind, node = null] = key.split("/") as [TimeLimitedSetting["wish"], NodeName?];
+      return [{
+        wish: kind,
+        node: kind === "ban" ? null : node,
+        key,
+        until,
+        length,
+        by,
+        counter: stamp.counter,
+      }];
+    },
+  );
 
 /** Removes a runtime setting whose time limit has passed, and marks the limit as expired. */
-export const expireSetting: SettingWriter<[key: string]> = (settings, key, ...now) =>
-  SETTING_KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);
+export const removeExpiredSetting: SettingWriter<[key: string]> = (settings, key, ...now) =>
+  RUNTIME_SETTING_KINDS.lifetime.write(
+    writeSetting(settings, key, null, ...now),
+    [key],
+    "over",
+    ...now,
+  );

@@ -4,16 +4,16 @@
  */
 import type { NodeName, NodeReport, ResourceId } from "../../model/mod.ts";
 import {
-  type ActionId,
   type PlannedAction,
+  type PlannedActionId,
   prerequisitesOf,
   type Transition,
 } from "../scheduler/mod.ts";
 
 /** Returns a node's reported resources, or null if it has no current report. */
-export type GetResourceReports = (node: NodeName) => NodeReport["resources"] | null;
+export type NodeResourceReportLookup = (node: NodeName) => NodeReport["resources"] | null;
 /** Whether the DC has sent the node an action for the resource and still awaits the result. */
-export type HasOutstandingOrder = (resource: ResourceId, node: NodeName) => boolean;
+export type HasUnfinishedAction = (resource: ResourceId, node: NodeName) => boolean;
 
 interface PendingPostNotification {
   readonly notice: PlannedAction;
@@ -31,10 +31,10 @@ interface SentPreNotification {
   readonly operations: PlannedAction[];
 }
 
-export class CloneNotifications {
+export class CloneNotificationTracker {
   /** The pre-notifications that were sent, with their content. */
-  readonly #sentPre = new Map<ActionId, SentPreNotification>();
-  readonly #pendingPost = new Map<ActionId, PendingPostNotification>();
+  readonly #sentPre = new Map<PlannedActionId, SentPreNotification>();
+  readonly #pendingPost = new Map<PlannedActionId, PendingPostNotification>();
 
   /**
    * Adjusts the clone notifications in a plan. It removes those that were already sent, and adds
@@ -43,8 +43,8 @@ export class CloneNotifications {
    */
   prepare(
     transition: Transition,
-    reportOf: GetResourceReports,
-    isUnderWay: HasOutstandingOrder,
+    reportOf: NodeResourceReportLookup,
+    isUnderWay: HasUnfinishedAction,
   ): Transition {
     this.#forget(transition, reportOf, isUnderWay);
     if (this.#sentPre.size === 0 && this.#pendingPost.size === 0) return transition;
@@ -105,7 +105,7 @@ export class CloneNotifications {
   #queuePost(
     operation: PlannedAction,
     notices: readonly PlannedAction[],
-    byId: ReadonlyMap<ActionId, PlannedAction>,
+    byId: ReadonlyMap<PlannedActionId, PlannedAction>,
   ): void {
     for (const notice of notices) {
       if (notice.meta["notify_operation"] !== operation.kind) continue;
@@ -128,8 +128,8 @@ export class CloneNotifications {
 
   #forget(
     { actions }: Transition,
-    reportOf: GetResourceReports,
-    isUnderWay: HasOutstandingOrder,
+    reportOf: NodeResourceReportLookup,
+    isUnderWay: HasUnfinishedAction,
   ): void {
     const planned = new Set(actions.map(({ id }) => id));
     for (const [id, { operations }] of this.#sentPre) {
@@ -167,8 +167,8 @@ const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
  */
 function isOpen(
   { resource, node }: PlannedAction,
-  reportOf: GetResourceReports,
-  isUnderWay: HasOutstandingOrder,
+  reportOf: NodeResourceReportLookup,
+  isUnderWay: HasUnfinishedAction,
 ): boolean {
   const reports = reportOf(node);
   if (reports === null || isUnderWay(resource, node)) return true;

@@ -12,5 +12,5 @@
  * The DC does not keep the rest of a plan. It plans again after each result, so an interrupted plan
  * needs no recovery.
  */
-export { CloneNotifications } from "./clone_notifications.ts";
-export { type ActionLimits, InFlightActions } from "./orders.ts";
+export { CloneNotificationTracker } from "./clone_notifications.ts";
+export { type ConcurrentActionLimits, InFlightActions } from "./orders.ts";

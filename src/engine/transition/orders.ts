@@ -24,12 +24,12 @@ interface InFlightAction {
 }
 
 /** The maximum number of dispatched but unfinished actions, in the cluster and on each node. */
-export interface ActionLimits {
+export interface ConcurrentActionLimits {
   readonly cluster: number;
   readonly node: number;
 }
 
-const NO_LIMITS: ActionLimits = { cluster: Infinity, node: Infinity };
+const NO_LIMITS: ConcurrentActionLimits = { cluster: Infinity, node: Infinity };
 
 export class InFlightActions {
   #serial = 0;
@@ -50,7 +50,10 @@ export class InFlightActions {
    * may allow only some of them to run. To avoid starvation, the resource whose last action was
    * dispatched longest ago then goes first.
    */
-  dispatch(transition: Transition, limits: ActionLimits = NO_LIMITS): readonly PlannedAction[] {
+  dispatch(
+    transition: Transition,
+    limits: ConcurrentActionLimits = NO_LIMITS,
+  ): readonly PlannedAction[] {
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
     const turn = ({ node, resource }: PlannedAction) =>
       this.#latest.get(keyOf(node, resource)) ?? 0;

@@ -4,18 +4,18 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type Millis,
   PROTOCOL_LEVEL_SCHEMA,
-  type ProtocolLevels,
   type Release,
+  type SupportedProtocolLevels,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import { ADVERTISED_RELEASE_SCHEMA, supportsProtocolLevel } from "./levels.ts";
 import {
+  encodePhaseForWire,
   type Heartbeat,
   type Message,
   MESSAGE_SCHEMA,
   NODE_GENERATION_SCHEMA,
   type NodeGeneration,
-  phaseOnWire,
   toCompactEcho,
   type WireMessage,
 } from "./message.ts";
@@ -77,7 +77,7 @@ export function encodeMessage(
 }
 
 const heartbeatOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
-  phase: phaseOnWire(phase),
+  phase: encodePhaseForWire(phase),
   ...level < 2 ? {} : { hears: hears.map(toCompactEcho) },
 });
 
@@ -87,7 +87,7 @@ const heartbeatOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
  */
 export function decodeMessage(
   bytes: Uint8Array,
-  known: ProtocolLevels,
+  known: SupportedProtocolLevels,
 ): Result<AddressedMessage<WireMessage>, DecodeError> {
   let json: unknown;
   try {

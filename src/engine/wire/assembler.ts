@@ -1,6 +1,6 @@
 /** Reassembles fragmented messages. */
-import type { Envelope } from "./envelope.ts";
-import { MAX_RESEND_SEQS } from "./message.ts";
+import type { DatagramEnvelope } from "./envelope.ts";
+import { MAX_DATAGRAMS_PER_RESEND_REQUEST } from "./message.ts";
 
 /** The maximum number of incomplete messages from one sender. A new one evicts the oldest. */
 const PENDING_LIMIT = 8;
@@ -36,7 +36,7 @@ export class FragmentAssembler {
   constructor(private readonly maxParts: number) {}
 
   /** Adds a fragment. Returns the message's body if it is now complete, otherwise null. */
-  add({ generation, seq, part, parts, body }: Envelope): Uint8Array | null {
+  add({ generation, seq, part, parts, body }: DatagramEnvelope): Uint8Array | null {
     if (parts === 1) return body;
     const id = idOf({ generation, seq, part, parts });
     const { have } = this.#pending.get(id) ?? this.#open(id, seq - part, parts);
@@ -54,7 +54,7 @@ export class FragmentAssembler {
   }
 
   /** Whether this fragment is missing from an incomplete message. */
-  lacks(envelope: Envelope): boolean {
+  lacks(envelope: DatagramEnvelope): boolean {
     return this.#pending.get(idOf(envelope))?.have.has(envelope.part) === false;
   }
 
@@ -105,10 +105,11 @@ export class FragmentAssembler {
 /** The sequence numbers that are missing among the first `sent` fragments. */
 const missingOf = ({ have, from }: Pending, sent: number): readonly number[] =>
   Array.from({ length: sent }, (_, part) => part).filter((part) => !have.has(part))
-    .slice(0, MAX_RESEND_SEQS).map((part) => from + part);
+    .slice(0, MAX_DATAGRAMS_PER_RESEND_REQUEST).map((part) => from + part);
 
-const idOf = ({ generation, seq, part, parts }: Omit<Envelope, "cluster" | "from" | "body">) =>
-  `${generation}/${seq - part}/${parts}`;
+const idOf = (
+  { generation, seq, part, parts }: Omit<DatagramEnvelope, "cluster" | "from" | "body">,
+) => `${generation}/${seq - part}/${parts}`;
 
 function join(parts: Parts, count: number): Uint8Array {
   const inOrder = Array.from({ length: count }, (_, place) => parts.get(place) as Uint8Array);

@@ -24,7 +24,7 @@ import type { DecodeErrorKind } from "./addressed_message.ts";
 import { decryptBody, encryptBody, ENCRYPTION_OVERHEAD } from "./secret_body.ts";
 import { RELAY_HEADER_LENGTH } from "./relayed.ts";
 
-export interface VerifiedEnvelope extends Envelope {
+export interface VerifiedEnvelope extends DatagramEnvelope {
   /**
    * The first 32 bits of the datagram's signature. They tell apart two different datagrams that
    * have the same sequence number.
@@ -32,7 +32,7 @@ export interface VerifiedEnvelope extends Envelope {
   readonly mark: number;
 }
 
-export interface Envelope {
+export interface DatagramEnvelope {
   readonly cluster: string;
   readonly from: NodeName;
   readonly generation: number;
@@ -93,7 +93,11 @@ export function datagramBodyCapacity(cluster: string, from: NodeName, key: Clust
 }
 
 /** Serializes and signs an envelope, and encrypts its body if `isSecret` is set. */
-export function sealEnvelope(envelope: Envelope, key: ClusterKey, isSecret = false): Uint8Array {
+export function sealEnvelope(
+  envelope: DatagramEnvelope,
+  key: ClusterKey,
+  isSecret = false,
+): Uint8Array {
   const keyId = text.encode.encode(key.id);
   const cluster = text.encode.encode(envelope.cluster);
   const from = text.encode.encode(envelope.from);

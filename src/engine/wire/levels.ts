@@ -6,11 +6,11 @@
  */
 import * as v from "valibot";
 import {
-  FEATURE_SET,
+  CURRENT_FEATURE_SET_NUMBER,
   type NodeName,
-  type ProtocolLevels,
   type Release,
   RELEASE_SCHEMA,
+  type SupportedProtocolLevels,
 } from "../../model/mod.ts";
 
 /**
@@ -21,7 +21,11 @@ import {
  *   a large cluster.
  * - Level 3 sends an unchanged heartbeat as a `beat`, which is a fifth as long.
  */
-export const PROTOCOL_LEVELS: ProtocolLevels = { lowest: 1, highest: 3, featureSet: FEATURE_SET };
+export const PROTOCOL_LEVELS: SupportedProtocolLevels = {
+  lowest: 1,
+  highest: 3,
+  featureSet: CURRENT_FEATURE_SET_NUMBER,
+};
 
 /** The version and protocol levels assumed for a peer whose heartbeats have no `release` field. */
 const DEFAULT_RELEASE: Release = { version: null, lowest: 1, highest: 1 };
@@ -33,13 +37,15 @@ export const ADVERTISED_RELEASE_SCHEMA = v.optional(
 );
 
 export const supportsProtocolLevel = (
-  { lowest, highest }: ProtocolLevels,
+  { lowest, highest }: SupportedProtocolLevels,
   written: number,
 ): boolean => lowest <= written && written <= highest;
 
 /** Whether two versions share a protocol level. */
-export const haveCommonProtocolLevel = (one: ProtocolLevels, other: ProtocolLevels): boolean =>
-  one.lowest <= other.highest && other.lowest <= one.highest;
+export const haveCommonProtocolLevel = (
+  one: SupportedProtocolLevels,
+  other: SupportedProtocolLevels,
+): boolean => one.lowest <= other.highest && other.lowest <= one.highest;
 
 /**
  * Negotiates the protocol level that this node writes: the highest that all peers are known to
@@ -48,7 +54,10 @@ export const haveCommonProtocolLevel = (one: ProtocolLevels, other: ProtocolLeve
 export class ProtocolLevelNegotiation {
   readonly #highest = new Map<NodeName, number>();
 
-  constructor(private readonly own: ProtocolLevels, private peers: ReadonlySet<NodeName>) {}
+  constructor(
+    private readonly own: SupportedProtocolLevels,
+    private peers: ReadonlySet<NodeName>,
+  ) {}
 
   configure(peers: ReadonlySet<NodeName>): void {
     this.peers = peers;
@@ -60,7 +69,7 @@ export class ProtocolLevelNegotiation {
    * heartbeat could be a replay, so it can lower the recorded level but never raise it. Lowering is
    * harmless, and ensures that the sender can read the reply.
    */
-  note(from: NodeName, { highest }: ProtocolLevels, isVerified: boolean): void {
+  note(from: NodeName, { highest }: SupportedProtocolLevels, isVerified: boolean): void {
     const known = this.#highest.get(from);
     if (isVerified || (known !== undefined && highest < known)) this.#highest.set(from, highest);
   }

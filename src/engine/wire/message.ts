@@ -49,7 +49,7 @@ const PHASE = v.pipe(
 );
 export type SenderLifecyclePhase = Infer<typeof PHASE>;
 /** Converts a phase to its spelling on the wire. */
-export const phaseOnWire = (phase: SenderLifecyclePhase): v.InferInput<typeof PHASE> =>
+export const encodePhaseForWire = (phase: SenderLifecyclePhase): v.InferInput<typeof PHASE> =>
   phase === "releasing" ? "lettingGo" : phase;
 
 /** An echo: the last message that the sender received from one generation of another node. */
@@ -279,7 +279,7 @@ const ATTRIBUTE_WRITE = v.object({
   /** The attribute's new dampening delay in milliseconds. Absent if unchanged. */
   delay: v.optional(WHOLE_NUMBER_SCHEMA),
 });
-export interface AttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
+export interface TransientAttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
 
 /**
  * A message that sets transient attributes on the receiving node, on behalf of agents on the
@@ -292,7 +292,7 @@ const WRITE = v.object({
 });
 
 /** The number of sequence numbers that fit into a retransmission request of one datagram. */
-export const MAX_RESEND_SEQS = 100;
+export const MAX_DATAGRAMS_PER_RESEND_REQUEST = 100;
 
 /**
  * Requests the receiver's full report, or the retransmission of lost fragments of a report or
@@ -301,7 +301,10 @@ export const MAX_RESEND_SEQS = 100;
 const WANT = v.object({
   kind: v.literal("want"),
   /** The sequence numbers of the lost datagrams. If empty, the full report is requested. */
-  lost: v.optional(v.pipe(v.array(WHOLE_NUMBER_SCHEMA), v.maxLength(MAX_RESEND_SEQS)), []),
+  lost: v.optional(
+    v.pipe(v.array(WHOLE_NUMBER_SCHEMA), v.maxLength(MAX_DATAGRAMS_PER_RESEND_REQUEST)),
+    [],
+  ),
   /**
    * If true, the receiver should send a heartbeat at once instead of its report. Older hb versions
    * ignore this field and send the report.

@@ -6,7 +6,7 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type {
   ClusterKeys,
-  LastReceivedMessage,
+  LastReceivedMessageId,
   LinkName,
   NodeName,
   Release,
@@ -14,7 +14,7 @@ import type {
 import { FragmentAssembler } from "./assembler.ts";
 import {
   datagramBodyCapacity,
-  type Envelope,
+  type DatagramEnvelope,
   openEnvelope,
   type RejectReason,
   sealEnvelope,
@@ -266,7 +266,7 @@ export class MessageCodec {
    * Restores the trusted peer generations after a daemon restart within the same boot. The previous
    * daemon has already verified them as live, so they need no new verification.
    */
-  admitInherited(lastReceived: Readonly<Record<NodeName, LastReceivedMessage>>): void {
+  admitInherited(lastReceived: Readonly<Record<NodeName, LastReceivedMessageId>>): void {
     for (const [name, { generation, seq }] of Object.entries(lastReceived)) {
       this.admit(name as NodeName, generation, seq);
     }
@@ -354,7 +354,10 @@ export class MessageCodec {
    * replay. Fragments of small messages are still reassembled, because verifying the sender
    * requires one of its heartbeats.
    */
-  #readUnverified(envelope: Envelope, hops: number): Result<ReceivedDatagram, RejectReason> {
+  #readUnverified(
+    envelope: DatagramEnvelope,
+    hops: number,
+  ): Result<ReceivedDatagram, RejectReason> {
     const { from, generation, seq, parts } = envelope;
     if (parts > UNVERIFIED_PARTS_LIMIT) return refuse("unproven");
     const assembler = this.#unverifiedAssemblers.get(from) ??

@@ -19,7 +19,7 @@
  * Messages are JSON because the traffic is low and packet captures stay readable.
  * `docs/internals/protocol-versions.md` has the rules for changing them.
  */
-export type { Envelope, RejectReason } from "./envelope.ts";
+export type { DatagramEnvelope, RejectReason } from "./envelope.ts";
 export {
   datagramBodyCapacity,
   MAX_DATAGRAM_BYTES,

@@ -1,13 +1,13 @@
 /** Finds the heartbeat ports that firewalld blocks, for `hb check` and the daemon's start. */
 import {
-  firewallCmdLine,
+  buildFirewallCmdInvocation,
   firewallPortOptions,
+  firewallRuleSetsBlockingPort,
   heartbeatFirewallPorts,
   type HostFacts,
-  ruleSetsWithPortClosed,
 } from "../../config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../model/mod.ts";
-import { type FirewallCommands, readFirewall } from "./firewalld.ts";
+import { type FirewallCommands, readFirewalldRules } from "./firewalld.ts";
 
 /** Returns a warning for each closed port, with the index of its link. */
 export async function closedLinkPorts(
@@ -15,16 +15,16 @@ export async function closedLinkPorts(
   node: NodeName,
   host: FirewallCommands & { readonly hostFacts: (keysFile: string) => HostFacts },
 ): Promise<readonly { readonly link: number; readonly message: string }[]> {
-  const firewall = await readFirewall(host, "udp");
+  const firewall = await readFirewalldRules(host, "udp");
   if (firewall === null) return [];
   if (!firewall.ok) return [{ link: 0, message: `Cannot check the firewall: ${firewall.problem}` }];
   const facts = host.hostFacts(config.keysFile);
   return heartbeatFirewallPorts(firewall.value, config, node, facts).flatMap((needed) => {
-    const closed = ruleSetsWithPortClosed(firewall.value, needed);
+    const closed = firewallRuleSetsBlockingPort(firewall.value, needed);
     if (closed.length === 0) return [];
     const when = closed.includes("runtime") ? "" : " after the next reload or reboot";
     const commands = closed.map((scope) =>
-      firewallCmdLine(scope, ...firewallPortOptions("add", needed))
+      buildFirewallCmdInvocation(scope, ...firewallPortOptions("add", needed))
     );
     return {
       link: needed.link,

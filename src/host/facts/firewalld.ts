@@ -1,6 +1,6 @@
 /** Runs firewall-cmd and reads firewalld's zones. */
 import {
-  firewallCmdLine,
+  buildFirewallCmdInvocation,
   type FirewalldRules,
   type FirewallProtocol,
   type FirewallRuleSet,
@@ -22,27 +22,27 @@ const OUTPUT_BYTES = 512 * 1024;
  * Runs firewall-cmd. The time limit keeps a hung firewalld from failing the `hb check` that
  * precedes an upgrade.
  */
-export async function firewallCmd(
+export async function runFirewallCmd(
   host: FirewallCommands,
   scope: FirewallRuleSet,
   ...options: readonly string[]
 ): Promise<Result<string, string>> {
-  const argv = firewallCmdLine(scope, ...options);
+  const argv = buildFirewallCmdInvocation(scope, ...options);
   const { status, output } = await host.runTool(["timeout", "25", ...argv], OUTPUT_BYTES);
   if (status === 0) return ok(output);
   return refuse(`${argv.join(" ")}: ${status === 124 ? "timed out" : output}`);
 }
 
 /** Reads firewalld's runtime and permanent zones. Returns null if firewalld is not running. */
-export async function readFirewall(
+export async function readFirewalldRules(
   host: FirewallCommands,
   protocol: FirewallProtocol,
 ): Promise<Result<FirewalldRules, string> | null> {
   if ((await host.runTool(["systemctl", "is-active", "firewalld"])).status !== 0) return null;
   const [runtime, permanent, defaultZone] = await Promise.all([
-    firewallCmd(host, "runtime", "--list-all-zones"),
-    firewallCmd(host, "permanent", "--list-all-zones"),
-    firewallCmd(host, "runtime", "--get-default-zone"),
+    runFirewallCmd(host, "runtime", "--list-all-zones"),
+    runFirewallCmd(host, "permanent", "--list-all-zones"),
+    runFirewallCmd(host, "runtime", "--get-default-zone"),
   ]);
   if (!runtime.ok) return runtime;
   if (!permanent.ok) return permanent;

@@ -1,17 +1,17 @@
 /** Facts about this host, for configuration checks and for the output of commands. */
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
-import { readInterfaces } from "../net/interfaces.ts";
+import { readNetworkInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
 import { pathComponentFacts } from "./path.ts";
-import { statOf } from "../file/stat.ts";
+import { statOrNull } from "../file/stat.ts";
 import { describeReadError } from "../file/text_file.ts";
 
 /** The host name, as `uname -n` prints it. */
 export const hostname = (): string => Deno.hostname();
 
 /** Collects the facts. `keysFile` is the path of the keys file in the configuration. */
-export function hostFacts(keysFile: string): HostFacts {
-  const interfaces = readInterfaces();
+export function collectHostFacts(keysFile: string): HostFacts {
+  const interfaces = readNetworkInterfaces();
   return {
     hostname: hostname(),
     interfaces: [...(interfaces.ok ? interfaces.value.values() : [])].map((found) => ({
@@ -46,7 +46,7 @@ export const COMMAND_PATH = [
 /** The base environment of helper programs. They inherit no variable from hb. */
 export const COMMAND_ENV = { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8" } as const;
 
-const fileExists = (path: string): boolean => statOf(path) !== null;
+const fileExists = (path: string): boolean => statOrNull(path) !== null;
 
 function keysFileFacts(path: string): KeysFileFacts {
   try {
@@ -76,7 +76,7 @@ export function detectTerminal(): TerminalCapabilities {
 }
 
 /** Returns a group's ID, or null if /etc/group has no such group. */
-export function groupId(name: string): number | null {
+export function lookUpGroupId(name: string): number | null {
   const id = entries("/etc/group").find(([group]) => group === name)?.[2];
   return id === undefined ? null : Number(id);
 }

@@ -7,7 +7,7 @@ import { createEmptyFile } from "./new_file.ts";
  * @param mode permission bits.
  * @throws the file system's error, leaving the old content in place.
  */
-export async function writeDurably(
+export async function writeFileDurably(
   directory: string,
   name: string,
   content: string | Uint8Array,
@@ -41,7 +41,7 @@ export function replaceFileSync(path: string, text: string, mode: number): void 
   Deno.renameSync(`${path}.new`, path);
 }
 
-export interface NewFile {
+export interface FileToWrite {
   readonly name: string;
   readonly text: string;
   /** Permission bits, e.g. 0o640. */
@@ -55,7 +55,7 @@ export interface NewFile {
  */
 export async function writeFilesAtomically(
   directory: string,
-  files: readonly NewFile[],
+  files: readonly FileToWrite[],
   replace: boolean,
 ): Promise<void> {
   await Deno.mkdir(directory, { recursive: true });
@@ -63,7 +63,7 @@ export async function writeFilesAtomically(
   const undo: (() => Promise<void>)[] = [];
   try {
     for (const { name, text, mode } of files) {
-      await writeDurably(staging, name, text, mode);
+      await writeFileDurably(staging, name, text, mode);
     }
     for (const { name } of files) {
       const [path, fresh, old] = [

@@ -1,6 +1,6 @@
 /** Files that `hb install` writes. */
 import { Buffer } from "node:buffer";
-import { writeDurably } from "./durable_file.ts";
+import { writeFileDurably } from "./durable_file.ts";
 
 export interface InstalledFile {
   readonly path: string;
@@ -16,7 +16,7 @@ export interface InstalledFile {
  */
 export type InstallState = "absent" | "same" | "other";
 
-export async function installStateOf(file: InstalledFile): Promise<InstallState> {
+export async function compareWithFileOnDisk(file: InstalledFile): Promise<InstallState> {
   try {
     const { size, mode } = await Deno.stat(file.path);
     const content = await contentOf(file);
@@ -36,7 +36,7 @@ export async function installStateOf(file: InstalledFile): Promise<InstallState>
 export async function writeInstalledFile(file: InstalledFile): Promise<void> {
   const [, directory = "", name = ""] = /^(.*)\/([^/]*)$/.exec(file.path) ?? [];
   await Deno.mkdir(directory, { recursive: true, mode: 0o755 });
-  await writeDurably(directory, name, await contentOf(file), file.mode);
+  await writeFileDurably(directory, name, await contentOf(file), file.mode);
 }
 
 async function contentOf({ text }: InstalledFile): Promise<Buffer> {

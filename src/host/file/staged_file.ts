@@ -2,7 +2,7 @@
  * Replaces a file that administrators also edit. The file keeps its owner and mode. If the path is
  * a symbolic link, the link stays and its target is replaced.
  */
-import { syncDirectory, writeDurably } from "./durable_file.ts";
+import { syncDirectory, writeFileDurably } from "./durable_file.ts";
 
 const STAGED = ".staged";
 
@@ -56,6 +56,6 @@ function split(path: string): { readonly directory: string; readonly name: strin
 async function writeBeside(real: string, suffix: string, text: string): Promise<void> {
   const { mode, uid, gid } = await Deno.stat(real);
   const { directory, name } = split(real);
-  await writeDurably(directory, name + suffix, text, permissionsOf(mode));
+  await writeFileDurably(directory, name + suffix, text, permissionsOf(mode));
   await Deno.chown(real + suffix, uid, gid);
 }

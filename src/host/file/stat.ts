@@ -6,7 +6,7 @@ import type { Infer } from "../../model/mod.ts";
  * The metadata that shows whether a file has changed. `modified` and `changed` are the mtime and
  * ctime of stat(2), in milliseconds.
  */
-export const FILE_MARK_SCHEMA = v.object({
+export const FILE_FINGERPRINT_SCHEMA = v.object({
   path: v.string(),
   device: v.number(),
   inode: v.nullable(v.number()),
@@ -17,10 +17,10 @@ export const FILE_MARK_SCHEMA = v.object({
   changed: v.nullable(v.number()),
 });
 /** A file's metadata for change detection, or null if the file did not exist. */
-export type FileMark = Infer<typeof FILE_MARK_SCHEMA> | null;
+export type FileFingerprint = Infer<typeof FILE_FINGERPRINT_SCHEMA> | null;
 
-export function fileMarkOf(path: string): FileMark {
-  const found = statOf(path);
+export function fileFingerprintOf(path: string): FileFingerprint {
+  const found = statOrNull(path);
   if (found === null) return null;
   const { dev, ino, mode, uid, size, mtime, ctime } = found;
   const [modified = null, changed = null] = [mtime?.getTime(), ctime?.getTime()];
@@ -28,7 +28,7 @@ export function fileMarkOf(path: string): FileMark {
 }
 
 /** Returns null if the path does not exist or is inaccessible. */
-export function statOf(path: string): Deno.FileInfo | null {
+export function statOrNull(path: string): Deno.FileInfo | null {
   try {
     return Deno.statSync(path);
   } catch {
@@ -43,7 +43,7 @@ export function statOf(path: string): Deno.FileInfo | null {
  * @throws the file system's error.
  */
 export function makeDirectory(path: string, mode: number, own = false): void {
-  const isThere = statOf(path)?.isDirectory === true;
+  const isThere = statOrNull(path)?.isDirectory === true;
   if (!isThere) Deno.mkdirSync(path, { recursive: true });
   if (!isThere || own) Deno.chmodSync(path, mode);
 }

@@ -10,10 +10,10 @@ import { AF_INET, AF_INET6, type Bytes } from "../system/libc.ts";
 import { ipAddressBytes } from "./ip.ts";
 import {
   buildNetlinkBody,
+  dumpNetlinkObjectsUpTo,
   NETLINK_SOCK_DIAG,
   netlinkChange,
   netlinkChangeUnconfirmed,
-  netlinkDumpFirst,
   type NetlinkMessage,
 } from "./netlink.ts";
 import type { IpAddress } from "../../base/mod.ts";
@@ -52,7 +52,7 @@ export function resetConnections(addresses: readonly IpAddress[]): string | null
   for (const family of hasIpv4 ? [AF_INET, AF_INET6] : [AF_INET6]) {
     const query = buildNetlinkBody(request(family), [[INET_DIAG_REQ_BYTECODE, filter]]);
     for (let isComplete = false; !isComplete;) {
-      const found = netlinkDumpFirst(
+      const found = dumpNetlinkObjectsUpTo(
         CONNECTIONS_PER_PASS,
         SOCK_DIAG_BY_FAMILY,
         query,

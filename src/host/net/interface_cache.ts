@@ -26,11 +26,11 @@ import {
   SIZE_OF_IFINFOMSG,
 } from "./interface_messages.ts";
 import {
-  netlinkDump,
+  dumpNetlinkObjects,
   type NetlinkMessage,
-  netlinkQuery,
-  netlinkSubscribe,
   readNetlinkNotifications,
+  requestNetlinkObject,
+  subscribeToNetlinkGroups,
 } from "./netlink.ts";
 
 const RTMGRP_LINK = 1;
@@ -61,13 +61,15 @@ export class InterfaceCache {
    * has failed. Every read of the cache then requests a full dump from the kernel.
    */
   get socket(): number | null {
-    return this.#socket ??= netlinkSubscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
+    return this.#socket ??= subscribeToNetlinkGroups(
+      RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR,
+    );
   }
 
   read(): Result<NetworkInterfaces, SystemError> {
     this.update();
     if (bootNow() >= this.#expiresAt) {
-      const addresses = netlinkDump(RTM_GETADDR, new Uint8Array(SIZE_OF_IFADDRMSG));
+      const addresses = dumpNetlinkObjects(RTM_GETADDR, new Uint8Array(SIZE_OF_IFADDRMSG));
       if (!addresses.ok) return addresses;
       this.#addresses.clear();
       this.#links = this.#snapshot = null;
@@ -77,7 +79,7 @@ export class InterfaceCache {
       if (!this.update()) this.#expiresAt = bootNow() + MAX_AGE;
     }
     if (this.#links === null) {
-      const links = netlinkDump(RTM_GETLINK, new Uint8Array(SIZE_OF_IFINFOMSG));
+      const links = dumpNetlinkObjects(RTM_GETLINK, new Uint8Array(SIZE_OF_IFINFOMSG));
       if (!links.ok) return links;
       this.#links = links.value.filter(({ type }) => type === RTM_NEWLINK).map(
         decodeInterfaceMessage,
@@ -107,7 +109,7 @@ export class InterfaceCache {
   refreshIpv6(index: number, address: Bytes): void {
     this.update();
     const wanted = { address, prefix: 0, scope: 0, broadcast: null, label: null, refused: false };
-    const found = netlinkQuery(RTM_GETADDR, encodeAddressMessage(index, wanted));
+    const found = requestNetlinkObject(RTM_GETADDR, encodeAddressMessage(index, wanted));
     if (found.ok) found.value.forEach((message) => this.#apply(message));
     else if (found.problem.name !== "EADDRNOTAVAIL") this.#expiresAt = 0;
   }

@@ -18,13 +18,14 @@ export type { InterfaceAddress, NetworkInterface, NetworkInterfaces };
 export const interfaceCache = new InterfaceCache();
 
 /** All interfaces of this network namespace. */
-export const readInterfaces = (): Result<NetworkInterfaces, SystemError> => interfaceCache.read();
+export const readNetworkInterfaces = (): Result<NetworkInterfaces, SystemError> =>
+  interfaceCache.read();
 
 /**
  * Adds an address, and fails with EEXIST if it is already present. IPv6 duplicate address detection
  * is skipped, because it would take a second or two.
  */
-export function addAddress(
+export function addAddressToInterface(
   index: number,
   address: InterfaceAddress<IpAddress>,
 ): Result<null, SystemError> {
@@ -41,7 +42,7 @@ export function addAddress(
  * Removes an address but keeps the other addresses in its IPv4 subnet. If the kernel deletes those
  * secondary addresses instead of promoting them, they are added again.
  */
-export function removeAddress(
+export function removeAddressFromInterface(
   from: NetworkInterface,
   address: InterfaceAddress<IpAddress>,
 ): Result<null, SystemError> {
@@ -50,12 +51,12 @@ export function removeAddress(
   if (secondaries.length === 0) return remove();
   const removed = withSecondaryPromotion(from, remove);
   if (!removed.ok) return removed;
-  const now = readInterfaces();
+  const now = readNetworkInterfaces();
   if (!now.ok) return removed;
   const left = new Set(now.value.get(from.name)?.addresses.map(identityOf));
   for (const other of secondaries) {
     if (left.has(identityOf(other))) continue;
-    const restored = addAddress(from.index, other);
+    const restored = addAddressToInterface(from.index, other);
     if (!restored.ok) return refuse(restored.problem);
   }
   return removed;

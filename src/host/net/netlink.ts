@@ -75,7 +75,7 @@ export function netlinkChangeUnconfirmed(
 }
 
 /** Requests a single object, e.g. the route to an address. */
-export function netlinkQuery(
+export function requestNetlinkObject(
   type: number,
   body: Bytes,
 ): Result<readonly NetlinkMessage[], SystemError> {
@@ -84,7 +84,7 @@ export function netlinkQuery(
 }
 
 /** Requests all objects of a kind, such as all links for RTM_GETLINK. */
-export function netlinkDump(
+export function dumpNetlinkObjects(
   type: number,
   body: Bytes,
 ): Result<readonly NetlinkMessage[], SystemError> {
@@ -99,7 +99,7 @@ export function netlinkDump(
  * Requests all objects of a kind, but stops reading once at least `limit` messages have arrived.
  * The last datagram is read completely, so the result may be longer.
  */
-export function netlinkDumpFirst(
+export function dumpNetlinkObjectsUpTo(
   limit: number,
   type: number,
   body: Bytes,
@@ -110,7 +110,7 @@ export function netlinkDumpFirst(
 }
 
 /** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
-export function netlinkSubscribe(groups: number): number | null {
+export function subscribeToNetlinkGroups(groups: number): number | null {
   const opened = openNetlink();
   if (!opened.ok) return null;
   // Build a `struct sockaddr_nl` (netlink(7)).

@@ -3,7 +3,12 @@
  */
 import { AF_INET, type Bytes } from "../system/libc.ts";
 import { type NetworkInterface, RTM_GETLINK, SIZE_OF_IFINFOMSG } from "./interface_messages.ts";
-import { buildNetlinkBody, netlinkChange, netlinkQuery, readNetlinkAttributes } from "./netlink.ts";
+import {
+  buildNetlinkBody,
+  netlinkChange,
+  readNetlinkAttributes,
+  requestNetlinkObject,
+} from "./netlink.ts";
 
 const RTM_SETLINK = 19;
 const IFLA_AF_SPEC = 26;
@@ -27,7 +32,7 @@ export function withSecondaryPromotion<Value>(
 
 /** True if `promote_secondaries` is off. Returns false if the setting cannot be read. */
 function isDisabled(index: number): boolean {
-  const link = netlinkQuery(RTM_GETLINK, header(index));
+  const link = requestNetlinkObject(RTM_GETLINK, header(index));
   const body = link.ok ? link.value[0]?.body : undefined;
   const families = body && readNetlinkAttributes(body, SIZE_OF_IFINFOMSG).get(IFLA_AF_SPEC);
   const settings = nested(nested(families, AF_INET), IFLA_INET_CONF);

@@ -36,7 +36,7 @@ export interface SelectedProxy {
 }
 
 /** The environment's proxy for a URL, or null. @throws if the variable is not a URL. */
-export function proxyFor(url: URL, env: Environment = Deno.env): SelectedProxy | null {
+export function selectProxyForUrl(url: URL, env: Environment = Deno.env): SelectedProxy | null {
   const firstSet = (...names: readonly string[]): string | undefined =>
     names.flatMap(spellings).find((name) => env.get(name));
   const variable = firstSet(`${url.protocol.slice(0, -1)}_proxy`, "all_proxy");

@@ -5,11 +5,11 @@ import { AF_INET, AF_INET6, type Bytes, cInt, type SystemError } from "../system
 import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
 import {
   buildNetlinkBody,
+  dumpNetlinkObjects,
   netlinkChange,
-  netlinkDump,
-  netlinkQuery,
   NLM_F_CREATE,
   readNetlinkAttributes,
+  requestNetlinkObject,
 } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
@@ -164,7 +164,7 @@ export function defaultRouteInterface(version: 4 | 6): Result<number | null, Sys
   const address = REMOTE[version];
   const asked = new Uint8Array(RTMSG);
   asked.set([version === 4 ? AF_INET : AF_INET6, 8 * address.length]);
-  const route = netlinkQuery(RTM_GETROUTE, buildNetlinkBody(asked, [[RTA_DST, address]]));
+  const route = requestNetlinkObject(RTM_GETROUTE, buildNetlinkBody(asked, [[RTA_DST, address]]));
   if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(null) : route;
   const body = route.value[0]?.body;
   return ok(body === undefined ? null : interfaceOf(readNetlinkAttributes(body, RTMSG)));
@@ -179,7 +179,7 @@ function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
 function defaultRoutes(index: number): Result<readonly DefaultRoute[], SystemError> {
   const asked = new Uint8Array(RTMSG);
   asked[0] = AF_INET;
-  const routes = netlinkDump(RTM_GETROUTE, asked);
+  const routes = dumpNetlinkObjects(RTM_GETROUTE, asked);
   if (!routes.ok) return routes;
   return ok(routes.value.flatMap(({ type, body }) => {
     const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);

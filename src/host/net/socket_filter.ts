@@ -20,10 +20,10 @@ export type BpfInstruction = readonly [
 ];
 
 export const BPF_LOAD_BYTE = 0x30;
-export const BPF_LOAD_HALF = 0x28;
+export const BPF_LOAD_HALFWORD = 0x28;
 export const BPF_LOAD_WORD = 0x20;
-export const BPF_LOAD_BYTE_AT_X = 0x50;
-export const BPF_LOAD_HALF_AT_X = 0x48;
+export const BPF_LOAD_BYTE_INDEXED = 0x50;
+export const BPF_LOAD_HALFWORD_INDEXED = 0x48;
 export const BPF_LOAD_IPV4_HEADER_LENGTH = 0xb1;
 export const BPF_JUMP_IF_EQUAL = 0x15;
 const RETURN = 0x06;

@@ -35,9 +35,9 @@ import {
   type SchedulingParams,
   schedulingParamsForChild,
 } from "../system/realtime.ts";
-import { startTimeOf } from "./start_time.ts";
+import { processStartTimeOf } from "./start_time.ts";
 
-export interface SpawnSpec {
+export interface ShellSpawnOptions {
   /** The script for `sh -c`. */
   readonly script: string;
   /** The script's `$0`, `$1` and so on. */
@@ -52,7 +52,7 @@ export interface SpawnSpec {
 export interface SpawnedChild {
   /** The child's PID, which is also its session and process group ID. */
   readonly pid: number;
-  /** The process's start time; see `startTimeOf`. */
+  /** The process's start time; see `processStartTimeOf`. */
   readonly startedAt: string | null;
   /** The exit status; after signal N it is 128 + N. */
   readonly ended: Promise<number>;
@@ -76,7 +76,9 @@ const queue: (() => void)[] = [];
 let isTaken = false;
 
 /** Starts a child process, after any spawns that were queued earlier. */
-export async function startChild(start: SpawnSpec): Promise<Result<SpawnedChild, SystemError>> {
+export async function startChild(
+  start: ShellSpawnOptions,
+): Promise<Result<SpawnedChild, SystemError>> {
   await turn();
   const gate = new Int32Array([-1, -1]);
   try {
@@ -103,7 +105,7 @@ function passOn(): void {
   else next();
 }
 
-function spawn(start: SpawnSpec, gate: number): Result<SpawnedChild, SystemError> {
+function spawn(start: ShellSpawnOptions, gate: number): Result<SpawnedChild, SystemError> {
   const argv = cStringArray([SHELL_PATH, "-c", AWAIT_GATE + start.script, ...start.operands]);
   const envp = cStringArray(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
   const actions = fileActions(start, gate);
@@ -126,7 +128,7 @@ function spawn(start: SpawnSpec, gate: number): Result<SpawnedChild, SystemError
   const id = new DataView(pid.buffer).getInt32(0, true);
   // Read the child's start time before lowering its priority. The read blocks until the child has
   // completed its exec, which could take long at normal priority.
-  const startedAt = startTimeOf(id);
+  const startedAt = processStartTimeOf(id);
   resetChildPriority(id);
   return ok({ pid: id, startedAt, ended: reaper.awaitEnd(id) });
 }
@@ -136,7 +138,7 @@ const O_RDONLY = 0;
 const O_APPEND = 0o2000;
 const SIZE_OF_FILE_ACTIONS = 80;
 
-function fileActions({ stdin, stdout, stderr }: SpawnSpec, gate: number): Bytes {
+function fileActions({ stdin, stdout, stderr }: ShellSpawnOptions, gate: number): Bytes {
   const actions = new Uint8Array(SIZE_OF_FILE_ACTIONS);
   libc().posix_spawn_file_actions_init(actions);
   const open = (fd: number, path: string, flags: number) =>

@@ -14,7 +14,7 @@ const FIRST_BYTES = 256;
  * Returns why the file cannot be executed, or null if no cause was found.
  * @param path the PATH in which a `#!/usr/bin/env` line finds its interpreter.
  */
-export async function execProblem(file: string, path: string): Promise<ExecProblem | null> {
+export async function diagnoseExecFailure(file: string, path: string): Promise<ExecProblem | null> {
   const found = await Deno.stat(file).catch(() => null);
   if (found === null || !found.isFile) return { why: `${file} does not exist; install it` };
   if (((found.mode ?? 0o111) & 0o111) === 0) {

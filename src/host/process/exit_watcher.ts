@@ -5,7 +5,7 @@
 import type { Millis } from "../../model/mod.ts";
 import { EPOLL_EVENT } from "../system/architecture.ts";
 import { type Bytes, libc } from "../system/libc.ts";
-import { startTimeOf } from "./start_time.ts";
+import { processStartTimeOf } from "./start_time.ts";
 
 /** The system call number, which is the same on all architectures. */
 const SYS_PIDFD_OPEN = 434n;
@@ -26,7 +26,7 @@ export class ProcessExitWatcher {
 
   /** Calls `ended` once, when the process exits. Returns false instead if it has already exited. */
   watch(pid: number, ended: () => void): boolean {
-    const startTime = startTimeOf(pid);
+    const startTime = processStartTimeOf(pid);
     if (startTime === null) return false;
     const process = this.open(pid);
     if (process < 0) poll(pid, startTime, ended);
@@ -65,7 +65,7 @@ export class ProcessExitWatcher {
 
 function poll(pid: number, startTime: string, ended: () => void): void {
   const check = (): void => {
-    if (startTimeOf(pid) === startTime) setTimeout(check, POLL_EVERY);
+    if (processStartTimeOf(pid) === startTime) setTimeout(check, POLL_EVERY);
     else ended();
   };
   setTimeout(check, POLL_EVERY);

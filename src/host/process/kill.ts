@@ -7,9 +7,9 @@
  */
 
 /** The environment variable whose value identifies one run of a program and all its descendants. */
-export const RUN_MARK_VARIABLE = "HB_RUN";
+export const PROCESS_TREE_ID_VARIABLE = "HB_RUN";
 
-export const newRunMark = (): string => crypto.randomUUID();
+export const newProcessTreeId = (): string => crypto.randomUUID();
 
 /**
  * The maximum number of searches for processes to kill. One is not enough, because a process may
@@ -18,7 +18,7 @@ export const newRunMark = (): string => crypto.randomUUID();
 const ROUNDS = 5;
 
 /** Kills all processes whose HB_RUN environment variable equals `mark`. */
-export async function killMarkedProcesses(mark: string): Promise<void> {
+export async function killProcessTreeById(mark: string): Promise<void> {
   for (let round = 0; round < ROUNDS; round += 1) {
     const found = await findEscaped(mark);
     if (found.length === 0) return;
@@ -33,7 +33,7 @@ export async function killMarkedProcesses(mark: string): Promise<void> {
 }
 
 async function findEscaped(mark: string): Promise<readonly number[]> {
-  const sought = `${RUN_MARK_VARIABLE}=${mark}`;
+  const sought = `${PROCESS_TREE_ID_VARIABLE}=${mark}`;
   const pids: number[] = [];
   for await (const { name } of Deno.readDir("/proc")) {
     if (!/^\d+$/.test(name)) continue;

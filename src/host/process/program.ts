@@ -3,12 +3,17 @@
  */
 import type { AgentInvocation, AgentOutcome } from "../../engine/executor/mod.ts";
 import { later, type Millis, redact } from "../../model/mod.ts";
-import { DEFAULT_OUTPUT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
-import { SHELL_PATH, type SpawnedChild, type SpawnSpec, startChild } from "./child.ts";
+import { DEFAULT_OUTPUT_BYTES, ProgramInputPipe, ProgramOutputFile } from "./stdio.ts";
+import { SHELL_PATH, type ShellSpawnOptions, type SpawnedChild, startChild } from "./child.ts";
 import { bootNow } from "../system/clock.ts";
 import { isResourceExhaustion } from "../system/libc.ts";
-import { killMarkedProcesses, newRunMark, RUN_MARK_VARIABLE, signalProcessGroup } from "./kill.ts";
-import { execProblem, isFile } from "./exec_problem.ts";
+import {
+  killProcessTreeById,
+  newProcessTreeId,
+  PROCESS_TREE_ID_VARIABLE,
+  signalProcessGroup,
+} from "./kill.ts";
+import { diagnoseExecFailure, isFile } from "./exec_problem.ts";
 import { awaitWithTimeout } from "../system/time_limit.ts";
 
 export interface ProcessOptions {
@@ -63,14 +68,14 @@ export async function runProgram(
   invocation: AgentInvocation,
   options: ProcessOptions,
 ): Promise<AgentOutcome> {
-  const output = new ProgramOutput();
+  const output = new ProgramOutputFile();
   const trimming = setInterval(() => output.trim(), TRIM_EVERY);
-  const input = options.input === undefined ? null : new ProgramInput(options.input);
+  const input = options.input === undefined ? null : new ProgramInputPipe(options.input);
   try {
     if (output.isLacking || input?.isLacking) {
       return { kind: "notSpawned", why: LACKING, transient: true };
     }
-    const mark = options.sparedMark ?? newRunMark();
+    const mark = options.sparedMark ?? newProcessTreeId();
     const start = startOf(invocation, options, mark, output.path, input?.path);
     const child = await startChild(start);
     if (!child.ok) {
@@ -83,7 +88,7 @@ export async function runProgram(
     options.spawned?.(child.value);
     const outcome = await ending(child.value, invocation, options, output);
     if (outcome.kind === "timedOut" && options.sparedMark === undefined) {
-      await killMarkedProcesses(mark);
+      await killProcessTreeById(mark);
     }
     return outcome;
   } finally {
@@ -160,7 +165,9 @@ const isMaybeNotBegun = (status: number, output: string): boolean =>
  * Returns the shell script and arguments that run the invocation. A `sh -c` command runs directly
  * in hb's wrapper shell, which saves one exec.
  */
-function scriptOf({ programs, args }: AgentInvocation): Pick<SpawnSpec, "script" | "operands"> {
+function scriptOf(
+  { programs, args }: AgentInvocation,
+): Pick<ShellSpawnOptions, "script" | "operands"> {
   const [option, script, ...operands] = args;
   return programs[0] === SHELL_PATH && option === "-c" && script !== undefined
     ? { script: PREAMBLE + script, operands }
@@ -173,10 +180,10 @@ function startOf(
   mark: string,
   output: string,
   input = "/dev/null",
-): SpawnSpec {
+): ShellSpawnOptions {
   return {
     ...scriptOf(invocation),
-    env: { ...invocation.env, [RUN_MARK_VARIABLE]: mark },
+    env: { ...invocation.env, [PROCESS_TREE_ID_VARIABLE]: mark },
     stdin: input,
     stdout: output,
     stderr: keep === "all" ? output : "/dev/null",
@@ -187,7 +194,7 @@ async function ending(
   child: SpawnedChild,
   invocation: AgentInvocation,
   { timeout, signal, keptBytes = DEFAULT_OUTPUT_BYTES, secrets = [] }: ProcessOptions,
-  output: ProgramOutput,
+  output: ProgramOutputFile,
 ): Promise<AgentOutcome> {
   const start = bootNow();
   const readOutput = (inTime: boolean) => {
@@ -219,7 +226,7 @@ async function whyNotBegun(
   const found = await Promise.all(programs.map(isFile));
   const program = programs[found.indexOf(true)];
   if (program === undefined) return { kind: "notSpawned", why: whyNowhere(programs) };
-  const known = await execProblem(program, env["PATH"] ?? "");
+  const known = await diagnoseExecFailure(program, env["PATH"] ?? "");
   if (known !== null) return { kind: "notSpawned", ...known };
   // The wrapper shell uses SIGUSR2 to signal a failed exec. If the shell printed no error, the
   // program did run and was itself killed by SIGUSR2.

@@ -3,7 +3,7 @@ import type { Millis } from "../../model/mod.ts";
 import { COMMAND_ENV, COMMAND_PATH } from "../facts/host.ts";
 import { retryTransientSpawn, runProgram } from "./program.ts";
 
-export interface ToolResult {
+export interface HostUtilityResult {
   /** The exit status. It is 127 if the program could not be started, and 124 after a timeout. */
   readonly status: number;
   /** The program's output, trimmed. */
@@ -16,11 +16,11 @@ export interface ToolResult {
 const SPAWN_RETRY_LIMIT: Millis = 2000;
 
 /** Runs a utility. `name` is an absolute path, or is searched in `COMMAND_PATH`. */
-export async function runTool(
+export async function runHostUtility(
   [name, ...args]: readonly [string, ...string[]],
   timeout: Millis = 60_000,
   keptBytes?: number,
-): Promise<ToolResult> {
+): Promise<HostUtilityResult> {
   const [first, ...others] = name.startsWith("/")
     ? [name]
     : COMMAND_PATH.map((directory) => `${directory}/${name}`);

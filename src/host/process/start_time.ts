@@ -4,7 +4,7 @@
  */
 
 /** Returns the start time in clock ticks since boot, or null if the process has exited. */
-export function startTimeOf(pid: number): string | null {
+export function processStartTimeOf(pid: number): string | null {
   try {
     const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
     // The name is in parentheses, and may itself contain spaces and parentheses.

@@ -29,7 +29,7 @@ const F_SETPIPE_SZ = 1031;
 const F_ADD_SEALS = 1033;
 const F_SEAL_ALL = 0xf;
 
-export class ProgramOutput {
+export class ProgramOutputFile {
   /**
    * The path at which this user's processes can append to the file. It is `/dev/null` if the file
    * could not be created.
@@ -104,7 +104,7 @@ function reopen(fd: number): Deno.FsFile | null {
  * A pipe that already holds the program's whole input. SELinux lets a confined program, such as
  * sendmail, read an inherited pipe, but replaces an inherited memory file with /dev/null.
  */
-export class ProgramInput {
+export class ProgramInputPipe {
   readonly path: string;
   /** True if the pipe could not be filled. The program must not run without its whole input. */
   readonly isLacking: boolean;

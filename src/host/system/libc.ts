@@ -7,7 +7,7 @@ export type Bytes = Uint8Array<ArrayBuffer>;
 
 /** The errno of a failed call. */
 export interface SystemError {
-  readonly name: ErrorName;
+  readonly name: ErrnoName;
   /** A message such as `No such device (ENODEV)`. */
   readonly text: string;
 }
@@ -80,7 +80,7 @@ const NAMES = {
 } as const;
 
 /** The symbolic name of an errno, or text such as `errno 93` if the table above lacks it. */
-export type ErrorName = typeof NAMES[keyof typeof NAMES] | `errno ${number}`;
+export type ErrnoName = typeof NAMES[keyof typeof NAMES] | `errno ${number}`;
 
 /** True if the error means that the host is out of descriptors, processes or memory. */
 export const isResourceExhaustion = (name: string): boolean => SCARCITY.has(name);
@@ -195,7 +195,7 @@ export function lastSystemError(): SystemError {
 
 /** Describes an errno from another source, such as a netlink response. */
 export function systemErrorOf(errno: number): SystemError {
-  const name = getOwnProperty<ErrorName>(NAMES, String(errno)) ?? `errno ${errno}`;
+  const name = getOwnProperty<ErrnoName>(NAMES, String(errno)) ?? `errno ${errno}`;
   const words = libc().strerror(errno);
   const text = words === null ? "error" : new Deno.UnsafePointerView(words).getCString();
   return { name, text: `${text} (${name})` };

@@ -29,7 +29,7 @@ export const ownExecutablePath = (): string => Deno.execPath().replace(/ \(delet
  * Executes the program again in this process, with the same arguments (execve(2)).
  * @returns the error. On success, it does not return.
  */
-export function reexec(): string {
+export function reexecOwnProcess(): string {
   const argv = Deno.readTextFileSync("/proc/self/cmdline").split("\0").slice(0, -1);
   const env = Object.entries(Deno.env.toObject()).map(([name, value]) => `${name}=${value}`);
   libc().execve(cString(ownExecutablePath()), cStringArray(argv), cStringArray(env));

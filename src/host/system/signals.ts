@@ -3,7 +3,7 @@
  */
 import type { Millis } from "../../model/mod.ts";
 import { libc } from "./libc.ts";
-import { reexec } from "./own_process.ts";
+import { reexecOwnProcess } from "./own_process.ts";
 import { awaitWithTimeout } from "./time_limit.ts";
 
 const SIGTERM = 15;
@@ -54,7 +54,7 @@ export class DaemonSignals {
     try {
       if (await awaitWithTimeout(DELIVERY, this.shutdown)) return "hb is shutting down";
       prepare();
-      return reexec();
+      return reexecOwnProcess();
     } finally {
       libc().sigaction(SIGTERM, handler, null);
     }

@@ -120,7 +120,7 @@ export class WorkQueue {
 
 export const workQueue: WorkQueue = new WorkQueue();
 
-export function priorityOf(action: AgentAction): WorkPriority {
+export function workPriorityOfAction(action: AgentAction): WorkPriority {
   if (action === "stop" || action === "demote") return "stop";
   return action === "monitor" || action === "probe" ? "monitor" : "change";
 }

@@ -50,13 +50,13 @@ export interface BatchConfigDigests {
  * the original configuration. `source` is the digest of the embedded cluster.toml, and `written` is
  * the XML.
  */
-export interface BatchFileBaseline {
+export interface PcsBatchFileBaseline {
   readonly base: string;
   readonly source: string;
   readonly written: string;
 }
 
-export interface XmlBatchFile<Stamp = BatchFileBaseline | BatchConfigDigests> {
+export interface XmlBatchFile<Stamp = PcsBatchFileBaseline | BatchConfigDigests> {
   readonly stamp: Stamp;
   readonly xml: string;
   readonly source: string;
@@ -71,10 +71,10 @@ const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
  * Returns the SHA-256 digest of the text. Trailing whitespace is ignored, because printing the text
  * may add a newline.
  */
-export const batchDigest = (text: string): string =>
+export const pcsBatchTextDigest = (text: string): string =>
   createHash("sha256").update(text.trimEnd()).digest("hex");
 
-export const formatTomlBatch = ({ base, text }: PcsBatchFile): string =>
+export const formatLegacyPcsBatchFile = ({ base, text }: PcsBatchFile): string =>
   `${TOML_HEADER}${base}\n${text}`;
 
 /**
@@ -99,7 +99,7 @@ export function formatBatchFile(
 ): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
-  const stamp = encode({ base: batch.base, source: batchDigest(batch.text), written });
+  const stamp = encode({ base: batch.base, source: pcsBatchTextDigest(batch.text), written });
   return `${written}\n<!-- hb-batch ${stamp}\n${batch.text.replace(/-(?=\\*(?:-|$))/g, "-\\")}-->`;
 }
 

@@ -1,10 +1,10 @@
 /** Reads the cluster properties (`crm_config`). Names and defaults follow Pacemaker 2.1. */
-import { INFINITY, isTrue, readBoolean } from "../../model/mod.ts";
-import { type ClusterOptions, healthScores } from "../../engine/scheduler/mod.ts";
-import { type Element, elementAtPath } from "./element.ts";
+import { INFINITY, isTrueText, readBoolean } from "../../model/mod.ts";
+import { type ClusterOptions, nodeHealthScoresFor } from "../../engine/scheduler/mod.ts";
+import { elementAtPath, type XmlElement } from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readInterval, readKeyword, readScore } from "./value.ts";
+import { readCibInterval, readCibKeyword, readCibScore } from "./value.ts";
 
 export function readClusterProperties(reading: CibReadContext): NvPairs {
   const element = elementAtPath(reading.configuration, "crm_config");
@@ -19,7 +19,7 @@ export function readClusterProperties(reading: CibReadContext): NvPairs {
  * @param unfencing true if any resource requires unfencing or any fence device provides it.
  */
 export function readClusterOptions(
-  cib: Element,
+  cib: XmlElement,
   properties: NvPairs,
   unfencing: boolean,
 ): ClusterOptions {
@@ -39,7 +39,7 @@ export function readClusterOptions(
       : "reboot",
     startupFencing: fencingEnabled && flag("startup-fencing", true),
     concurrentFencing: flag("concurrent-fencing", false),
-    priorityFencingDelay: readInterval(properties.get("priority-fencing-delay") ?? "0"),
+    priorityFencingDelay: readCibInterval(properties.get("priority-fencing-delay") ?? "0"),
     watchdogFencing: flag("have-watchdog", false),
     stopOrphanResources: flag("stop-orphan-resources", true),
     stopOrphanActions: flag("stop-orphan-actions", true),
@@ -48,7 +48,7 @@ export function readClusterOptions(
     placementStrategy: PLACEMENTS.find((one) => one === properties.get("placement-strategy")) ??
       "default",
     shutdownLock: flag("shutdown-lock", false)
-      ? readInterval(properties.get("shutdown-lock-limit") ?? "0")
+      ? readCibInterval(properties.get("shutdown-lock-limit") ?? "0")
       : null,
     unfencing,
   };
@@ -59,30 +59,31 @@ export function readClusterOptions(
  * partition has had quorum. In all other cases it is treated as `stop`.
  */
 function readNoQuorumPolicy(
-  cib: Element,
+  cib: XmlElement,
   value: string | undefined,
   fencingEnabled: boolean,
 ): ClusterOptions["noQuorumPolicy"] {
-  const policy = readKeyword(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
+  const policy = readCibKeyword(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
   if (policy !== "suicide") return policy;
-  const once = isTrue(cib.attributes["no-quorum-panic"]) || isTrue(cib.attributes["have-quorum"]);
+  const once = isTrueText(cib.attributes["no-quorum-panic"]) ||
+    isTrueText(cib.attributes["have-quorum"]);
   return fencingEnabled && once ? "fence" : "stop";
 }
 
 function readNodeHealth(properties: NvPairs): ClusterOptions["nodeHealth"] {
   const score = (name: string, byDefault: number): number => {
     const value = properties.get(name);
-    return value === undefined ? byDefault : readScore(value);
+    return value === undefined ? byDefault : readCibScore(value);
   };
   const strategies = ["only-green", "migrate-on-red", "progressive", "custom"] as const;
   const health = {
-    strategy: readKeyword(properties.get("node-health-strategy"), strategies) ?? "none",
+    strategy: readCibKeyword(properties.get("node-health-strategy"), strategies) ?? "none",
     base: score("node-health-base", 0),
     red: score("node-health-red", -INFINITY),
     yellow: score("node-health-yellow", 0),
     green: score("node-health-green", 0),
   } as const;
-  return { ...health, ...healthScores(health) };
+  return { ...health, ...nodeHealthScoresFor(health) };
 }
 
 /** Unlike other options, `placement-strategy` is case-sensitive. */

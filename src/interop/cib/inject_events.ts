@@ -9,8 +9,13 @@ import type {
   SchedulerInput,
   SimulatedEvent,
 } from "../../engine/scheduler/mod.ts";
-import { childOf, childrenOf, descendantsOf, type Element } from "./element.ts";
-import { readInteger } from "./value.ts";
+import {
+  childElementsNamed,
+  descendantsOf,
+  firstChildElementNamed,
+  type XmlElement,
+} from "./element.ts";
+import { readCibInteger } from "./value.ts";
 
 /**
  * Returns a copy of the CIB with the simulated events added to its status section.
@@ -18,16 +23,16 @@ import { readInteger } from "./value.ts";
  * @param known the scheduler input that was parsed from the original CIB.
  */
 export const injectSimulatedEvents = (
-  cib: Element,
+  cib: XmlElement,
   changes: readonly SimulatedEvent[],
   known: SchedulerInput,
-): Element => changes.reduce((before, change) => injectEvent(before, change, known), cib);
+): XmlElement => changes.reduce((before, change) => injectEvent(before, change, known), cib);
 
-function injectEvent(cib: Element, change: SimulatedEvent, known: SchedulerInput): Element {
+function injectEvent(cib: XmlElement, change: SimulatedEvent, known: SchedulerInput): XmlElement {
   const id = known.nodes.find(({ name }) => name === change.node)?.id ?? change.node;
-  const there = childrenOf(childOf(cib, "status"), "node_state").find(({ attributes }) =>
-    attributes["uname"] === change.node || attributes["id"] === id
-  );
+  const there = childElementsNamed(firstChildElementNamed(cib, "status"), "node_state").find((
+    { attributes },
+  ) => attributes["uname"] === change.node || attributes["id"] === id);
   const which = there?.attributes ?? { id, uname: change.node };
   return updateAtPath(cib, [["status"], ["node_state", which]], (state) => {
     switch (change.kind) {
@@ -50,10 +55,10 @@ const MEMBER = { crmd: "online", join: "member", expected: "member" };
  * fail count, as Pacemaker's attribute daemon would.
  */
 function withFailure(
-  state: Element,
+  state: XmlElement,
   { resource, node }: SimulatedEvent & { readonly kind: "failed" },
   known: SchedulerInput,
-): Element {
+): XmlElement {
   const promoted = known.facts.some((fact) =>
     fact.resource === resource && fact.node === node && fact.role === "promoted"
   );
@@ -62,7 +67,7 @@ function withFailure(
   const counted = withTransient(
     withTransient(state, `last-failure-${operation}`, () => String(known.now)),
     `fail-count-${operation}`,
-    (before) => before === "INFINITY" ? before : String((readInteger(before) ?? 0) + 1),
+    (before) => before === "INFINITY" ? before : String((readCibInteger(before) ?? 0) + 1),
   );
   const id = `${resource}_last_failure_0`;
   const path: Path = [["lrm"], ["lrm_resources"], ["lrm_resource", { id: resource }]];
@@ -85,9 +90,9 @@ function withFailure(
 
 const SUPPOSED = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
-const latestCall = (state: Element): number =>
+const latestCall = (state: XmlElement): number =>
   [...descendantsOf(state)].reduce(
-    (latest, { attributes }) => Math.max(latest, readInteger(attributes["call-id"]) ?? 0),
+    (latest, { attributes }) => Math.max(latest, readCibInteger(attributes["call-id"]) ?? 0),
     0,
   );
 
@@ -118,17 +123,17 @@ function partsOf(resource: ResourceInput): readonly PrimitiveInput[] {
 }
 
 const withTransient = (
-  state: Element,
+  state: XmlElement,
   name: string,
   value: (before: string | undefined) => string,
-): Element =>
+): XmlElement =>
   updateAtPath(
     state,
     [["transient_attributes"], ["instance_attributes"], ["nvpair", { name }]],
     (pair) => withAttributes(pair, { value: value(pair.attributes["value"]) }),
   );
 
-const withAttributes = (element: Element, more: Element["attributes"]): Element => ({
+const withAttributes = (element: XmlElement, more: XmlElement["attributes"]): XmlElement => ({
   ...element,
   attributes: { ...element.attributes, ...more },
 });
@@ -137,9 +142,13 @@ const withAttributes = (element: Element, more: Element["attributes"]): Element 
  * A path through the XML. Each step selects the first child with that name and those attributes,
  * and creates it if it is missing.
  */
-type Path = readonly (readonly [name: string, attributes?: Element["attributes"]])[];
+type Path = readonly (readonly [name: string, attributes?: XmlElement["attributes"]])[];
 
-function updateAtPath(parent: Element, path: Path, change: (found: Element) => Element): Element {
+function updateAtPath(
+  parent: XmlElement,
+  path: Path,
+  change: (found: XmlElement) => XmlElement,
+): XmlElement {
   const [step, ...rest] = path;
   if (step === undefined) return change(parent);
   const [name, attributes = {}] = step;

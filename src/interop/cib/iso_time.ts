@@ -7,7 +7,7 @@ import type { Millis } from "../../model/mod.ts";
 const DAY = 86_400;
 
 /** Parses a date with an optional time into seconds since 1970. Null if the text is not a date. */
-export function readIsoTime(text: string | undefined): number | null {
+export function parseIsoDateTime(text: string | undefined): number | null {
   if (text === undefined) return null;
   const found = /^(.*?)(?:[T ]\s*(\S+)\s*(.*))?$/s.exec(text.trim());
   const [, date = "", time = "", zone = ""] = found ?? [];
@@ -84,7 +84,9 @@ export function addDuration(start: number, parts: DurationParts): number {
 }
 
 /** Reads the attributes of a `<duration>` element, such as `years` and `hours`. */
-export function readDurationParts(attributes: Readonly<Record<string, string>>): DurationParts {
+export function parseCibDurationAttributes(
+  attributes: Readonly<Record<string, string>>,
+): DurationParts {
   const parts: Partial<Record<typeof PARTS[number], number>> = {};
   for (const part of PARTS) {
     const number = Number.parseInt(attributes[part] ?? "", 10);
@@ -94,7 +96,7 @@ export function readDurationParts(attributes: Readonly<Record<string, string>>):
 }
 
 /** Parses a duration such as `P1DT2H30M`. Null if the text is not a duration. */
-export function readIsoDuration(text: string): Millis | null {
+export function parseIsoDuration(text: string): Millis | null {
   const found =
     /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?/
       .exec(text);

@@ -3,16 +3,16 @@
  * transformations that Pacemaker ships with its schemas.
  */
 import { getOwnProperty } from "../../base/mod.ts";
-import { childOf, type Element } from "./element.ts";
+import { firstChildElementNamed, type XmlElement } from "./element.ts";
 
 /** Upgrades a CIB whose schema is older than 3.0. Returns any other CIB unchanged. */
-export function upgradeCib(cib: Element): Element {
+export function upgradeLegacyCibSchema(cib: XmlElement): XmlElement {
   const version = /^pacemaker-(\d+)\.(\d+)$/.exec(cib.attributes["validate-with"] ?? "");
   if (version === null || Number(version[1]) >= 3) return cib;
   return mapChild(cib, "configuration", upgradeConfiguration);
 }
 
-function upgradeConfiguration(configuration: Element): Element {
+function upgradeConfiguration(configuration: XmlElement): XmlElement {
   const moved = movedDefaults(configuration);
   const renamed = {
     ...configuration,
@@ -29,7 +29,7 @@ function upgradeConfiguration(configuration: Element): Element {
   };
   return ["rsc_defaults", "op_defaults"].reduce(
     (one, section) => addDefaults(one, section, moved.filter((pair) => pair.section === section)),
-    renamed as Element,
+    renamed as XmlElement,
   );
 }
 
@@ -54,11 +54,11 @@ const DROPPED: ReadonlySet<string> = new Set([
 
 interface MovedPair {
   readonly section: string;
-  readonly pair: Element;
+  readonly pair: XmlElement;
 }
 
-function movedDefaults(configuration: Element): readonly MovedPair[] {
-  const sets = childOf(configuration, "crm_config")?.children ?? [];
+function movedDefaults(configuration: XmlElement): readonly MovedPair[] {
+  const sets = firstChildElementNamed(configuration, "crm_config")?.children ?? [];
   return sets.flatMap(({ children }) =>
     children.flatMap((pair): readonly MovedPair[] => {
       const target = getOwnProperty(MOVED, hyphenated(pair));
@@ -76,16 +76,16 @@ function movedDefaults(configuration: Element): readonly MovedPair[] {
  * failure stickiness of -INFINITY becomes `migration-threshold=1`. Any other failure stickiness is
  * dropped.
  */
-function movedValue(pair: Element): string | null {
+function movedValue(pair: XmlElement): string | null {
   const { value = "" } = pair.attributes;
   if (!hyphenated(pair).endsWith("failure-stickiness")) return value;
   return value === "-INFINITY" ? "1" : null;
 }
 
-const hyphenated = ({ attributes }: Element): string =>
+const hyphenated = ({ attributes }: XmlElement): string =>
   (attributes["name"] ?? "").replaceAll("_", "-");
 
-function renameProperty(pair: Element): readonly Element[] {
+function renameProperty(pair: XmlElement): readonly XmlElement[] {
   if (pair.name !== "nvpair") return [pair];
   const { name = "" } = pair.attributes;
   const hyphens = hyphenated(pair);
@@ -114,25 +114,25 @@ const UNDERSCORED: ReadonlySet<string> = new Set([
  * The set has the lowest score, so existing defaults take precedence over it.
  */
 function addDefaults(
-  configuration: Element,
+  configuration: XmlElement,
   section: string,
   moved: readonly MovedPair[],
-): Element {
+): XmlElement {
   if (moved.length === 0) return configuration;
   const id = `${section}-moved`;
-  const set: Element = {
+  const set: XmlElement = {
     name: "meta_attributes",
     attributes: { id, score: "-1000000" },
     children: moved.map(({ pair }) => pair),
   };
-  if (childOf(configuration, section) === null) {
+  if (firstChildElementNamed(configuration, section) === null) {
     const added = { name: section, attributes: {}, children: [set] };
     return { ...configuration, children: [...configuration.children, added] };
   }
   return mapChild(configuration, section, (one) => ({ ...one, children: [...one.children, set] }));
 }
 
-function upgradeResource(element: Element): readonly Element[] {
+function upgradeResource(element: XmlElement): readonly XmlElement[] {
   if (element.name === "instance_attributes") return [mapPairs(element, PARAMETERS)];
   if (element.name === "meta_attributes") return [upgradeMeta(element)];
   if (element.name === "primitive" || element.name === "template") {
@@ -145,7 +145,7 @@ function upgradeResource(element: Element): readonly Element[] {
  * Upgrades the operations of a legacy resource: `requires` moves to the resource, and settings such
  * as `timeout` move from instance attributes to meta attributes.
  */
-function upgradeOperations(resource: Element): Element {
+function upgradeOperations(resource: XmlElement): XmlElement {
   const operations = resource.children.filter(({ name }) => name === "operations")
     .flatMap(({ children }) => children.filter(({ name }) => name === "op"));
   const requires = operations
@@ -158,7 +158,7 @@ function upgradeOperations(resource: Element): Element {
   return requires === undefined ? upgraded : withDefault(upgraded, "requires", requires);
 }
 
-function pairIn(sets: readonly Element[], wanted: string): Element | undefined {
+function pairIn(sets: readonly XmlElement[], wanted: string): XmlElement | undefined {
   return sets.flatMap(({ children }) => children).find(({ attributes }) =>
     attributes["name"] === wanted
   );
@@ -174,10 +174,10 @@ const SETTINGS: ReadonlySet<string> = new Set([
   "timeout",
 ]);
 
-function upgradeOperation(operation: Element): Element {
+function upgradeOperation(operation: XmlElement): XmlElement {
   const { requires: _, ...attributes } = operation.attributes;
-  const isSetting = ({ attributes: { name = "" } }: Element) => SETTINGS.has(name);
-  const children = operation.children.flatMap((set): readonly Element[] => {
+  const isSetting = ({ attributes: { name = "" } }: XmlElement) => SETTINGS.has(name);
+  const children = operation.children.flatMap((set): readonly XmlElement[] => {
     if (set.name !== "instance_attributes") return [set];
     const settings = set.children.filter(isSetting);
     const params = set.children.filter((pair) =>
@@ -194,7 +194,7 @@ function upgradeOperation(operation: Element): Element {
 /**
  * Adds a meta attribute with the lowest score, so that the resource's own value takes precedence.
  */
-const withDefault = (resource: Element, name: string, value: string): Element => {
+const withDefault = (resource: XmlElement, name: string, value: string): XmlElement => {
   const pair = { name: "nvpair", attributes: { name, value }, children: [] };
   const attributes = { id: `${resource.attributes["id"]}-moved`, score: "-1000000" };
   const set = { name: "meta_attributes", attributes, children: [pair] };
@@ -210,8 +210,8 @@ const PARAMETERS: Readonly<Record<string, string>> = {
   pcmk_status_cmd: "pcmk_status_action",
 };
 
-function upgradeMeta(set: Element): Element {
-  const children = set.children.flatMap((pair): readonly Element[] => {
+function upgradeMeta(set: XmlElement): XmlElement {
+  const children = set.children.flatMap((pair): readonly XmlElement[] => {
     if (hyphenated(pair) !== "resource-failure-stickiness") return [pair];
     const value = movedValue(pair);
     if (value === null) return [];
@@ -220,7 +220,7 @@ function upgradeMeta(set: Element): Element {
   return { ...set, children };
 }
 
-function mapPairs(set: Element, names: Readonly<Record<string, string>>): Element {
+function mapPairs(set: XmlElement, names: Readonly<Record<string, string>>): XmlElement {
   const children = set.children.map((pair) => {
     const name = names[pair.attributes["name"] ?? ""];
     return name === undefined ? pair : { ...pair, attributes: { ...pair.attributes, name } };
@@ -229,14 +229,21 @@ function mapPairs(set: Element, names: Readonly<Record<string, string>>): Elemen
 }
 
 /** Replaces every descendant with the elements that `change` returns for it. */
-function deepMap(element: Element, change: (one: Element) => readonly Element[]): Element {
+function deepMap(
+  element: XmlElement,
+  change: (one: XmlElement) => readonly XmlElement[],
+): XmlElement {
   return {
     ...element,
     children: element.children.flatMap((child) => change(deepMap(child, change))),
   };
 }
 
-const mapChild = (element: Element, name: string, change: (one: Element) => Element): Element => ({
+const mapChild = (
+  element: XmlElement,
+  name: string,
+  change: (one: XmlElement) => XmlElement,
+): XmlElement => ({
   ...element,
   children: element.children.map((child) => child.name === name ? change(child) : child),
 });

@@ -1,12 +1,18 @@
 /** Parses the meta attributes of resources for the scheduler. An invalid value counts as unset. */
 import { getOwnProperty } from "../../base/mod.ts";
-import { INFINITY, isTrue, readBoolean, type ResourceMeta } from "../../model/mod.ts";
+import { INFINITY, isTrueText, readBoolean, type ResourceMetaAttributes } from "../../model/mod.ts";
 import type { HealthScores } from "../../engine/scheduler/mod.ts";
 import type { NvPairs } from "./nvpairs.ts";
-import { readInteger, readInterval, readKeyword, readRole, readScore } from "./value.ts";
+import {
+  readCibInteger,
+  readCibInterval,
+  readCibKeyword,
+  readCibRole,
+  readCibScore,
+} from "./value.ts";
 
-export function readResourceMeta(pairs: NvPairs, health: HealthScores): ResourceMeta {
-  let meta: ResourceMeta = {};
+export function readResourceMeta(pairs: NvPairs, health: HealthScores): ResourceMetaAttributes {
+  let meta: ResourceMetaAttributes = {};
   for (const [name, value] of pairs) {
     const normal = value.toLowerCase() === "default"
       ? getOwnProperty(NORMAL, name) ?? value
@@ -32,39 +38,44 @@ const NORMAL: Readonly<Record<string, string>> = {
 /** The names of `promoted-max` and `promoted-node-max` before Pacemaker 2.1. */
 const FORMER: ReadonlySet<string> = new Set(["master-max", "master-node-max"]);
 
-type Reader = (value: string, health: HealthScores) => ResourceMeta;
+type Reader = (value: string, health: HealthScores) => ResourceMetaAttributes;
 
-const number = (key: keyof ResourceMeta): Reader => (value) => {
-  const read = readInteger(value);
+const number = (key: keyof ResourceMetaAttributes): Reader => (value) => {
+  const read = readCibInteger(value);
   return read === null ? {} : { [key]: Math.max(0, read) };
 };
 
-const flag = (key: keyof ResourceMeta): Reader => (value) => ({ [key]: isTrue(value) });
+const flag = (key: keyof ResourceMetaAttributes): Reader => (value) => ({
+  [key]: isTrueText(value),
+});
 
 const READERS: Readonly<Record<string, Reader>> = {
-  priority: (value, health) => ({ priority: readScore(value, health) }),
+  priority: (value, health) => ({ priority: readCibScore(value, health) }),
   critical: flag("critical"),
   "target-role": (value) => {
-    const role = readRole(value);
+    const role = readCibRole(value);
     return role === null || role === "unknown" ? {} : { targetRole: role };
   },
   "is-managed": flag("managed"),
   maintenance: flag("maintenance"),
-  "resource-stickiness": (value, health) => ({ stickiness: readScore(value, health) }),
+  "resource-stickiness": (value, health) => ({ stickiness: readCibScore(value, health) }),
   requires: (value) => {
-    const requires = readKeyword(value, ["nothing", "quorum", "fencing", "unfencing"]);
+    const requires = readCibKeyword(value, ["nothing", "quorum", "fencing", "unfencing"]);
     return requires === null ? {} : { requires };
   },
   "migration-threshold": (value, health) => {
-    const threshold = readScore(value, health);
+    const threshold = readCibScore(value, health);
     return { migrationThreshold: threshold < 0 ? 1 : Math.min(threshold, INFINITY) };
   },
   // Pacemaker truncates the timeout to whole seconds.
-  "failure-timeout": (value) => ({ failureTimeout: Math.floor(readInterval(value) / 1000) * 1000 }),
-  "multiple-active": (value) => ({
-    multipleActive: readKeyword(value, ["stop_only", "block", "stop_unexpected"]) ?? "stop_start",
+  "failure-timeout": (value) => ({
+    failureTimeout: Math.floor(readCibInterval(value) / 1000) * 1000,
   }),
-  "restart-type": (value) => ({ restartType: readKeyword(value, ["restart"]) ?? "ignore" }),
+  "multiple-active": (value) => ({
+    multipleActive: readCibKeyword(value, ["stop_only", "block", "stop_unexpected"]) ??
+      "stop_start",
+  }),
+  "restart-type": (value) => ({ restartType: readCibKeyword(value, ["restart"]) ?? "ignore" }),
   "allow-migrate": flag("allowMigrate"),
   "allow-unhealthy-nodes": flag("allowUnhealthyNodes"),
   // The remaining attributes apply only to groups and clones.

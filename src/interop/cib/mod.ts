@@ -14,32 +14,38 @@
  * `convert` uses the exported parsers for individual elements.
  */
 export { matchResourcePattern } from "./constraint/location.ts";
-export { readOrderAction, readRoleFilter } from "./constraint/resource_set.ts";
+export { readOrderConstraintAction, readRoleFilter } from "./constraint/resource_set.ts";
 export {
-  childOf,
-  childrenOf,
+  childElementsNamed,
   descendantsOf,
-  type Element,
+  firstChildElementNamed,
   parseXml,
+  type XmlElement,
   type XmlPosition,
 } from "./element.ts";
-export { readIsoTime } from "./iso_time.ts";
-export { upgradeCib } from "./legacy.ts";
+export { parseIsoDateTime } from "./iso_time.ts";
+export { upgradeLegacyCibSchema } from "./legacy.ts";
 export { readResourceMeta } from "./meta.ts";
 export { nvpairElementsOf, sortedNvSets } from "./nvpairs.ts";
-export { readOnFail } from "./operation.ts";
-export { type CibInput, readCib } from "./read_cib.ts";
+export { parseOnFailKeyword } from "./operation.ts";
+export { readCib, type SchedulerInputFromCib } from "./read_cib.ts";
 export { type CibProblem, CibReadContext } from "./reading.ts";
-export { readRule } from "./rule_element.ts";
+export { readCibRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";
-export { readDurationMillis, readInteger, readInterval, readRole, readScore } from "./value.ts";
+export {
+  readCibInteger,
+  readCibInterval,
+  readCibRole,
+  readCibScore,
+  readDurationMillis,
+} from "./value.ts";
 export {
   type BatchConfigDigests,
-  batchDigest,
-  type BatchFileBaseline,
   formatBatchFile,
-  formatTomlBatch,
+  formatLegacyPcsBatchFile,
   parseBatchFile,
   type PcsBatchFile,
+  type PcsBatchFileBaseline,
+  pcsBatchTextDigest,
   type XmlBatchFile,
 } from "./batch_file.ts";

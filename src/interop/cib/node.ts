@@ -1,10 +1,15 @@
 /** Reads the configuration and the `node_state` of each node. */
-import { compareNames, isTrue } from "../../model/mod.ts";
+import { compareNames, isTrueText } from "../../model/mod.ts";
 import type { ClusterOptions, NodeInput } from "../../engine/scheduler/mod.ts";
-import { childOf, childrenOf, type Element, elementAtPath } from "./element.ts";
+import {
+  childElementsNamed,
+  elementAtPath,
+  firstChildElementNamed,
+  type XmlElement,
+} from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readInteger, readScore } from "./value.ts";
+import { readCibInteger, readCibScore } from "./value.ts";
 
 /**
  * A node as parsed from the CIB. It is mutable because a resource's history can still mark it as
@@ -31,13 +36,13 @@ export interface CibNode {
 }
 
 /** Returns the nodes sorted by name, as in Pacemaker. */
-export function readNodes(
+export function readCibNodes(
   reading: CibReadContext,
-  cib: Element,
+  cib: XmlElement,
   options: ClusterOptions,
 ): readonly CibNode[] {
   const nodes: CibNode[] = [];
-  for (const element of childrenOf(elementAtPath(cib, "configuration", "nodes"), "node")) {
+  for (const element of childElementsNamed(elementAtPath(cib, "configuration", "nodes"), "node")) {
     const { id, uname, type } = element.attributes;
     if (id === undefined) {
       reading.warn(element, "has no id and is ignored");
@@ -55,7 +60,7 @@ export function readNodes(
     }
   }
   nodes.sort((one, other) => compareNames(one.name, other.name));
-  for (const state of childrenOf(childOf(cib, "status"), "node_state")) {
+  for (const state of childElementsNamed(firstChildElementNamed(cib, "status"), "node_state")) {
     const node = findNodeForState(nodes, state);
     if (node !== null) readState(reading, state, node, cib, options);
   }
@@ -63,7 +68,7 @@ export function readNodes(
 }
 
 /** Returns the node that a `node_state` describes, or null if it is no longer configured. */
-export function findNodeForState(nodes: readonly CibNode[], state: Element): CibNode | null {
+export function findNodeForState(nodes: readonly CibNode[], state: XmlElement): CibNode | null {
   const { id, uname } = state.attributes;
   if (id === undefined || uname === undefined) return null;
   return nodes.find((node) => node.id.toLowerCase() === id.toLowerCase()) ??
@@ -72,10 +77,10 @@ export function findNodeForState(nodes: readonly CibNode[], state: Element): Cib
 
 function readNode(
   reading: CibReadContext,
-  element: Element,
+  element: XmlElement,
   id: string,
   name: string,
-  cib: Element,
+  cib: XmlElement,
   options: ClusterOptions,
 ): CibNode {
   const { type, score } = element.attributes;
@@ -95,7 +100,7 @@ function readNode(
     attributes,
     permanent: new Map(attributes),
     utilization: readUtilization(utilization),
-    score: readScore(score, options.nodeHealth),
+    score: readCibScore(score, options.nodeHealth),
     seen: false,
     online: false,
     unclean: options.startupFencing ? "node is unclean" : null,
@@ -108,7 +113,7 @@ function readNode(
 }
 
 export const readUtilization = (pairs: NvPairs): ReadonlyMap<string, number> =>
-  new Map([...pairs].map(([name, value]) => [name, readInteger(value) ?? 0]));
+  new Map([...pairs].map(([name, value]) => [name, readCibInteger(value) ?? 0]));
 
 function nameSite(attributes: NvPairs, { clusterName }: ClusterOptions): void {
   if (attributes.has("#site-name")) return;
@@ -118,22 +123,22 @@ function nameSite(attributes: NvPairs, { clusterName }: ClusterOptions): void {
 
 function readState(
   reading: CibReadContext,
-  state: Element,
+  state: XmlElement,
   node: CibNode,
-  cib: Element,
+  cib: XmlElement,
   options: ClusterOptions,
 ): void {
-  for (const transient of childrenOf(state, "transient_attributes").slice(0, 1)) {
+  for (const transient of childElementsNamed(state, "transient_attributes").slice(0, 1)) {
     const spec = { sets: "instance_attributes", overwrite: true };
     mergeNvSets(reading, transient, spec, node.attributes);
     nameSite(node.attributes, options);
   }
-  if (isTrue(node.attributes.get("standby"))) node.standby = true;
-  if (isTrue(node.attributes.get("maintenance"))) node.maintenance = true;
+  if (isTrueText(node.attributes.get("standby"))) node.standby = true;
+  if (isTrueText(node.attributes.get("maintenance"))) node.maintenance = true;
   node.unclean = null;
   node.seen = true;
   determineOnlineStatus(state, node, options);
-  const quorum = isTrue(cib.attributes["have-quorum"]);
+  const quorum = isTrueText(cib.attributes["have-quorum"]);
   if (!quorum && node.online && options.noQuorumPolicy === "fence") {
     markUnclean(node, "cluster does not have quorum");
   }
@@ -144,7 +149,7 @@ export function markUnclean(node: CibNode, because: string): void {
   node.unclean ??= because;
 }
 
-function determineOnlineStatus(state: Element, node: CibNode, options: ClusterOptions): void {
+function determineOnlineStatus(state: XmlElement, node: CibNode, options: ClusterOptions): void {
   const shutdown = node.attributes.get("shutdown");
   node.shutdown = shutdown !== undefined && shutdown !== "0";
   node.expectedUp = !node.shutdown && is(state, "expected", "member");
@@ -156,11 +161,11 @@ function determineOnlineStatus(state: Element, node: CibNode, options: ClusterOp
   if (online) node.online = true;
 }
 
-const is = (state: Element, attribute: string, value: string): boolean =>
+const is = (state: XmlElement, attribute: string, value: string): boolean =>
   state.attributes[attribute]?.toLowerCase() === value;
 
-function isOnlineWithoutFencing(state: Element, node: CibNode): boolean {
-  if (!isTrue(state.attributes["in_ccm"])) return false;
+function isOnlineWithoutFencing(state: XmlElement, node: CibNode): boolean {
+  if (!isTrueText(state.attributes["in_ccm"])) return false;
   if (is(state, "crmd", "online")) return is(state, "join", "member");
   if (node.expectedUp) markUnclean(node, "peer is unexpectedly down");
   return false;
@@ -170,8 +175,8 @@ function isOnlineWithoutFencing(state: Element, node: CibNode): boolean {
  * Returns whether a node is online when fencing is enabled. A node that left unexpectedly is marked
  * as unclean.
  */
-function isOnlineWithFencing(state: Element, node: CibNode): boolean {
-  const inCluster = isTrue(state.attributes["in_ccm"]);
+function isOnlineWithFencing(state: XmlElement, node: CibNode): boolean {
+  const inCluster = isTrueText(state.attributes["in_ccm"]);
   const process = is(state, "crmd", "online");
   const terminate = mustTerminate(node.attributes.get("terminate"));
   const down = is(state, "expected", "down") || state.attributes["expected"] === undefined;
@@ -205,7 +210,7 @@ function expectJoin(node: CibNode): void {
 
 /** The `terminate` attribute is either a boolean or the timestamp of the fencing request. */
 const mustTerminate = (value: string | undefined): boolean =>
-  isTrue(value) || /^[1-9]/.test(value ?? "");
+  isTrueText(value) || /^[1-9]/.test(value ?? "");
 
 /**
  * Converts a CIB node to the scheduler's input. Probes are scheduled on it unless its
@@ -214,5 +219,5 @@ const mustTerminate = (value: string | undefined): boolean =>
  */
 export const toNodeInput = (node: CibNode): NodeInput => ({
   ...node,
-  probes: isTrue(node.attributes.get("probe_complete") ?? "true"),
+  probes: isTrueText(node.attributes.get("probe_complete") ?? "true"),
 });

@@ -3,10 +3,10 @@
  * precedence.
  */
 import { evaluateRule, type RuleContext } from "../../engine/scheduler/mod.ts";
-import { childrenOf, type Element } from "./element.ts";
+import { childElementsNamed, type XmlElement } from "./element.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readRules } from "./rule_element.ts";
-import { readScore } from "./value.ts";
+import { readCibRules } from "./rule_element.ts";
+import { readCibScore } from "./value.ts";
 
 export type NvPairs = Map<string, string>;
 
@@ -33,13 +33,13 @@ const NOTHING: NvSetRuleContext = { attributes: null };
  */
 export function mergeNvSets(
   reading: CibReadContext,
-  element: Element | null,
+  element: XmlElement | null,
   spec: NvSetSelector,
   into: NvPairs,
   context: NvSetRuleContext = NOTHING,
 ): NvPairs {
   for (const set of sortedNvSets(reading, element, spec)) {
-    const rule = readRules(reading, set);
+    const rule = readCibRules(reading, set);
     if (rule !== null && !evaluateRule(rule, { ...context, now: reading.now })) continue;
     for (const pair of nvpairElementsOf(set)) addPair(reading, pair, into, spec.overwrite ?? false);
   }
@@ -49,12 +49,15 @@ export function mergeNvSets(
 /** Returns the sets of `element` in processing order, without evaluating their rules. */
 export function sortedNvSets(
   reading: CibReadContext,
-  element: Element | null,
+  element: XmlElement | null,
   { sets, first, overwrite = false }: NvSetSelector,
-): readonly Element[] {
-  const found = childrenOf(element, sets).flatMap((set) => reading.resolve(set) ?? []);
+): readonly XmlElement[] {
+  const found = childElementsNamed(element, sets).flatMap((set) => reading.resolve(set) ?? []);
   if (found.length < 2) return found;
-  const scored = found.reverse().map((set) => ({ set, score: readScore(set.attributes["score"]) }));
+  const scored = found.reverse().map((set) => ({
+    set,
+    score: readCibScore(set.attributes["score"]),
+  }));
   const direction = overwrite ? -1 : 1;
   scored.sort((one, other) => direction * (other.score - one.score));
   const sorted = scored.map(({ set }) => set);
@@ -64,12 +67,17 @@ export function sortedNvSets(
 }
 
 /** Returns the `nvpair` elements of a set. Very old CIBs wrap them in an `attributes` element. */
-export function nvpairElementsOf(set: Element): readonly Element[] {
+export function nvpairElementsOf(set: XmlElement): readonly XmlElement[] {
   const inner = set.children[0]?.name === "attributes" ? set.children[0] : set;
-  return childrenOf(inner, "nvpair");
+  return childElementsNamed(inner, "nvpair");
 }
 
-function addPair(reading: CibReadContext, pair: Element, into: NvPairs, overwrite: boolean): void {
+function addPair(
+  reading: CibReadContext,
+  pair: XmlElement,
+  into: NvPairs,
+  overwrite: boolean,
+): void {
   const source = reading.resolve(pair);
   const name = pair.attributes["name"] ?? source?.attributes["name"];
   const value = pair.attributes["value"] ?? source?.attributes["value"];

@@ -1,26 +1,31 @@
 /** Reads the operations of a resource, with `op_defaults` as the fallback for their settings. */
 import { type Millis, type OnFail, type OperationOptions, readBoolean } from "../../model/mod.ts";
 import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
-import { childOf, childrenOf, type Element, elementAtPath } from "./element.ts";
+import {
+  childElementsNamed,
+  elementAtPath,
+  firstChildElementNamed,
+  type XmlElement,
+} from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readDurationMillis, readInterval, readKeyword, readRole } from "./value.ts";
+import { readCibInterval, readCibKeyword, readCibRole, readDurationMillis } from "./value.ts";
 
 /** An `op` element with its parsed name, interval and enabled flag. */
 export interface CibOperation {
-  readonly element: Element;
+  readonly element: XmlElement;
   readonly name: string;
   readonly interval: Millis;
   readonly enabled: boolean;
 }
 
-export function findOperations(
+export function findCibOperations(
   reading: CibReadContext,
-  primitive: Element,
+  primitive: XmlElement,
 ): readonly CibOperation[] {
-  const found = childOf(primitive, "operations");
+  const found = firstChildElementNamed(primitive, "operations");
   const operations = found === null ? null : reading.resolve(found);
-  return childrenOf(operations, "op").flatMap((reference): readonly CibOperation[] => {
+  return childElementsNamed(operations, "op").flatMap((reference): readonly CibOperation[] => {
     const element = reading.resolve(reference);
     if (element === null) return [];
     const { name, interval, enabled } = element.attributes;
@@ -28,7 +33,7 @@ export function findOperations(
     return [{
       element,
       name,
-      interval: readInterval(interval),
+      interval: readCibInterval(interval),
       enabled: readBoolean(enabled) ?? true,
     }];
   });
@@ -36,12 +41,14 @@ export function findOperations(
 
 /** Returns the operations with `on-fail=block`. As in Pacemaker, `id-ref` is not followed here. */
 export const operationsWithOnFailBlock = (
-  primitive: Element,
+  primitive: XmlElement,
 ): readonly Pick<CibOperation, "name" | "interval">[] =>
-  childrenOf(primitive, "operations").flatMap((operations) => childrenOf(operations, "op"))
+  childElementsNamed(primitive, "operations").flatMap((operations) =>
+    childElementsNamed(operations, "op")
+  )
     .filter(({ attributes }) => attributes["on-fail"] === "block")
     .flatMap(({ attributes: { name, interval } }) =>
-      name === undefined ? [] : [{ name, interval: readInterval(interval) }]
+      name === undefined ? [] : [{ name, interval: readCibInterval(interval) }]
     );
 
 /**
@@ -67,7 +74,7 @@ export function effectiveOperationSettings(
 }
 
 /** Converts an operation to the scheduler's input format. */
-export function readOperation(
+export function toSchedulerOperationOptions(
   reading: CibReadContext,
   agent: AgentName,
   operation: CibOperation,
@@ -76,15 +83,15 @@ export function readOperation(
   return {
     name,
     interval,
-    role: readRole(element.attributes["role"]),
+    role: readCibRole(element.attributes["role"]),
     enabled,
-    ...readOnFailSetting(effectiveOperationSettings(reading, agent, operation, name, interval)),
+    ...extractOnFailOption(effectiveOperationSettings(reading, agent, operation, name, interval)),
   };
 }
 
 /** Extracts the only operation setting that affects scheduling, `on-fail`. */
-export function readOnFailSetting(settings: NvPairs): Pick<OperationOptions, "onFail"> {
-  const onFail = readOnFail(settings.get("on-fail"));
+export function extractOnFailOption(settings: NvPairs): Pick<OperationOptions, "onFail"> {
+  const onFail = parseOnFailKeyword(settings.get("on-fail"));
   if (onFail === null) return {};
   // Treat the `on-fail` values `ban` and `restart-container` as `restart` here. They differ from it
   // only when a failure in the operation history is interpreted.
@@ -92,16 +99,16 @@ export function readOnFailSetting(settings: NvPairs): Pick<OperationOptions, "on
 }
 
 /** Parses a timeout. A missing or invalid value gives Pacemaker's default of 20 s. */
-export function readTimeout(text: string | undefined): Millis {
+export function parseOperationTimeout(text: string | undefined): Millis {
   const timeout = readDurationMillis(text);
   return timeout === null || timeout < 0 ? 20_000 : timeout;
 }
 
 /** Parses `on-fail`. Null if the value is missing or unknown. */
-export function readOnFail(
+export function parseOnFailKeyword(
   value: string | undefined,
 ): OnFail | "ban" | "restart-container" | null {
-  const word = readKeyword(value, ON_FAIL);
+  const word = readCibKeyword(value, ON_FAIL);
   return word === "migrate" ? "ban" : word === "nothing" ? "ignore" : word;
 }
 
@@ -114,5 +121,5 @@ const ON_FAIL = [
  * True if the CIB comes from Pacemaker before 1.1.17, which keeps one fail count per resource
  * instead of one per operation.
  */
-export const hasFailcountsByResource = (cib: Element): boolean =>
+export const hasFailcountsByResource = (cib: XmlElement): boolean =>
   compareVersions(cib.attributes["crm_feature_set"] ?? null, "3.0.13") < 0;

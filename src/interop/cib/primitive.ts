@@ -1,19 +1,19 @@
 /** A parsed primitive, with the context needed to interpret its operation history. */
 import type { AgentName, HealthScores, PrimitiveInput } from "../../engine/scheduler/mod.ts";
-import { type Element, elementAtPath } from "./element.ts";
+import { elementAtPath, type XmlElement } from "./element.ts";
 import { readResourceMeta } from "./meta.ts";
 import { mergeNvSets, type NvPairs, type NvSetRuleContext } from "./nvpairs.ts";
 import type { CibOperation } from "./operation.ts";
 import type { CibReadContext } from "./reading.ts";
 
 export interface CibPrimitive {
-  readonly element: Element;
+  readonly element: XmlElement;
   readonly input: PrimitiveInput;
   readonly operations: readonly CibOperation[];
   /** The operations with `on-fail=block`. */
   readonly blocking: readonly Pick<CibOperation, "name" | "interval">[];
   /** The enclosing group and clone, innermost first. */
-  readonly parents: readonly Element[];
+  readonly parents: readonly XmlElement[];
   /** The enclosing clone, or null. */
   readonly clone: CibClone | null;
   /** The effective meta attributes: the primitive's own, then its parents', then `rsc_defaults`. */
@@ -37,7 +37,7 @@ export interface CibClone {
 export function readOrphanPrimitive(
   reading: CibReadContext,
   health: HealthScores,
-  record: Element,
+  record: XmlElement,
 ): CibPrimitive {
   const { id = "" } = record.attributes;
   const agent = readAgentName(record);
@@ -65,7 +65,7 @@ export function readOrphanPrimitive(
   return { element, input, ...none, meta, orphan: true };
 }
 
-export const readAgentName = ({ attributes }: Element): AgentName => ({
+export const readAgentName = ({ attributes }: XmlElement): AgentName => ({
   class: attributes["class"] ?? "",
   provider: attributes["provider"] ?? null,
   type: attributes["type"] ?? "",
@@ -77,7 +77,7 @@ export const readAgentName = ({ attributes }: Element): AgentName => ({
  */
 export function effectiveResourceParams(
   reading: CibReadContext,
-  elements: readonly Element[],
+  elements: readonly XmlElement[],
   attributes: NvPairs | null,
 ): NvPairs {
   const params: NvPairs = new Map();

@@ -1,27 +1,33 @@
 /** Reads a whole CIB, processing its sections in dependency order. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { isTrue, MAX_RESOURCE_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
+import { isTrueText, MAX_RESOURCE_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, SimulatedEvent } from "../../engine/scheduler/mod.ts";
 import { readClusterOptions, readClusterProperties } from "./cluster_options.ts";
-import { readConstraints } from "./constraint/constraints.ts";
+import { readCibConstraints } from "./constraint/constraints.ts";
 import { ConstraintReferences } from "./constraint/names.ts";
-import { readTickets } from "./constraint/ticket.ts";
-import { childOf, childrenOf, descendantsOf, type Element, parseXml } from "./element.ts";
+import { readTicketStates } from "./constraint/ticket.ts";
+import {
+  childElementsNamed,
+  descendantsOf,
+  firstChildElementNamed,
+  parseXml,
+  type XmlElement,
+} from "./element.ts";
 import { OperationDigestComparer } from "./history/digest.ts";
 import { hasBlockingFailure } from "./history/expiry.ts";
-import { Failcounts } from "./history/failcount.ts";
+import { FailcountTotals } from "./history/failcount.ts";
 import { CibHistories } from "./history/histories.ts";
 import { OperationHistoryIndex } from "./history/records.ts";
-import { upgradeCib } from "./legacy.ts";
-import { type CibNode, readNodes, toNodeInput } from "./node.ts";
+import { upgradeLegacyCibSchema } from "./legacy.ts";
+import { type CibNode, readCibNodes, toNodeInput } from "./node.ts";
 import { hasFailcountsByResource } from "./operation.ts";
 import { type CibProblem, CibReadContext } from "./reading.ts";
 import { type CibResources, readCibResources } from "./resource.ts";
 import { findSchemaViolations } from "./schema.ts";
 import { injectSimulatedEvents } from "./inject_events.ts";
-import { readInteger } from "./value.ts";
+import { readCibInteger } from "./value.ts";
 
-export interface CibInput extends SchedulerInput {
+export interface SchedulerInputFromCib extends SchedulerInput {
   /** Warnings about the elements that were ignored. */
   readonly warnings: readonly CibProblem[];
   /**
@@ -41,7 +47,7 @@ export interface ReadCibOptions {
 export function readCib(
   xml: string,
   settings: ReadCibOptions = {},
-): Result<CibInput, readonly CibProblem[]> {
+): Result<SchedulerInputFromCib, readonly CibProblem[]> {
   const root = parseXml(xml);
   if (!root.ok) return refuse([{ where: "the document", text: root.problem }]);
   if (root.value.name !== "cib") {
@@ -50,13 +56,13 @@ export function readCib(
   }
   const misfits = findSchemaViolations(root.value);
   if (misfits.length > 0) return refuse(misfits);
-  const cib = upgradeCib(root.value);
-  const configuration = childOf(cib, "configuration");
+  const cib = upgradeLegacyCibSchema(root.value);
+  const configuration = firstChildElementNamed(cib, "configuration");
   if (configuration === null) {
     return refuse([{ where: "cib", text: "Cannot read the CIB: it has no <configuration>" }]);
   }
   // An `execution-date` of 0 means that the time is unknown.
-  const recorded = readInteger(cib.attributes["execution-date"]) || null;
+  const recorded = readCibInteger(cib.attributes["execution-date"]) || null;
   const now = settings.at ?? recorded ?? settings.now ?? 0;
   const reading = new CibReadContext(configuration, now);
   const read = readAll(cib, reading);
@@ -86,16 +92,19 @@ function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
   });
 }
 
-function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposing"> {
+function readAll(
+  cib: XmlElement,
+  reading: CibReadContext,
+): Omit<SchedulerInputFromCib, "supposing"> {
   const unfencing = usesUnfencing(reading.configuration);
   const options = readClusterOptions(cib, readClusterProperties(reading), unfencing);
-  const nodes = readNodes(reading, cib, options);
+  const nodes = readCibNodes(reading, cib, options);
   // Copy the nodes now, because reading the operation histories below can mark them as unclean. The
   // scheduler needs them unmarked: it marks them itself, in the order in which it processes the
   // failures.
   const nodeInputs = nodes.map(toNodeInput);
   const resources = readCibResources(reading, options);
-  const states = childrenOf(childOf(cib, "status"), "node_state");
+  const states = childElementsNamed(firstChildElementNamed(cib, "status"), "node_state");
   const records = OperationHistoryIndex.read(states);
   const recorded = new Set(
     states.flatMap((state) =>
@@ -103,8 +112,8 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
     ),
   );
   const names = new ConstraintReferences(reading.configuration, resources, recorded);
-  const quorum = isTrue(cib.attributes["have-quorum"]);
-  const failcounts = new Failcounts(nodes, resources.primitives, hasFailcountsByResource(cib));
+  const quorum = isTrueText(cib.attributes["have-quorum"]);
+  const failcounts = new FailcountTotals(nodes, resources.primitives, hasFailcountsByResource(cib));
   const histories = new CibHistories({
     reading,
     options,
@@ -123,13 +132,13 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
     nodes: nodeInputs,
     resources: resources.inputs,
     defaultsOf: resources.defaultsOf,
-    constraints: readConstraints({
+    constraints: readCibConstraints({
       reading,
       names,
       health: options.nodeHealth,
       nodes: new Set(nodes.map(({ name }) => name)),
     }),
-    tickets: readTickets(cib),
+    tickets: readTicketStates(cib),
     facts: histories.facts(),
     histories,
     failures: failuresOf(failcounts, states, records, resources),
@@ -142,18 +151,18 @@ function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposi
  * True if a resource or `rsc_defaults` provides or requires unfencing. As in Pacemaker, rules and
  * `id-ref` are ignored here.
  */
-function usesUnfencing(configuration: Element): boolean {
-  const asks = (set: Element): boolean =>
+function usesUnfencing(configuration: XmlElement): boolean {
+  const asks = (set: XmlElement): boolean =>
     set.name === "meta_attributes" &&
     set.children.some(({ name, attributes }) =>
       name === "nvpair" && attributes["value"] === "unfencing" &&
       (attributes["name"] === "provides" || attributes["name"] === "requires")
     );
-  const resources = childOf(configuration, "resources");
+  const resources = firstChildElementNamed(configuration, "resources");
   if (resources !== null) {
     for (const element of descendantsOf(resources)) if (asks(element)) return true;
   }
-  return childOf(configuration, "rsc_defaults")?.children.some(asks) ?? false;
+  return firstChildElementNamed(configuration, "rsc_defaults")?.children.some(asks) ?? false;
 }
 
 /** Returns a predicate that is true if this partition can fence the given node. */
@@ -173,8 +182,8 @@ function fencer(
  * resource has a failure with `on-fail=block` on that node.
  */
 function failuresOf(
-  failcounts: Failcounts,
-  states: readonly Element[],
+  failcounts: FailcountTotals,
+  states: readonly XmlElement[],
   records: OperationHistoryIndex,
   { primitives }: CibResources,
 ): SchedulerInput["failures"] {

@@ -2,7 +2,7 @@
  * The context that all parts of the CIB reader share: the configuration, the current time and the
  * problems found.
  */
-import { descendantsOf, type Element } from "./element.ts";
+import { descendantsOf, type XmlElement } from "./element.ts";
 
 export interface CibProblem {
   /** The element that has the problem, such as `rsc_location prefer-node1`. */
@@ -24,27 +24,27 @@ export class CibReadContext {
   readonly warnings: CibProblem[] = [];
   /** Problems that make hb reject the CIB, because it would interpret it incorrectly. */
   readonly refusals: CibProblem[] = [];
-  #byId: Map<string, Element> | null = null;
+  #byId: Map<string, XmlElement> | null = null;
 
   constructor(
-    readonly configuration: Element,
+    readonly configuration: XmlElement,
     /** The current time, in seconds since 1970. */
     readonly now: number,
   ) {}
 
-  warn(element: Element, text: string, kind?: CibProblem["kind"]): void {
-    this.warnings.push({ where: describeElement(element), text, ...kind && { kind } });
+  warn(element: XmlElement, text: string, kind?: CibProblem["kind"]): void {
+    this.warnings.push({ where: describeCibElement(element), text, ...kind && { kind } });
   }
 
-  refuse(element: Element, text: string): void {
-    this.refusals.push({ where: describeElement(element), text });
+  refuse(element: XmlElement, text: string): void {
+    this.refusals.push({ where: describeCibElement(element), text });
   }
 
   /**
    * Follows an element's `id-ref`. Returns the element itself if it has none, or null if the target
    * does not exist.
    */
-  resolve(element: Element): Element | null {
+  resolve(element: XmlElement): XmlElement | null {
     const reference = element.attributes["id-ref"];
     if (reference === undefined) return element;
     const found = this.#ids().get(`${element.name} ${reference}`) ?? null;
@@ -54,9 +54,9 @@ export class CibReadContext {
     return found;
   }
 
-  #ids(): ReadonlyMap<string, Element> {
+  #ids(): ReadonlyMap<string, XmlElement> {
     if (this.#byId !== null) return this.#byId;
-    const byId = this.#byId = new Map<string, Element>();
+    const byId = this.#byId = new Map<string, XmlElement>();
     for (const element of descendantsOf(this.configuration)) {
       const { id } = element.attributes;
       const key = `${element.name} ${id}`;
@@ -66,5 +66,5 @@ export class CibReadContext {
   }
 }
 
-export const describeElement = ({ name, attributes }: Element): string =>
+export const describeCibElement = ({ name, attributes }: XmlElement): string =>
   attributes["id"] === undefined ? name : `${name} ${attributes["id"]}`;

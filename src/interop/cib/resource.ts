@@ -1,5 +1,5 @@
 /** Reads primitives, groups and clones, expanding templates and resolving defaults. */
-import { type ResourceMeta, supportsUniqueClones } from "../../model/mod.ts";
+import { type ResourceMetaAttributes, supportsUniqueClones } from "../../model/mod.ts";
 import type {
   AgentName,
   CloneInput,
@@ -8,16 +8,16 @@ import type {
   PrimitiveInput,
   ResourceInput,
 } from "../../engine/scheduler/mod.ts";
-import { descendantsOf, type Element, elementAtPath } from "./element.ts";
+import { descendantsOf, elementAtPath, type XmlElement } from "./element.ts";
 import { readResourceMeta } from "./meta.ts";
 import { readUtilization } from "./node.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import {
   effectiveOperationSettings,
-  findOperations,
+  extractOnFailOption,
+  findCibOperations,
   operationsWithOnFailBlock,
-  readOnFailSetting,
-  readOperation,
+  toSchedulerOperationOptions,
 } from "./operation.ts";
 import {
   type CibClone,
@@ -37,7 +37,7 @@ export interface CibResources {
   /** The ids of the resources that use each template, by template id. */
   readonly derived: ReadonlyMap<string, readonly string[]>;
   /** Returns the default meta attributes for an agent, which orphaned resources need. */
-  readonly defaultsOf: (agent: AgentName) => ResourceMeta;
+  readonly defaultsOf: (agent: AgentName) => ResourceMetaAttributes;
 }
 
 export function readCibResources(reading: CibReadContext, options: ClusterOptions): CibResources {
@@ -51,7 +51,7 @@ export function readCibResources(reading: CibReadContext, options: ClusterOption
 }
 
 interface Ancestry {
-  readonly parents: readonly Element[];
+  readonly parents: readonly XmlElement[];
   readonly clone: CibClone | null;
 }
 
@@ -60,8 +60,8 @@ const TOP_LEVEL: Ancestry = { parents: [], clone: null };
 class ResourceReader {
   readonly primitives = new Map<string, CibPrimitive>();
   readonly derived = new Map<string, string[]>();
-  readonly #resources: Element | null;
-  readonly #defaults: Element | null;
+  readonly #resources: XmlElement | null;
+  readonly #defaults: XmlElement | null;
 
   constructor(readonly reading: CibReadContext, readonly options: ClusterOptions) {
     this.#resources = elementAtPath(reading.configuration, "resources");
@@ -80,7 +80,7 @@ class ResourceReader {
     });
   }
 
-  #readResource(element: Element): ResourceInput | null {
+  #readResource(element: XmlElement): ResourceInput | null {
     if (element.attributes["id"] === undefined) {
       this.reading.warn(element, "has no id and is ignored");
       return null;
@@ -102,11 +102,11 @@ class ResourceReader {
     }
   }
 
-  #readClone(element: Element): CloneInput | null {
+  #readClone(element: XmlElement): CloneInput | null {
     const legacy = element.name === "master";
     const own = this.#resolvedMeta(element, NO_AGENT, []);
     const defaults = this.metaDefaults(NO_AGENT);
-    const effective: ResourceMeta = { ...defaults, ...own };
+    const effective: ResourceMetaAttributes = { ...defaults, ...own };
     const clone: CibClone = {
       id: idOf(element),
       promotable: legacy || (effective.promotable ?? false),
@@ -132,7 +132,7 @@ class ResourceReader {
    * A clone can be globally unique only if all its agents are OCF or fence agents, which receive
    * the instance number.
    */
-  #canBeUnique(clone: Element): boolean {
+  #canBeUnique(clone: XmlElement): boolean {
     return [...descendantsOf(clone)].filter(({ name }) => name === "primitive").every((one) => {
       const standard = expandTemplate(this.reading, one, this.#resources)?.attributes["class"] ??
         "";
@@ -140,7 +140,7 @@ class ResourceReader {
     });
   }
 
-  #readGroup(element: Element, { parents, clone }: Ancestry): GroupInput | null {
+  #readGroup(element: XmlElement, { parents, clone }: Ancestry): GroupInput | null {
     const inside: Ancestry = { parents: [element, ...parents], clone };
     const members = element.children.flatMap((child) =>
       child.name === "primitive" ? this.#readPrimitive(child, inside) ?? [] : []
@@ -158,7 +158,7 @@ class ResourceReader {
     };
   }
 
-  #readPrimitive(original: Element, { parents, clone }: Ancestry): PrimitiveInput | null {
+  #readPrimitive(original: XmlElement, { parents, clone }: Ancestry): PrimitiveInput | null {
     const { reading } = this;
     const element = expandTemplate(reading, original, this.#resources);
     if (element === null) return null;
@@ -168,7 +168,7 @@ class ResourceReader {
       reading.refuse(element, "defines a remote node, which hb does not support");
     }
     this.#noteDerived(original, id);
-    const operations = findOperations(reading, element);
+    const operations = findCibOperations(reading, element);
     const meta = this.#pairsOf(element, agent, parents);
     if (meta.has("remote-node")) {
       reading.refuse(element, "defines a guest node, which hb does not support");
@@ -186,9 +186,9 @@ class ResourceReader {
       agent,
       meta: this.#resolvedMeta(element, agent, parents),
       defaults: this.metaDefaults(agent),
-      operations: operations.map((one) => readOperation(reading, agent, one)),
+      operations: operations.map((one) => toSchedulerOperationOptions(reading, agent, one)),
       operationDefaults: (name, interval) =>
-        readOnFailSetting(effectiveOperationSettings(reading, agent, null, name, interval)),
+        extractOnFailOption(effectiveOperationSettings(reading, agent, null, name, interval)),
       utilization: readUtilization(
         mergeNvSets(reading, element, { sets: "utilization" }, new Map()),
       ),
@@ -202,14 +202,14 @@ class ResourceReader {
     return input;
   }
 
-  #noteDerived(original: Element, id: string): void {
+  #noteDerived(original: XmlElement, id: string): void {
     const template = original.attributes["template"];
     if (template === undefined) return;
     const ids = this.derived.get(template) ?? [];
     this.derived.set(template, [...ids, id]);
   }
 
-  metaDefaults(agent: AgentName): ResourceMeta {
+  metaDefaults(agent: AgentName): ResourceMetaAttributes {
     const pairs = mergeNvSets(
       this.reading,
       this.#defaults,
@@ -226,17 +226,17 @@ class ResourceReader {
    * `rsc_expression` rules apply to each member separately.
    */
   #resolvedMeta(
-    element: Element,
+    element: XmlElement,
     agent: AgentName,
-    parents: readonly Element[],
-  ): ResourceMeta {
+    parents: readonly XmlElement[],
+  ): ResourceMetaAttributes {
     const pairs = parents.length === 0
       ? this.#explicitPairs(element, agent, [])
       : this.#pairsOf(element, agent, parents);
     return readResourceMeta(pairs, this.options.nodeHealth);
   }
 
-  #pairsOf(element: Element, agent: AgentName, parents: readonly Element[]): NvPairs {
+  #pairsOf(element: XmlElement, agent: AgentName, parents: readonly XmlElement[]): NvPairs {
     const pairs = this.#explicitPairs(element, agent, parents);
     return mergeNvSets(
       this.reading,
@@ -248,9 +248,9 @@ class ResourceReader {
   }
 
   #explicitPairs(
-    element: Element,
+    element: XmlElement,
     agent: AgentName,
-    parents: readonly Element[],
+    parents: readonly XmlElement[],
   ): NvPairs {
     const pairs: NvPairs = new Map();
     for (const one of [element, ...parents]) {
@@ -278,4 +278,4 @@ function containerOf(
  */
 const NO_AGENT: AgentName = { class: "", provider: null, type: "" };
 
-const idOf = ({ attributes }: Element): string => attributes["id"] ?? "";
+const idOf = ({ attributes }: XmlElement): string => attributes["id"] ?? "";

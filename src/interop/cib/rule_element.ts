@@ -1,18 +1,18 @@
 /** Parses `rule` elements. Source: Pacemaker Explained, "Rules". */
 import type { Rule } from "../../model/mod.ts";
-import { childOf, childrenOf, type Element } from "./element.ts";
-import { addDuration, readDurationParts, readIsoTime } from "./iso_time.ts";
+import { childElementsNamed, firstChildElementNamed, type XmlElement } from "./element.ts";
+import { addDuration, parseCibDurationAttributes, parseIsoDateTime } from "./iso_time.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readInterval, readKeyword } from "./value.ts";
+import { readCibInterval, readCibKeyword } from "./value.ts";
 
 /** The submatches of an `rsc-pattern`, which replace `%0`, `%1`, … in attribute names. */
 export type PatternSubmatches = readonly string[];
 
 const NEVER: Rule = { kind: "any", of: [] };
 
-export function readRule(
+export function readCibRule(
   reading: CibReadContext,
-  reference: Element,
+  reference: XmlElement,
   matches: PatternSubmatches | null,
 ): Rule {
   const element = reading.resolve(reference);
@@ -23,16 +23,20 @@ export function readRule(
 }
 
 /** Combines all rules in an element with OR. Null if it has no rules. */
-export function readRules(reading: CibReadContext, element: Element): Rule | null {
-  const rules = childrenOf(element, "rule");
+export function readCibRules(reading: CibReadContext, element: XmlElement): Rule | null {
+  const rules = childElementsNamed(element, "rule");
   if (rules.length === 0) return null;
-  return { kind: "any", of: rules.map((rule) => readRule(reading, rule, null)) };
+  return { kind: "any", of: rules.map((rule) => readCibRule(reading, rule, null)) };
 }
 
-function readPart(reading: CibReadContext, part: Element, matches: PatternSubmatches | null): Rule {
+function readPart(
+  reading: CibReadContext,
+  part: XmlElement,
+  matches: PatternSubmatches | null,
+): Rule {
   switch (part.name) {
     case "rule":
-      return readRule(reading, part, matches);
+      return readCibRule(reading, part, matches);
     case "expression":
       return readAttributeRule(reading, part, matches);
     case "date_expression":
@@ -51,7 +55,7 @@ function readPart(reading: CibReadContext, part: Element, matches: PatternSubmat
       return {
         kind: "operation",
         name,
-        ...(interval === undefined ? {} : { interval: readInterval(interval) }),
+        ...(interval === undefined ? {} : { interval: readCibInterval(interval) }),
       };
     }
     default:
@@ -64,20 +68,20 @@ const OPERATIONS = ["lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_define
 
 function readAttributeRule(
   reading: CibReadContext,
-  part: Element,
+  part: XmlElement,
   matches: PatternSubmatches | null,
 ): Rule {
   const { attribute, value } = part.attributes;
-  const operation = readKeyword(part.attributes["operation"], OPERATIONS);
+  const operation = readCibKeyword(part.attributes["operation"], OPERATIONS);
   if (attribute === undefined || operation === null) {
     reading.warn(part, "lacks an attribute or a valid operation and evaluates to false");
     return NEVER;
   }
-  const type = readKeyword(part.attributes["type"], ["string", "integer", "number", "version"]);
-  const valueSource = readKeyword(part.attributes["value-source"], ["param", "meta"]);
+  const type = readCibKeyword(part.attributes["type"], ["string", "integer", "number", "version"]);
+  const valueSource = readCibKeyword(part.attributes["value-source"], ["param", "meta"]);
   return {
     kind: "attribute",
-    attribute: expandSubmatches(attribute, matches),
+    attribute: expandPatternSubmatches(attribute, matches),
     operation,
     ...(value === undefined ? {} : { value }),
     ...(type === null ? {} : { type }),
@@ -89,14 +93,14 @@ function readAttributeRule(
  * Replaces `%0` to `%9` with the submatches of an `rsc-pattern`. An unmatched group becomes the
  * empty string.
  */
-export const expandSubmatches = (text: string, matches: PatternSubmatches | null): string =>
+export const expandPatternSubmatches = (text: string, matches: PatternSubmatches | null): string =>
   matches === null
     ? text
     : text.replace(/%(\d)/g, (_, number: string) => matches[Number(number)] ?? "");
 
-function readDateRule(reading: CibReadContext, part: Element): Rule {
+function readDateRule(reading: CibReadContext, part: XmlElement): Rule {
   const { operation: named = "in_range" } = part.attributes;
-  const operation = readKeyword(named, ["lt", "gt", "in_range", "date_spec"]);
+  const operation = readCibKeyword(named, ["lt", "gt", "in_range", "date_spec"]);
   if (operation === null) {
     reading.warn(
       part,
@@ -104,9 +108,10 @@ function readDateRule(reading: CibReadContext, part: Element): Rule {
     );
     return NEVER;
   }
-  const start = readIsoTime(part.attributes["start"]);
-  const end = readIsoTime(part.attributes["end"]) ?? endOf(start, childOf(part, "duration"));
-  const spec = childOf(part, "date_spec")?.attributes;
+  const start = parseIsoDateTime(part.attributes["start"]);
+  const end = parseIsoDateTime(part.attributes["end"]) ??
+    endOf(start, firstChildElementNamed(part, "duration"));
+  const spec = firstChildElementNamed(part, "date_spec")?.attributes;
   return {
     kind: "date",
     operation,
@@ -116,7 +121,7 @@ function readDateRule(reading: CibReadContext, part: Element): Rule {
   };
 }
 
-const endOf = (start: number | null, duration: Element | null): number | null =>
+const endOf = (start: number | null, duration: XmlElement | null): number | null =>
   start === null || duration === null
     ? null
-    : addDuration(start, readDurationParts(duration.attributes));
+    : addDuration(start, parseCibDurationAttributes(duration.attributes));

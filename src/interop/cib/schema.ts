@@ -5,8 +5,8 @@
  */
 import { readBoolean } from "../../model/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";
-import type { Element } from "./element.ts";
-import { type CibProblem, describeElement } from "./reading.ts";
+import type { XmlElement } from "./element.ts";
+import { type CibProblem, describeCibElement } from "./reading.ts";
 
 const SET = ["id id-ref score", "nvpair rule"] as const;
 const RESOURCE = "instance_attributes meta_attributes";
@@ -140,14 +140,14 @@ const NAMING: ReadonlySet<string> = new Set(["node", "obj_ref", "resource_ref"])
  * True if the CIB declares schema 1.0 or later. Older schemas had other elements, and "none" allows
  * anything.
  */
-const isChecked = ({ attributes }: Element): boolean =>
+const isChecked = ({ attributes }: XmlElement): boolean =>
   /^pacemaker-[1-9]/.test(attributes["validate-with"] ?? "");
 
-export function findSchemaViolations(cib: Element): readonly CibProblem[] {
+export function findSchemaViolations(cib: XmlElement): readonly CibProblem[] {
   const problems: CibProblem[] = [];
-  const seen = new Map<string, Element>();
+  const seen = new Map<string, XmlElement>();
   const strict = isChecked(cib);
-  const visit = (element: Element): void => {
+  const visit = (element: XmlElement): void => {
     const allowed = ALLOWED.get(element.name);
     if (allowed === undefined) return;
     if (!NAMING.has(element.name)) reportDuplicateId(element, strict, seen, problems);
@@ -157,7 +157,7 @@ export function findSchemaViolations(cib: Element): readonly CibProblem[] {
     for (const child of element.children) {
       if (strict && !children.has(child.name)) {
         const text = `is not allowed in <${element.name}> by the Pacemaker schema`;
-        problems.push({ where: describeElement(child), text });
+        problems.push({ where: describeCibElement(child), text });
       } else visit(child);
     }
   };
@@ -165,10 +165,10 @@ export function findSchemaViolations(cib: Element): readonly CibProblem[] {
   return problems;
 }
 
-function invalidAttributes(element: Element, allowed: Names): readonly CibProblem[] {
+function invalidAttributes(element: XmlElement, allowed: Names): readonly CibProblem[] {
   return Object.entries(element.attributes).flatMap(([name, value]) => {
     const text = attributeProblem(name, value, allowed);
-    return text === null ? [] : [{ where: describeElement(element), text }];
+    return text === null ? [] : [{ where: describeCibElement(element), text }];
   });
 }
 
@@ -187,9 +187,9 @@ function attributeProblem(name: string, value: string, allowed: Names): string |
  * ids.
  */
 function reportDuplicateId(
-  element: Element,
+  element: XmlElement,
   strict: boolean,
-  seen: Map<string, Element>,
+  seen: Map<string, XmlElement>,
   problems: CibProblem[],
 ): void {
   const { id } = element.attributes;
@@ -197,9 +197,9 @@ function reportDuplicateId(
   const other = seen.get(id);
   if (other === undefined) seen.set(id, element);
   else {problems.push({
-      where: describeElement(element),
+      where: describeCibElement(element),
       kind: "duplicateId",
-      text: `has an id that is already used by ${describeElement(other)}`,
+      text: `has an id that is already used by ${describeCibElement(other)}`,
     });}
 }
 

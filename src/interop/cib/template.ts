@@ -2,7 +2,7 @@
  * Expands resources that refer to a `template`. The template's children come first, followed by the
  * resource's own.
  */
-import { childOf, childrenOf, type Element } from "./element.ts";
+import { childElementsNamed, firstChildElementNamed, type XmlElement } from "./element.ts";
 import type { CibReadContext } from "./reading.ts";
 
 /**
@@ -11,12 +11,12 @@ import type { CibReadContext } from "./reading.ts";
  */
 export function expandTemplate(
   reading: CibReadContext,
-  element: Element,
-  resources: Element | null,
-): Element | null {
+  element: XmlElement,
+  resources: XmlElement | null,
+): XmlElement | null {
   const name = element.attributes["template"];
   if (name === undefined) return element;
-  const template = childrenOf(resources, "template").find(({ attributes }) =>
+  const template = childElementsNamed(resources, "template").find(({ attributes }) =>
     attributes["id"] === name
   );
   if (template === undefined || name === element.attributes["id"]) {
@@ -24,8 +24,8 @@ export function expandTemplate(
     return null;
   }
   const operations = mergeOperations(
-    childOf(template, "operations"),
-    childOf(element, "operations"),
+    firstChildElementNamed(template, "operations"),
+    firstChildElementNamed(element, "operations"),
   );
   return {
     name: element.name,
@@ -42,7 +42,7 @@ export function expandTemplate(
  * Merges the operations of a template and a resource. If both define an operation with the same
  * name and role, the resource's applies.
  */
-function mergeOperations(theirs: Element | null, own: Element | null): Element | null {
+function mergeOperations(theirs: XmlElement | null, own: XmlElement | null): XmlElement | null {
   if (theirs === null || own === null) return own ?? theirs;
   const taken = new Set(own.children.map(keyOf));
   return {
@@ -51,7 +51,7 @@ function mergeOperations(theirs: Element | null, own: Element | null): Element |
   };
 }
 
-function keyOf({ attributes }: Element): string {
+function keyOf({ attributes }: XmlElement): string {
   const role = attributes["role"]?.toLowerCase() ?? "started";
   const plain = ["started", "unpromoted", "slave"].includes(role);
   return `${attributes["name"]} ${plain ? "" : attributes["role"]}`;

@@ -2,23 +2,23 @@
  * Parses the scalar values of a CIB as leniently as Pacemaker does. Source: Pacemaker Explained.
  */
 import type { Millis, Role, Score } from "../../model/mod.ts";
-import { type HealthScores, readScore as readText } from "../../engine/scheduler/mod.ts";
-import { readIsoDuration } from "./iso_time.ts";
+import { type HealthScores, parseScoreText as readText } from "../../engine/scheduler/mod.ts";
+import { parseIsoDuration } from "./iso_time.ts";
 
 /** Returns the keyword that equals the text, ignoring case, or null if none does. */
-export const readKeyword = <const Word extends string>(
+export const readCibKeyword = <const Word extends string>(
   text: string | undefined,
   words: readonly Word[],
 ): Word | null => words.find((word) => word === text?.toLowerCase()) ?? null;
 
 /** Parses the integer at the start of the text. Null if there is none. */
-export function readInteger(text: string | undefined): number | null {
+export function readCibInteger(text: string | undefined): number | null {
   const found = Number.parseInt(text ?? "", 10);
   return Number.isNaN(found) ? null : found;
 }
 
 /** Parses a score. A missing or invalid value is 0. */
-export const readScore = (text: string | undefined, health: HealthScores | null = null): Score =>
+export const readCibScore = (text: string | undefined, health: HealthScores | null = null): Score =>
   text === undefined ? 0 : readText(text, health);
 
 const UNITS: readonly (readonly [string, number])[] = [
@@ -48,14 +48,14 @@ export function readDurationMillis(text: string | undefined): Millis | null {
  * Parses an interval like `readDurationMillis`, or in ISO 8601 format (`PT5M`). An invalid value is
  * 0.
  */
-export const readInterval = (text: string | undefined): Millis =>
-  Math.max(0, (text?.startsWith("P") ? readIsoDuration(text) : readDurationMillis(text)) ?? 0);
+export const readCibInterval = (text: string | undefined): Millis =>
+  Math.max(0, (text?.startsWith("P") ? parseIsoDuration(text) : readDurationMillis(text)) ?? 0);
 
 /**
  * Parses a role, including the deprecated names Master and Slave. Null if the text is not a role.
  */
-export function readRole(text: string | undefined): Role | null {
-  const word = readKeyword(text, [...ROLES, "slave", "master"]);
+export function readCibRole(text: string | undefined): Role | null {
+  const word = readCibKeyword(text, [...ROLES, "slave", "master"]);
   return word === "slave" ? "unpromoted" : word === "master" ? "promoted" : word;
 }
 

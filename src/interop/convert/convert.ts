@@ -6,7 +6,7 @@ import { generateKeysFileText, parseConfig } from "../../config/mod.ts";
 import { describeFenceConflict, fenceConflicts } from "../../model/mod.ts";
 import {
   ConvertedConfigBuilder,
-  type GeneratedFile,
+  type ExtraConvertedFile,
   tomlCommentLines,
   wrapTomlComment,
 } from "./draft.ts";
@@ -16,7 +16,11 @@ import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
 import type { PcsAgentsByName } from "./pcs/agents.ts";
 import { convertPcsScripts, isPcsListing, isPcsScript } from "./pcs/script.ts";
-import { ConversionOutcomes, type ConversionRemark, type StatementOutcome } from "./statement.ts";
+import {
+  type ConversionDiagnostic,
+  ConversionOutcomes,
+  type StatementOutcome,
+} from "./statement.ts";
 import type { ConversionTask, InputFile, LocalHostFacts } from "./task.ts";
 
 export interface ConversionResult {
@@ -24,9 +28,9 @@ export interface ConversionResult {
   readonly config: string;
   /** The text of the keys file, with a new key for all nodes. */
   readonly keys: string;
-  readonly attachments: readonly GeneratedFile[];
+  readonly attachments: readonly ExtraConvertedFile[];
   /** Notes on how each statement of the input files was converted, in file and line order. */
-  readonly remarks: readonly ConversionRemark[];
+  readonly remarks: readonly ConversionDiagnostic[];
   /** Messages about the problems that remain in the new configuration. */
   readonly open: readonly string[];
 }
@@ -106,11 +110,11 @@ const NOTHING_TO_RUN =
   "No resources found: also pass haresources or cib.xml to hb convert, or add a [[resource]]";
 
 function inOrder(
-  remarks: readonly ConversionRemark[],
+  remarks: readonly ConversionDiagnostic[],
   files: readonly InputFile[],
-): readonly ConversionRemark[] {
+): readonly ConversionDiagnostic[] {
   const places = new Map(files.map(({ name }, index) => [name, index]));
-  const place = ({ statement }: ConversionRemark) => places.get(statement.file) ?? 0;
+  const place = ({ statement }: ConversionDiagnostic) => places.get(statement.file) ?? 0;
   return remarks.toSorted((one, other) =>
     place(one) - place(other) || one.statement.line - other.statement.line ||
     one.statement.column - other.statement.column
@@ -150,7 +154,7 @@ const TITLES: Partial<Readonly<Record<StatementOutcome, string>>> = {
  * same remark.
  */
 function remarksAsComments(
-  remarks: readonly ConversionRemark[],
+  remarks: readonly ConversionDiagnostic[],
   fates: readonly StatementOutcome[],
   account: ConversionOutcomes,
 ): readonly string[] {

@@ -3,7 +3,7 @@
  * its origin.
  */
 import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
-import { isPrototypeKey, printable } from "../../base/mod.ts";
+import { escapeUnprintable, isPrototypeKey } from "../../base/mod.ts";
 import type { ConversionOutcomes, SourceStatement } from "./statement.ts";
 
 /**
@@ -61,7 +61,7 @@ const MAX_NAME = 58;
 const MAX_LINE_WIDTH = 100;
 
 /** An additional file that the converted cluster needs. */
-export interface GeneratedFile {
+export interface ExtraConvertedFile {
   /** The path at which the administrator installs it on each node. */
   readonly path: string;
   readonly text: string;
@@ -69,7 +69,7 @@ export interface GeneratedFile {
 }
 
 export class ConvertedConfigBuilder {
-  readonly attachments: GeneratedFile[] = [];
+  readonly attachments: ExtraConvertedFile[] = [];
   readonly #tables: DraftTable[] = [];
 
   constructor(readonly account: ConversionOutcomes) {}
@@ -95,7 +95,7 @@ export class ConvertedConfigBuilder {
    * possible.
    */
   freeName(wanted: string): string {
-    const plain = sanitizeName(wanted, MAX_NAME);
+    const plain = toValidConfigObjectName(wanted, MAX_NAME);
     const taken = new Set(
       this.#tables.flatMap((table) => NAMED.has(table.header) ? table.get("name") ?? [] : []),
     );
@@ -117,7 +117,7 @@ export class ConvertedConfigBuilder {
  * Turns any text into a valid name for cluster.toml by replacing forbidden characters and
  * truncating it. The result may be empty.
  */
-export const sanitizeName = (wanted: string, maxLength: number): string =>
+export const toValidConfigObjectName = (wanted: string, maxLength: number): string =>
   wanted.replaceAll(/[^A-Za-z0-9_.-]+/g, "-").replace(/^[^A-Za-z0-9]+/, "")
     .slice(0, maxLength).replace(/[.-]+$/, "");
 
@@ -246,4 +246,4 @@ export function wrapTomlComment(text: string, indent = ""): readonly string[] {
  * out of the comment.
  */
 export const tomlCommentLines = (text: string): readonly string[] =>
-  text.split("\n").map((line) => `# ${printable(line)}`.trimEnd());
+  text.split("\n").map((line) => `# ${escapeUnprintable(line)}`.trimEnd());

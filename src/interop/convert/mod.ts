@@ -17,9 +17,9 @@
  * edit it. It keeps only their own settings, in their order, and records the source of each key.
  */
 export { type ConversionResult, convertConfigFiles, convertibleFileNames } from "./convert.ts";
-export type { ConversionRemark } from "./statement.ts";
+export type { ConversionDiagnostic } from "./statement.ts";
 export type { InputFile, LocalHostFacts } from "./task.ts";
-export type { CibChange, NvPairUpdates } from "./edit/cib_change.ts";
+export type { CibChange, NameValuePairUpdates } from "./edit/cib_change.ts";
 export { applyCibChanges, cibChangesToConfigEdit } from "./edit/apply_changes.ts";
 export { applyPcsBatchFileEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
 export { pacemakerPropertiesInToml } from "./pacemaker/properties.ts";
@@ -40,13 +40,13 @@ export {
   type PcsSyntax,
   throwPcsError,
 } from "./pcs/command_line.ts";
-export { readUnfinishedConfig } from "./pcs/intermediate.ts";
+export { parseIncompleteClusterConfig } from "./pcs/intermediate.ts";
 export { agentOfPcsCommand } from "./pcs/resources.ts";
-export { agentsInScripts, summarizePcsCommand } from "./pcs/script.ts";
+export { agentNamesInPcsScripts, summarizePcsCommand } from "./pcs/script.ts";
 export {
+  parsePcsClusterSetup,
   PCS_CLUSTER_SETUP_USAGE,
   type PcsNode,
-  readClusterSetup,
   readPcsNodes,
 } from "./pcs/setup.ts";
 export {
@@ -58,5 +58,5 @@ export {
   type PcsListing,
   rejectUnsupportedPcsCommand,
 } from "./pcs/subcommands.ts";
-export { readCrmArguments, readCrmScript } from "./edit/crm_changes.ts";
+export { parseCrmConfigureArguments, readCrmScript } from "./edit/crm_changes.ts";
 export { toIpaddr2Params } from "./pacemaker/agent.ts";

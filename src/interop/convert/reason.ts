@@ -1,7 +1,7 @@
 /** The reason why a setting of the input has no key in the generated cluster.toml. */
 export interface OmissionReason {
   readonly fate: "needless" | "left";
-  /** The explanation for the administrator, in the format of `ConversionRemark.text`. */
+  /** The explanation for the administrator, in the format of `ConversionDiagnostic.text`. */
   readonly text: string;
 }
 

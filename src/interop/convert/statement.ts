@@ -24,7 +24,7 @@ export type StatementOutcome =
   /** The statement has an error that the original software also rejects or misreads. */
   | "refused";
 
-export interface ConversionRemark {
+export interface ConversionDiagnostic {
   readonly statement: SourceStatement;
   readonly fate: Exclude<StatementOutcome, "carried">;
   /** The reason and the advice, as a sentence without a final full stop. */
@@ -34,7 +34,7 @@ export interface ConversionRemark {
 /** Records the outcomes of all statements, so that no setting is dropped silently. */
 export class ConversionOutcomes {
   readonly #fates = new Map<SourceStatement, Set<StatementOutcome>>();
-  readonly #remarks: ConversionRemark[] = [];
+  readonly #remarks: ConversionDiagnostic[] = [];
   readonly #changes = new Map<SourceStatement, readonly string[]>();
   readonly #files = new Set<string>();
 
@@ -80,7 +80,7 @@ export class ConversionOutcomes {
    * first of them.
    */
   gathered(
-    fate: ConversionRemark["fate"],
+    fate: ConversionDiagnostic["fate"],
     statements: readonly SourceStatement[],
     text: string,
   ): void {
@@ -99,7 +99,7 @@ export class ConversionOutcomes {
   }
 
   /** All remarks, in the order in which they were added. */
-  get remarks(): readonly ConversionRemark[] {
+  get remarks(): readonly ConversionDiagnostic[] {
     return this.#remarks;
   }
 
@@ -130,7 +130,7 @@ export class ConversionOutcomes {
     return name;
   }
 
-  #remark(statement: SourceStatement, fate: ConversionRemark["fate"], text: string): void {
+  #remark(statement: SourceStatement, fate: ConversionDiagnostic["fate"], text: string): void {
     this.#add(statement, fate);
     this.#remarks.push({ statement, fate, text });
   }

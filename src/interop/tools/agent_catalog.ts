@@ -83,7 +83,7 @@ export async function listAgentsWithSummaries(
  * Formats an agent's meta-data as `pcs resource describe` does.
  * @param full includes the deprecated parameters.
  */
-export async function describeAgent(
+export async function formatPcsAgentDescription(
   call: ToolCall,
   typed: string,
   full: boolean,

@@ -2,12 +2,12 @@
 import { getOwnProperty } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import {
-  hasOption,
+  defineToolWithOptions,
+  hasToolOption,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import {
   failTool,
@@ -34,31 +34,34 @@ const SPELLINGS: OptionSpellings = {
   verbose: "V verbose",
 };
 
-export const attrdUpdater = toolWithOptions(SPELLINGS, async (options, call): Promise<number> => {
-  const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
-  // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does nothing.
-  if (command === "refresh") return ToolExitStatus.ok;
-  const name = optionValue(options, "name");
-  if (name === undefined) {
-    return failTool(call, ToolExitStatus.usage, "Command requires --name argument");
-  }
-  switch (command) {
-    case "update":
-      return await write(name, optionValue(options, "update") ?? "", options, call);
-    case "delete":
-      return await write(name, null, options, call);
-    case "delay only":
-      return await updateDelay(name, options, call);
-    case "query":
-      return await query(name, options, call);
-    case undefined:
-      return failTool(
-        call,
-        ToolExitStatus.usage,
-        "Must specify one of: update, delete, query, refresh",
-      );
-  }
-});
+export const attrdUpdaterTool = defineToolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<number> => {
+    const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
+    // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does nothing.
+    if (command === "refresh") return ToolExitStatus.ok;
+    const name = toolOptionValue(options, "name");
+    if (name === undefined) {
+      return failTool(call, ToolExitStatus.usage, "Command requires --name argument");
+    }
+    switch (command) {
+      case "update":
+        return await write(name, toolOptionValue(options, "update") ?? "", options, call);
+      case "delete":
+        return await write(name, null, options, call);
+      case "delay only":
+        return await updateDelay(name, options, call);
+      case "query":
+        return await query(name, options, call);
+      case undefined:
+        return failTool(
+          call,
+          ToolExitStatus.usage,
+          "Must specify one of: update, delete, query, refresh",
+        );
+    }
+  },
+);
 
 async function write(
   name: string,
@@ -69,7 +72,7 @@ async function write(
   const delay = await delayOf(options, call);
   const ask = (node: string) =>
     sendChangeRequest(call, "/control/attribute", { node, name, value, scope: "reboot", ...delay });
-  const node = optionValue(options, "node") ?? call.environment("HB_NODE");
+  const node = toolOptionValue(options, "node") ?? call.environment("HB_NODE");
   return node === undefined
     ? await withClusterStatus(call, ({ snapshot }) => ask(snapshot.node))
     : await ask(node);
@@ -80,7 +83,7 @@ async function write(
  * because location rules may depend on it.
  */
 async function delayOf(options: Options, call: ToolCall): Promise<{ readonly delay?: Millis }> {
-  const text = optionValue(options, "delay");
+  const text = toolOptionValue(options, "delay");
   if (text === undefined) return {};
   const delay = (await import("../cib/mod.ts")).readDurationMillis(text);
   if (delay !== null && delay >= 0 && Number.isSafeInteger(delay)) return { delay };
@@ -92,7 +95,7 @@ async function delayOf(options: Options, call: ToolCall): Promise<{ readonly del
 
 const updateDelay = (name: string, options: Options, call: ToolCall): Promise<number> =>
   withClusterStatus(call, ({ snapshot }) => {
-    const wanted = optionValue(options, "node") ?? snapshot.node;
+    const wanted = toolOptionValue(options, "node") ?? snapshot.node;
     const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
     const value = getOwnProperty(node?.attributes.transient ?? {}, name);
     if (value !== undefined) return write(name, value, options, call);
@@ -103,14 +106,14 @@ const updateDelay = (name: string, options: Options, call: ToolCall): Promise<nu
 /** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
 function query(name: string, options: Options, call: ToolCall): Promise<number> {
   return withClusterStatus(call, ({ snapshot }) => {
-    const wanted = optionValue(options, "node") ?? snapshot.node;
+    const wanted = toolOptionValue(options, "node") ?? snapshot.node;
     const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
     if (set.length === 0) {
       const why = `Could not query value of ${name}: attribute does not exist`;
       return failTool(call, ToolExitStatus.noSuch, why);
     }
     for (const node of set) {
-      if (!hasOption(options, "all") && (node.name as string) !== wanted) continue;
+      if (!hasToolOption(options, "all") && (node.name as string) !== wanted) continue;
       call.print(`name="${name}" host="${node.name}" value="${node.attributes.transient[name]}"`);
     }
     return ToolExitStatus.ok;

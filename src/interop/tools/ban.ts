@@ -6,8 +6,8 @@ import { removeConfigObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import { banAndMoveConstraintIds } from "../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
-import { forceFieldForRequest, nodeToBan } from "../../views/status/mod.ts";
-import { hasOption, type Options, optionValue } from "./options.ts";
+import { chooseDefaultNodeToBan, forceFieldIfDaemonSupportsIt } from "../../views/status/mod.ts";
+import { hasToolOption, type Options, toolOptionValue } from "./options.ts";
 import {
   failTool,
   sendChangeRequest,
@@ -24,10 +24,10 @@ export async function banResource(
   options: Options,
   call: ToolCall,
 ): Promise<number> {
-  const lifetime = optionValue(options, "lifetime");
+  const lifetime = toolOptionValue(options, "lifetime");
   const lasts = lifetime === undefined
     ? undefined
-    : (await import("../cib/mod.ts")).readInterval(lifetime);
+    : (await import("../cib/mod.ts")).readCibInterval(lifetime);
   if (lasts === 0) {
     return failTool(
       call,
@@ -35,13 +35,18 @@ export async function banResource(
       `Invalid lifetime ${lifetime}: use ISO 8601, for example PT30M`,
     );
   }
-  const named = optionValue(options, "node");
-  const node = named === undefined ? nodeToBan(unit, snapshot) : ok(named);
+  const named = toolOptionValue(options, "node");
+  const node = named === undefined ? chooseDefaultNodeToBan(unit, snapshot) : ok(named);
   if (!node.ok) return failTool(call, ToolExitStatus.usage, node.problem);
-  const body = { resource, nodes: [node.value], promoted: hasOption(options, "promoted"), lasts };
-  const force = forceFieldForRequest(hasOption(options, "force"), snapshot);
+  const body = {
+    resource,
+    nodes: [node.value],
+    promoted: hasToolOption(options, "promoted"),
+    lasts,
+  };
+  const force = forceFieldIfDaemonSupportsIt(hasToolOption(options, "force"), snapshot);
   const status = await sendChangeRequest(call, "/control/ban", { ...body, ...force });
-  if (status === ToolExitStatus.ok && !hasOption(options, "quiet")) {
+  if (status === ToolExitStatus.ok && !hasToolOption(options, "quiet")) {
     call.print(
       `WARNING: The ban of ${resource} applies even if ${node.value} is the last node in the ` +
         `cluster. To lift it, run: hb clear ${resource} ${node.value}`,
@@ -55,7 +60,7 @@ export function clearResourceBans(
   options: Options,
   call: ToolCall,
 ): Promise<ToolOutcome> {
-  const [node, promoted] = [optionValue(options, "node"), hasOption(options, "promoted")];
+  const [node, promoted] = [toolOptionValue(options, "node"), hasToolOption(options, "promoted")];
   const lift = () =>
     sendChangeRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
   // If a resource agent calls this tool, the tool runs inside the daemon, and `call.config` is

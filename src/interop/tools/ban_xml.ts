@@ -1,6 +1,10 @@
 /** Formats resource bans as the XML that cibadmin and crm_mon print. */
-import type { Element } from "../../base/xml/mod.ts";
-import { hasDefaultBanId, isBanLiftedFor, type ResourceBan } from "../../model/mod.ts";
+import type { XmlElement } from "../../base/xml/mod.ts";
+import {
+  hasDefaultBanId,
+  isBanBeingLiftedFromOtherNodes,
+  type ResourceBan,
+} from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { bansByNode } from "../../views/status/mod.ts";
 import { element, elementIfHasChildren } from "./xml.ts";
@@ -13,9 +17,11 @@ const score = "-INFINITY";
  * constraint, so by then the ban must be safe from loss.
  */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
-  bans.filter((ban) => (!ban.unconfirmed || hasDefaultBanId(ban)) && !isBanLiftedFor(ban, node));
+  bans.filter((ban) =>
+    (!ban.unconfirmed || hasDefaultBanId(ban)) && !isBanBeingLiftedFromOtherNodes(ban, node)
+  );
 
-export function banConstraintElement(ban: ResourceBan): Element {
+export function banConstraintElement(ban: ResourceBan): XmlElement {
   const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;
   const role = !promoted ? "Started" : legacyRole ? "Master" : "Promoted";
   if (!except && nodes.length === 1) {
@@ -29,7 +35,7 @@ export function banConstraintElement(ban: ResourceBan): Element {
   return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
 }
 
-export const crmMonBanElements = (snapshot: Snapshot): readonly Element[] =>
+export const crmMonBanElements = (snapshot: Snapshot): readonly XmlElement[] =>
   elementIfHasChildren(
     "bans",
     {},

@@ -1,24 +1,24 @@
 /** cibadmin: configuration and status in the form of Pacemaker's CIB. */
-import type { Element } from "../../base/xml/mod.ts";
+import type { XmlElement } from "../../base/xml/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { nodeStateElement, transientAttributeElements } from "./cib_writer/node_state.ts";
 import { warnOfCibOmissions } from "./cib_writer/omissions.ts";
 import { findResourceElement } from "./cib_writer/resources.ts";
-import { cibSectionOf, writeCib } from "./cib_writer/write_cib.ts";
+import { buildCibFromConfig, cibSectionOf } from "./cib_writer/write_cib.ts";
 import {
-  hasOption,
+  hasToolOption,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
   parseToolOptions,
+  toolOptionValue,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
   failTool,
-  failUnsupported,
   failWithNoSuchObject,
+  failWithUnsupportedFeature,
   type ToolCall,
   ToolExitStatus,
   type ToolOutcome,
@@ -52,7 +52,7 @@ const SPELLINGS: OptionSpellings = {
 const COMMANDS = ["query", "create", "modify", "replace", "delete", "patch"] as const;
 const UNSAFE = 107;
 
-export async function cibadmin(call: ToolCall): Promise<ToolOutcome> {
+export async function cibadminTool(call: ToolCall): Promise<ToolOutcome> {
   const read = parseToolOptions(call.args, SPELLINGS);
   if (!read.ok) {
     const why =
@@ -60,15 +60,19 @@ export async function cibadmin(call: ToolCall): Promise<ToolOutcome> {
     return failTool(call, ToolExitStatus.unimplemented, why);
   }
   const options = read.value;
-  if (hasOption(options, "upgrade")) return upgrade(call, hasOption(options, "force"));
+  if (hasToolOption(options, "upgrade")) return upgrade(call, hasToolOption(options, "force"));
   const command = lastOptionOf(options, COMMANDS);
   if (command === undefined) {
-    return failUnsupported(call, "this cibadmin command", "cibadmin --query");
+    return failWithUnsupportedFeature(call, "this cibadmin command", "cibadmin --query");
   }
   if (command !== "query") {
-    return await (await import("./cib_changes/change_cib.ts")).changeCib(command, options, call);
+    return await (await import("./cib_changes/change_cib.ts")).changeCibLocationConstraint(
+      command,
+      options,
+      call,
+    );
   }
-  if (hasOption(options, "local") || !hasOption(options, "timeout")) {
+  if (hasToolOption(options, "local") || !hasToolOption(options, "timeout")) {
     return await query(options, call);
   }
   // DRBD's handlers use a query with a timeout to wait for the election of a DC.
@@ -81,8 +85,8 @@ export async function cibadmin(call: ToolCall): Promise<ToolOutcome> {
 }
 
 async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
-  const section = optionValue(options, "section") ?? "all";
-  const path = optionValue(options, "xpath") ?? null;
+  const section = toolOptionValue(options, "section") ?? "all";
+  const path = toolOptionValue(options, "xpath") ?? null;
   const file = call.environment("CIB_file");
   if (file && path === null) {
     const { withParsedXml } = await import("./cib_changes/cib_file.ts");
@@ -96,12 +100,12 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
     );
   }
   return await withActiveConfig(call, async (active) => {
-    const config = await configForDisplay(call, active, hasOption(options, "secrets"));
+    const config = await configForDisplay(call, active, hasToolOption(options, "secrets"));
     if (path === null) {
       if (section !== "status") warnOfCibOmissions(config, call);
       return withClusterStatus(
         call,
-        ({ snapshot }) => printSection(writeCib(config, snapshot), section, call),
+        ({ snapshot }) => printSection(buildCibFromConfig(config, snapshot), section, call),
       );
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
@@ -136,14 +140,14 @@ function upgrade(call: ToolCall, force: boolean): number {
 }
 
 /** Prints a section. An unknown section name prints the whole CIB, as in Pacemaker. */
-function printSection(whole: Element, name: string, call: ToolCall): number {
+function printSection(whole: XmlElement, name: string, call: ToolCall): number {
   call.print(printXml(cibSectionOf(whole, name) ?? whole));
   return ToolExitStatus.ok;
 }
 
 /** An XPath query for transient attributes, as predicates on the node and on the attribute name. */
 interface AttributeQuery {
-  readonly matchesNode: (state: Element) => boolean;
+  readonly matchesNode: (state: XmlElement) => boolean;
   readonly matchesName: (name: string) => boolean;
 }
 
@@ -163,7 +167,7 @@ function readPath(path: string): AttributeQuery | null {
 function find(
   { matchesNode, matchesName }: AttributeQuery,
   document: StatusDocument,
-): readonly Element[] {
+): readonly XmlElement[] {
   return document.snapshot.nodes
     .filter((node, index) => matchesNode(nodeStateElement(node, index)))
     .flatMap(transientAttributeElements).filter(({ attributes }) =>
@@ -171,7 +175,7 @@ function find(
     );
 }
 
-function printMatches(found: readonly Element[], call: ToolCall): number {
+function printMatches(found: readonly XmlElement[], call: ToolCall): number {
   if (found.length === 0) return failWithNoSuchObject(call);
   const [first] = found;
   const isOne = found.length === 1 && first !== undefined;

@@ -4,11 +4,11 @@ import type { ClusterConfig } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import { heartbeatResourcePlacementsOf } from "./heartbeat.ts";
 import {
-  hasOption,
+  hasToolOption,
   type Options,
   type OptionSpellings,
-  optionValue,
   parseToolOptions,
+  toolOptionValue,
 } from "./options.ts";
 import {
   failTool,
@@ -42,17 +42,17 @@ type SubCommand = (question: SubCommandInput) => ToolOutcome | Promise<ToolOutco
 const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
   hbstatus: ({ call, snapshot, options }) => {
     call.print("Heartbeat is running on this machine.");
-    if (hasOption(options, "verbose")) printNodes(call, snapshot, "all", true);
+    if (hasToolOption(options, "verbose")) printNodes(call, snapshot, "all", true);
     return Status.ok;
   },
   listnodes: ({ call, snapshot, options }) => {
-    const kind = hasOption(options, "ping")
+    const kind = hasToolOption(options, "ping")
       ? "ping"
-      : hasOption(options, "normal")
+      : hasToolOption(options, "normal")
       ? "normal"
       : "all";
-    if (hasOption(options, "sentence")) call.print("The nodes are as follow:");
-    printNodes(call, snapshot, kind, hasOption(options, "verbose"));
+    if (hasToolOption(options, "sentence")) call.print("The nodes are as follow:");
+    printNodes(call, snapshot, kind, hasToolOption(options, "verbose"));
     return Status.ok;
   },
   nodestatus: nodePropertyCommand(
@@ -68,11 +68,13 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
   listhblinks: ({ call, snapshot, options, operands: [name = ""] }) => {
     const links = linksOf(name, snapshot);
     if (links === null) return unknownNode(call);
-    if (hasOption(options, "sentence")) {
+    if (hasToolOption(options, "sentence")) {
       call.print("        this node has the following heartbeat links:");
     }
     for (const { link, up } of links) {
-      call.print(hasOption(options, "verbose") ? `        ${link}  ${formatLinkState(up)}` : link);
+      call.print(
+        hasToolOption(options, "verbose") ? `        ${link}  ${formatLinkState(up)}` : link,
+      );
     }
     return Status.ok;
   },
@@ -86,7 +88,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     const up = found.some((link) => link.up);
     const answer = formatLinkState(up);
     const sentence = `The node ${name}'s heartbeat link ${wanted} is ${answer}`;
-    call.print(hasOption(options, "sentence") ? sentence : answer);
+    call.print(hasToolOption(options, "sentence") ? sentence : answer);
     return up ? Status.ok : Status.no;
   },
   clientstatus: ({ call }) =>
@@ -99,7 +101,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     withActiveConfig(call, (config) => {
       const answer = resourceStatusOf(snapshot, config);
       call.print(
-        hasOption(options, "sentence") ? `This node is holding ${answer} resources.` : answer,
+        hasToolOption(options, "sentence") ? `This node is holding ${answer} resources.` : answer,
       );
       return Status.ok;
     }),
@@ -149,7 +151,7 @@ function nodePropertyCommand(
     if (name === undefined) return failTool(call, Status.wrong, "Not enough parameters.");
     const answer = typeOf(name, snapshot) === null ? null : propertyOf(name, snapshot);
     if (answer === null) return unknownNode(call);
-    call.print(hasOption(options, "sentence") ? sentenceOf(name, answer) : answer);
+    call.print(hasToolOption(options, "sentence") ? sentenceOf(name, answer) : answer);
     return Status.ok;
   };
 }
@@ -247,7 +249,7 @@ function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
  */
 async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolOutcome> {
   const read = parseToolOptions(args, { ...SPELLINGS, "name=": "p" });
-  const name = read.ok ? optionValue(read.value, "name") : undefined;
+  const name = read.ok ? toolOptionValue(read.value, "name") : undefined;
   if (!read.ok || name === undefined) {
     return failTool(call, Status.wrong, "parameter name required");
   }
@@ -268,7 +270,7 @@ async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolO
       return failTool(call, Status.no, `Cannot get parameter ${name}'s value`);
     }
     const sentence = `Heartbeat parameter ${name}'s value: ${value}`;
-    call.print(hasOption(read.value, "sentence") ? sentence : value);
+    call.print(hasToolOption(read.value, "sentence") ? sentence : value);
     return Status.ok;
   });
 }

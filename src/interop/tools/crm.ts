@@ -4,17 +4,17 @@
 import { getOwnProperty } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { clearMovesAndBans } from "./ban.ts";
-import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
+import { runCrmAttribute, runCrmFailcount } from "./crm_attribute.ts";
 import { formatCrmConfigObjects } from "./crm_configure.ts";
 import { runCrmConfigure, runCrmConfigureLoad } from "./crm_edit.ts";
-import { crmMon } from "./crm_mon.ts";
+import { crmMonTool } from "./crm_mon.ts";
 import type { CrmRaSubcommand } from "./crm_ra.ts";
-import { crmResource } from "./crm_resource.ts";
-import { crmSimulate } from "./crm_simulate.ts";
+import { crmResourceTool } from "./crm_resource.ts";
+import { runCrmSimulateCommand } from "./crm_simulate.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   type Tool,
   type ToolCall,
   ToolExitStatus,
@@ -101,14 +101,14 @@ const attribute = (
   );
 
 const resourceAttribute = (...kind: readonly string[]): CrmSubcommand =>
-  attribute("RESOURCE", crmResource, [...kind, "-r"], (name, value) => ({
+  attribute("RESOURCE", crmResourceTool, [...kind, "-r"], (name, value) => ({
     set: ["-p", name, "-v", value],
     delete: ["-d", name],
     show: ["-g", name],
   }));
 
 const nodeAttribute = (...kind: readonly string[]): CrmSubcommand =>
-  attribute("NODE", crmAttribute, [...kind, "-N"], (name, value) => ({
+  attribute("NODE", runCrmAttribute, [...kind, "-N"], (name, value) => ({
     set: ["-n", name, "-v", value],
     delete: ["-n", name, "-D"],
     show: ["-n", name, "-G"],
@@ -134,7 +134,7 @@ const forceOption = ({ args }: ToolCall, words: readonly string[] = []): readonl
 const BAN: CrmSubcommand = subcommand("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
   const [name = "", ...rest] = words.filter((word) => word !== "force");
   const lifetime = /^PT?\d/.test(rest.at(-1) ?? "") ? rest.pop() : undefined;
-  const millis = (await import("../cib/mod.ts")).readInterval(lifetime);
+  const millis = (await import("../cib/mod.ts")).readCibInterval(lifetime);
   if (rest.length > 1 || (lifetime !== undefined && millis === 0)) {
     return failTool(
       call,
@@ -149,7 +149,7 @@ const BAN: CrmSubcommand = subcommand("RESOURCE [NODE] [LIFETIME]", async (words
 const unsupported = (what: string, instead: string): CrmSubcommand => ({
   usage: null,
   minOperands: 0,
-  run: (_, call) => failUnsupported(call, what, instead),
+  run: (_, call) => failWithUnsupportedFeature(call, what, instead),
 });
 
 const byPcs = (verb: string): CrmSubcommand =>
@@ -168,25 +168,33 @@ const agentSubcommand = (query: CrmRaSubcommand, usage: string): CrmSubcommand =
 const FAILCOUNT: CrmSubcommand = subcommand("RESOURCE show|delete|set NODE [0]", (words, call) => {
   const [resource = "", how, node = "", value] = words;
   const args = ["-r", resource, "-N", node];
-  if (how === "show") return crmFailcount({ ...call, args: [...args, "-G"] });
+  if (how === "show") return runCrmFailcount({ ...call, args: [...args, "-G"] });
   if (how === "delete" || (how === "set" && value === "0")) {
-    return crmFailcount({ ...call, args: [...args, "-D"] });
+    return runCrmFailcount({ ...call, args: [...args, "-D"] });
   }
-  return failUnsupported(call, "setting a fail count manually", "hb standby, or hb move");
+  return failWithUnsupportedFeature(
+    call,
+    "setting a fail count manually",
+    "hb standby, or hb move",
+  );
 });
 
 const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
-  "status": byTool("[bynode|inactive|ops|timing|failcounts|xml|html|simple]…", crmMon, (words) => [
-    "-1",
-    ...words.flatMap((word) => getOwnProperty(CRM_MON_OPTIONS, word) ?? [word]),
-  ]),
+  "status": byTool(
+    "[bynode|inactive|ops|timing|failcounts|xml|html|simple]…",
+    crmMonTool,
+    (words) => [
+      "-1",
+      ...words.flatMap((word) => getOwnProperty(CRM_MON_OPTIONS, word) ?? [word]),
+    ],
+  ),
   "verify": byHb("", () => ["check"]),
   "resource status": byTool(
     "[RESOURCE]",
-    crmResource,
+    crmResourceTool,
     ([name]) => name === undefined ? ["-L"] : ["-W", "-r", name],
   ),
-  "resource locate": byTool("RESOURCE", crmResource, ([name = ""]) => ["-W", "-r", name]),
+  "resource locate": byTool("RESOURCE", crmResourceTool, ([name = ""]) => ["-W", "-r", name]),
   "resource start": forEachResource("start"),
   "resource stop": forEachResource("stop"),
   "resource restart": forEachResource("restart"),
@@ -195,7 +203,11 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "resource move": subcommand("RESOURCE [NODE]", (words, call) => {
     const [name = "", node, ...more] = words.filter((word) => word !== "force");
     if (more.length > 0) {
-      return failUnsupported(call, "a lifetime for a move", "hb move, which leaves no constraint");
+      return failWithUnsupportedFeature(
+        call,
+        "a lifetime for a move",
+        "hb move, which leaves no constraint",
+      );
     }
     return {
       hb: [["move", name, ...node === undefined ? [] : [node], ...forceOption(call, words)]],
@@ -212,12 +224,12 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "resource meta": resourceAttribute("-m"),
   "resource param": resourceAttribute(),
   "resource utilization": resourceAttribute("-z"),
-  "resource operations": byTool("[RESOURCE] [NODE]", crmResource, ([name, node]) => [
+  "resource operations": byTool("[RESOURCE] [NODE]", crmResourceTool, ([name, node]) => [
     "-O",
     ...name === undefined ? [] : ["-r", name],
     ...node === undefined ? [] : ["-N", node],
   ]),
-  "resource scores": byTool("", crmSimulate, () => ["-sL"]),
+  "resource scores": byTool("", runCrmSimulateCommand, () => ["-sL"]),
   "resource constraints": byHb("RESOURCE", ([name = ""]) => ["explain", name]),
   "resource promote": unsupported(
     "crm resource promote",
@@ -245,7 +257,7 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
     "[NODE]",
     ([node, lifetime], call) =>
       lifetime === "reboot"
-        ? failUnsupported(call, "standby until a reboot", "hb standby, then hb online")
+        ? failWithUnsupportedFeature(call, "standby until a reboot", "hb standby, then hb online")
         : { hb: [["standby", ...node === undefined ? [] : [node], ...forceOption(call)]] },
   ),
   "node online": byHb("[NODE]", (words) => ["online", ...words]),
@@ -365,7 +377,7 @@ const GLOBAL_OPTIONS = [
 ];
 
 /** Runs a crm command. As in crmsh, the exit status of every failure is 1. */
-export async function crm(call: ToolCall): Promise<ToolOutcome> {
+export async function crmTool(call: ToolCall): Promise<ToolOutcome> {
   const typed = call.args.slice(call.args.findIndex((word) => !GLOBAL_OPTIONS.includes(word)));
   const words = call.args.every((word) => GLOBAL_OPTIONS.includes(word)) ? [] : typed;
   const outcome = await dispatch(unabbreviated(words), call);

@@ -2,25 +2,25 @@
  * crm_attribute: reads and writes node attributes and cluster properties. crm_master, crm_failcount
  * and crm_standby, which are wrapper scripts in Pacemaker, are also here.
  */
-import { foreignKeyHint } from "../../config/mod.ts";
+import { equivalentConfigKeyHint } from "../../config/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";
-import { formatScore, INFINITY, isTrue } from "../../model/mod.ts";
+import { formatScore, INFINITY, isTrueText } from "../../model/mod.ts";
 import type { ResourceOnNode } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
-  hasOption,
+  defineToolWithOptions,
+  hasToolOption,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
   parseToolOptions,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
   failTool,
-  failUnsupported,
   failWithNoSuchObject,
+  failWithUnsupportedFeature,
   sendChangeRequest,
   type ToolCall,
   ToolExitStatus,
@@ -61,14 +61,14 @@ interface Target {
   readonly name: string;
 }
 
-export const crmAttribute = toolWithOptions(
+export const runCrmAttribute = defineToolWithOptions(
   SPELLINGS,
   async (options, call): Promise<ToolOutcome> => {
     const target = targetOf(options, call);
     if (typeof target === "string") return failTool(call, ToolExitStatus.usage, target);
     switch (lastOptionOf(options, ["update", "delete", "query"])) {
       case "update":
-        return await write(target, optionValue(options, "update") ?? "", call);
+        return await write(target, toolOptionValue(options, "update") ?? "", call);
       case "delete":
         return await write(target, null, call);
       case "query":
@@ -84,9 +84,9 @@ function targetOf(options: Options, { environment }: ToolCall): Target | string 
   if (promotion === null) {
     return "-p/--promotion must be called from an OCF resource agent or with a resource ID specified";
   }
-  const name = promotion ?? optionValue(options, "name") ?? "";
-  const node = optionValue(options, "node") ?? null;
-  const utilization = hasOption(options, "utilization");
+  const name = promotion ?? toolOptionValue(options, "name") ?? "";
+  const node = toolOptionValue(options, "node") ?? null;
+  const utilization = hasToolOption(options, "utilization");
   const scope = scopeOf(options, node !== null || promotion !== undefined || utilization);
   return scope === null ? "Unknown lifetime or type" : { scope, utilization, node, name };
 }
@@ -97,8 +97,8 @@ function targetOf(options: Options, { environment }: ToolCall): Target | string 
  * nor the environment names a resource.
  */
 function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
-  if (!hasOption(options, "promotion")) return undefined;
-  const resource = optionValue(options, "promotion") ?? instance;
+  if (!hasToolOption(options, "promotion")) return undefined;
+  const resource = toolOptionValue(options, "promotion") ?? instance;
   return resource ? `master-${resource}` : null;
 }
 
@@ -109,10 +109,10 @@ function promotionOf(options: Options, instance: string | undefined): string | n
  * cluster properties.
  */
 function scopeOf(options: Options, node: boolean): Scope | null {
-  const lifetime = optionValue(options, "lifetime") ?? optionValue(options, "type");
+  const lifetime = toolOptionValue(options, "lifetime") ?? toolOptionValue(options, "type");
   switch (lifetime) {
     case undefined:
-      if (hasOption(options, "promotion")) return "status";
+      if (hasToolOption(options, "promotion")) return "status";
       return node ? "nodes" : "crm_config";
     case "reboot":
     case "status":
@@ -153,9 +153,13 @@ async function writeProperty(
   call: ToolCall,
 ): Promise<ToolOutcome> {
   if (name === "maintenance-mode") {
-    return await sendChangeRequest(call, "/control/maintenance", { on: isTrue(value), node: null });
+    return await sendChangeRequest(call, "/control/maintenance", {
+      on: isTrueText(value),
+      node: null,
+    });
   }
-  return name.includes("-") && foreignKeyHint(name.replace(/^fencing-/, "stonith-")) !== null
+  return name.includes("-") &&
+      equivalentConfigKeyHint(name.replace(/^fencing-/, "stonith-")) !== null
     ? await requestCibChanges(call, `change the property ${name}`, [{
       kind: "property",
       values: new Map([[name, value]]),
@@ -175,11 +179,13 @@ async function writeNodeAttribute(
 ): Promise<number> {
   if (name === "standby" || name === "maintenance") {
     if (scope === "status") {
-      return failUnsupported(call, `${name} until a reboot`, "--lifetime forever");
+      return failWithUnsupportedFeature(call, `${name} until a reboot`, "--lifetime forever");
     }
     return name === "maintenance"
-      ? await sendChangeRequest(call, "/control/maintenance", { on: isTrue(value), node })
-      : await sendChangeRequest(call, `/control/${isTrue(value) ? "standby" : "online"}`, { node });
+      ? await sendChangeRequest(call, "/control/maintenance", { on: isTrueText(value), node })
+      : await sendChangeRequest(call, `/control/${isTrueText(value) ? "standby" : "online"}`, {
+        node,
+      });
   }
   const kept = utilization ? "utilization" : scope === "status" ? "reboot" : "forever";
   return await sendChangeRequest(call, "/control/attribute", {
@@ -205,7 +211,7 @@ function query(
   call: ToolCall,
 ): number {
   const { scope, node, name } = target;
-  const fallback = optionValue(options, "default");
+  const fallback = toolOptionValue(options, "default");
   const values = valuesOf(target, document);
   if (values === null && fallback === undefined) {
     call.printError(`${call.name}: Could not map name=${node} to a UUID`);
@@ -217,7 +223,9 @@ function query(
     return value === undefined ? [] : [[each, value] as const];
   });
   for (const [each, value] of found) {
-    call.print(hasOption(options, "quiet") ? value : `scope=${scope}  name=${each} value=${value}`);
+    call.print(
+      hasToolOption(options, "quiet") ? value : `scope=${scope}  name=${each} value=${value}`,
+    );
   }
   return found.length === 0 ? failWithNoSuchObject(call) : ToolExitStatus.ok;
 }
@@ -247,31 +255,34 @@ const RESOURCE_SPELLINGS: OptionSpellings = { ...COMMON, "resource=": "r resourc
  * Implements crm_master, which reads or writes a promotion score. By default the score survives a
  * reboot, whereas one set with `crm_attribute --promotion` does not.
  */
-export async function crmMaster(call: ToolCall): Promise<ToolOutcome> {
+export async function runCrmMaster(call: ToolCall): Promise<ToolOutcome> {
   const read = parseToolOptions(call.args, RESOURCE_SPELLINGS);
   if (!read.ok) return failTool(call, ToolExitStatus.error, read.problem);
-  const resource = optionValue(read.value, "resource") ?? call.environment("OCF_RESOURCE_INSTANCE");
+  const resource = toolOptionValue(read.value, "resource") ??
+    call.environment("OCF_RESOURCE_INSTANCE");
   if (!resource) return failTool(call, ToolExitStatus.error, "No resource specified");
-  return await crmAttribute({
+  return await runCrmAttribute({
     ...call,
     args: ["-n", `master-${resource}`, "--lifetime", "forever", ...forwardedOptions(read.value)],
   });
 }
 
-export const crmStandby = toolWithOptions(
+export const runCrmStandby = defineToolWithOptions(
   RESOURCE_SPELLINGS,
   async (options, call): Promise<number> => {
     const command = lastOptionOf(options, ["query", "update", "delete"]) ?? "query";
     return await withClusterStatus(call, async ({ snapshot }) => {
-      const node = optionValue(options, "node") ?? snapshot.node;
+      const node = toolOptionValue(options, "node") ?? snapshot.node;
       const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
       if (seen === undefined) return failTool(call, ToolExitStatus.noSuch, `Unknown node ${node}`);
       if (command !== "query") {
-        const on = command === "update" && isTrue(optionValue(options, "update"));
+        const on = command === "update" && isTrueText(toolOptionValue(options, "update"));
         return await sendChangeRequest(call, `/control/${on ? "standby" : "online"}`, { node });
       }
       const value = seen.standby ? "on" : "off";
-      call.print(hasOption(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
+      call.print(
+        hasToolOption(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`,
+      );
       return ToolExitStatus.ok;
     });
   },
@@ -284,14 +295,14 @@ const FAILCOUNT_SPELLINGS: OptionSpellings = {
   "interval=": "I interval",
 };
 
-export const crmFailcount = toolWithOptions(
+export const runCrmFailcount = defineToolWithOptions(
   FAILCOUNT_SPELLINGS,
   async (options, call): Promise<number> => {
-    const resource = optionValue(options, "resource");
+    const resource = toolOptionValue(options, "resource");
     if (resource === undefined) {
       return failTool(call, ToolExitStatus.usage, "No resource name specified");
     }
-    const node = optionValue(options, "node");
+    const node = toolOptionValue(options, "node");
     if (lastOptionOf(options, ["query", "delete"]) === "delete") {
       return await withClusterStatus(
         call,
@@ -301,10 +312,12 @@ export const crmFailcount = toolWithOptions(
     }
     return await withClusterStatus(call, (document) => {
       const count = countFailures(resource, node, options, document);
-      const operation = optionValue(options, "operation");
+      const operation = toolOptionValue(options, "operation");
       const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
       const name = `fail-count-${resource}${suffix}`;
-      call.print(hasOption(options, "quiet") ? count : `scope=status  name=${name} value=${count}`);
+      call.print(
+        hasToolOption(options, "quiet") ? count : `scope=status  name=${name} value=${count}`,
+      );
       return ToolExitStatus.ok;
     });
   },
@@ -320,7 +333,7 @@ function countFailures(
   const here: ResourceOnNode | undefined = snapshot.units.flatMap(({ resources }) => resources)
     .find(({ id }) => (id as string) === resource)?.on
     .find((place) => (place.node as string) === on);
-  const operation = optionValue(options, "operation");
+  const operation = toolOptionValue(options, "operation");
   const counted =
     here?.failures.filter(({ action, interval }) =>
       operation === undefined || (action === operation && interval === intervalOf(options))
@@ -334,7 +347,7 @@ function countFailures(
  */
 function intervalOf(options: Options): number {
   const [, number, unit = "s"] = /^\s*(\d+)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/
-    .exec(optionValue(options, "interval") ?? "0") ?? [];
+    .exec(toolOptionValue(options, "interval") ?? "0") ?? [];
   const factor = unit.startsWith("ms") ? 1 : unit.startsWith("m") ? 60_000 : 1000;
   return Number(number ?? 0) * (unit.startsWith("h") ? 3_600_000 : factor);
 }

@@ -13,13 +13,13 @@ import { printRule } from "../../config/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import {
   capitalizeFirst,
-  metaPairs,
-  type NameValuePairs,
+  effectiveMetaAttributePairs,
+  pacemakerMetaAttributePairs,
+  type PacemakerNameValuePairs,
   pacemakerOperationsOf,
-  resourceMetaPairs,
-  type ResourceTree,
   resourceTreesOf,
-  utilizationPairs,
+  type TopLevelResourceTree,
+  utilizationAttributePairs,
 } from "./pacemaker_format.ts";
 
 /** One configuration object. If crm has no syntax for it, it is printed as a comment. */
@@ -54,9 +54,12 @@ export function formatCrmConfigObjects(
     object("cib-bootstrap-options", "property cib-bootstrap-options:", [
       ["", Object.entries(properties)],
     ]),
-    ...Object.keys(defaults).length === 0
-      ? []
-      : [object("rsc-options", "rsc_defaults rsc-options:", [["", metaPairs(defaults)]])],
+    ...Object.keys(defaults).length === 0 ? [] : [
+      object("rsc-options", "rsc_defaults rsc-options:", [[
+        "",
+        pacemakerMetaAttributePairs(defaults),
+      ]]),
+    ],
   ];
 }
 
@@ -64,11 +67,11 @@ export const formatCrmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObje
   nodes.map(({ name, attributes, utilization }, index) =>
     object(name, `node ${index + 1}: ${name}`, [
       ["attributes", Object.entries(attributes)],
-      ["utilization", utilizationPairs(utilization)],
+      ["utilization", utilizationAttributePairs(utilization)],
     ])
   );
 
-type Part = readonly [word: string, values: NameValuePairs];
+type Part = readonly [word: string, values: PacemakerNameValuePairs];
 
 /**
  * Formats a crm configuration object as a first line, plus one continuation line for each non-empty
@@ -82,25 +85,31 @@ function object(name: string, head: string, parts: readonly Part[] = []): CrmObj
   return { name, lines: lines.map((line, at) => at === lines.length - 1 ? line : `${line} \\`) };
 }
 
-const pair = ([name, value]: NameValuePairs[number]): string =>
+const pair = ([name, value]: PacemakerNameValuePairs[number]): string =>
   `${name}=${/^[^\s"'\\;#]+$/.test(value) ? value : JSON.stringify(value)}`;
 
 /** Returns the parameters as pairs, with redacted values shown as six asterisks, as in crmsh. */
-const paramPairs = (params: ResourceConfig["params"]): NameValuePairs =>
+const paramPairs = (params: ResourceConfig["params"]): PacemakerNameValuePairs =>
   Object.entries(params).map(([name, value]) => [name, value === REDACTED ? "******" : value]);
 
-function treeObjects(tree: ResourceTree): readonly CrmObject[] {
+function treeObjects(tree: TopLevelResourceTree): readonly CrmObject[] {
   switch (tree.kind) {
     case "resource":
       return [primitive(tree.resource), ...preference(tree.resource.id, tree.resource.prefer)];
     case "group": {
       const { name, members, meta, prefer } = tree.group;
-      const whole = object(name, `group ${name} ${members.join(" ")}`, [["meta", metaPairs(meta)]]);
+      const whole = object(name, `group ${name} ${members.join(" ")}`, [[
+        "meta",
+        pacemakerMetaAttributePairs(meta),
+      ]]);
       return [...tree.members.map(primitive), whole, ...preference(name, prefer)];
     }
     case "clone": {
       const { name, of, meta, prefer } = tree.clone;
-      const whole = object(name, `clone ${name} ${of}`, [["meta", metaPairs(meta)]]);
+      const whole = object(name, `clone ${name} ${of}`, [[
+        "meta",
+        pacemakerMetaAttributePairs(meta),
+      ]]);
       const inside = tree.of === null ? [] : treeObjects(tree.of);
       return [...inside, whole, ...preference(name, prefer)];
     }
@@ -120,8 +129,8 @@ function primitive(resource: ResourceConfig): CrmObject {
   ]);
   return object(id, `primitive ${id} ${formatAgentRef(agent)}`, [
     ["params", paramPairs(params)],
-    ["meta", resourceMetaPairs(resource)],
-    ["utilization", utilizationPairs(utilization)],
+    ["meta", effectiveMetaAttributePairs(resource)],
+    ["utilization", utilizationAttributePairs(utilization)],
     ...operations,
   ]);
 }

@@ -7,7 +7,7 @@ import { formatCrmNodeObjects } from "./crm_configure.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   type ToolCall,
   ToolExitStatus,
   type ToolOutcome,
@@ -30,9 +30,9 @@ export async function runCrmConfigure(
     .exec(words.filter((word) => !/^\$id=|:$/.test(word)).join(" ")) ?? [];
   const isEnabled = readBoolean(mode);
   if (isEnabled !== null) return { hb: [["maintenance", isEnabled ? "on" : "off"]] };
-  const { readCrmArguments } = await import("../convert/mod.ts");
+  const { parseCrmConfigureArguments } = await import("../convert/mod.ts");
   const what = `run crm configure ${command} ${first.replace(/=.*/s, "")}`;
-  return await request(what, readCrmArguments(words), call);
+  return await request(what, parseCrmConfigureArguments(words), call);
 }
 
 export function runCrmConfigureLoad(
@@ -41,7 +41,7 @@ export function runCrmConfigureLoad(
 ): ToolOutcome | Promise<ToolOutcome> {
   const [method, path = "", ...rest] = words;
   if (method !== "update") {
-    return failUnsupported(
+    return failWithUnsupportedFeature(
       call,
       `crm configure load ${method}`,
       "load update, or hb convert and hb apply",

@@ -1,6 +1,6 @@
 /** crm_mon: prints the cluster status, once or until interrupted. */
-import type { Element } from "../../base/xml/mod.ts";
-import { getOwnProperty, printableData } from "../../base/mod.ts";
+import type { XmlElement } from "../../base/xml/mod.ts";
+import { escapeUnprintableInData, getOwnProperty } from "../../base/mod.ts";
 import {
   countWithNoun,
   renderStatusPageHtml,
@@ -11,15 +11,15 @@ import { formatCrmMonText } from "./mon/text.ts";
 import { buildCrmMonView, type CrmMonView, PACEMAKER_VERSION } from "./mon/view.ts";
 import { buildCrmMonXml } from "./mon/xml.ts";
 import {
-  hasOption,
+  defineToolWithOptions,
+  hasToolOption,
   type Options,
   type OptionSpellings,
-  optionValue,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   type ToolCall,
   ToolExitStatus,
   type ToolOutcome,
@@ -57,36 +57,44 @@ const SPELLINGS: OptionSpellings = {
   "daemon=": "p pid-file E external-agent e external-recipient S snmp-traps T mail-to",
 };
 
-export const crmMon = toolWithOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
-  if (hasOption(options, "daemon")) {
-    const instead = "the status page, /metrics or hb status --nagios";
-    return failUnsupported(
-      call,
-      "running crm_mon in the background",
-      instead,
-      ToolExitStatus.usage,
-    );
-  }
-  if ((optionValue(options, "file") ?? "-") !== "-") {
-    const instead = "crm_mon --output-as=html > FILE, or the status page";
-    return failUnsupported(call, "writing files from crm_mon", instead, ToolExitStatus.usage);
-  }
-  if (hasOption(options, "simple")) return await simple(call);
-  const format = formatOf(options);
-  if (format === null) return failTool(call, ToolExitStatus.usage, "Invalid output format");
-  const sections = selectMonSections(options, format === "xml" || format === "old xml");
-  if (!sections.ok) return failTool(call, ToolExitStatus.usage, sections.problem);
-  if (call.watched && format === "text" && !hasOption(options, "once") && isPlain(options)) {
-    return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
-  }
-  const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
-  if (!document.ok) return disconnected(document.problem, format, call);
-  // Escape control characters in the status data first, because `tabulate` prints tabs unchanged
-  // and only crm_mon's column separators may remain tabs.
-  const data = format === "text" ? printableData(document.value) : document.value;
-  call.tabulate(show(data, format, options, sections.value, call));
-  return ToolExitStatus.ok;
-});
+export const crmMonTool = defineToolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<ToolOutcome> => {
+    if (hasToolOption(options, "daemon")) {
+      const instead = "the status page, /metrics or hb status --nagios";
+      return failWithUnsupportedFeature(
+        call,
+        "running crm_mon in the background",
+        instead,
+        ToolExitStatus.usage,
+      );
+    }
+    if ((toolOptionValue(options, "file") ?? "-") !== "-") {
+      const instead = "crm_mon --output-as=html > FILE, or the status page";
+      return failWithUnsupportedFeature(
+        call,
+        "writing files from crm_mon",
+        instead,
+        ToolExitStatus.usage,
+      );
+    }
+    if (hasToolOption(options, "simple")) return await simple(call);
+    const format = formatOf(options);
+    if (format === null) return failTool(call, ToolExitStatus.usage, "Invalid output format");
+    const sections = selectMonSections(options, format === "xml" || format === "old xml");
+    if (!sections.ok) return failTool(call, ToolExitStatus.usage, sections.problem);
+    if (call.watched && format === "text" && !hasToolOption(options, "once") && isPlain(options)) {
+      return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
+    }
+    const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
+    if (!document.ok) return disconnected(document.problem, format, call);
+    // Escape control characters in the status data first, because `tabulate` prints tabs unchanged
+    // and only crm_mon's column separators may remain tabs.
+    const data = format === "text" ? escapeUnprintableInData(document.value) : document.value;
+    call.tabulate(show(data, format, options, sections.value, call));
+    return ToolExitStatus.ok;
+  },
+);
 
 /** The error that Pacemaker's crm_mon prints if the cluster is not running. */
 export const CLUSTER_NOT_RUNNING_MESSAGE = "Could not connect to launcher: Connection refused";
@@ -165,21 +173,21 @@ const FORMATS: Readonly<Record<string, Format>> = {
 };
 
 function formatOf(options: Options): Format | null {
-  if (hasOption(options, "as xml")) return "old xml";
-  if (hasOption(options, "cgi")) return "cgi";
-  return getOwnProperty(FORMATS, optionValue(options, "output as") ?? "text") ?? null;
+  if (hasToolOption(options, "as xml")) return "old xml";
+  if (hasToolOption(options, "cgi")) return "cgi";
+  return getOwnProperty(FORMATS, toolOptionValue(options, "output as") ?? "text") ?? null;
 }
 
 /** Returns true if `hb status` has an equivalent for each of the given crm_mon options. */
 const isPlain = (options: Options): boolean =>
   !["no headers", "include", "exclude", "node", "resource", "bans"].some((each) =>
-    hasOption(options, each)
+    hasToolOption(options, each)
   );
 
 /** Translates crm_mon's options into those of `hb status --watch`. */
 const watchOptions = (options: Options, sections: ReadonlySet<MonSection>): readonly string[] => [
   ...["by node", "inactive", "attributes", "failcounts", "operations", "timing"]
-    .filter((name) => hasOption(options, name)).map((name) => `--${name.replace(" ", "-")}`),
+    .filter((name) => hasToolOption(options, name)).map((name) => `--${name.replace(" ", "-")}`),
   ...sections.has("fencing-succeeded") ? ["--fencing"] : [],
 ];
 
@@ -190,11 +198,11 @@ function show(
   sections: ReadonlySet<MonSection>,
   call: ToolCall,
 ): readonly string[] {
-  const byNode = hasOption(options, "by node");
+  const byNode = hasToolOption(options, "by node");
   const view = (): CrmMonView =>
     buildCrmMonView(document, {
-      node: optionValue(options, "node"),
-      resource: optionValue(options, "resource"),
+      node: toolOptionValue(options, "node"),
+      resource: toolOptionValue(options, "resource"),
     });
   switch (format) {
     case "none":
@@ -203,9 +211,9 @@ function show(
       return formatCrmMonText(view(), {
         sections,
         byNode,
-        inactive: hasOption(options, "inactive"),
-        detail: hasOption(options, "detail"),
-        timing: hasOption(options, "timing"),
+        inactive: hasToolOption(options, "inactive"),
+        detail: hasToolOption(options, "detail"),
+        timing: hasToolOption(options, "timing"),
       });
     case "html":
       return renderStatusPageHtml(document).split("\n");
@@ -220,10 +228,10 @@ function show(
   }
 }
 
-const oldXmlResult = (children: readonly Element[]): readonly string[] =>
+const oldXmlResult = (children: readonly XmlElement[]): readonly string[] =>
   printXml(element("crm_mon", { version: PACEMAKER_VERSION }, children));
 
-function xmlResult(children: readonly Element[], { name, args }: ToolCall): readonly string[] {
+function xmlResult(children: readonly XmlElement[], { name, args }: ToolCall): readonly string[] {
   const request = [name, ...args].join(" ");
   return printXml(element("pacemaker-result", { "api-version": "2.25", request }, children));
 }

@@ -2,11 +2,11 @@
 import type { TextLines } from "../../base/mod.ts";
 import { isPartitionMember, type StatusDocument } from "../../views/status/mod.ts";
 import {
+  defineToolWithOptions,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import { failTool, ToolExitStatus, withClusterStatus } from "./tool.ts";
 
@@ -23,23 +23,26 @@ const SPELLINGS: OptionSpellings = {
 
 const COMMANDS = ["id", "list", "name", "partition", "quorum", "name of"] as const;
 
-export const crmNode = toolWithOptions(SPELLINGS, async (options, call): Promise<number> => {
-  const command = lastOptionOf(options, COMMANDS);
-  if (command === undefined) {
-    return failTool(call, ToolExitStatus.usage, "Must specify a command option");
-  }
-  const own = call.environment("HB_NODE");
-  if (command === "name" && own !== undefined) {
-    call.print(own);
-    return ToolExitStatus.ok;
-  }
-  return await withClusterStatus(call, (document) => {
-    const answer = answerOf(command, document, options);
-    if (answer === null) return failTool(call, ToolExitStatus.noSuch, "There is no such node");
-    if (answer !== "") call.print(answer);
-    return ToolExitStatus.ok;
-  });
-});
+export const crmNodeTool = defineToolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<number> => {
+    const command = lastOptionOf(options, COMMANDS);
+    if (command === undefined) {
+      return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+    }
+    const own = call.environment("HB_NODE");
+    if (command === "name" && own !== undefined) {
+      call.print(own);
+      return ToolExitStatus.ok;
+    }
+    return await withClusterStatus(call, (document) => {
+      const answer = answerOf(command, document, options);
+      if (answer === null) return failTool(call, ToolExitStatus.noSuch, "There is no such node");
+      if (answer !== "") call.print(answer);
+      return ToolExitStatus.ok;
+    });
+  },
+);
 
 /**
  * Returns the output of a crm_node command, or null for an unknown node ID. Node IDs count from 1,
@@ -57,7 +60,7 @@ function answerOf(
     case "id":
       return String(nodes.findIndex(({ name }) => name === snapshot.node) + 1);
     case "name of":
-      return nodes[Number(optionValue(options, "name of")) - 1]?.name ?? null;
+      return nodes[Number(toolOptionValue(options, "name of")) - 1]?.name ?? null;
     case "quorum":
       return snapshot.quorum.held ? "1" : "0";
     case "partition":

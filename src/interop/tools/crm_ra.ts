@@ -2,7 +2,7 @@
 import { PcsError, throwPcsError } from "../convert/mod.ts";
 import {
   AGENT_STANDARDS,
-  describeAgent,
+  formatPcsAgentDescription,
   listAgentTypes,
   listOcfProviders,
 } from "./agent_catalog.ts";
@@ -42,7 +42,7 @@ async function answer(
     case "info":
       if (words.length > 1) throwPcsError("write the agent as CLASS:PROVIDER:TYPE");
       // crm's default class and provider are ocf:heartbeat.
-      return await describeAgent(
+      return await formatPcsAgentDescription(
         call,
         name.replace(/^(?:ocf:)?(?=[^:]+$)/, "ocf:heartbeat:"),
         false,

@@ -2,12 +2,12 @@
  * crm_resource: locates, moves, bans and cleans up resources, and reads and writes their
  * attributes.
  */
-import { getOwnProperty, printableData } from "../../base/mod.ts";
+import { escapeUnprintableInData, getOwnProperty } from "../../base/mod.ts";
 import { type ClusterConfig, isVirtualIp, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
   activeReportsOf,
-  forceFieldForRequest,
+  forceFieldIfDaemonSupportsIt,
   partlyActiveNodesOf,
   resourceGroupAndCloneNames,
   type StatusDocument,
@@ -18,24 +18,24 @@ import { formatCrmResourceList } from "./mon/text.ts";
 import { buildCrmMonView } from "./mon/view.ts";
 import { formatOperationLines } from "./operation_lines.ts";
 import {
-  hasOption,
+  defineToolWithOptions,
+  hasToolOption,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import {
   capitalizeFirst,
-  metaPairs,
-  resourceMetaPairs,
-  utilizationPairs,
+  effectiveMetaAttributePairs,
+  pacemakerMetaAttributePairs,
+  utilizationAttributePairs,
 } from "./pacemaker_format.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   sendChangeRequest,
   type ToolCall,
   ToolExitStatus,
@@ -115,19 +115,19 @@ const COMMANDS = [
   "restart",
 ] as const;
 
-export const crmResource = toolWithOptions(
+export const crmResourceTool = defineToolWithOptions(
   SPELLINGS,
   async (options, call): Promise<ToolOutcome> => {
     const missing = lastOptionOf(options, Object.keys(ALTERNATIVES));
     if (missing !== undefined) {
-      return failUnsupported(
+      return failWithUnsupportedFeature(
         call,
         `crm_resource ${missing}`,
         getOwnProperty(ALTERNATIVES, missing) ?? "hb help",
       );
     }
-    const resource = optionValue(options, "resource") ?? null;
-    const node = optionValue(options, "node") ?? null;
+    const resource = toolOptionValue(options, "resource") ?? null;
+    const node = toolOptionValue(options, "node") ?? null;
     const command = lastOptionOf(options, COMMANDS);
     switch (command) {
       case "set":
@@ -136,14 +136,14 @@ export const crmResource = toolWithOptions(
       case "cleanup":
         return await sendChangeRequest(call, "/control/cleanup", { resource, node });
       case "move":
-        if (hasOption(options, "lifetime")) {
-          return failUnsupported(
+        if (hasToolOption(options, "lifetime")) {
+          return failWithUnsupportedFeature(
             call,
             "a lifetime for a move",
             "hb move, which leaves no constraint behind",
           );
         }
-        if (!hasOption(options, "force")) {
+        if (!hasToolOption(options, "force")) {
           return await sendChangeRequest(call, "/control/move", { resource, node });
         }
         return await withClusterStatus(
@@ -152,13 +152,13 @@ export const crmResource = toolWithOptions(
             sendChangeRequest(call, "/control/move", {
               resource,
               node,
-              ...forceFieldForRequest(true, snapshot),
+              ...forceFieldIfDaemonSupportsIt(true, snapshot),
             }),
         );
       case "ban":
       case "clear":
         // `--clear --expired` has nothing to do, because hb removes expired bans automatically.
-        if (command === "clear" && hasOption(options, "expired")) return ToolExitStatus.ok;
+        if (command === "clear" && hasToolOption(options, "expired")) return ToolExitStatus.ok;
         if (resource === null) {
           return failTool(call, ToolExitStatus.usage, "Must supply a resource id with -r");
         }
@@ -178,7 +178,7 @@ export const crmResource = toolWithOptions(
         return await get(resource, options, call);
       case "xml":
         return await withActiveConfig(call, async (config) => {
-          const shown = await configForDisplay(call, config, hasOption(options, "secrets"));
+          const shown = await configForDisplay(call, config, hasToolOption(options, "secrets"));
           const element = findResourceElement(resource ?? "", shown);
           if (element === null) return notFound(resource, call);
           call.print(["Resource XML:", ...printXml(element)]);
@@ -212,11 +212,11 @@ function runQuery(
       for (const { id } of snapshot.units.flatMap(({ resources }) => resources)) call.print(id);
       return ToolExitStatus.ok;
     case "list":
-      call.tabulate(formatCrmResourceList(buildCrmMonView(printableData(document))));
+      call.tabulate(formatCrmResourceList(buildCrmMonView(escapeUnprintableInData(document))));
       return ToolExitStatus.ok;
     case "operations":
     case "all operations": {
-      const node = optionValue(options, "node") ?? null;
+      const node = toolOptionValue(options, "node") ?? null;
       call.print(
         formatOperationLines(document, { resource, node, all: command === "all operations" }),
       );
@@ -245,21 +245,21 @@ async function set(
   options: Options,
   call: ToolCall,
 ): Promise<ToolOutcome> {
-  const name = optionValue(options, command) ?? "";
-  const value = command === "set" ? optionValue(options, "value") ?? null : null;
+  const name = toolOptionValue(options, command) ?? "";
+  const value = command === "set" ? toolOptionValue(options, "value") ?? null : null;
   if (command === "set" && value === null) {
     return failTool(call, ToolExitStatus.usage, "-p needs a value: -v VALUE");
   }
-  const controlPath = hasOption(options, "meta") ? controlPathForMeta(name, value) : null;
+  const controlPath = hasToolOption(options, "meta") ? controlPathForMeta(name, value) : null;
   if (controlPath !== null) return await sendChangeRequest(call, controlPath, { resource });
-  if (hasOption(options, "utilization")) {
-    return failUnsupported(
+  if (hasToolOption(options, "utilization")) {
+    return failWithUnsupportedFeature(
       call,
       "setting utilization with this command",
       "hb set resource.NAME.utilization.KEY VALUE",
     );
   }
-  const kind = hasOption(options, "meta") ? "meta" : "params";
+  const kind = hasToolOption(options, "meta") ? "meta" : "params";
   return await requestCibChanges(call, `${command} ${name} of ${resource}`, [
     { kind, id: stripInstanceSuffix(resource), values: new Map([[name, value]]) },
   ]);
@@ -300,7 +300,7 @@ function locate(
   for (const { node, promoted } of places) {
     const role = promoted ? " Promoted" : "";
     call.print(
-      hasOption(options, "quiet") ? node : `resource ${name} is running on: ${node}${role}`,
+      hasToolOption(options, "quiet") ? node : `resource ${name} is running on: ${node}${role}`,
     );
   }
   return ToolExitStatus.ok;
@@ -311,11 +311,11 @@ function locate(
  * other values from cluster.toml.
  */
 async function get(name: string | null, options: Options, call: ToolCall): Promise<ToolOutcome> {
-  const attribute = optionValue(options, "get") ?? "";
+  const attribute = toolOptionValue(options, "get") ?? "";
   return await withClusterStatus(call, (document) => {
     const found = find(name, document);
     if (found === null) return notFound(name, call);
-    const now = hasOption(options, "meta") ? metaOf(found, attribute) : undefined;
+    const now = hasToolOption(options, "meta") ? metaOf(found, attribute) : undefined;
     if (now !== undefined) {
       call.print(now);
       return ToolExitStatus.ok;
@@ -335,7 +335,7 @@ async function configuredOf(
   { resources, groups, clones, defaults }: ClusterConfig,
 ): Promise<Readonly<Record<string, string>>> {
   const resource = resources.find(({ id }) => id === stripInstanceSuffix(name));
-  if (hasOption(options, "meta")) {
+  if (hasToolOption(options, "meta")) {
     const group = groups.find((each) =>
       each.name as string === name || each.members.some((id) => id === resource?.id)
     );
@@ -343,12 +343,17 @@ async function configuredOf(
       each.name as string === name || each.of === (group?.name ?? resource?.id)
     );
     return Object.fromEntries([
-      ...resource === undefined ? [] : resourceMetaPairs(resource),
-      ...metaPairs({ ...defaults, ...clone?.meta, ...group?.meta, ...resource?.meta }),
+      ...resource === undefined ? [] : effectiveMetaAttributePairs(resource),
+      ...pacemakerMetaAttributePairs({
+        ...defaults,
+        ...clone?.meta,
+        ...group?.meta,
+        ...resource?.meta,
+      }),
     ]);
   }
-  if (hasOption(options, "utilization")) {
-    return Object.fromEntries(utilizationPairs(resource?.utilization ?? {}));
+  if (hasToolOption(options, "utilization")) {
+    return Object.fromEntries(utilizationAttributePairs(resource?.utilization ?? {}));
   }
   if (resource === undefined || !isVirtualIp(resource.agent)) return resource?.params ?? {};
   const { toIpaddr2Params } = await import("../convert/mod.ts");

@@ -1,15 +1,15 @@
 /** crm_simulate and crm_verify, implemented by `hb simulate` and `hb check`. */
 import {
-  hasOption,
+  defineToolWithOptions,
+  hasToolOption,
   type Options,
   type OptionSpellings,
-  optionValue,
   parseToolOptions,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   type ToolCall,
   ToolExitStatus,
   type ToolOutcome,
@@ -37,7 +37,7 @@ const SIMULATE: OptionSpellings = {
 /** The syntax of an injected failure (`--op-inject`): `web_monitor_10000@n1=7`. */
 const FAILURE = /^(.+)_[a-z_]+_\d+@(.+)=\d+$/;
 
-export function crmSimulate(call: ToolCall): ToolOutcome {
+export function runCrmSimulateCommand(call: ToolCall): ToolOutcome {
   const read = parseToolOptions(call.args, SIMULATE);
   if (!read.ok) {
     const why = `${read.problem}; see hb help simulate for the supported options`;
@@ -58,15 +58,15 @@ export function crmSimulate(call: ToolCall): ToolOutcome {
       scenarioArgs.push("--fail", `${resource}@${node}`);
     }
   }
-  const scores = hasOption(read.value, "scores") ? ["--scores"] : [];
+  const scores = hasToolOption(read.value, "scores") ? ["--scores"] : [];
   return { hb: [["simulate", ...source, ...scenarioArgs, ...scores]] };
 }
 
 const VERIFY: OptionSpellings = { ...SOURCE, "text=": "X xml-text", "save=": "S save-xml" };
 
-export const crmVerify = toolWithOptions(VERIFY, (options, call): ToolOutcome => {
-  if (hasOption(options, "text") || hasOption(options, "save")) {
-    return failUnsupported(call, "this crm_verify option", "crm_verify --xml-file FILE");
+export const runCrmVerifyCommand = defineToolWithOptions(VERIFY, (options, call): ToolOutcome => {
+  if (hasToolOption(options, "text") || hasToolOption(options, "save")) {
+    return failWithUnsupportedFeature(call, "this crm_verify option", "crm_verify --xml-file FILE");
   }
   const source = sourceOf(options);
   if (source === null) return withoutSource(call);
@@ -80,10 +80,10 @@ export const crmVerify = toolWithOptions(VERIFY, (options, call): ToolOutcome =>
  * running cluster), or null if no option selects one.
  */
 function sourceOf(options: Options): readonly string[] | null {
-  const file = optionValue(options, "file");
+  const file = toolOptionValue(options, "file");
   if (file !== undefined) return isTomlFile(file) ? [file] : ["--cib", file];
-  if (hasOption(options, "pipe")) return ["--cib", "-"];
-  return hasOption(options, "live") ? ["running"] : null;
+  if (hasToolOption(options, "pipe")) return ["--cib", "-"];
+  return hasToolOption(options, "live") ? ["running"] : null;
 }
 
 const isTomlFile = (file: string): boolean => file.endsWith(".toml");

@@ -1,17 +1,17 @@
 /** crmadmin: prints the DC, lists the nodes, and checks that a node responds. */
 import { isPartitionMember } from "../../views/status/mod.ts";
 import {
-  hasOption,
+  defineToolWithOptions,
+  hasToolOption,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   type ToolCall,
   ToolExitStatus,
   type ToolOutcome,
@@ -33,48 +33,51 @@ const SPELLINGS: OptionSpellings = {
 
 const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as const;
 
-export const crmadmin = toolWithOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
-  const command = lastOptionOf(options, COMMANDS);
-  if (command === undefined) {
-    return failTool(call, ToolExitStatus.usage, "Must specify a command option");
-  }
-  if (command === "election") {
-    return failUnsupported(call, "forcing a DC election", "hb move or hb standby");
-  }
-  if (command === "stop") {
-    return failUnsupported(call, "crmadmin --kill", "systemctl stop hb on that node");
-  }
-  if (command === "status") return await ping(options, call);
-  return await withClusterStatus(call, ({ snapshot }) => {
-    const printAnswer = (quiet: string, full: string) =>
-      call.print(hasOption(options, "quiet") ? quiet : full);
-    const { coordinator, nodes } = snapshot;
-    switch (command) {
-      case "dc":
-        printAnswer(
-          coordinator ?? "",
-          `Designated Controller is: ${coordinator ?? "not yet elected"}`,
-        );
-        return ToolExitStatus.ok;
-      case "nodes":
-        nodes.forEach(({ name }, index) => {
-          const line = `cluster node: ${name} (${index + 1})`;
-          call.print(hasOption(options, "bash") ? `export ${name}=${index + 1}` : line);
-        });
-        return ToolExitStatus.ok;
-      case "daemon":
-        printAnswer("running", "Status of hb: 'hb is running'");
-        return ToolExitStatus.ok;
+export const crmadmin = defineToolWithOptions(
+  SPELLINGS,
+  async (options, call): Promise<ToolOutcome> => {
+    const command = lastOptionOf(options, COMMANDS);
+    if (command === undefined) {
+      return failTool(call, ToolExitStatus.usage, "Must specify a command option");
     }
-  });
-});
+    if (command === "election") {
+      return failWithUnsupportedFeature(call, "forcing a DC election", "hb move or hb standby");
+    }
+    if (command === "stop") {
+      return failWithUnsupportedFeature(call, "crmadmin --kill", "systemctl stop hb on that node");
+    }
+    if (command === "status") return await ping(options, call);
+    return await withClusterStatus(call, ({ snapshot }) => {
+      const printAnswer = (quiet: string, full: string) =>
+        call.print(hasToolOption(options, "quiet") ? quiet : full);
+      const { coordinator, nodes } = snapshot;
+      switch (command) {
+        case "dc":
+          printAnswer(
+            coordinator ?? "",
+            `Designated Controller is: ${coordinator ?? "not yet elected"}`,
+          );
+          return ToolExitStatus.ok;
+        case "nodes":
+          nodes.forEach(({ name }, index) => {
+            const line = `cluster node: ${name} (${index + 1})`;
+            call.print(hasToolOption(options, "bash") ? `export ${name}=${index + 1}` : line);
+          });
+          return ToolExitStatus.ok;
+        case "daemon":
+          printAnswer("running", "Status of hb: 'hb is running'");
+          return ToolExitStatus.ok;
+      }
+    });
+  },
+);
 
 /**
  * Waits for a new heartbeat from the node. Membership does not prove that it is alive, because a
  * crashed node remains a member for deadtime.
  */
 function ping(options: Options, call: ToolCall): Promise<ToolOutcome> {
-  const name = optionValue(options, "status") ?? "";
+  const name = toolOptionValue(options, "status") ?? "";
   return retryUntilTimeout(options, call, async (elapsed) => {
     const status = await call.status();
     if (!status.ok) return failTool(call, ToolExitStatus.disconnected, status.problem);
@@ -86,7 +89,9 @@ function ping(options: Options, call: ToolCall): Promise<ToolOutcome> {
     }
     if (node.heardAgo !== null && node.heardAgo >= elapsed) return `no heartbeat from ${name}`;
     const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";
-    call.print(hasOption(options, "quiet") ? state : `Controller on ${name} in state ${state}: ok`);
+    call.print(
+      hasToolOption(options, "quiet") ? state : `Controller on ${name} in state ${state}: ok`,
+    );
     return ToolExitStatus.ok;
   });
 }

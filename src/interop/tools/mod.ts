@@ -5,7 +5,7 @@
  *
  *     an agent ─► /run/hb/bin/crm_attribute ─► the daemon, else hb tool crm_attribute … ─► runTool
  *     an administrator ─► crm_mon, a symlink to hb ─► hb tool crm_mon … ─► runTool
- *                                             runTool ─► status · control socket · HbCommands
+ *                                             runTool ─► status · control socket · HbCommandsRequest
  *
  * Invariants
  * - Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4.
@@ -19,4 +19,9 @@ export {
 } from "./agent_calls.ts";
 export type { ClusterSetupRequest, NodeAdminRequest } from "./pcs/cluster_request.ts";
 export { runTool, TOOL_NAMES, TOOL_NAMES_FOR_AGENTS } from "./run_tool.ts";
-export type { ConfigEditRequest, HbCommands, ToolDependencies, ToolOutcome } from "./tool.ts";
+export type {
+  ConfigEditRequest,
+  HbCommandsRequest,
+  ToolDependencies,
+  ToolOutcome,
+} from "./tool.ts";

@@ -26,9 +26,11 @@ export function formatOperationLines(
     const isOnSelectedNode = up.has(here.node) && (node === null || here.node as string === node);
     if (!isNamed || !isOnSelectedNode || !(all || here.state === "started")) return [];
     const role = here.promoted ? "Promoted" : here.state === "started" ? "Started" : "Stopped";
-    const begun = here.busy === null
-      ? []
-      : [`${operationKey(id, { action: here.busy, interval: 0 })} (node=${here.node}): pending`];
+    const begun = here.busy === null ? [] : [
+      `${
+        formatPacemakerOperationKey(id, { action: here.busy, interval: 0 })
+      } (node=${here.node}): pending`,
+    ];
     return [...here.history.map((entry) => formatOperation(id, here.node, entry)), ...begun]
       .map((line) => `${id} (${formatAgentRef(one.agent)}): ${role}: ${line}`);
   });
@@ -40,12 +42,12 @@ export function formatOperationLines(
 function formatOperation(id: string, node: string, entry: HistoryEntry): string {
   const { status, wall, took, meaning } = entry;
   const done = status === null ? meaning : "complete";
-  return `${operationKey(id, entry)} (node=${node}, call=0, rc=${status ?? 1}, ` +
+  return `${formatPacemakerOperationKey(id, entry)} (node=${node}, call=0, rc=${status ?? 1}, ` +
     `last-rc-change='${formatWallTime(wall)}', exec=${Math.round(took)}ms): ${done}`;
 }
 
 /** Returns Pacemaker's operation key, such as `web_monitor_10000`. */
-export const operationKey = (
+export const formatPacemakerOperationKey = (
   id: string,
   { action, interval }: Pick<HistoryEntry, "action" | "interval">,
 ): string => `${id}_${action === "probe" ? "monitor" : action}_${interval}`;

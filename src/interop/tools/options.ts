@@ -1,7 +1,7 @@
 /** Parses command-line options in the style of Pacemaker's and Heartbeat's tools. */
 import {
-  type CommandLine as Options,
   type OptionKind,
+  type ParsedCommandLine as Options,
   readCommandLine,
   refuse,
   type Result,
@@ -9,7 +9,7 @@ import {
 
 import { failTool, type ToolCall, ToolExitStatus, type ToolOutcome } from "./tool.ts";
 
-export type { CommandLine as Options } from "../../base/mod.ts";
+export type { ParsedCommandLine as Options } from "../../base/mod.ts";
 
 /**
  * Maps each option's internal name to its spellings, without dashes: `"name=": "n name attr-name"`.
@@ -38,7 +38,7 @@ export function parseToolOptions(
 }
 
 /** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
-export const toolWithOptions = <End extends ToolOutcome>(
+export const defineToolWithOptions = <End extends ToolOutcome>(
   spellings: OptionSpellings,
   run: (options: Options, call: ToolCall) => End | Promise<End>,
   usageStatus: number = ToolExitStatus.usage,
@@ -46,7 +46,7 @@ export const toolWithOptions = <End extends ToolOutcome>(
 async (call: ToolCall): Promise<End | number> => {
   const read = parseToolOptions(call.args, spellings);
   if (!read.ok) return failTool(call, usageStatus, read.problem);
-  const node = optionValue(read.value, "node");
+  const node = toolOptionValue(read.value, "node");
   if (node === undefined) return await run(read.value, call);
   const name = await configuredNodeName(node, call);
   const given = read.value.given.map((option) =>
@@ -69,10 +69,10 @@ async function configuredNodeName(typed: string, call: ToolCall): Promise<string
 }
 
 /** Returns the last value of an option, or undefined if the option is absent or has no value. */
-export const optionValue = ({ given }: Options, meaning: string): string | undefined =>
+export const toolOptionValue = ({ given }: Options, meaning: string): string | undefined =>
   given.findLast(([each]) => each === meaning)?.[1] ?? undefined;
 
-export const hasOption = ({ given }: Options, meaning: string): boolean =>
+export const hasToolOption = ({ given }: Options, meaning: string): boolean =>
   given.some(([each]) => each === meaning);
 
 /** Returns whichever of these options appears last on the command line. */

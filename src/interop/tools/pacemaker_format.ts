@@ -12,27 +12,27 @@ import {
   INFINITY,
   type Millis,
   type ResourceConfig,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
 } from "../../model/mod.ts";
 
 /** Name-value pairs in Pacemaker's spelling. */
-export type NameValuePairs = readonly (readonly [name: string, value: string])[];
+export type PacemakerNameValuePairs = readonly (readonly [name: string, value: string])[];
 
 interface PacemakerOperation {
   readonly name: string;
   readonly interval: string;
   /** The attributes other than name and interval, such as timeout, on-fail and role. */
-  readonly options: NameValuePairs;
-  readonly params: NameValuePairs;
+  readonly options: PacemakerNameValuePairs;
+  readonly params: PacemakerNameValuePairs;
 }
 
 /**
  * Returns a resource's meta attributes in Pacemaker's spelling, including those inherited from
  * `[defaults]` in cluster.toml. Values that equal Pacemaker's defaults are omitted.
  */
-export function resourceMetaPairs(resource: ResourceConfig): NameValuePairs {
+export function effectiveMetaAttributePairs(resource: ResourceConfig): PacemakerNameValuePairs {
   const { migrationThreshold, failureTimeout, stickiness, meta } = resource;
-  return metaPairs({
+  return pacemakerMetaAttributePairs({
     ...meta,
     ...migrationThreshold >= INFINITY ? {} : { migrationThreshold },
     ...failureTimeout === 0 ? {} : { failureTimeout },
@@ -40,7 +40,9 @@ export function resourceMetaPairs(resource: ResourceConfig): NameValuePairs {
   });
 }
 
-export const metaPairs = (meta: ResourceMeta): NameValuePairs =>
+export const pacemakerMetaAttributePairs = (
+  meta: ResourceMetaAttributes,
+): PacemakerNameValuePairs =>
   Object.entries(meta).map((
     [name, value],
   ) => [pacemakerMetaAttributeName(name), valueOf(name, value)]);
@@ -62,8 +64,9 @@ function valueOf(name: string, value: string | number | boolean): string {
   return typeof value === "number" ? formatScore(value) : String(value);
 }
 
-export const utilizationPairs = (values: Readonly<Record<string, number>>): NameValuePairs =>
-  Object.entries(values).map(([name, value]) => [name, String(value)]);
+export const utilizationAttributePairs = (
+  values: Readonly<Record<string, number>>,
+): PacemakerNameValuePairs => Object.entries(values).map(([name, value]) => [name, String(value)]);
 
 export const capitalizeFirst = (word: string): string =>
   `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`;
@@ -74,7 +77,9 @@ export const formatPacemakerTime = (time: Millis): string =>
 
 export function pacemakerOperationsOf(resource: ResourceConfig): readonly PacemakerOperation[] {
   const { timeouts, onFail, monitors } = resource;
-  const pairs = (options: Readonly<Record<string, string | undefined | null>>): NameValuePairs =>
+  const pairs = (
+    options: Readonly<Record<string, string | undefined | null>>,
+  ): PacemakerNameValuePairs =>
     Object.entries(options).flatMap(([name, value]) => value ? [[name, value] as const] : []);
   const timeOf = (time: Millis | undefined) =>
     time === undefined ? undefined : formatPacemakerTime(time);
@@ -101,39 +106,46 @@ export function pacemakerOperationsOf(resource: ResourceConfig): readonly Pacema
  * Returns the `class`, `provider` and `type` of an agent. The class `hb` is returned unchanged,
  * although Pacemaker has no such class.
  */
-export const agentXmlAttributes = (agent: AgentRef): Readonly<Record<string, string>> => ({
+export const pacemakerAgentXmlAttributes = (agent: AgentRef): Readonly<Record<string, string>> => ({
   class: agent.class,
   ...agent.class === "ocf" ? { provider: agent.provider } : {},
   type: agent.type,
 });
 
 /** A top-level resource, group or clone, with its members. */
-export type ResourceTree =
+export type TopLevelResourceTree =
   | { readonly kind: "resource"; readonly resource: ResourceConfig }
   | {
     readonly kind: "group";
     readonly group: GroupConfig;
     readonly members: readonly ResourceConfig[];
   }
-  | { readonly kind: "clone"; readonly clone: CloneConfig; readonly of: ResourceTree | null };
+  | {
+    readonly kind: "clone";
+    readonly clone: CloneConfig;
+    readonly of: TopLevelResourceTree | null;
+  };
 
 /**
  * Returns the top-level objects in the order that Pacemaker lists them: resources, groups, clones.
  */
 export function resourceTreesOf(
   { resources, groups, clones }: ClusterConfig,
-): readonly ResourceTree[] {
-  const group = (each: GroupConfig): ResourceTree => ({
+): readonly TopLevelResourceTree[] {
+  const group = (each: GroupConfig): TopLevelResourceTree => ({
     kind: "group",
     group: each,
     members: each.members.flatMap((id) => resources.find((one) => one.id === id) ?? []),
   });
-  const resource = (each: ResourceConfig): ResourceTree => ({ kind: "resource", resource: each });
+  const resource = (each: ResourceConfig): TopLevelResourceTree => ({
+    kind: "resource",
+    resource: each,
+  });
   const inside = new Set<string>([
     ...groups.flatMap(({ members }) => members),
     ...clones.map(({ of }) => of),
   ]);
-  const cloned = (name: string): ResourceTree | null => {
+  const cloned = (name: string): TopLevelResourceTree | null => {
     const whole = groups.find((each) => each.name as string === name);
     const alone = resources.find(({ id }) => id as string === name);
     return whole !== undefined ? group(whole) : alone !== undefined ? resource(alone) : null;
@@ -141,6 +153,10 @@ export function resourceTreesOf(
   return [
     ...resources.filter(({ id }) => !inside.has(id)).map(resource),
     ...groups.filter(({ name }) => !inside.has(name)).map(group),
-    ...clones.map((clone): ResourceTree => ({ kind: "clone", clone, of: cloned(clone.of) })),
+    ...clones.map((clone): TopLevelResourceTree => ({
+      kind: "clone",
+      clone,
+      of: cloned(clone.of),
+    })),
   ];
 }

@@ -1,5 +1,5 @@
 /** Applies a list of CIB changes as one configuration transaction. */
-import { isTrue } from "../../model/mod.ts";
+import { isTrueText } from "../../model/mod.ts";
 import { listConfigObjects } from "../../config/mod.ts";
 import type { CibChange } from "../convert/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
@@ -61,7 +61,7 @@ export function commandsToSyncRuntimeSettings(
       change.kind === "property" && overrides.maintenance !== null &&
       change.values.has("maintenance-mode")
     ) {
-      const on = isTrue(change.values.get("maintenance-mode") ?? null);
+      const on = isTrueText(change.values.get("maintenance-mode") ?? null);
       commands.set("maintenance", ["maintenance", on ? "on" : "off"]);
     }
     if (change.kind !== "meta" || !remaining.includes(change.id)) continue;
@@ -69,7 +69,7 @@ export function commandsToSyncRuntimeSettings(
     const [role, managed] = [values.get("target-role"), values.get("is-managed")];
     if (managed !== undefined && Object.hasOwn(overrides.managed, id)) {
       commands.set(`managed ${id}`, [
-        managed === null || isTrue(managed) ? "manage" : "unmanage",
+        managed === null || isTrueText(managed) ? "manage" : "unmanage",
         id,
       ]);
     }

@@ -1,6 +1,6 @@
 /** Lets a tool wait for the cluster, up to its --timeout. */
 import type { Millis } from "../../model/mod.ts";
-import { type Options, optionValue } from "./options.ts";
+import { type Options, toolOptionValue } from "./options.ts";
 import {
   failTool,
   rerunOutsideDaemon,
@@ -30,11 +30,11 @@ export async function retryUntilTimeout(
 ): Promise<ToolOutcome> {
   const { clock } = call;
   if (clock === undefined) return rerunOutsideDaemon(call);
-  const given = optionValue(options, "timeout") ?? "0";
+  const given = toolOptionValue(options, "timeout") ?? "0";
   if (!/^[\dP]/.test(given)) {
     return failTool(call, ToolExitStatus.usage, `Invalid timeout: ${given}`);
   }
-  const timeout = (await import("../cib/mod.ts")).readInterval(given) || DEFAULT_TIMEOUT;
+  const timeout = (await import("../cib/mod.ts")).readCibInterval(given) || DEFAULT_TIMEOUT;
   const start = clock.now();
   for (;;) {
     const outcome = await attempt(clock.now() - start);

@@ -1,18 +1,18 @@
 /** Looks up and runs the imitated Pacemaker and Heartbeat tools by name. */
-import { getOwnProperty, printable, printableLines } from "../../base/mod.ts";
-import { attrdUpdater } from "./attrd_updater.ts";
-import { cibadmin } from "./cibadmin.ts";
+import { escapeUnprintable, escapeUnprintableLines, getOwnProperty } from "../../base/mod.ts";
+import { attrdUpdaterTool } from "./attrd_updater.ts";
+import { cibadminTool } from "./cibadmin.ts";
 import { clStatus } from "./cl_status.ts";
-import { crm } from "./crm.ts";
-import { crmAttribute, crmFailcount, crmMaster, crmStandby } from "./crm_attribute.ts";
-import { crmMon } from "./crm_mon.ts";
-import { crmNode } from "./crm_node.ts";
-import { crmResource } from "./crm_resource.ts";
-import { crmSimulate, crmVerify } from "./crm_simulate.ts";
+import { crmTool } from "./crm.ts";
+import { runCrmAttribute, runCrmFailcount, runCrmMaster, runCrmStandby } from "./crm_attribute.ts";
+import { crmMonTool } from "./crm_mon.ts";
+import { crmNodeTool } from "./crm_node.ts";
+import { crmResourceTool } from "./crm_resource.ts";
+import { runCrmSimulateCommand, runCrmVerifyCommand } from "./crm_simulate.ts";
 import { crmadmin } from "./crmadmin.ts";
 import { haresources2cib, hbStandby, hbTakeover, heartbeatTool } from "./heartbeat.ts";
 import { PACEMAKER_VERSION } from "./mon/view.ts";
-import { stonithAdmin } from "./stonith_admin.ts";
+import { stonithAdminTool } from "./stonith_admin.ts";
 import {
   type Tool,
   type ToolCall,
@@ -23,28 +23,28 @@ import {
 
 /** Tools that resource agents find on their PATH. */
 const FOR_AGENTS: Readonly<Record<string, Tool>> = {
-  attrd_updater: attrdUpdater,
-  cibadmin,
-  crm_attribute: crmAttribute,
-  crm_diff: async (call) => (await import("./cib_changes/patch.ts")).crmDiff(call),
-  crm_failcount: crmFailcount,
-  crm_master: crmMaster,
-  crm_mon: crmMon,
-  crm_node: crmNode,
-  crm_resource: crmResource,
-  crm_simulate: crmSimulate,
-  crm_standby: crmStandby,
+  attrd_updater: attrdUpdaterTool,
+  cibadmin: cibadminTool,
+  crm_attribute: runCrmAttribute,
+  crm_diff: async (call) => (await import("./cib_changes/patch.ts")).crmDiffTool(call),
+  crm_failcount: runCrmFailcount,
+  crm_master: runCrmMaster,
+  crm_mon: crmMonTool,
+  crm_node: crmNodeTool,
+  crm_resource: crmResourceTool,
+  crm_simulate: runCrmSimulateCommand,
+  crm_standby: runCrmStandby,
   crmadmin,
   // Agents call pacemakerd only for its version, to detect which tools exist.
   pacemakerd: printVersion,
-  stonith_admin: stonithAdmin,
+  stonith_admin: stonithAdminTool,
 };
 
 const TOOLS: Readonly<Record<string, Tool>> = {
   ...FOR_AGENTS,
   cl_status: clStatus,
-  crm,
-  crm_verify: crmVerify,
+  crm: crmTool,
+  crm_verify: runCrmVerifyCommand,
   haresources2cib,
   hb_standby: hbStandby,
   hb_takeover: hbTakeover,
@@ -70,9 +70,10 @@ export async function runTool(
     ...world,
     name,
     args,
-    print: (lines) => printableLines(lines).forEach((line) => print(line)),
-    tabulate: (lines) => lines.forEach((line) => print(line.split("\t").map(printable).join("\t"))),
-    printError: (lines) => printableLines(lines).forEach((line) => printError(line)),
+    print: (lines) => escapeUnprintableLines(lines).forEach((line) => print(line)),
+    tabulate: (lines) =>
+      lines.forEach((line) => print(line.split("\t").map(escapeUnprintable).join("\t"))),
+    printError: (lines) => escapeUnprintableLines(lines).forEach((line) => printError(line)),
   };
   // DRBD's handlers run `crmadmin -t 100ms --version` to detect the unit of the timeout.
   const asksVersion = (args.length === 1 || name === "crmadmin") &&

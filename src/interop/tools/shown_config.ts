@@ -9,7 +9,7 @@ import type { ToolCall } from "./tool.ts";
  */
 const CALLER_VARIABLES: readonly string[] = ["OCF_RESOURCE_INSTANCE", "DRBD_RESOURCE"];
 
-export const isAgentCall = (call: ToolCall): boolean =>
+export const isCalledByAgentOrDrbdHandler = (call: ToolCall): boolean =>
   CALLER_VARIABLES.some((name) => call.environment(name));
 
 /**
@@ -22,7 +22,7 @@ export async function configForDisplay(
   config: ClusterConfig,
   showSecrets: boolean,
 ): Promise<ClusterConfig> {
-  if (showSecrets || isAgentCall(call)) return config;
+  if (showSecrets || isCalledByAgentOrDrbdHandler(call)) return config;
   const resources = config.resources.filter(({ params }) => Object.keys(params).length > 0);
   return redactConfig(config, await call.describeAgents?.({ ...config, resources }));
 }

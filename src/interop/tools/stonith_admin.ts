@@ -3,15 +3,15 @@
  * fence`.
  */
 import {
+  defineToolWithOptions,
   lastOptionOf,
   type Options,
   type OptionSpellings,
-  optionValue,
-  toolWithOptions,
+  toolOptionValue,
 } from "./options.ts";
 import {
   failTool,
-  failUnsupported,
+  failWithUnsupportedFeature,
   type ToolCall,
   ToolExitStatus,
   type ToolOutcome,
@@ -56,11 +56,11 @@ const COMMANDS = [
   "register",
 ] as const;
 
-export const stonithAdmin = toolWithOptions(
+export const stonithAdminTool = defineToolWithOptions(
   SPELLINGS,
   async (options, call): Promise<ToolOutcome> => {
     const command = lastOptionOf(options, COMMANDS);
-    const name = command === undefined ? "" : optionValue(options, command) ?? "";
+    const name = command === undefined ? "" : toolOptionValue(options, command) ?? "";
     switch (command) {
       case "devices":
       case "devices for":
@@ -79,19 +79,23 @@ export const stonithAdmin = toolWithOptions(
         // Passes --yes, because Pacemaker's stonith_admin does not prompt either.
         return { hb: [["fence", "confirm", name, "--yes", ...timeoutOption(options)]] };
       case "metadata": {
-        const agent = optionValue(options, "agent") ?? "fence_…";
-        return failUnsupported(call, "stonith_admin --metadata", `${agent} -o metadata`);
+        const agent = toolOptionValue(options, "agent") ?? "fence_…";
+        return failWithUnsupportedFeature(call, "stonith_admin --metadata", `${agent} -o metadata`);
       }
       case "installed":
-        return failUnsupported(call, "listing installed fence agents", "ls /usr/sbin/fence_*");
+        return failWithUnsupportedFeature(
+          call,
+          "listing installed fence agents",
+          "ls /usr/sbin/fence_*",
+        );
       case "validate":
-        return failUnsupported(
+        return failWithUnsupportedFeature(
           call,
           "stonith_admin --validate",
           "hb check and hb fence test DEVICE",
         );
       case "register":
-        return failUnsupported(
+        return failWithUnsupportedFeature(
           call,
           "registering fence devices with this command",
           "a [[fence]] in cluster.toml",
@@ -103,7 +107,7 @@ export const stonithAdmin = toolWithOptions(
 );
 
 const timeoutOption = (options: Options): readonly string[] => {
-  const timeout = optionValue(options, "timeout");
+  const timeout = toolOptionValue(options, "timeout");
   if (timeout === undefined) return [];
   return ["--timeout", /^\d+$/.test(timeout) ? `${timeout}s` : timeout];
 };

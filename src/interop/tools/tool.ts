@@ -39,7 +39,7 @@ export interface ToolDependencies {
   /** True if the output is a terminal, which may be updated in place. */
   readonly watched: boolean;
   /** Access to the host's files, agents and SSH. Absent if the tool runs inside the daemon. */
-  readonly host?: PcsHost;
+  readonly host?: PcsHostAccess;
   /** Reads the meta-data of the configured agents. Absent inside the daemon. */
   readonly describeAgents?: (config: ClusterConfig) => Promise<AgentDescriptions>;
   /** The clock for retries. Absent inside the daemon, which must not wait. */
@@ -50,7 +50,7 @@ export interface ToolDependencies {
 }
 
 /** The facilities that `pcs` needs beyond those of the other tools. */
-export interface PcsHost {
+export interface PcsHostAccess {
   readonly readFile: (path: string) => Promise<Result<string, string>>;
   /** Replaces the file atomically, with mode 0600. Returns an error message, or null on success. */
   readonly writeFile: (path: string, text: string) => Promise<string | null>;
@@ -60,7 +60,7 @@ export interface PcsHost {
   /** Runs the request on the hosts over SSH. Returns the exit status. */
   readonly administer: (request: NodeAdminRequest | ClusterSetupRequest) => Promise<number>;
   /** Runs hb commands or applies a configuration edit. Returns the exit status. */
-  readonly run: (request: HbCommands | ConfigEditRequest) => Promise<number>;
+  readonly run: (request: HbCommandsRequest | ConfigEditRequest) => Promise<number>;
   /**
    * Waits until no action is pending. If `started` names a resource, it then checks that this
    * resource is running. Returns an error message, or null on success.
@@ -69,7 +69,7 @@ export interface PcsHost {
 }
 
 /** hb commands to run in place of the tool. They run in order until one fails. */
-export interface HbCommands {
+export interface HbCommandsRequest {
   readonly hb: readonly (readonly string[])[];
   /**
    * The exit status to use if a command fails. If absent, hb's exit status is translated to
@@ -79,7 +79,7 @@ export interface HbCommands {
 }
 
 /** An edit of cluster.toml that hb applies to all nodes. */
-export interface ConfigEditRequest extends Pick<HbCommands, "failed"> {
+export interface ConfigEditRequest extends Pick<HbCommandsRequest, "failed"> {
   /**
    * A short description of the edit, such as "clear web". It appears in error messages ("Cannot
    * clear web"), so it must not contain secrets.
@@ -87,7 +87,7 @@ export interface ConfigEditRequest extends Pick<HbCommands, "failed"> {
   readonly what: string;
   readonly edit: ConfigEdit;
   /** hb commands to run once the edit is active. */
-  readonly afterwards?: HbCommands["hb"];
+  readonly afterwards?: HbCommandsRequest["hb"];
 }
 
 export interface ToolCall extends ToolDependencies {
@@ -108,7 +108,7 @@ export interface ToolCall extends ToolDependencies {
  * hb commands to run, or a configuration edit to apply. A command that returns work must not have
  * printed or changed anything yet.
  */
-export type ToolOutcome = number | HbCommands | ConfigEditRequest;
+export type ToolOutcome = number | HbCommandsRequest | ConfigEditRequest;
 export type Tool = (call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
 
 /** Exit statuses from Pacemaker's crm_exit_t, plus OCF's 3 (unimplemented). */
@@ -149,7 +149,7 @@ export async function withClusterStatus<End extends ToolOutcome>(
  * Returns a request to run the same command again as `hb tool NAME ARGS…`, in a process outside the
  * daemon.
  */
-export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommands => ({
+export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommandsRequest => ({
   hb: [["tool", name, ...args]],
 });
 
@@ -203,7 +203,7 @@ const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
 ];
 
 /** Reports that hb does not support a feature, and names the alternative. */
-export const failUnsupported = (
+export const failWithUnsupportedFeature = (
   call: ToolCall,
   what: string,
   instead: string,

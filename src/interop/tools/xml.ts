@@ -1,14 +1,14 @@
 /** Builds and prints XML in the style of Pacemaker's tools. */
-import type { Element } from "../../base/xml/mod.ts";
-import { printable } from "../../base/mod.ts";
+import type { XmlElement } from "../../base/xml/mod.ts";
+import { escapeUnprintable } from "../../base/mod.ts";
 
 export type XmlAttributeValues = Readonly<Record<string, string | number | boolean>>;
 
 export const element = (
   name: string,
   attributes: XmlAttributeValues = {},
-  children: readonly Element[] = [],
-): Element => ({
+  children: readonly XmlElement[] = [],
+): XmlElement => ({
   name,
   attributes: Object.fromEntries(
     Object.entries(attributes).map(([key, value]) => [key, String(value)]),
@@ -23,19 +23,19 @@ export const element = (
 export const elementIfHasChildren = (
   name: string,
   attributes: XmlAttributeValues,
-  children: readonly Element[],
-): readonly Element[] => children.length === 0 ? [] : [element(name, attributes, children)];
+  children: readonly XmlElement[],
+): readonly XmlElement[] => children.length === 0 ? [] : [element(name, attributes, children)];
 
 /** Builds `<nvpair id="ID-NAME" name="NAME" value="VALUE"/>` for each pair. */
-export const nvpairs = (
+export const buildNvpairElements = (
   id: string,
   values: readonly (readonly [name: string, value: string])[],
-): readonly Element[] =>
+): readonly XmlElement[] =>
   values.map(([name, value]) => element("nvpair", { id: `${id}-${name}`, name, value }));
 
 /** Prints one element per line, because agents parse the output with grep. */
 export function printXml(
-  { name, attributes, children, text }: Element,
+  { name, attributes, children, text }: XmlElement,
   indent = "",
 ): readonly string[] {
   const written = Object.entries(attributes)
@@ -51,7 +51,7 @@ export function printXml(
  * normalize them to spaces.
  */
 const escape = (text: string): string =>
-  printable(
+  escapeUnprintable(
     text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;")
       .replaceAll('"', "&quot;").replace(/[\t\n\r]/g, (blank) => `&#${blank.charCodeAt(0)};`),
   );

@@ -13,18 +13,18 @@ export const AGENT_REF_SCHEMA = v.variant("class", [
 export type AgentRef = Infer<typeof AGENT_REF_SCHEMA>;
 
 /** Whether the daemon performs the agent's actions itself, without starting a program. */
-export const runsInProcess = (agent: AgentRef): agent is Extract<AgentRef, { class: "hb" }> =>
+export const isInProcessAgent = (agent: AgentRef): agent is Extract<AgentRef, { class: "hb" }> =>
   agent.class === "hb";
 
 /**
  * Whether the agent is `hb:vip`. `isIpAddressAgent` also accepts external agents such as IPaddr2.
  */
 export const isVirtualIp = (agent: AgentRef): boolean =>
-  runsInProcess(agent) && agent.type === "vip";
+  isInProcessAgent(agent) && agent.type === "vip";
 
 /** True if the agent is built into hb and needs no installation. */
 export const isBuiltIn = (agent: AgentRef): boolean =>
-  runsInProcess(agent) ||
+  isInProcessAgent(agent) ||
   (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
 
 /** True if the agent only manages an IP address. */

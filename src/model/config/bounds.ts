@@ -81,10 +81,11 @@ export const MAX_LOGICAL_TIMESTAMP = 2 ** 48;
 export const MAX_GENERATION = 2 ** 48;
 
 /** Truncates text to `maxLength` characters, ending with `…` if it was longer. */
-export const truncate = (text: string, maxLength: number): string =>
+export const truncateWithEllipsis = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 
 /** Returns the size of a value in bytes, when it is encoded as UTF-8 JSON for a message. */
-export const jsonBytes = (value: unknown): number => ENCODER.encode(JSON.stringify(value)).length;
+export const jsonByteLength = (value: unknown): number =>
+  ENCODER.encode(JSON.stringify(value)).length;
 
 const ENCODER = new TextEncoder();

@@ -9,9 +9,9 @@ import type {
 } from "./constraint.ts";
 import type { FencingConfig } from "../fencing.ts";
 import type { LinkConfig } from "./link_config.ts";
-import type { NodeName, PingName, ResourceId, UnitName } from "../names.ts";
+import type { NodeName, PingNodeName, ResourceId, UnitName } from "../names.ts";
 import type { ResourceConfig } from "./resource_config.ts";
-import type { ResourceMeta } from "./resource_options.ts";
+import type { ResourceMetaAttributes } from "./resource_options.ts";
 import { INFINITY, type Score } from "../score.ts";
 import type { Millis } from "../time.ts";
 import type { WatchdogConfig } from "./watchdog.ts";
@@ -69,7 +69,7 @@ export interface ClusterConfig {
    * The default meta attributes from the [defaults] table. `migrationThreshold`, `failureTimeout`
    * and `stickiness` are left out, because the parser has already copied them to each resource.
    */
-  readonly defaults: ResourceMeta;
+  readonly defaults: ResourceMetaAttributes;
   readonly fencing: FencingConfig;
   readonly watchdog: WatchdogConfig | null;
   readonly arbiter: ArbiterConfig | null;
@@ -80,7 +80,7 @@ export interface ClusterConfig {
   /** Set if the nodes use the Heartbeat 3 protocol. Null if they use hb's own. */
   readonly heartbeat: HeartbeatConfig | null;
   readonly log: LogConfig;
-  readonly status: StatusConfig;
+  readonly status: HttpStatusEndpointConfig;
 }
 
 export const ALERT_KINDS = ["node", "fencing", "resource"] as const;
@@ -151,7 +151,7 @@ export interface GroupConfig {
   readonly prefer: readonly NodeName[];
   readonly members: readonly ResourceId[];
   /** The meta attributes that cluster.toml sets on the group. Its members inherit them. */
-  readonly meta: ResourceMeta;
+  readonly meta: ResourceMetaAttributes;
 }
 
 /** A resource or a group that runs in several instances. */
@@ -163,7 +163,7 @@ export interface CloneConfig {
    * The meta attributes that cluster.toml sets on the clone. The cloned resource or group inherits
    * them.
    */
-  readonly meta: ResourceMeta;
+  readonly meta: ResourceMetaAttributes;
 }
 
 export interface LogConfig {
@@ -174,7 +174,7 @@ export interface LogConfig {
   readonly level: "debug" | "info" | "warning" | "error";
 }
 
-export interface StatusConfig {
+export interface HttpStatusEndpointConfig {
   /** The address of the read-only HTTP endpoint. Absent if `listen = "off"`. */
   readonly listen?: { readonly hostname: string; readonly port: number };
   /** Accepted values of the `Host` header, in addition to IP addresses and node names. */
@@ -231,7 +231,7 @@ export interface NodeHealthConfig {
  * The default cluster options, which are Pacemaker's. Source: Pacemaker Explained 2.1, "Cluster
  * Options".
  */
-export const DEFAULT_OPTIONS: ClusterOptionsConfig = {
+export const PACEMAKER_DEFAULT_CLUSTER_OPTIONS: ClusterOptionsConfig = {
   symmetric: true,
   stopAllResources: false,
   maintenanceMode: false,
@@ -275,7 +275,7 @@ export interface ArbiterConfig {
  * External hosts that a node pings to test its own connectivity (ha.cf: ping, ping_group; ipfail).
  */
 export interface PingConfig {
-  readonly name: PingName;
+  readonly name: PingNodeName;
   /** IPv4 or IPv6 addresses. A ping group is reachable if any of them replies. */
   readonly addresses: readonly string[];
   /** The interval between pings to each address. */

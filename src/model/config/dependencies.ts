@@ -2,7 +2,7 @@
 import type { ClusterConfig } from "./cluster.ts";
 import type { OrderedAction } from "./constraint.ts";
 import type { UnitName } from "../names.ts";
-import type { Overrides } from "../state/overrides.ts";
+import type { RuntimeResourceOverrides } from "../state/overrides.ts";
 import { type ConfigPart, configPartsByName, effectiveMeta } from "./part.ts";
 import { INFINITY } from "../score.ts";
 import type { Unit } from "./unit.ts";
@@ -14,10 +14,10 @@ type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "cl
  * Returns a lookup function that explains why a resource, group or clone must stay stopped. The
  * lookup returns the first direct or indirect dependency whose target role is "stopped", or null.
  */
-export function disabledDependencyFinder(
+export function createDisabledDependencyFinder(
   config: Configured,
   units: readonly Unit[],
-  overrides: Overrides,
+  overrides: RuntimeResourceOverrides,
 ): (unit: UnitName) => string | null {
   // The dependency graph is built lazily, because most callers never query a unit.
   let known:

@@ -37,7 +37,7 @@ export interface HealthCheck extends Infer<typeof HEALTH_CHECK_SCHEMA> {}
 export type HealthCheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
 
 /** The result of running a health check once. `detail` is one line without secrets. */
-export type CheckResult =
+export type HealthCheckResult =
   | {
     readonly verdict: "passed";
     readonly cause: null;
@@ -79,13 +79,13 @@ export type CheckResult =
  * The schema of a health check's status, as a node reports it to the DC. The state `unknown` means
  * that the check cannot run.
  */
-export const CHECK_STATUS_SCHEMA = v.object({
+export const HEALTH_CHECK_STATUS_SCHEMA = v.object({
   name: BOUNDED_TEXT_SCHEMA,
   state: v.picklist(["pending", "passing", "failing", "unknown"]),
   detail: BOUNDED_TEXT_SCHEMA,
   certificate: v.optional(CERTIFICATE_VALIDITY_SCHEMA),
 });
-export interface CheckStatus extends Infer<typeof CHECK_STATUS_SCHEMA> {}
+export interface HealthCheckStatus extends Infer<typeof HEALTH_CHECK_STATUS_SCHEMA> {}
 
 export interface HealthCheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
@@ -108,7 +108,7 @@ export function healthCheckEndpoint(
  * Returns the name of a health check for messages. It omits the URL's query string and the
  * command's arguments, which may contain secrets.
  */
-export const healthCheckName = (
+export const healthCheckDisplayName = (
   { http, tcp, command }: Pick<HealthCheck, "http" | "tcp" | "command">,
 ): string => http?.replace(/\?.*/, "") ?? command?.[0] ?? `tcp://${tcp}`;
 
@@ -123,9 +123,9 @@ export interface RiseFallCounter {
  * Applies one result to a health check's state, which flips after `rise` consecutive passes or
  * `fall` consecutive failures. An unknown result changes nothing.
  */
-export function countCheckResult(
+export function countHealthCheckResult(
   count: RiseFallCounter,
-  { verdict }: Pick<CheckResult, "verdict">,
+  { verdict }: Pick<HealthCheckResult, "verdict">,
   { rise, fall }: Pick<HealthCheck, "rise" | "fall">,
 ): RiseFallCounter {
   if (verdict === "unknown") return count;

@@ -15,11 +15,11 @@ export interface ClusterKey {
 export type ClusterKeys = readonly [ClusterKey, ...ClusterKey[]];
 
 /** Splits a keys file into lines, ignoring a byte order mark. */
-export const keyFileLines = (text: string): readonly string[] =>
+export const splitKeysFileIntoLines = (text: string): readonly string[] =>
   text.replace(/^\uFEFF/, "").split(/\r?\n/);
 
 /** Splits a line into its fields, ID and SECRET. An empty line or a comment has none. */
-export const keyLineFields = (line: string): readonly string[] =>
+export const splitKeyLineIntoFields = (line: string): readonly string[] =>
   line.replace(/#.*/, "").trim().split(/\s+/).filter((word) => word !== "");
 
 /** Decodes a secret. @param digits an even number of hexadecimal digits. */
@@ -28,6 +28,7 @@ export const decodeHexSecret = (digits: string): Uint8Array =>
 
 /** Returns the first key of a valid keys file, or null if it has none. */
 export function firstClusterKey(text: string): ClusterKey | null {
-  const [id, secret] = keyFileLines(text).map(keyLineFields).find(({ length }) => length > 0) ?? [];
+  const [id, secret] =
+    splitKeysFileIntoLines(text).map(splitKeyLineIntoFields).find(({ length }) => length > 0) ?? [];
   return id === undefined || secret === undefined ? null : { id, secret: decodeHexSecret(secret) };
 }

@@ -2,12 +2,12 @@
 import type { Millis } from "../time.ts";
 
 export const NOTIFY_STATES = ["MASTER", "BACKUP", "FAULT", "STOP"] as const;
-export type NotifyState = typeof NOTIFY_STATES[number];
+export type NotifyScriptState = typeof NOTIFY_STATES[number];
 
 export interface NotifyScript {
   /** The resource or group whose state changes run the script. It must not be cloned. */
   readonly resource: string;
-  readonly on: readonly NotifyState[];
+  readonly on: readonly NotifyScriptState[];
   readonly command: readonly string[];
   /**
    * If true, the new state and the node's VRRP priority are appended to the command's arguments.

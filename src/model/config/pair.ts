@@ -24,7 +24,7 @@ export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
  * Formats the warning that this node does not take over because a virtual IP still answers pings.
  * Both `hb status` and the log use this text.
  */
-export const formatHeldTakeoverWarning = (
+export const formatBlockedTakeoverWarning = (
   { node, address }: { node: NodeName; address: string },
 ): string =>
   `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +

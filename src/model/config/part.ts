@@ -4,13 +4,13 @@
  */
 import type { ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
-import { applyOverrides, type Overrides } from "../state/overrides.ts";
-import type { ResourceMeta } from "./resource_options.ts";
+import { applyOverrides, type RuntimeResourceOverrides } from "../state/overrides.ts";
+import type { ResourceMetaAttributes } from "./resource_options.ts";
 
 export interface ConfigPart {
   readonly name: string;
   /** The meta attributes that cluster.toml sets directly on this resource, group or clone. */
-  readonly meta: ResourceMeta;
+  readonly meta: ResourceMetaAttributes;
   /** The group and the clone that contain this resource or group, innermost first. */
   readonly parents: readonly ConfigPart[];
   /** The names of all members. For a clone, this includes the cloned group. */
@@ -57,9 +57,9 @@ export function configPartsByName(
  */
 export function effectiveMeta(
   part: ConfigPart,
-  defaults: ResourceMeta,
-  overrides: Overrides,
-): ResourceMeta {
+  defaults: ResourceMetaAttributes,
+  overrides: RuntimeResourceOverrides,
+): ResourceMetaAttributes {
   const [outer] = part.parents;
   const inherited = outer === undefined ? defaults : effectiveMeta(outer, defaults, overrides);
   const names = [part.name, ...part.parents.map(({ name }) => name)];

@@ -11,7 +11,7 @@ import {
   type ActionWithTimeout,
   OPERATION_ROLE_SCHEMA,
 } from "../state/report.ts";
-import type { OnFail, ResourceMeta } from "./resource_options.ts";
+import type { OnFail, ResourceMetaAttributes } from "./resource_options.ts";
 import {
   type Infer,
   narrowSchemaType,
@@ -35,7 +35,7 @@ const { number, duration, addedLater } = SAVED_FIELD_SCHEMAS;
  * cluster.toml, and a later hb may have saved other values.
  */
 const ON_FAIL = narrowSchemaType<OnFail>(v.string());
-const META = narrowSchemaType<ResourceMeta>(
+const META = narrowSchemaType<ResourceMetaAttributes>(
   recordByNameSchema(v.union([v.string(), v.boolean(), number])),
 );
 

@@ -9,7 +9,7 @@ import type { Millis } from "../time.ts";
  * A resource's meta attributes. If the resource does not set one, the value comes from its group or
  * clone. Failing that, it comes from [defaults], and finally from Pacemaker's default.
  */
-export interface ResourceMeta {
+export interface ResourceMetaAttributes {
   /** If not all resources can run, those with a lower priority stop first. Default: 0. */
   readonly priority?: Score;
   /**

@@ -32,4 +32,4 @@ export const REVISION_SCHEMA = v.object({
   /** A summary of the command, such as "set defaults.stickiness" or "reload". */
   what: BOUNDED_TEXT_SCHEMA,
 });
-export interface Revision extends Infer<typeof REVISION_SCHEMA> {}
+export interface ConfigRevision extends Infer<typeof REVISION_SCHEMA> {}

@@ -28,7 +28,7 @@ const MIN_SECRET_LENGTH = 3;
  *
  * @param privateNames the parameters that the agent's meta-data marks as private.
  */
-export function secretsAmong(
+export function findSecretsInParams(
   params: Readonly<Record<string, string>>,
   privateNames: readonly string[] = [],
 ): readonly string[] {

@@ -58,7 +58,7 @@ export const isUniqueClone = ({ clone, members }: Unit): boolean =>
  */
 const PREFER_STEP: Score = 1000;
 
-export interface NodePreference {
+export interface PreferredNodeScore {
   /** The resource, group or clone that has the `prefer` key. */
   readonly owner: string;
   /** The standalone resource, group or clone that gets this location score. */
@@ -72,7 +72,7 @@ export interface NodePreference {
  * group or clone are ignored, with one exception. As in Pacemaker, if an anonymous clone contains a
  * single resource, that resource's list applies to the clone.
  */
-export function preferencesOf(config: ClusterConfig): readonly NodePreference[] {
+export function preferredNodeScoresOf(config: ClusterConfig): readonly PreferredNodeScore[] {
   const units = unitsOf(config);
   // Sort groups first, then clones, then standalone resources. The order matters because the
   // generated location constraints appear in the CIB in this order.
@@ -97,7 +97,7 @@ export function preferencesOf(config: ClusterConfig): readonly NodePreference[] 
  * - A member that is not an IP address lacks `overlap = true`.
  * - A constraint or the placement strategy restricts the start.
  */
-export function overlapEnabledMembersOf(
+export function membersAllowedToOverlapInMove(
   { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,
   config: Pick<
     ClusterConfig,

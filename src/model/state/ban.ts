@@ -42,11 +42,11 @@ export interface ResourceBan extends Infer<typeof RESOURCE_BAN_SCHEMA> {}
  * Returns the constraint ID that Pacemaker's `crm_resource --ban` would give a ban of this resource
  * on this node.
  */
-export const defaultBanId = (resource: string, node: string): string =>
+export const defaultBanConstraintId = (resource: string, node: string): string =>
   `cli-ban-${resource}-on-${node}`;
 
 export const hasDefaultBanId = ({ id, resource, nodes }: ResourceBan): boolean =>
-  id === defaultBanId(resource, nodes.join());
+  id === defaultBanConstraintId(resource, nodes.join());
 
 export const banAppliesToNode = ({ nodes, except }: BanScope, node: NodeName): boolean =>
   nodes.includes(node) !== except;
@@ -55,7 +55,7 @@ export const banAppliesToNode = ({ nodes, except }: BanScope, node: NodeName): b
  * True if the ban is about to be removed and does not apply to `node`. That node must then stop
  * assuming that the ban keeps the resource off the banned nodes.
  */
-export const isBanLiftedFor = (ban: BanScope, node: NodeName): boolean =>
+export const isBanBeingLiftedFromOtherNodes = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !banAppliesToNode(ban, node);
 
 /** True if two bans cover the same nodes and role. Null stands for a ban that does not exist. */
@@ -85,7 +85,7 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
  * Returns an error message if any node is known to run an hb version without support for bans, or
  * null. Such a node would ignore the bans if it became the DC.
  */
-export function explainBansUnsupported(
+export function explainWhyBansAreUnsupported(
   nodes: Parameters<typeof nodesLackingFeature<NodeName>>[1],
 ): string | null {
   const older = nodesLackingFeature("bans", nodes);

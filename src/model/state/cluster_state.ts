@@ -6,7 +6,7 @@ import type { ResourceBan } from "./ban.ts";
 import type { ClusterConfig } from "../config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
-import type { Overrides } from "./overrides.ts";
+import type { RuntimeResourceOverrides } from "./overrides.ts";
 import type { ReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "../reason.ts";
 import type { DispatchedActionName, ResourceReport } from "./report.ts";
@@ -28,7 +28,7 @@ export interface ClusterState {
   readonly now: number;
   /** The digest of each resource's definition as configured now. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
-  readonly wishes: Overrides;
+  readonly wishes: RuntimeResourceOverrides;
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBan[];
   readonly moves: Readonly<Record<UnitName, PendingMove>>;

@@ -64,7 +64,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
   ),
 });
 export interface InheritedLease extends Infer<typeof INHERITED_LEASE_SCHEMA> {}
-export type LastReceivedMessage = InheritedLease["heard"][NodeName];
+export type LastReceivedMessageId = InheritedLease["heard"][NodeName];
 
 /**
  * True if the lease never expires, which is the case only for the survivor of a two-node cluster.

@@ -1,6 +1,6 @@
 /** Administrators' runtime overrides of the configuration, which last until they are undone. */
 import * as v from "valibot";
-import type { ResourceMeta } from "../config/resource_options.ts";
+import type { ResourceMetaAttributes } from "../config/resource_options.ts";
 import { type Infer, recordByNameSchema } from "../schema.ts";
 
 export const TARGET_ROLE_SCHEMA = v.picklist(["started", "stopped"]);
@@ -17,9 +17,9 @@ export const OVERRIDES_SCHEMA = v.object({
   /** Cluster-wide maintenance mode, or null to use the configuration. */
   maintenance: v.nullable(v.boolean()),
 });
-export interface Overrides extends Infer<typeof OVERRIDES_SCHEMA> {}
+export interface RuntimeResourceOverrides extends Infer<typeof OVERRIDES_SCHEMA> {}
 
-export const NO_OVERRIDES: Overrides = {
+export const NO_RUNTIME_RESOURCE_OVERRIDES: RuntimeResourceOverrides = {
   targetRoles: {},
   managed: {},
   restarting: [],
@@ -34,10 +34,10 @@ export const NO_OVERRIDES: Overrides = {
  * @param names the name of the resource, followed by those of its group and clone, innermost first.
  */
 export function applyOverrides(
-  meta: ResourceMeta,
+  meta: ResourceMetaAttributes,
   names: readonly string[],
-  { targetRoles, managed, restarting }: Overrides,
-): ResourceMeta {
+  { targetRoles, managed, restarting }: RuntimeResourceOverrides,
+): ResourceMetaAttributes {
   const [own = ""] = names;
   const stopped = names.some((name) =>
     targetRoles[name] === "stopped" || restarting.includes(name)

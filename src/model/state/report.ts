@@ -3,8 +3,8 @@ import * as v from "valibot";
 import { EPOCH_SCHEMA, orderIdSchema } from "./epoch.ts";
 import { EXTERNAL_CHECK_REPORT_SCHEMA } from "./external_check.ts";
 import { FENCING_REPORT_SCHEMA } from "../fencing.ts";
-import { CHECK_STATUS_SCHEMA } from "../config/health_check.ts";
-import type { NodeName, PingName, ResourceId } from "../names.ts";
+import { HEALTH_CHECK_STATUS_SCHEMA } from "../config/health_check.ts";
+import type { NodeName, PingNodeName, ResourceId } from "../names.ts";
 import {
   BOUNDED_TEXT_SCHEMA,
   type FieldSchemas,
@@ -108,9 +108,9 @@ const OPERATION_FAILURES = operationFailuresSchema(WIRE_FIELD_SCHEMAS);
 export interface OperationFailures extends Infer<typeof OPERATION_FAILURES> {}
 
 /** A live migration in progress on this node, to or from `node`. */
-export const migrationSchema = ({ name }: FieldSchemas) =>
+export const liveMigrationReportSchema = ({ name }: FieldSchemas) =>
   v.object({ kind: v.picklist(["to", "from"]), node: name<NodeName>() });
-export interface Migration extends Infer<ReturnType<typeof migrationSchema>> {}
+export interface LiveMigrationReport extends Infer<ReturnType<typeof liveMigrationReportSchema>> {}
 
 export const RESOURCE_REPORT_SCHEMA = v.object({
   state: RESOURCE_STATE,
@@ -120,7 +120,7 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * The resource's live migration, or null. It is kept until the next start or stop on this node
    * has finished.
    */
-  migration: v.nullable(migrationSchema(WIRE_FIELD_SCHEMAS)),
+  migration: v.nullable(liveMigrationReportSchema(WIRE_FIELD_SCHEMAS)),
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
   /**
@@ -154,7 +154,7 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** A warning about a running resource, for example that another host answers for its address. */
   remark: v.nullable(BOUNDED_TEXT_SCHEMA),
   /** The status of the resource's health check. Absent unless one is active. */
-  check: v.optional(CHECK_STATUS_SCHEMA),
+  check: v.optional(HEALTH_CHECK_STATUS_SCHEMA),
   /**
    * The state of the back-off before hb retries the failed resource. Absent if the resource has no
    * failure to retry.
@@ -172,7 +172,7 @@ export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
  * True if there is evidence that the resource runs or has run on the node. A failed probe alone
  * does not count as evidence.
  */
-export const isKnownToHaveRun = (
+export const isResourceKnownToHaveRun = (
   { state, history }: Pick<ResourceReport, "state" | "history">,
 ): boolean =>
   state === "started" ||
@@ -298,7 +298,7 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   strays: v.optional(v.array(STRAY_RESOURCE_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
-  pings: recordByNameSchema(v.boolean(), nameSchema<PingName>()),
+  pings: recordByNameSchema(v.boolean(), nameSchema<PingNodeName>()),
   resources: recordByNameSchema(RESOURCE_REPORT_SCHEMA, nameSchema<ResourceId>()),
 });
 export interface NodeReport extends Infer<typeof NODE_REPORT_SCHEMA> {}

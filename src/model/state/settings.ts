@@ -4,7 +4,7 @@
  * duplicated.
  */
 import * as v from "valibot";
-import { jsonBytes, MAX_LOGICAL_TIMESTAMP, MAX_SETTINGS_BYTES } from "../config/bounds.ts";
+import { jsonByteLength, MAX_LOGICAL_TIMESTAMP, MAX_SETTINGS_BYTES } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
   BOUNDED_TEXT_SCHEMA,
@@ -46,8 +46,8 @@ const SETTING = settingSchema(
   NAME_SCHEMA,
   wholeNumberSchemaUpTo(MAX_LOGICAL_TIMESTAMP),
 );
-export interface Setting extends Infer<typeof SETTING> {}
-export type SettingLogicalTimestamp = Setting["stamp"];
+export interface RuntimeSetting extends Infer<typeof SETTING> {}
+export type SettingLogicalTimestamp = RuntimeSetting["stamp"];
 
 /**
  * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
@@ -95,7 +95,7 @@ export function writeSetting(
 
 /** Returns an error message if the settings exceed the size limit, otherwise null. */
 export function settingsSizeError(settings: Settings): string | null {
-  const bytes = jsonBytes(settings);
+  const bytes = jsonByteLength(settings);
   return bytes <= MAX_SETTINGS_BYTES
     ? null
     : `runtime settings would use ${bytes} bytes; the limit is ${MAX_SETTINGS_BYTES}`;
@@ -110,7 +110,9 @@ export function settingsWithinLimits(saved: Settings): Settings {
   let bytes = 0;
   return Object.fromEntries(
     entries.toSorted(([, one], [, other]) => compareStamps(other.stamp, one.stamp))
-      .filter(([key, setting]) => (bytes += jsonBytes({ [key]: setting })) <= MAX_SETTINGS_BYTES),
+      .filter(([key, setting]) =>
+        (bytes += jsonByteLength({ [key]: setting })) <= MAX_SETTINGS_BYTES
+      ),
   );
 }
 
@@ -118,5 +120,5 @@ export function settingsWithinLimits(saved: Settings): Settings {
  * True if the setting satisfies the schema for network messages. Peers reject a whole message if it
  * contains one invalid setting.
  */
-const isValidOnWire = ([key, setting]: readonly [string, Setting]): boolean =>
+const isValidOnWire = ([key, setting]: readonly [string, RuntimeSetting]): boolean =>
   v.is(SETTINGS_SCHEMA, { [key]: setting });

@@ -3,7 +3,7 @@
  * Pacemaker 2.1.5, lib/pengine.
  */
 import type { Role } from "../../model/mod.ts";
-import type { CloneRow, GroupRow, NodeRow, ResourceRow, RowSeverity } from "./rows.ts";
+import type { CloneRow, CrmMonRowSeverity, GroupRow, NodeRow, ResourceRow } from "./rows.ts";
 
 export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   unknown: "Unknown",
@@ -41,7 +41,7 @@ export function nodeStateLabel(node: NodeRow): string {
   return `${set[0] ?? "online"}${formatParenthesizedList([...remarks, ...busy])}`;
 }
 
-export function nodeRowSeverity(node: NodeRow): RowSeverity {
+export function nodeRowSeverity(node: NodeRow): CrmMonRowSeverity {
   if (node.unclean || !node.online && !node.pending) return "bad";
   return nodeStateLabel(node) === "online" ? "good" : "moving";
 }
@@ -91,7 +91,7 @@ const flagsOf = (row: ResourceRow): readonly string[] => [
   ...row.unmonitored && row.active ? ["not monitored"] : [],
 ];
 
-export function resourceRowSeverity(row: ResourceRow): RowSeverity {
+export function resourceRowSeverity(row: ResourceRow): CrmMonRowSeverity {
   if (row.failed || row.nodes.length > 1) return "bad";
   if (row.role === "unknown" || pendingTaskLabel(row.pending) !== undefined) return "moving";
   return row.active ? "good" : "off";
@@ -101,7 +101,7 @@ export function resourceRowSeverity(row: ResourceRow): RowSeverity {
  * Formats a title such as `Clone Set: dbs [db] (promotable, disabled)` or `Resource Group: web`.
  * `hidden` is the number of inactive members that are not listed.
  */
-export function unitTitle(unit: GroupRow | CloneRow, hidden = 0): string {
+export function formatGroupOrCloneTitle(unit: GroupRow | CloneRow, hidden = 0): string {
   const flags = [
     ...unit.kind === "clone" && unit.promotable ? ["promotable"] : [],
     ...unit.kind === "clone" && unit.unique ? ["unique"] : [],

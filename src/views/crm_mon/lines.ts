@@ -3,20 +3,20 @@ import { type Colourizer, CONDITION_COLOURS } from "../../base/mod.ts";
 import { compareNames } from "../../model/mod.ts";
 import {
   type CloneRow,
+  type CrmMonUnitRow,
   type GroupRow,
   type LabelledNodeList,
   type NodeRow,
   type ResourceRow,
   resourceRowsIn,
-  type UnitRow,
 } from "./rows.ts";
 import {
   formatBracketedList,
+  formatGroupOrCloneTitle,
   nodeRowSeverity,
   nodeStateLabel,
   resourceRowSeverity,
   resourceStateLabel,
-  unitTitle,
 } from "./labels.ts";
 
 export interface CrmMonLayout {
@@ -38,7 +38,7 @@ export interface ColumnWidths {
   readonly agent: number;
 }
 
-export function columnWidthsOf(units: readonly UnitRow[]): ColumnWidths {
+export function columnWidthsOf(units: readonly CrmMonUnitRow[]): ColumnWidths {
   const all = units.flatMap(resourceRowsIn);
   return {
     id: all.reduce((widest, { id }) => Math.max(widest, id.length), 0),
@@ -47,13 +47,17 @@ export function columnWidthsOf(units: readonly UnitRow[]): ColumnWidths {
 }
 
 /** Formats a bullet item at the given nesting depth. */
-export const bulletLine = (depth: number, text: string): string => `${"  ".repeat(depth)}* ${text}`;
+export const formatBulletLine = (depth: number, text: string): string =>
+  `${"  ".repeat(depth)}* ${text}`;
 
 /**
  * Renders crm_mon's node list. A node in a special state, such as standby or unclean, gets its own
  * line; the others are grouped as in `Online: [ n1 n2 ]`.
  */
-export function nodeLines(nodes: readonly NodeRow[], layout: CrmMonLayout): readonly string[] {
+export function formatNodeLines(
+  nodes: readonly NodeRow[],
+  layout: CrmMonLayout,
+): readonly string[] {
   const single = nodes.filter((node) => listFor(node) === null);
   const lists = LISTS.map((label): LabelledNodeList => ({
     kind: "nodes",
@@ -62,7 +66,7 @@ export function nodeLines(nodes: readonly NodeRow[], layout: CrmMonLayout): read
     condition: label.endsWith("OFFLINE") ? "bad" : "good",
   }));
   return [
-    ...single.map((node) => bulletLine(layout.depth, nodeLine(node, layout))),
+    ...single.map((node) => formatBulletLine(layout.depth, nodeLine(node, layout))),
     ...lists.filter(({ names }) => names.length > 0).map((list) => listLine(list, layout)),
   ];
 }
@@ -87,7 +91,7 @@ const listLine = (
   { word: label, names, condition }: LabelledNodeList,
   { depth, paint }: CrmMonLayout,
 ): string =>
-  bulletLine(
+  formatBulletLine(
     depth,
     `${label}: ${formatBracketedList([paint(names.join(" "), CONDITION_COLOURS[condition])])}`,
   );
@@ -99,17 +103,22 @@ export const nodeLinesWithResources = (
   layout: CrmMonLayout,
 ): readonly string[] =>
   nodes.flatMap((node) => [
-    bulletLine(layout.depth, `${nodeLine(node, layout)}:`),
-    bulletLine(layout.depth + 1, "Resources:"),
+    formatBulletLine(layout.depth, `${nodeLine(node, layout)}:`),
+    formatBulletLine(layout.depth + 1, "Resources:"),
     ...active(node.name).map((row) =>
       resourceLine({ ...row, nodes: [] }, { ...layout, depth: layout.depth + 2 })
     ),
   ]);
 
-export const resourceLines = (units: readonly UnitRow[], layout: CrmMonLayout): readonly string[] =>
-  units.flatMap((unit) => unitLines(unit, layout));
+export const formatResourceLines = (
+  units: readonly CrmMonUnitRow[],
+  layout: CrmMonLayout,
+): readonly string[] => units.flatMap((unit) => unitLines(unit, layout));
 
-function unitLines(unit: UnitRow | LabelledNodeList, layout: CrmMonLayout): readonly string[] {
+function unitLines(
+  unit: CrmMonUnitRow | LabelledNodeList,
+  layout: CrmMonLayout,
+): readonly string[] {
   const inside = { ...layout, depth: layout.depth + 1 };
   const isShown = (row: ResourceRow) => layout.inactive || row.active || row.role === "unknown";
   switch (unit.kind) {
@@ -120,16 +129,18 @@ function unitLines(unit: UnitRow | LabelledNodeList, layout: CrmMonLayout): read
     case "group": {
       const shown = unit.members.filter(isShown);
       if (shown.length === 0) return [];
-      const title = unitTitle(unit, unit.members.length - shown.length);
+      const title = formatGroupOrCloneTitle(unit, unit.members.length - shown.length);
       return [
-        bulletLine(layout.depth, `${title}:`),
+        formatBulletLine(layout.depth, `${title}:`),
         ...shown.map((row) => resourceLine(row, inside)),
       ];
     }
     case "clone": {
       const lines = summarizeCloneInstances(unit).flatMap((each) => unitLines(each, inside));
       const isIdle = lines.length === 0 && !layout.inactive;
-      return isIdle ? [] : [bulletLine(layout.depth, `${unitTitle(unit)}:`), ...lines];
+      return isIdle
+        ? []
+        : [formatBulletLine(layout.depth, `${formatGroupOrCloneTitle(unit)}:`), ...lines];
     }
   }
 }
@@ -137,10 +148,10 @@ function unitLines(unit: UnitRow | LabelledNodeList, layout: CrmMonLayout): read
 function resourceLine(row: ResourceRow, { depth, paint, columns }: CrmMonLayout): string {
   const { id, agent } = row;
   const state = paint(resourceStateLabel(row), CONDITION_COLOURS[resourceRowSeverity(row)]);
-  if (columns === null) return bulletLine(depth, `${id}\t(${agent}):\t ${state}`);
+  if (columns === null) return formatBulletLine(depth, `${id}\t(${agent}):\t ${state}`);
   // An ungrouped resource is indented one level less than a group member, so it needs more padding.
   const width = columns.id + (depth === 1 ? 2 : 0);
-  return bulletLine(
+  return formatBulletLine(
     depth,
     `${id.padEnd(width)}  ${`(${agent}):`.padEnd(columns.agent + 3)}  ${state}`,
   );

@@ -12,27 +12,28 @@
  * import the engine.
  */
 export {
-  bulletLine,
   columnWidthsOf,
   type CrmMonLayout,
-  nodeLines,
+  formatBulletLine,
+  formatNodeLines,
+  formatResourceLines,
   nodeLinesWithResources,
-  resourceLines,
   summarizeCloneInstances,
 } from "./lines.ts";
 export { inactiveUnitRows, resourceRowsIn } from "./rows.ts";
 export type {
   CloneRow,
+  CrmMonRowSeverity,
+  CrmMonUnitRow,
   GroupRow,
-  InstanceCounts,
   LabelledNodeList,
   NodeRow,
+  ResourceInstanceCounts,
   ResourceRow,
-  RowSeverity,
-  UnitRow,
   UnmanagedLabel,
 } from "./rows.ts";
 export {
+  formatGroupOrCloneTitle,
   formatParenthesizedList,
   MAINTENANCE_BANNER,
   nodeRowSeverity,
@@ -41,5 +42,4 @@ export {
   resourceRowSeverity,
   resourceStateLabel,
   ROLE_LABELS,
-  unitTitle,
 } from "./labels.ts";

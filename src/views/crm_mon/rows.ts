@@ -5,7 +5,7 @@
 import type { CONDITION_COLOURS } from "../../base/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
-export type RowSeverity = keyof typeof CONDITION_COLOURS;
+export type CrmMonRowSeverity = keyof typeof CONDITION_COLOURS;
 
 export interface NodeRow {
   readonly name: string;
@@ -28,7 +28,7 @@ export interface NodeRow {
   readonly remarks?: readonly string[];
 }
 
-export type UnitRow = ResourceRow | GroupRow | CloneRow;
+export type CrmMonUnitRow = ResourceRow | GroupRow | CloneRow;
 
 /** One resource, or one instance of a cloned one. */
 export interface ResourceRow {
@@ -110,17 +110,17 @@ export interface LabelledNodeList {
   readonly kind: "nodes";
   readonly word: string;
   readonly names: readonly string[];
-  readonly condition: RowSeverity;
+  readonly condition: CrmMonRowSeverity;
 }
 
 /** The number of resource instances in total, and how many of them are disabled or blocked. */
-export interface InstanceCounts {
+export interface ResourceInstanceCounts {
   readonly instances: number;
   readonly disabled: number;
   readonly blocked: number;
 }
 
-export const resourceRowsIn = (unit: UnitRow): readonly ResourceRow[] =>
+export const resourceRowsIn = (unit: CrmMonUnitRow): readonly ResourceRow[] =>
   unit.kind === "resource"
     ? [unit]
     : unit.kind === "group"
@@ -128,8 +128,8 @@ export const resourceRowsIn = (unit: UnitRow): readonly ResourceRow[] =>
     : unit.instances.flatMap(resourceRowsIn);
 
 /** Returns the stopped units and stopped group members, which `crm_mon -n -r` lists as inactive. */
-export const inactiveUnitRows = (units: readonly UnitRow[]): readonly UnitRow[] =>
-  units.flatMap((unit): readonly UnitRow[] => {
+export const inactiveUnitRows = (units: readonly CrmMonUnitRow[]): readonly CrmMonUnitRow[] =>
+  units.flatMap((unit): readonly CrmMonUnitRow[] => {
     const idle = resourceRowsIn(unit).filter(({ active }) => !active);
     if (unit.kind !== "clone") return idle;
     return idle.length === resourceRowsIn(unit).length ? [unit] : [];

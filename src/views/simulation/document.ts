@@ -7,7 +7,7 @@ import {
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 import { plannedChangeOf } from "./change.ts";
-import { countInstances, schedulerNodeLabel } from "./rows.ts";
+import { countResourceInstances, schedulerNodeStateLabel } from "./rows.ts";
 import type { Simulation } from "./simulation.ts";
 
 export interface SimulationDocument {
@@ -64,14 +64,14 @@ interface ActionDocument {
 export function buildSimulationDocument(
   { before, plan, order, after }: Simulation,
 ): SimulationDocument {
-  const { instances, disabled, blocked } = countInstances(before);
+  const { instances, disabled, blocked } = countResourceInstances(before);
   const earlier = new Map(primitives(before).map((one) => [one.id, one]));
   const later = new Map(primitives(after).map((one) => [one.id, one]));
   return {
     nodes: before.nodes.map((node, index) => ({
       name: node.name,
-      before: schedulerNodeLabel(node),
-      after: schedulerNodeLabel(after.nodes[index] as SchedulerNode),
+      before: schedulerNodeStateLabel(node),
+      after: schedulerNodeStateLabel(after.nodes[index] as SchedulerNode),
     })),
     resources: primitives(plan).map((resource) => ({
       id: resource.id,

@@ -1,5 +1,5 @@
 /** Sorts the actions of a plan in execution order, and formats one output line for each. */
-import { bulletLine } from "../crm_mon/mod.ts";
+import { formatBulletLine } from "../crm_mon/mod.ts";
 import {
   childrenOf,
   type GraphAction,
@@ -70,7 +70,7 @@ function planOrder(working: WorkingSet): readonly GraphAction[] {
 
 export function formatExecutionLines(working: WorkingSet): readonly string[] {
   const names = new ResourceHistoryNames(working);
-  return executionOrder(working).map((action) => bulletLine(1, lineOf(action, names)));
+  return executionOrder(working).map((action) => formatBulletLine(1, lineOf(action, names)));
 }
 
 function lineOf(action: GraphAction, names: ResourceHistoryNames): string {

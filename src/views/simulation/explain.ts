@@ -5,14 +5,14 @@
 import { addScores, INFINITY, type Role, type Score } from "../../model/mod.ts";
 import {
   hasWorseRankThanAssignedNode,
+  type NodeScoreComponent,
   type Primitive,
   primitivesOf,
   type SchedulerNode,
-  type ScorePart,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 import { type ChangeVerb, plannedChangeOf } from "./change.ts";
-import { schedulerNodeLabel } from "./rows.ts";
+import { schedulerNodeStateLabel } from "./rows.ts";
 
 export interface PlacementExplanation {
   readonly resource: string;
@@ -36,7 +36,7 @@ export interface NodePlacementAssessment {
   readonly node: string;
   readonly chosen: boolean;
   readonly score: Score;
-  readonly parts: readonly ScorePart[];
+  readonly parts: readonly NodeScoreComponent[];
   /** Reasons against this node; empty for the chosen one. */
   readonly against: readonly string[];
   /** The changes that would let the resource run on this node. */
@@ -135,7 +135,7 @@ function assessNode(
   const parts = (resource.parts ?? []).filter((part) => part.node === node.name && part.score !== 0)
     .map(({ node, name, score }) => ({ node, name, score }));
   const bans = parts.filter((part) => part.score <= -INFINITY);
-  const state = schedulerNodeLabel(node);
+  const state = schedulerNodeStateLabel(node);
   const away = state !== "online";
   // Scores do not decide where a blocked or unmanaged resource runs.
   const pinned = resource.blocked ? "a blocked" : resource.managed ? null : "an unmanaged";
@@ -193,10 +193,10 @@ function remediesForScore(
  * entry is the contribution of colocations and groups.
  */
 function withRemainder(
-  parts: readonly ScorePart[],
+  parts: readonly NodeScoreComponent[],
   score: Score,
   node: string,
-): readonly ScorePart[] {
+): readonly NodeScoreComponent[] {
   const sum = parts.reduce((total, part) => addScores(total, part.score), 0);
   if (sum === score || Math.abs(score) >= INFINITY) return parts;
   return [...parts, { node, name: "grouped or colocated resources", score: score - sum }];

@@ -3,7 +3,7 @@
  *
  *     SchedulerInput ─► unpack ─────────────────────────────► status before
  *                  └──► runScheduler ─► summary · actions in order
- *                                   └─► inputAfterPlan ─► unpack ─► status after
+ *                                   └─► schedulerInputAfterPlan ─► unpack ─► status after
  *
  * For an hb cluster, `simulateHbCluster` replaces `runScheduler` with the daemon's planner
  * (`forecast`).

@@ -1,11 +1,11 @@
 /** Converts the scheduler's working set into crm_mon's rows. */
 import type {
   CloneRow,
+  CrmMonUnitRow,
   GroupRow,
-  InstanceCounts,
   NodeRow,
+  ResourceInstanceCounts,
   ResourceRow,
-  UnitRow,
 } from "../crm_mon/mod.ts";
 import { nodeStateLabel } from "../crm_mon/mod.ts";
 import { INFINITY } from "../../model/mod.ts";
@@ -15,7 +15,7 @@ import {
   type ClusterOptions,
   currentNodeOf,
   type Group,
-  healthScores,
+  nodeHealthScoresFor,
   type Primitive,
   primitivesOf,
   type Resource,
@@ -39,7 +39,8 @@ const nodeRow = (node: SchedulerNode): NodeRow => ({
 });
 
 /** The node's state as crm_mon prints it. */
-export const schedulerNodeLabel = (node: SchedulerNode): string => nodeStateLabel(nodeRow(node));
+export const schedulerNodeStateLabel = (node: SchedulerNode): string =>
+  nodeStateLabel(nodeRow(node));
 
 /**
  * Returns the node's health: the worst of its `#health…` attributes. Without a
@@ -67,7 +68,7 @@ function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): stri
     : infinity[1] === "-"
     ? -INFINITY
     : INFINITY;
-  const { red, yellow, green } = healthScores(options);
+  const { red, yellow, green } = nodeHealthScoresFor(options);
   if (score <= red) return "red";
   return score <= yellow && yellow !== green ? "yellow" : "green";
 }
@@ -75,7 +76,10 @@ function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): stri
 /**
  * Returns a row for each top-level resource. If `pending` is true, rows include pending operations.
  */
-export const unitRows = (working: WorkingSet, pending: boolean): readonly UnitRow[] =>
+export const topLevelResourceRows = (
+  working: WorkingSet,
+  pending: boolean,
+): readonly CrmMonUnitRow[] =>
   working.resources.filter((one) => one.orphan ? isActive(one, true) : isListed(one))
     .map((resource) =>
       resource.kind === "clone" ? cloneRow(working, resource, pending) : rowOf(resource, pending)
@@ -226,7 +230,7 @@ function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNod
  * Counts the resource instances: total, disabled and blocked. A resource that was removed from the
  * configuration counts only while it is active.
  */
-export function countInstances(working: WorkingSet): InstanceCounts {
+export function countResourceInstances(working: WorkingSet): ResourceInstanceCounts {
   const counted = working.resources.flatMap(primitivesOf).filter(({ orphan, role }) =>
     !orphan || (role !== "stopped" && role !== "unknown")
   );

@@ -1,18 +1,23 @@
 /** A simulation: the plan for a cluster, and its state after the plan. */
-import { bulletLine, MAINTENANCE_BANNER, nodeLines, resourceLines } from "../crm_mon/mod.ts";
+import {
+  formatBulletLine,
+  formatNodeLines,
+  formatResourceLines,
+  MAINTENANCE_BANNER,
+} from "../crm_mon/mod.ts";
 import { withoutColour } from "../../base/mod.ts";
 import {
   forecastPlan,
   type GraphAction,
-  inputAfterPlan,
   runScheduler,
   type ScheduleInput,
   type SchedulerInput,
+  schedulerInputAfterPlan,
   unpackWorkingSet,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 import { executionOrder, findActionCycle, formatExecutionLines } from "./execution.ts";
-import { countInstances, nodeRows, unitRows } from "./rows.ts";
+import { countResourceInstances, nodeRows, topLevelResourceRows } from "./rows.ts";
 import { transitionSummary } from "./summary.ts";
 
 export interface Simulation {
@@ -44,7 +49,7 @@ function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
   const before = unpackWorkingSet(input);
   const order = executionOrder(plan);
   if (order.length === 0) return { before, plan, order, after: before, outcome: input };
-  const outcome = inputAfterPlan(input, plan, order);
+  const outcome = schedulerInputAfterPlan(input, plan, order);
   return { before, plan, order, after: unpackWorkingSet(outcome), outcome };
 }
 
@@ -96,7 +101,7 @@ export function renderSimulationLines(
 
 /** The cluster-wide notices that precede the node list. */
 function warningLines(working: WorkingSet): readonly string[] {
-  const { instances, disabled, blocked } = countInstances(working);
+  const { instances, disabled, blocked } = countResourceInstances(working);
   return [
     ...working.input.options.maintenanceMode ? ["", ...MAINTENANCE_BANNER, ""] : [],
     ...disabled + blocked === 0 ? [] : [
@@ -110,11 +115,11 @@ function warningLines(working: WorkingSet): readonly string[] {
 /** Renders the nodes and resources. If `pending` is true, pending operations are shown. */
 function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
   const layout = { depth: 2, paint: withoutColour, inactive: true, columns: null };
-  const nodes = nodeLines(nodeRows(working), layout);
-  const resources = resourceLines(unitRows(working, pending), layout);
+  const nodes = formatNodeLines(nodeRows(working), layout);
+  const resources = formatResourceLines(topLevelResourceRows(working, pending), layout);
   return [
-    ...nodes.length === 0 ? [] : [bulletLine(1, "Node List:"), ...nodes, ""],
-    bulletLine(1, "Full List of Resources:"),
-    ...resources.length === 0 ? [bulletLine(2, "No resources")] : resources,
+    ...nodes.length === 0 ? [] : [formatBulletLine(1, "Node List:"), ...nodes, ""],
+    formatBulletLine(1, "Full List of Resources:"),
+    ...resources.length === 0 ? [formatBulletLine(2, "No resources")] : resources,
   ];
 }

@@ -2,7 +2,7 @@
  * Renders crm_simulate's `Transition Summary`: a line for each fencing action and each changed
  * resource.
  */
-import { bulletLine, ROLE_LABELS } from "../crm_mon/mod.ts";
+import { formatBulletLine, ROLE_LABELS } from "../crm_mon/mod.ts";
 import {
   currentNodeOf,
   type GraphAction,
@@ -20,7 +20,7 @@ export function transitionSummary(working: WorkingSet): readonly string[] {
     working.resources.flatMap(primitivesOf).flatMap((resource) => changeLines(resource, columns));
   // The first pass only finds the widths of the columns.
   lines();
-  return [...fencings(working), ...lines()].map((text) => bulletLine(1, text));
+  return [...fencings(working), ...lines()].map((text) => formatBulletLine(1, text));
 }
 
 /** Lists fencing actions, the most recently created first. Those without a reason are omitted. */

@@ -1,8 +1,8 @@
 /** The status document that every view renders, and the type of the warnings derived from it. */
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
-import type { Event, FailoverView, Snapshot } from "../../engine/node/mod.ts";
-import type { ActivityHistory } from "./events/activity.ts";
+import type { Event, FailoverReadinessView, Snapshot } from "../../engine/node/mod.ts";
+import type { ResourceActivityHistory } from "./events/activity.ts";
 
 /**
  * The data that all status views render: one node's snapshot of the cluster, its recent events, and
@@ -17,7 +17,7 @@ export interface StatusDocument {
   /** A bounded list of recent events, oldest first. */
   readonly events: readonly RecordedEvent[];
   /** The nodes on which each resource, group or clone was active during the last 24 hours. */
-  readonly activity: ActivityHistory;
+  readonly activity: ResourceActivityHistory;
   /** The time since the last iteration of the main loop. */
   readonly loopTurnedAgo: Millis;
   /**
@@ -38,7 +38,7 @@ export interface StatusDocument {
    * The installed files (configuration or executable) that this node's daemon refused to load.
    * Absent in older versions.
    */
-  readonly rejected?: readonly RejectedFileKind[];
+  readonly rejected?: readonly RejectedReloadFileKind[];
   /**
    * Whether this node's cluster.toml differs from the text that the daemon has loaded. Absent in
    * older versions.
@@ -55,7 +55,7 @@ export interface StatusDocument {
    * Whether each resource could fail over now. Null until that has been assessed; absent in
    * Heartbeat 3 mode and in older versions.
    */
-  readonly failover?: FailoverView | null;
+  readonly failover?: FailoverReadinessView | null;
 }
 
 export interface ArbiterWriteCheck {
@@ -63,7 +63,7 @@ export interface ArbiterWriteCheck {
   readonly problem: string | null;
 }
 
-export type RejectedFileKind = "configuration" | "executable";
+export type RejectedReloadFileKind = "configuration" | "executable";
 
 /** The status of a `[[run]]` program, which the daemon starts and restarts after it exits. */
 export interface SupervisedProgramStatus {
@@ -93,7 +93,7 @@ export interface RecordedEvent {
 }
 
 /** A message shown at the top of every status view. */
-export interface Warning {
+export interface StatusWarning {
   /**
    * `critical`: a service is down, runs on several nodes, or has an unknown state. `notice`: a
    * reminder of a setting that an operator made.
@@ -102,6 +102,6 @@ export interface Warning {
   readonly text: string;
 }
 
-export const criticalWarning = (text: string): Warning => ({ severity: "critical", text });
-export const ordinaryWarning = (text: string): Warning => ({ severity: "warning", text });
-export const noticeWarning = (text: string): Warning => ({ severity: "notice", text });
+export const criticalWarning = (text: string): StatusWarning => ({ severity: "critical", text });
+export const ordinaryWarning = (text: string): StatusWarning => ({ severity: "warning", text });
+export const noticeWarning = (text: string): StatusWarning => ({ severity: "notice", text });

@@ -21,7 +21,7 @@ export function formatWallTime(wall: WallTime, zone?: string): string {
 }
 
 /** A measured time, rounded: `12ms`, `1.3s`, `2m 5s`, `3h 12m`. */
-export function formatAge(age: Millis): string {
+export function formatElapsedTime(age: Millis): string {
   if (age < 999.5) return `${Math.round(age)}ms`;
   if (age < 59_950) return `${(age / 1000).toFixed(1).replace(/\.0$/, "")}s`;
   const seconds = Math.round(age / 1000);
@@ -41,7 +41,7 @@ export function joinWithAnd(words: readonly string[]): string {
 }
 
 /** Joins up to three items as `a, b and c`, and abbreviates more as `a, b and 7 more`. */
-export const joinAbbreviated = (words: readonly string[]): string =>
+export const formatAbbreviatedList = (words: readonly string[]): string =>
   joinWithAnd(words.length <= 3 ? words : [...words.slice(0, 2), `${words.length - 2} more`]);
 
 /** Formats a number with its noun: `1 node`, `2 nodes`. */
@@ -49,7 +49,7 @@ export const countWithNoun = (number: number, one: string): string =>
   `${number} ${one}${number === 1 ? "" : "s"}`;
 
 /** Formats the votes, such as `2 of 3 votes, wait_for_all waits for n3`. */
-export function formatVotes({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
+export function formatQuorumVotes({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
   const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${joinWithAnd(waitsFor)}`;
   return `${votes} of ${countWithNoun(of, "vote")}${waits}${
     override === undefined ? "" : ", overridden"
@@ -57,7 +57,7 @@ export function formatVotes({ votes, of, waitsFor, override }: Snapshot["quorum"
 }
 
 /** Formats a time as `08:52:13` if it is today, otherwise as `Nov 22 08:52`. */
-export function formatTime(wall: WallTime, now: WallTime, zone?: string): string {
+export function formatShortDateTime(wall: WallTime, now: WallTime, zone?: string): string {
   const [, month, day, time = "", year] = formatWallTime(wall, zone).split(" ");
   const [, thisMonth, today, , thisYear] = formatWallTime(now, zone).split(" ");
   const isToday = day === today && month === thisMonth && year === thisYear;
@@ -74,5 +74,5 @@ export function formatTimeLeft(left: Millis | null): string {
   // command can remove it, and both may be unreachable.
   return left < 1
     ? ", time limit expired, waiting for the cluster to end it"
-    : ` for another ${formatAge(left)}`;
+    : ` for another ${formatElapsedTime(left)}`;
 }

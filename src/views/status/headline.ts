@@ -5,12 +5,12 @@ import { activeOrPromotedNodes } from "./events/activity.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverHeadlineClauses } from "./warnings/failover.ts";
 import { isNodeSilentAndUnfenced, uncleanReasonOf } from "./fence_state.ts";
-import { formatVotes, joinWithAnd } from "./format.ts";
+import { formatQuorumVotes, joinWithAnd } from "./format.ts";
 import { nagiosResultOf } from "./text/nagios.ts";
 import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
 import { activeReportsOf, isNodeUp, isTargetRoleStopped, splitBrainUnits } from "./queries.ts";
 
-export interface Headline {
+export interface StatusHeadline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
   /** The clauses of the summary, the most severe first. */
   readonly clauses: readonly string[];
@@ -28,7 +28,7 @@ interface UnitLocation {
  */
 const MAX_NAMED = 3;
 
-export function headlineOf(document: StatusDocument): Headline {
+export function statusHeadlineOf(document: StatusDocument): StatusHeadline {
   const { snapshot } = document;
   const state = (["ok", "warning", "critical", "critical"] as const)[nagiosResultOf(document).code];
   const places = snapshot.units.map((unit) => ({
@@ -54,7 +54,7 @@ function partitionClauses({ node, phase, quorum, maintenance }: Snapshot): reado
   if (phase === "starting") return [`${node} has just started and is waiting for its peers`];
   if (phase === "releasing") return [`${node} is stopping all resources`];
   if (phase === "leaving") return [`hb on ${node} is stopping`];
-  if (!quorum.held) return [`${node} has NO quorum, only ${formatVotes(quorum)}`];
+  if (!quorum.held) return [`${node} has NO quorum, only ${formatQuorumVotes(quorum)}`];
   return maintenance ? ["maintenance mode: resource management is disabled"] : [];
 }
 

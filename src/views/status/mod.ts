@@ -29,12 +29,12 @@
  */
 export {
   describeUnacknowledgedMaintenance,
-  warnOfUnknownResourceState,
+  warnOfResourcesOnOfflineNodes,
 } from "./warnings/lease_exemptions.ts";
 export {
   ACTIVITY_HISTORY_SCHEMA,
-  type ActivityHistory,
-  recordActivity,
+  extendActivityHistory,
+  type ResourceActivityHistory,
 } from "./events/activity.ts";
 export {
   createStatusApp,
@@ -52,15 +52,15 @@ export {
   type OperatorRequestSubmitter,
 } from "./http/control.ts";
 export { describeEvent, type EventDescription, type EventLogLevel } from "./events/describe.ts";
-export { type Alert, alertOf } from "./events/alert.ts";
-export { formatAlertMail, webhookBody } from "./events/alert_message.ts";
+export { type Alert, alertForEvent } from "./events/alert.ts";
+export { formatAlertMail, formatAlertWebhookBody } from "./events/alert_message.ts";
 export type {
   ArbiterWriteCheck,
   RecordedEvent,
-  RejectedFileKind,
+  RejectedReloadFileKind,
   StatusDocument,
+  StatusWarning,
   SupervisedProgramStatus,
-  Warning,
 } from "./document.ts";
 export { type NagiosResult, nagiosResultOf, nagiosUnavailableResult } from "./text/nagios.ts";
 export { renderLiveUpdate, renderStatusPageHtml, type StatusPageUpdate } from "./page/page.tsx";
@@ -73,7 +73,7 @@ export { unresolvedFenceFailures } from "./fence_state.ts";
 export {
   activeReportsOf,
   allReportedResources,
-  countInstances,
+  countResourceInstances,
   firstActiveNodeOf,
   isPartitionMember,
   partlyActiveNodesOf,
@@ -90,20 +90,20 @@ export { type IncidentNarrative, narrateIncidents, type UnitDowntime } from "./e
 export { failedStopWarningText, statusWarningsOf } from "./warnings/warnings.ts";
 export {
   countWithNoun,
-  formatAge,
+  formatAbbreviatedList,
+  formatElapsedTime,
   formatOperationWithInterval,
   formatWallTime,
-  joinAbbreviated,
   joinWithAnd,
 } from "./format.ts";
 export { describeStrayResource } from "./warnings/strays.ts";
 export { hasMixedVersions } from "./warnings/versions.ts";
 export {
-  addRevisionRoutes,
-  type RevisionListEntry,
-  type RevisionListing,
-  REVISIONS_PATH,
-  type RevisionSource,
+  addConfigRevisionRoutes,
+  CONFIG_REVISIONS_URL_PATH,
+  type ConfigRevisionListEntry,
+  type ConfigRevisionListing,
+  type ConfigRevisionSource,
 } from "./http/history_routes.ts";
 export {
   addEventRoutes,
@@ -111,23 +111,23 @@ export {
   EVENTS_PATH,
   type LocalEventHistory,
 } from "./http/event_routes.ts";
-export { type Incident, latestIncident } from "./events/incident.ts";
+export { latestIncident, type LatestIncidentSummary } from "./events/incident.ts";
 export {
   buildTimeline,
-  type HistoryTail,
+  type ClusterEventTimeline,
+  type EventHistoryTail,
   mergeRecentHistoryLines,
-  parseEvents,
-  type PeerHistory,
+  parseEventHistoryLines,
+  type PeerEventHistory,
   type StoredEvent,
-  type Timeline,
   type TimelineSource,
 } from "./events/merge_histories.ts";
 export {
   bansByNode,
-  bansOf,
+  bansIncludingMembersOf,
+  chooseDefaultNodeToBan,
   describeAllNodesBanned,
   describeBanWithClearCommand,
-  nodeToBan,
 } from "./warnings/bans.ts";
 export {
   describeMissingQuorum,
@@ -136,6 +136,9 @@ export {
   nodesWithUnknownResourceState,
 } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./warnings/arbiter_writes.ts";
-export { forceFieldForRequest, supportsReadinessVerification } from "./warnings/readiness.ts";
+export {
+  forceFieldIfDaemonSupportsIt,
+  supportsReadinessVerification,
+} from "./warnings/readiness.ts";
 export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";

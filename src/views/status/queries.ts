@@ -1,8 +1,8 @@
 /** Queries on a snapshot: which nodes are up, and where resources and units are active. */
-import type { InstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
+import type { ResourceInstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   instanceNumber,
-  isKnownToHaveRun,
+  isResourceKnownToHaveRun,
   isUnitFullyActive,
   type NodeName,
   stripInstanceSuffix,
@@ -152,7 +152,7 @@ export function splitBrainUnits(
     const maxNodes = clone?.promotable ? clone.promotedMax : 1;
     const counts = clone?.promotable
       ? ({ promoted }: ResourceOnNode) => promoted
-      : isKnownToHaveRun;
+      : isResourceKnownToHaveRun;
     const holders = new Set(
       unit.resources.filter(({ overlaps }) => !overlaps).map(({ on }) =>
         on.filter((here) => up.has(here.node) && counts(here))
@@ -170,7 +170,7 @@ export const isTargetRoleStopped = ({ targetRole }: Pick<UnitView, "targetRole">
 /**
  * Counts resource instances. A resource in an anonymous clone counts once per possible instance.
  */
-export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCounts {
+export function countResourceInstances({ units }: Pick<Snapshot, "units">): ResourceInstanceCounts {
   const all = units.flatMap(({ clone, blocked, resources }) =>
     resources.map((resource) => ({
       times: clone !== null && !clone.unique ? clone.max : 1,

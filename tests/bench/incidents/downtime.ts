@@ -1,5 +1,5 @@
 /** Derives a client's downtime from the times of its successful responses. */
-import type { ProbeResponse } from "../../../src/cli/demo/lab/probe.ts";
+import type { HttpPollResponse } from "../../../src/cli/demo/lab/probe.ts";
 
 /**
  * The shortest gap between two responses, in milliseconds, that counts as downtime. Shorter gaps
@@ -30,7 +30,11 @@ export interface Downtime {
  * Returns the client's downtime between the times `from` and `now`. Time in which the client itself
  * was stalled does not count.
  */
-export function downtimeOf(answers: readonly ProbeResponse[], from: number, now: number): Downtime {
+export function downtimeOf(
+  answers: readonly HttpPollResponse[],
+  from: number,
+  now: number,
+): Downtime {
   let previous = { at: from, stood: answers.findLast(({ at }) => at < from)?.stood ?? 0 };
   let total = 0;
   let servedSince = from;

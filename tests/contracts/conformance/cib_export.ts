@@ -1,23 +1,23 @@
 /** Compares the CIB that hb writes with Pacemaker's tools and with hb's own converter. */
 import { assert, assertEquals } from "@std/assert";
-import type { Element } from "../../../src/base/xml/mod.ts";
+import type { XmlElement } from "../../../src/base/xml/mod.ts";
 import { clusterStateFromStatus } from "../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
-import { writeCib } from "../../../src/interop/tools/cib_writer/write_cib.ts";
+import { buildCibFromConfig } from "../../../src/interop/tools/cib_writer/write_cib.ts";
 import { element, printXml } from "../../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
   DEFAULT_FENCING_CONFIG,
-  DEFAULT_OPTIONS,
   INFINITY,
   isFencingEnabled,
   isWitness,
   type LocationConstraint,
-  preferencesOf,
-  type ResourceMeta,
+  PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
+  preferredNodeScoresOf,
+  type ResourceMetaAttributes,
   type ResourceSet,
   type Role,
 } from "../../../src/model/mod.ts";
@@ -32,12 +32,12 @@ const NOW = "2026-03-04T10:00:00Z";
 
 /** The CIB of a cluster in which all nodes are online and nothing runs yet. */
 export function idleCib(config: ClusterConfig): string {
-  const { attributes, children: [configuration] } = writeCib(config, null);
+  const { attributes, children: [configuration] } = buildCibFromConfig(config, null);
   const online = { in_ccm: true, crmd: "online", join: "member", expected: "member" };
   const states = config.nodes.map(({ name: uname }, index) =>
     element("node_state", { id: index + 1, uname, ...online })
   );
-  const sections: readonly Element[] = [configuration!, element("status", {}, states)];
+  const sections: readonly XmlElement[] = [configuration!, element("status", {}, states)];
   return printXml(element("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
 }
 
@@ -140,7 +140,7 @@ const unlessStarted = (role: Role | null): Role | null => role === "started" ? n
  */
 export function normalizedSettingsOf(config: ClusterConfig): object {
   const { fencing, autoFailback } = config;
-  const preferences = preferencesOf(config)
+  const preferences = preferredNodeScoresOf(config)
     .map(({ owner, resource, node, score }): LocationConstraint => ({
       id: `prefer-${owner}-${node}`,
       resource,
@@ -150,7 +150,7 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
     }));
   // Ignore the settings that a group or clone passes on to its members, because they are compared
   // on the members.
-  const container = <One extends { readonly meta: ResourceMeta }>(one: One) => ({
+  const container = <One extends { readonly meta: ResourceMetaAttributes }>(one: One) => ({
     ...one,
     prefer: null,
     meta: {
@@ -235,15 +235,17 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
  *   `ensureConvergence`).
  */
 export function withRunnableResources(config: ClusterConfig): ClusterConfig {
-  const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
-  const enabled = <One extends { readonly meta: ResourceMeta }>(one: One): One => ({
+  const active = (
+    { targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMetaAttributes,
+  ) => meta;
+  const enabled = <One extends { readonly meta: ResourceMetaAttributes }>(one: One): One => ({
     ...one,
     meta: active(one.meta),
   });
   return {
     ...config,
     // With a placement strategy, ties can depend on node ids, which hb does not have.
-    options: { ...DEFAULT_OPTIONS, symmetric: config.options.symmetric },
+    options: { ...PACEMAKER_DEFAULT_CLUSTER_OPTIONS, symmetric: config.options.symmetric },
     // Sort the nodes by name, because Pacemaker breaks ties in that order. The exported CIB
     // mentions this difference.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),

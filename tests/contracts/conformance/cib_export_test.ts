@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { fuzzRuns } from "../../support/fuzz.ts";
 import { formatBatchFile } from "../../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { printableData } from "../../../src/base/mod.ts";
+import { escapeUnprintableInData } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { arbitraryConfig } from "../../unit/config/arbitrary_config.ts";
 import {
@@ -39,7 +39,7 @@ const EXAMPLES = [...Deno.readDirSync(FOLDER)].filter(({ name }) => name.endsWit
  * of them.
  */
 const GENERATED = fc.sample(arbitraryConfig, fuzzRuns(40))
-  .map((config, index) => [`configuration ${index}`, printableData(config)] as const);
+  .map((config, index) => [`configuration ${index}`, escapeUnprintableInData(config)] as const);
 
 /**
  * Matches crm_verify's expected warnings about odd combinations of settings, which random

@@ -2,7 +2,7 @@
  * Three interchangeable ways to simulate a CIB: hb's modules, hb's executable and Pacemaker's
  * crm_simulate.
  */
-import { readCib, readIsoTime } from "../../../src/interop/cib/mod.ts";
+import { parseIsoDateTime, readCib } from "../../../src/interop/cib/mod.ts";
 import {
   renderSimulationLines,
   simulatePacemakerCluster,
@@ -20,7 +20,7 @@ export type SimulationOutput =
 export type CibSimulator = (file: string, now: string | null) => Promise<SimulationOutput>;
 
 export const simulateInProcess: CibSimulator = async (file, now) => {
-  const at = now === null ? null : readIsoTime(now);
+  const at = now === null ? null : parseIsoDateTime(now);
   const settings = at === null ? { now: Math.floor(Date.now() / 1000) } : { at };
   const text = await Deno.readTextFile(file);
   try {

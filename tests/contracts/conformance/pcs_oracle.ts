@@ -1,10 +1,10 @@
 /** Runs a script of `pcs/` with the real `pcs -f` and with hb, and compares the results. */
 import { assert, assertEquals } from "@std/assert";
 import { resolvePcsAgents } from "../../../src/cli/pcs_agents.ts";
-import { realSystemIo } from "../../../src/cli/real_world.ts";
+import { productionSystemIo } from "../../../src/cli/real_world.ts";
 import { withEscapedOutput } from "../../../src/cli/world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { agentsInScripts, convertConfigFiles } from "../../../src/interop/convert/mod.ts";
+import { agentNamesInPcsScripts, convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { planOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";
 import { parseSections } from "./sections.ts";
 
@@ -37,7 +37,10 @@ async function shell(script: string, cwd: string): Promise<string> {
 
 async function converted(name: string, text: string): Promise<string> {
   const files = [{ name, text }];
-  const agents = await resolvePcsAgents(agentsInScripts(files), withEscapedOutput(realSystemIo));
+  const agents = await resolvePcsAgents(
+    agentNamesInPcsScripts(files),
+    withEscapedOutput(productionSystemIo),
+  );
   const { config, remarks, open } = convertConfigFiles(
     files,
     (count) => new Uint8Array(count),

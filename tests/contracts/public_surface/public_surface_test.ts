@@ -7,11 +7,11 @@ import { assertEquals } from "@std/assert";
 import { ExitCode } from "../../../src/cli/exit_code.ts";
 import { allCommands } from "../../../src/cli/mod.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
-import { configReference } from "../../../src/config/mod.ts";
+import { buildConfigKeyReference } from "../../../src/config/mod.ts";
 import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import {
+  addConfigRevisionRoutes,
   addEventRoutes,
-  addRevisionRoutes,
   createControlApp,
   createStatusApp,
   type EventHistorySource,
@@ -38,14 +38,14 @@ const commands = async () =>
   ]);
 
 const keys = () =>
-  configReference().flatMap(({ header, keys }) =>
+  buildConfigKeyReference().flatMap(({ header, keys }) =>
     keys.map(({ key, usual }) => `key ${header} ${key}${usual?.isValue ? ` = ${usual.text}` : ""}`)
   );
 
 function routes() {
   const inside = { config: () => "", picture: () => null, uid: 0 };
   const app = createControlApp(document, () => Promise.resolve(null), inside);
-  addRevisionRoutes(app, new ConfigHistory("", "", () => {}), 0);
+  addConfigRevisionRoutes(app, new ConfigHistory("", "", () => {}), 0);
   addEventRoutes(app, {} as EventHistorySource);
   return app.routes
     .flatMap(({ method, path }) => method === "ALL" ? [] : `route ${method} ${path}`);

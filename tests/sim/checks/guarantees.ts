@@ -4,7 +4,7 @@
  */
 import { baseResourceId, resourceInstancesOf } from "../../../src/engine/executor/mod.ts";
 import type { NodeName, OrderConstraint, ResourceId, Unit } from "../../../src/model/mod.ts";
-import { overlapEnabledMembersOf, unitsOf } from "../../../src/model/mod.ts";
+import { membersAllowedToOverlapInMove, unitsOf } from "../../../src/model/mod.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 import { Violation } from "./violation.ts";
 
@@ -22,7 +22,7 @@ export class ExclusionChecker {
   constructor(private readonly context: RunContext) {
     const instances = resourceInstancesOf(context.config);
     const overlapping = new Set(
-      unitsOf(context.config).flatMap((unit) => overlapEnabledMembersOf(unit, context.config))
+      unitsOf(context.config).flatMap((unit) => membersAllowedToOverlapInMove(unit, context.config))
         .map(({ id }) => id),
     );
     this.#limits = instances.map(([{ id }, clone]) => ({

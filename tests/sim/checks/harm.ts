@@ -151,7 +151,10 @@ export class HarmChecker {
    * Records that an agent or a health check found a resource failed on a host, which justifies its
    * recovery.
    */
-  #noteFailure(node: NodeName, { resource, action }: Pick<Operation, "resource" | "action">): void {
+  #recordFailure(
+    node: NodeName,
+    { resource, action }: Pick<Operation, "resource" | "action">,
+  ): void {
     const policies = [...Object.values(resource.onFail), ...resource.monitors.map((m) => m.onFail)];
     const mayFence = action === "stop" || action === "demote" || policies.includes("fence");
     this.#failed.add(baseResourceId(resource.id));
@@ -166,7 +169,7 @@ export class HarmChecker {
     if (!this.#isActive) return;
     const { action, resource: { id } } = operation;
     if (outcome !== null) {
-      if (this.#hasFailed(name, operation, outcome)) this.#noteFailure(name, operation);
+      if (this.#hasFailed(name, operation, outcome)) this.#recordFailure(name, operation);
       return;
     }
     const isStop = action === "stop" || action === "demote" || action === "migrate_to";
@@ -190,7 +193,7 @@ export class HarmChecker {
   /** Records that a service has died or lost its IP address, which justifies its recovery. */
   onLoss(name: NodeName, id: ResourceId): void {
     const resource = this.spec.config.resources.find((each) => each.id === baseResourceId(id));
-    if (resource !== undefined) this.#noteFailure(name, { resource, action: "monitor" });
+    if (resource !== undefined) this.#recordFailure(name, { resource, action: "monitor" });
   }
 
   onEffect(name: NodeName, effect: Effect): void {

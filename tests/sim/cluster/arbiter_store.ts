@@ -2,7 +2,7 @@
  * The simulated arbiter: one simulated etcd store for each vote key, and the faults that make the
  * arbiter unreachable.
  */
-import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
+import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
 import type { Instant, NodeName } from "../../../src/model/mod.ts";
 import { SimulatedStore } from "../../unit/engine/arbiter/simulated_store.ts";
 
@@ -40,7 +40,7 @@ export class ArbiterStore {
   }
 
   /** Executes a node's request to the arbiter. `now` is the time at which the request arrives. */
-  answer(key: string, request: ArbiterRequest, now: Instant): ArbiterAnswer {
+  answer(key: string, request: ArbiterRequest, now: Instant): ArbiterResponse {
     const vote = this.#votes.get(key) ?? new SimulatedStore(null);
     this.#votes.set(key, vote);
     const storeTime = now * this.rate;

@@ -13,7 +13,7 @@ import {
   type ResourceId,
 } from "../../../src/model/mod.ts";
 import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
-import type { Effect, Input } from "../../../src/engine/node/mod.ts";
+import type { Effect, EngineInput } from "../../../src/engine/node/mod.ts";
 import { SimulatedAgents } from "./agents.ts";
 import { HostClock } from "./clock.ts";
 import { ConfigAdmin } from "../faults/config_admin.ts";
@@ -283,7 +283,7 @@ export class SimulatedCluster {
     } else this.#queueWake(name, daemon, deadline);
   }
 
-  deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     if (this.daemons.get(name) !== daemon) return;
     if (daemon.paused) {
       daemon.waiting.push(input);
@@ -292,7 +292,7 @@ export class SimulatedCluster {
     this.#step(name, daemon, input, this.host(name).clock.at(this.now));
   }
 
-  #step(name: NodeName, daemon: SimulatedDaemon, input: Input, now: Instant): void {
+  #step(name: NodeName, daemon: SimulatedDaemon, input: EngineInput, now: Instant): void {
     this.events += 1;
     daemon.recordedInputs?.push({ input, now });
     for (const effect of daemon.node.step(input, now)) {

@@ -2,7 +2,7 @@
  * Simulates `hb apply`: the command that distributes a file, and the hosts' I/O that checks and
  * installs it.
  */
-import { hashOfText, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { hashOfConfigText, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
@@ -68,7 +68,7 @@ export function executeFileEffect(
       if (cluster.daemons.get(name) === daemon) run();
     });
   afterWrite(() => {
-    const found = hashOfText(configTextOf(host.file ?? cluster.config));
+    const found = hashOfConfigText(configTextOf(host.file ?? cluster.config));
     const answer = (problem: string | null) =>
       cluster.deliver(name, daemon, { kind: "fileAnswered", problem, found });
     if (task.action === "discard") {

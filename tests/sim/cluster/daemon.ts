@@ -9,7 +9,7 @@ import {
   type Millis,
   type NodeName,
 } from "../../../src/model/mod.ts";
-import { type Input, Node, resumeConfig } from "../../../src/engine/node/mod.ts";
+import { type EngineInput, Node, resumeConfig } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "./config_distribution.ts";
 import { type DeviceTiming, INSTANT_DEVICES } from "./external_devices.ts";
 import { releaseOf } from "./versions.ts";
@@ -19,7 +19,7 @@ export interface SimulatedDaemon {
   readonly node: Node;
   /** True while the daemon is stopped by SIGSTOP. Inputs then queue in `waiting`. */
   paused: boolean;
-  readonly waiting: Input[];
+  readonly waiting: EngineInput[];
   readonly cancelled: Set<number>;
   /** The agent operations that the daemon has started, by operation id. */
   readonly agents: Map<number, Operation>;
@@ -43,7 +43,7 @@ export interface SimulatedDaemon {
 }
 
 interface RecordedInput {
-  readonly input: Input;
+  readonly input: EngineInput;
   readonly now: Instant;
 }
 

@@ -2,13 +2,13 @@
  * Simulates the devices outside the cluster's hosts: fence devices, the arbiter's store, watchdogs
  * and ping nodes.
  */
-import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
-import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import {
   later,
   type NodeName,
-  type PingName,
+  type PingNodeName,
   type ResourceConfig,
 } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
@@ -33,7 +33,7 @@ type ExternalEffect = Extract<
 /** The daemon reads ping replies after this many milliseconds. */
 const PING_REPLY = 50;
 
-const CONNECTION_BROKEN: ArbiterAnswer = { kind: "failed", why: "the connection broke" };
+const CONNECTION_BROKEN: ArbiterResponse = { kind: "failed", why: "the connection broke" };
 
 export const INSTANT_DEVICES: DeviceTiming = {
   slowestDevice: 0,
@@ -77,13 +77,13 @@ export class ExternalDevices {
     for (const { name: ping, interval } of pings) this.#ping(name, daemon, ping, interval);
   }
 
-  #ping(name: NodeName, daemon: SimulatedDaemon, ping: PingName, interval: number): void {
+  #ping(name: NodeName, daemon: SimulatedDaemon, ping: PingNodeName, interval: number): void {
     if (this.cluster.daemons.get(name) !== daemon) return;
     this.#reply(name, daemon, ping);
     this.cluster.onHost(name, interval, () => this.#ping(name, daemon, ping, interval));
   }
 
-  #reply(name: NodeName, daemon: SimulatedDaemon, ping: PingName): void {
+  #reply(name: NodeName, daemon: SimulatedDaemon, ping: PingNodeName): void {
     if (this.unreachablePings.has(`${ping}<${name}`)) return;
     this.cluster.deliver(name, daemon, { kind: "pingAnswered", ping });
   }
@@ -149,7 +149,7 @@ export class ExternalDevices {
     });
   }
 
-  runFence(name: NodeName, daemon: SimulatedDaemon, operation: FenceOperation): void {
+  runFence(name: NodeName, daemon: SimulatedDaemon, operation: FenceAgentOperation): void {
     const { id, device } = operation;
     const { actsAfter, endsAfter, answer } = this.devices.planCall(operation, name);
     let outcome: FenceOutcome = { kind: "failed", why: "the device did not act" };
@@ -172,7 +172,7 @@ export class ExternalDevices {
     });
   }
 
-  #act({ action, target }: FenceOperation, by: string): FenceOutcome {
+  #act({ action, target }: FenceAgentOperation, by: string): FenceOutcome {
     if (target === null) return { kind: "done" };
     switch (action) {
       case "off":
@@ -198,7 +198,7 @@ export class ExternalDevices {
   askArbiter(name: NodeName, daemon: SimulatedDaemon, request: ArbiterRequest): void {
     const { timeout = 0, key = "" } = daemon.working.arbiter ?? {};
     const [there, back] = [this.#delay(), this.#delay()];
-    const respond = (after: number, answer: ArbiterAnswer) =>
+    const respond = (after: number, answer: ArbiterResponse) =>
       this.cluster.onHost(name, after, () => {
         this.cluster.deliver(name, daemon, {
           kind: "arbiterAnswered",

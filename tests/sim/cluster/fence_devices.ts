@@ -1,5 +1,5 @@
 /** Simulates the timing and the result of each call to a fence device. */
-import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import type { FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
 
@@ -46,7 +46,7 @@ export class SimulatedFenceDevices {
     return this.slowest * this.random.next();
   }
 
-  planCall({ device: { name }, timeout }: FenceOperation, by: NodeName): FenceCall {
+  planCall({ device: { name }, timeout }: FenceAgentOperation, by: NodeName): FenceCall {
     const behaviour = this.unreachable.has(`${name}<${by}`)
       ? "dead"
       : this.behaviours.get(name) ?? "works";

@@ -1,5 +1,5 @@
 /** Runs commands as the CLI does, and records which changes hb has acknowledged. */
-import { hashOfText } from "../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { banAppliesToNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "../cluster/config_distribution.ts";
@@ -143,7 +143,7 @@ export class Administrator {
     const { site } = this;
     const id = `change${this.#lastId}`;
     const text = configTextOf(site.write(contents));
-    const base = hashOfText(configTextOf(site.fileOn(at)));
+    const base = hashOfConfigText(configTextOf(site.fileOn(at)));
     const options = { what: id, login: null, force: false, withoutQuorum: false };
     if (!this.submit({ kind: "changeConfig", id, text, base, ...options }, at)) return false;
     const stateIs = (...states: string[]): boolean =>

@@ -11,7 +11,7 @@
  * - `unavailable`: the database does not run, although a node could run it.
  */
 import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
-import { type Fault as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
+import { type FaultKind as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";

@@ -3,7 +3,7 @@
  * adds a unique node attribute (its marker) and none removes one, so a cluster.toml that loses a
  * marker has lost a change.
  */
-import { hashOfText } from "../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Event } from "../../../src/engine/node/mod.ts";
 import { ChangeLedger, markersIn } from "../../support/lab/change_ledger.ts";
@@ -73,7 +73,8 @@ export class ConfigAdmin {
     const { runtime, disk } = this.cluster.host(name);
     const text = this.#installed.get(name);
     if (text === undefined || text !== this.#fileOf(name)) return;
-    this.#hasUnsavedInstall ||= (runtime.saved ?? disk.saved)?.revision?.hash !== hashOfText(text);
+    this.#hasUnsavedInstall ||=
+      (runtime.saved ?? disk.saved)?.revision?.hash !== hashOfConfigText(text);
   }
 
   onLoad(name: NodeName, text: string): void {
@@ -175,7 +176,7 @@ export class ConfigAdmin {
         kind: "changeConfig" as const,
         id,
         text,
-        base: hashOfText(before),
+        base: hashOfConfigText(before),
         ...options,
       };
       next(() => {

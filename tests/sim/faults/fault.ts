@@ -2,14 +2,14 @@
  * The faults and administrator commands that a simulation run can contain. Each includes its own
  * duration, so any one of them can be removed when a failing run is minimized.
  */
-import type { Fault as PromisedFault } from "../../../src/config/mod.ts";
+import type { FaultKind as PromisedFault } from "../../../src/config/mod.ts";
 import type {
   AgentAction,
   FenceDeviceName,
   LinkName,
   Millis,
   NodeName,
-  PingName,
+  PingNodeName,
   ResourceId,
 } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
@@ -198,7 +198,7 @@ export type Fault =
   | { readonly kind: "arbiterForgets" }
   | {
     readonly kind: "pingLost";
-    readonly ping: PingName;
+    readonly ping: PingNodeName;
     readonly nodes: readonly NodeName[];
     readonly for: Millis;
   }

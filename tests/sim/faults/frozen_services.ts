@@ -1,7 +1,7 @@
 /** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
 import { baseResourceId, type Operation } from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
-import type { CheckResult, Instant, Millis, ResourceConfig } from "../../../src/model/mod.ts";
+import type { HealthCheckResult, Instant, Millis, ResourceConfig } from "../../../src/model/mod.ts";
 import type { ScheduledFault } from "./fault.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 import { generateWorldRun, type RunSpec } from "../generate/run_spec.ts";
@@ -46,7 +46,7 @@ export function simulateHealthCheck(
   host: SimulatedHost,
   { resource: { id, check }, timeout }: Operation,
   now: Instant,
-): readonly [CheckResult, Millis] {
+): readonly [HealthCheckResult, Millis] {
   const isRefused = !host.running.has(id) || host.isWarmingUp(id, now);
   const lacksBackend = host.faults.find("backendDown", id) !== undefined;
   if (check?.command !== undefined && (isRefused || lacksBackend)) {

@@ -8,7 +8,7 @@ import {
   type NodeName,
   resourceId,
 } from "../../../src/model/mod.ts";
-import type { Input, Request } from "../../../src/engine/node/mod.ts";
+import type { EngineInput, Request } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { expectPeerToServe } from "./receive_loss.ts";
 import { describeFault, type Fault } from "./fault.ts";
@@ -225,7 +225,7 @@ function die(
 }
 
 /** Notifies the daemon of a change on its host, 1 ms later. */
-function notifyDaemon(cluster: SimulatedCluster, name: NodeName, input: Input): void {
+function notifyDaemon(cluster: SimulatedCluster, name: NodeName, input: EngineInput): void {
   const daemon = cluster.daemons.get(name);
   if (daemon !== undefined) cluster.onHost(name, 1, () => cluster.deliver(name, daemon, input));
 }

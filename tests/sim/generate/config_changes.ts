@@ -3,7 +3,7 @@
  * by one or misses some, and may be reverted or changed again during the rollout.
  */
 import { totalVotesOf } from "../../../src/engine/membership/mod.ts";
-import { type Fault as PromisedFault, guaranteesOf } from "../../../src/config/mod.ts";
+import { type FaultKind as PromisedFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";

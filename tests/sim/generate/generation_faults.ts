@@ -136,7 +136,7 @@ class FaultBursts {
     return [
       { at, fault: { kind: "leave", node: gone, for: DEADTIME + this.#within(1) } },
       { at: back, fault: this.#randomCommand(gone) },
-      { at: back + DEADTIME, fault: this.#cutBetween(gone, recipient, length) },
+      { at: back + DEADTIME, fault: this.#partition(gone, recipient, length) },
       { at: back + DEADTIME + this.#within(0.3), fault: this.#restart(recipient) },
       ...this.#replays(recipient, back + DEADTIME, 2, ["farewell"]),
     ];
@@ -169,7 +169,7 @@ class FaultBursts {
     const way = random.chance(0.8) ? { from: between, to: still } : null;
     return [
       { at, fault: this.#cutOff(back, off) },
-      { at, fault: this.#cutBetween(back, still, off + DEADTIME * random.pick([3, 6])) },
+      { at, fault: this.#partition(back, still, off + DEADTIME * random.pick([3, 6])) },
       ...Array.from({ length: random.between(1, 3) }, () => ({
         at: healedAt - this.#within(0.05),
         fault: this.#datagramFault(way),
@@ -275,7 +275,7 @@ class FaultBursts {
     };
   }
 
-  #cutBetween(one: NodeName, other: NodeName, length = DEADTIME + this.#within(5)): Fault {
+  #partition(one: NodeName, other: NodeName, length = DEADTIME + this.#within(5)): Fault {
     const ways = this.#bothWays(one, other);
     return { kind: "cut", ways: this.random.chance(0.3) ? ways.slice(1) : ways, for: length };
   }

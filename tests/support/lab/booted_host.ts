@@ -3,9 +3,9 @@
  * The disk is an in-memory overlay of this machine's root, so the host can run this machine's
  * programs but cannot change its files.
  */
-import { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
+import { LabClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
 import {
-  type CommandResult,
+  type LabCommandResult,
   LabProblem,
   runLabCommand,
   runOrThrow,
@@ -73,7 +73,7 @@ const REBOOT = 133;
 
 const WRITE = 'cat >"$0" && chmod "$1" "$0"';
 
-export class BootedHost extends ClusterNode {
+export class BootedHost extends LabClusterNode {
   /** Resolves when the host powers off, but not when it reboots. Null while the host is off. */
   #running: Promise<void> | null = null;
   #losingPower = false;
@@ -206,7 +206,7 @@ export class BootedHost extends ClusterNode {
   }
 
   /** Runs a command in all of the host's namespaces. Exits 255, like ssh, if the host is down. */
-  async run(...argv: readonly string[]): Promise<CommandResult> {
+  async run(...argv: readonly string[]): Promise<LabCommandResult> {
     const { init } = this;
     if (init === 0) return { code: 255, output: `${this.name} is down` };
     return await runLabCommand(this.#enter(argv, init));
@@ -233,7 +233,7 @@ export class BootedHost extends ClusterNode {
     await runOrThrow(["sh", "-c", 'exec "$@" <"$0"', from, ...write]);
   }
 
-  override async hb(...args: readonly string[]): Promise<CommandResult> {
+  override async hb(...args: readonly string[]): Promise<LabCommandResult> {
     return await this.run("hb", ...args);
   }
 

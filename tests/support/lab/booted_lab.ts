@@ -1,5 +1,5 @@
 /** A lab of systemd containers, with a client on their network. */
-import { type CommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
+import { type LabCommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { AddressMonitor } from "./holding.ts";
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import type { HbCommandLine } from "../../../src/cli/demo/lab/child_process.ts";
@@ -49,7 +49,7 @@ export class BootedLab {
   }
 
   /** Runs a shell command in the client's network namespace. */
-  runOnClient(command: string): Promise<CommandResult> {
+  runOnClient(command: string): Promise<LabCommandResult> {
     return runLabCommand(this.client.enter(["sh", "-c", command]));
   }
 

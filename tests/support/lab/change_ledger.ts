@@ -3,8 +3,8 @@
  * configurations against those results. Each change adds a uniquely named node attribute (its
  * marker), so a later change cannot hide the loss of an earlier one.
  */
-import type { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
-import type { CommandResult } from "../../../src/cli/demo/lab/mod.ts";
+import type { LabClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
+import type { LabCommandResult } from "../../../src/cli/demo/lab/mod.ts";
 
 /**
  * The result of a configuration change.
@@ -41,9 +41,9 @@ export class ChangeLedger {
    * refused the change.
    */
   async set(
-    node: ClusterNode,
+    node: LabClusterNode,
     ...options: readonly string[]
-  ): Promise<CommandResult & { marker: string }> {
+  ): Promise<LabCommandResult & { marker: string }> {
     const marker = this.begin();
     const ended = await node.hb("set", pathOfMarker(marker), "yes", ...options);
     if (ended.code === 0) this.finish(marker, "acknowledged");
@@ -76,7 +76,7 @@ export class ChangeLedger {
    * every acknowledged change and no refused change. Returns an error message, or null if all
    * checks pass.
    */
-  async divergence<Host extends ClusterNode>(
+  async divergence<Host extends LabClusterNode>(
     hosts: readonly Host[],
     readFile: (host: Host) => Promise<string>,
   ): Promise<string | null> {

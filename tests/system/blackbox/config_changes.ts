@@ -2,7 +2,7 @@
  * Changes cluster.toml on the test hosts, injects faults during the changes, and checks that all
  * hosts end with the same file.
  */
-import { editToml } from "../../../src/config/mod.ts";
+import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
@@ -92,7 +92,7 @@ export class ConfigChanges {
   async #copyFile(verb: string): Promise<void> {
     const marker = this.#ledger.begin();
     for (const host of this.hosts) {
-      const edited = editToml(await fileOf(host), pathOfMarker(marker), '"yes"');
+      const edited = setConfigValueByDottedPath(await fileOf(host), pathOfMarker(marker), '"yes"');
       if (!edited.ok) throw new Error(edited.problem);
       this.record(`${host.name}: ${marker} added to the file`);
       await host.write(CONFIG_PATH, edited.value, 0o640);

@@ -2,7 +2,7 @@
  * Performs the randomly generated administrator actions and faults on the hosts, and repairs the
  * faults afterwards.
  */
-import { type CommandResult, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabCommandResult, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
 import type { NemesisAction, WorkloadResource } from "./plan.ts";
@@ -152,7 +152,7 @@ export class Nemesis {
     while (this.#commands.has(command) && labNow() < deadline) await pause(10);
   }
 
-  async #run(host: BootedHost, script: string): Promise<CommandResult> {
+  async #run(host: BootedHost, script: string): Promise<LabCommandResult> {
     this.record(`${host.name}# ${script}`);
     const ended = await host.run("sh", "-c", script);
     this.record(`${host.name}  exit ${ended.code} ${ended.output.trim().split("\n")[0]}`);

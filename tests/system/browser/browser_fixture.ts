@@ -7,8 +7,8 @@ import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import {
   createStatusApp,
-  type Incident,
   latestIncident,
+  type LatestIncidentSummary,
   renderLiveUpdate,
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
@@ -31,7 +31,9 @@ const FLAGS = [
 
 const HERE = "127.0.0.1";
 
-const incidentOf = ({ madeBy: self, events, snapshot }: StatusDocument): Incident | null =>
+const incidentOf = (
+  { madeBy: self, events, snapshot }: StatusDocument,
+): LatestIncidentSummary | null =>
   latestIncident({
     self,
     events: events.map((event) => ({ ...event, node: self, level: "", text: "", line: "" })),

@@ -1,7 +1,7 @@
 /**
  * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The tests ask
- * each kernel whether it has the virtual IP. No partition, crash or pause may cause a split brain, unless a
- * test allows it.
+ * each kernel whether it has the virtual IP. No partition, crash or pause may cause a split brain,
+ * unless a test allows it.
  *
  * Time limits, with deadtime 1 s and ttl 2 s: a node stops its resources within ¾ deadtime, or
  * within ¾ ttl if its quorum depended on the arbiter's vote. The other node takes over within

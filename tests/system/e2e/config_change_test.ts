@@ -10,7 +10,7 @@ import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {
   type HttpProbe,
   type Lab,
-  type LabCluster,
+  type LabClusterOptions,
   labClusterToml,
   type LabNode,
   labNow,
@@ -57,7 +57,7 @@ class Service {
     return new Service(lab, probe, holding);
   }
 
-  file(changes: Partial<LabCluster>): string {
+  file(changes: Partial<LabClusterOptions>): string {
     return labClusterToml({
       nodes: TWO,
       directory: this.lab.directory,

@@ -4,7 +4,7 @@
  * Heartbeat kills processes by name and reboots its host if a stop fails. It therefore runs in its
  * own PID namespace, in which the reboot commands are disabled.
  */
-import type { CommandResult, LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import type { LabCommandResult, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { PidNamespace } from "./pid_namespace.ts";
 
 export const HEARTBEAT_EXECUTABLE = "/usr/libexec/heartbeat/heartbeat";
@@ -85,7 +85,7 @@ export class HeartbeatNode {
   }
 
   /** Runs a command in the namespace of the running Heartbeat. */
-  async run(...argv: readonly string[]): Promise<CommandResult> {
+  async run(...argv: readonly string[]): Promise<LabCommandResult> {
     return await this.#own.run(...argv);
   }
 
@@ -98,11 +98,11 @@ export class HeartbeatNode {
     return (await this.run("cl_status", "rscstatus")).output.trim();
   }
 
-  standby(what: string): Promise<CommandResult> {
+  standby(what: string): Promise<LabCommandResult> {
     return this.run(`${SCRIPTS}/hb_standby`, what);
   }
 
-  takeover(what: string): Promise<CommandResult> {
+  takeover(what: string): Promise<LabCommandResult> {
     return this.run(`${SCRIPTS}/hb_takeover`, what);
   }
 

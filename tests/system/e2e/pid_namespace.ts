@@ -2,7 +2,11 @@
  * Runs processes in a private PID namespace on a node, for cluster managers that kill processes by
  * name or find them by PID.
  */
-import { type CommandResult, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type LabCommandResult,
+  type LabNode,
+  runLabCommand,
+} from "../../../src/cli/demo/lab/mod.ts";
 
 /**
  * Gives the processes the highest priority, so that the machine's other load does not distort
@@ -39,7 +43,7 @@ export class PidNamespace {
   }
 
   /** Runs a command in the namespace. */
-  async run(...argv: readonly string[]): Promise<CommandResult> {
+  async run(...argv: readonly string[]): Promise<LabCommandResult> {
     const pid = this.#firstPid();
     if (pid === null) return { code: 127, output: "nothing runs there" };
     return await runLabCommand([

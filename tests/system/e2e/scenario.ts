@@ -8,7 +8,7 @@ import {
   type HbCommandLine,
   type HttpProbe,
   Lab,
-  type LabCluster,
+  type LabClusterOptions,
   labClusterToml,
   type LabNode,
   until,
@@ -58,7 +58,7 @@ export interface ScenarioOptions {
    */
   readonly rootOnly?: true;
   /** Overrides for the lab's default cluster.toml. */
-  readonly cluster?: Partial<LabCluster>;
+  readonly cluster?: Partial<LabClusterOptions>;
   /** Runs before any daemon starts. */
   readonly prepare?: (lab: Lab) => void;
 }

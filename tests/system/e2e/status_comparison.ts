@@ -3,7 +3,7 @@
  * of the status commands in each state.
  */
 import { assertEquals } from "@std/assert";
-import { type CommandResult, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabCommandResult, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS } from "./scenario.ts";
 
 export const PACEMAKER_STATUS_RECORDING_URL = new URL("status_of_pacemaker.txt", import.meta.url);
@@ -13,7 +13,7 @@ export interface RecordedCluster {
   readonly start: (node: LabNode) => void;
   readonly stop: (node: LabNode) => Promise<unknown>;
   /** Runs a shell command on n1. */
-  readonly run: (command: string) => Promise<CommandResult>;
+  readonly run: (command: string) => Promise<LabCommandResult>;
 }
 
 /**

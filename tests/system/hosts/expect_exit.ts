@@ -1,9 +1,9 @@
 /** Checks the exit status and the output of a command. */
 import { assertEquals, assertMatch } from "@std/assert";
-import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
+import type { LabCommandResult } from "../../../src/cli/demo/lab/command.ts";
 
 export async function expectExit(
-  running: Promise<CommandResult>,
+  running: Promise<LabCommandResult>,
   status: number,
   ...patterns: readonly RegExp[]
 ): Promise<void> {

@@ -4,7 +4,7 @@
  */
 import {
   type HttpProbe,
-  type LabCluster,
+  type LabClusterOptions,
   labClusterToml,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
@@ -26,7 +26,7 @@ const problem = await generalSkipReason();
 /** Registers a test that begins once n1 serves the client with nginx as a systemd unit. */
 export function hostScenario(
   name: string,
-  cluster: Partial<LabCluster>,
+  cluster: Partial<LabClusterOptions>,
   play: (hosts: BootedCluster) => Promise<void>,
 ): void {
   bareHostScenario(name, async (lab) => {
@@ -102,7 +102,7 @@ export const failCountOnN1 = async (
 /** Follows the README's steps to create a cluster on hosts that have only nginx. */
 export async function setUpWebCluster(
   hosts: readonly BootedHost[],
-  cluster: Partial<LabCluster>,
+  cluster: Partial<LabClusterOptions>,
   executable: string = HB[0],
 ): Promise<void> {
   const file = labClusterToml({

@@ -1,7 +1,7 @@
 /** Virtual IPs on booted hosts whose interfaces belong to the real NetworkManager. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { type LabCluster, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabClusterOptions, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -26,7 +26,7 @@ const PING = `[[ping]]\naddress = "${GATEWAY}"\n`;
  * Starts a cluster with the keepalive and deadtime that `hb setup` uses. n1 serves a client that is
  * behind a router.
  */
-async function startCluster(lab: BootedLab, cluster: Partial<LabCluster>) {
+async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>) {
   const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
   await enableNetworkManager(lab.hosts);
   await moveClientBehindRouter(lab, SERVICE_ADDRESS);

@@ -1,6 +1,6 @@
 /** `hb setup` and `hb node` on booted hosts with sshd, sudo and firewalld. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
+import type { LabCommandResult } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -17,7 +17,7 @@ import { bareHostScenario, serveHostName } from "./host_scenario.ts";
 const CLIENT = labAddress(100);
 const WEB = `--vip ${SERVICE_ADDRESS} --service nginx`;
 
-const hb = (host: BootedHost, args: string): Promise<CommandResult> =>
+const hb = (host: BootedHost, args: string): Promise<LabCommandResult> =>
   host.run("/opt/hb", ...args.split(" "));
 
 const FINGERPRINT =

@@ -5,8 +5,8 @@
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
 import {
   agentInvocationOf,
+  interpretAgentOutcome,
   type InterpretedAgentResult,
-  interpretOutcome,
 } from "../../../src/engine/executor/mod.ts";
 import { monotonicNow } from "../../../src/host/system/clock.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
@@ -53,7 +53,7 @@ async function runAction(
   const run = operation(`systemd:${unit}`, action, { signalsReadiness, staleBefore });
   const { programs, args } = agentInvocationOf(run, HOST)!;
   const { code, output } = await host.run("timeout", "30", ...programs, ...args);
-  return interpretOutcome(run.resource.agent, action, exited(code, output));
+  return interpretAgentOutcome(run.resource.agent, action, exited(code, output));
 }
 
 async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> {

@@ -4,7 +4,7 @@
  * history.
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
-import { editToml } from "../../../src/config/mod.ts";
+import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
@@ -87,7 +87,7 @@ class Administrator {
 
   async apply(host: BootedHost): Promise<void> {
     const marker = this.ledger.begin();
-    const edited = editToml(await fileOf(host), pathOfMarker(marker), '"yes"');
+    const edited = setConfigValueByDottedPath(await fileOf(host), pathOfMarker(marker), '"yes"');
     assert(edited.ok);
     await host.write("/root/new.toml", edited.value, 0o600);
     await host.shell("hb apply /root/new.toml");

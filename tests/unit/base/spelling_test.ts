@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { closestMatch, editDistance } from "../../../src/base/mod.ts";
+import { editDistance, findClosestSpelling } from "../../../src/base/mod.ts";
 
 const KEYS = ["keepalive", "deadtime", "warntime", "initdead", "auto_failback", "monitor"];
 
@@ -12,18 +12,24 @@ Deno.test("editDistance counts an insertion, deletion, substitution or transposi
   assertEquals(editDistance("same", "same"), 0);
 });
 
-Deno.test("closestMatch finds the intended key despite typos, case, separators or a missing prefix", () => {
+Deno.test("findClosestSpelling finds the intended key despite typos, case, separators or a missing prefix", () => {
   const meant = {
     warntme: "warntime",
     DEADTIME: "deadtime",
     "keep-alive": "keepalive",
     failback: "auto_failback",
   };
-  for (const [word, key] of Object.entries(meant)) assertEquals(closestMatch(word, KEYS), key);
+  for (const [word, key] of Object.entries(meant)) {
+    assertEquals(findClosestSpelling(word, KEYS), key);
+  }
 });
 
-Deno.test("closestMatch returns null if no candidate is similar", () => {
-  assertEquals([closestMatch("foo", KEYS), closestMatch("x", KEYS), closestMatch("", KEYS)], [
+Deno.test("findClosestSpelling returns null if no candidate is similar", () => {
+  assertEquals([
+    findClosestSpelling("foo", KEYS),
+    findClosestSpelling("x", KEYS),
+    findClosestSpelling("", KEYS),
+  ], [
     null,
     null,
     null,

@@ -1,7 +1,7 @@
 /** `hb ban`, `hb clear` and their crm_resource equivalents, on a simulated cluster. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
-import { acceptBan } from "../../../src/engine/node/requests/accept_ban.ts";
+import { acceptBanRequest } from "../../../src/engine/node/requests/accept_ban.ts";
 import { bansIn } from "../../../src/engine/settings/mod.ts";
 import { warnOfBans } from "../../../src/views/status/warnings/bans.ts";
 import { nodes } from "../../support/cluster_config.ts";
@@ -127,7 +127,7 @@ Deno.test("a node that runs an older hb prevents new bans and causes a warning a
       node.name === N3 ? { ...node, hb: { ...node.hb!, featureSet: 0 } } : node
     ),
   };
-  const result = acceptBan(FENCE_PEER, {
+  const result = acceptBanRequest(FENCE_PEER, {
     self: N1,
     config: rig.config,
     settings: {},

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ExitCode } from "../../../src/cli/exit_code.ts";
 import { main } from "../../../src/cli/mod.ts";
-import { hashOfText } from "../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../src/config/mod.ts";
 import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
 import type { ConfigRevisionsView } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
@@ -55,7 +55,7 @@ async function run(
 Deno.test("hb set retries its edit on the new configuration after a conflict", async () => {
   const { code, sent } = await run(SET, ["conflict", "committed"]);
   assertEquals(code, 0);
-  assertEquals(sent.map(({ base }) => base), [BEFORE, CONCURRENT].map(hashOfText));
+  assertEquals(sent.map(({ base }) => base), [BEFORE, CONCURRENT].map(hashOfConfigText));
   assertEquals(sent[1]?.text, CONCURRENT.replace("10s", "20s"));
 });
 

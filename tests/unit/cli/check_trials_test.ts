@@ -4,8 +4,8 @@
  */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
-import { type CheckResult, type NodeName, nodeName } from "../../../src/model/mod.ts";
-import type { Input } from "../../../src/engine/node/mod.ts";
+import { type HealthCheckResult, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import type { EngineInput } from "../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
 import type { SimulatedDaemon } from "../../sim/cluster/cluster.ts";
@@ -15,7 +15,7 @@ import { engineOf, hb } from "./simulated_cluster.ts";
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
 
 /** The simulated result of a health check, by the port in its URL. */
-const RESULTS: Readonly<Record<string, CheckResult>> = {
+const RESULTS: Readonly<Record<string, HealthCheckResult>> = {
   "8080": { verdict: "passed", cause: null, detail: "HTTP status 200" },
   "81": { verdict: "failed", cause: "refused", detail: "connection refused" },
   "82": { verdict: "unknown", cause: "setup", detail: "cannot set up TLS" },
@@ -26,7 +26,7 @@ class TrialRig extends Rig {
   /** The nodes on which a changed health check was tried, in order. */
   readonly triedOn: NodeName[] = [];
 
-  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     const task = input.kind === "fileAnswered" ? this.effects(name, "file").at(-1) : undefined;
     if (input.kind !== "fileAnswered" || task?.action !== "stage") {
       return super.deliver(name, daemon, input);

@@ -1,11 +1,11 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
-import type { Revision } from "../../../src/model/mod.ts";
+import type { ConfigRevision } from "../../../src/model/mod.ts";
 import {
-  addRevisionRoutes,
+  addConfigRevisionRoutes,
+  CONFIG_REVISIONS_URL_PATH,
   createStatusApp,
-  REVISIONS_PATH,
 } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
@@ -15,7 +15,7 @@ import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 const textOf = (seconds: number): string =>
   `[cluster]\nname = "shop"\ndeadtime = "${seconds}s"\n${TWO_NODES}`;
 
-type Stored = readonly [Revision, string];
+type Stored = readonly [ConfigRevision, string];
 const stored = (...numbers: readonly number[]): readonly Stored[] =>
   numbers.map((number) => [revisionOf(number), textOf(10 + number)]);
 
@@ -28,7 +28,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   for (const [revision, text] of revisions) history.record(revision, text);
   await history.idle();
   const app = createStatusApp(() => statusDocumentOf());
-  addRevisionRoutes(app, history, 0);
+  addConfigRevisionRoutes(app, history, 0);
   const world = fakeWorld({
     documents: [statusDocumentOf()],
     inForce: revisions.at(-1)?.[1],
@@ -38,7 +38,9 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
     ...world,
     queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)),
     request: async (socket, method, path, body) => {
-      if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
+      if (!path.startsWith(CONFIG_REVISIONS_URL_PATH)) {
+        return await world.request(socket, method, path, body);
+      }
       const response = await app.request(path, {}, { by: null, uid });
       return ok({ status: response.status, body: await response.text() });
     },

@@ -2,8 +2,8 @@
  * Fake I/O for command tests. It records the output, and simulates the daemon and files that the
  * test specifies.
  */
-import { type AgentOutcome, parseMetadata } from "../../../src/engine/executor/mod.ts";
-import type { NewFile } from "../../../src/host/mod.ts";
+import { type AgentOutcome, parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
+import type { FileToWrite } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import type { SystemIo } from "../../../src/cli/world.ts";
@@ -17,7 +17,7 @@ export interface FakeWorld extends SystemIo {
   /** The requests that the fake daemon received. */
   readonly requests: NodeRequest[];
   /** Files that were written, by path. */
-  readonly written: Map<string, NewFile>;
+  readonly written: Map<string, FileToWrite>;
   /** Binary files that were written, by path. */
   readonly archives: Map<string, Uint8Array>;
   /** The control sockets that the command connected to. */
@@ -48,7 +48,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
   const [printed, complaints, requests]: [string[], string[], NodeRequest[]] = [[], [], []];
   const sockets = new Set<string>();
   const archives = new Map<string, Uint8Array>();
-  const written = new Map<string, NewFile>();
+  const written = new Map<string, FileToWrite>();
   const files = scene.files ?? {};
   let now = 0;
   const app = createControlApp(
@@ -159,7 +159,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
     runOperation: () => Promise.resolve(exitedOutcome(0)),
     queryAgent: () => Promise.resolve(null),
     whyNotRun: () => Promise.resolve(null),
-    queryFenceMetadata: () => Promise.resolve(parseMetadata("<resource-agent/>")),
+    queryFenceMetadata: () => Promise.resolve(parseAgentMetadataXml("<resource-agent/>")),
     checkSbd: () => Promise.resolve({ ok: false, problem: "sbd is not running" }),
     runFence: () => Promise.resolve({ kind: "done" }),
     ...scene.changes,

@@ -1,6 +1,6 @@
 /** Tests `hb key rotate` against fake hosts with scripted SSH replies. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { parseKeysFile, printKey } from "../../../src/config/mod.ts";
+import { formatClusterKeyLine, parseKeysFile } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
@@ -14,7 +14,7 @@ const NAMES: readonly string[] = ["n1", "n2", "n3"];
 const cluster = (): Rig => Rig.settled({ ...WEB, nodes: 3 });
 
 const linesOf = (text: string): readonly string[] =>
-  parseKeysFile(text, "keys").keys!.map(printKey);
+  parseKeysFile(text, "keys").keys!.map(formatClusterKeyLine);
 
 /** The nodes' keys files, on disk and as the daemons last loaded them. */
 class Hosts {

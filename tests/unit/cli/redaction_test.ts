@@ -1,15 +1,15 @@
 /** Checks that every command that prints the configuration redacts the same set of secrets. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
-import { parseMetadata } from "../../../src/engine/executor/mod.ts";
+import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { parseConfig, printConfig, redactConfig, redactToml } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import {
-  addRevisionRoutes,
+  addConfigRevisionRoutes,
+  CONFIG_REVISIONS_URL_PATH,
   createStatusApp,
-  REVISIONS_PATH,
 } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
@@ -89,7 +89,7 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
     files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
     changes: {
       queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)),
-      queryFenceMetadata: () => Promise.resolve(parseMetadata(METADATA)),
+      queryFenceMetadata: () => Promise.resolve(parseAgentMetadataXml(METADATA)),
       runTool: () => Promise.resolve({ status: 0, output: "" }),
     },
     ...scene,
@@ -100,9 +100,11 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   history.record(revisionOf(2), TOML);
   await history.idle();
   const app = createStatusApp(() => statusDocumentOf());
-  addRevisionRoutes(app, history, 0);
+  addConfigRevisionRoutes(app, history, 0);
   const request: FakeWorld["request"] = async (socket, method, path, body) => {
-    if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
+    if (!path.startsWith(CONFIG_REVISIONS_URL_PATH)) {
+      return await world.request(socket, method, path, body);
+    }
     const response = await app.request(path, {}, { by: null, uid: 0 });
     return ok({ status: response.status, body: await response.text() });
   };

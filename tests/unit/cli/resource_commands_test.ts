@@ -1,7 +1,7 @@
 /** `hb start`, `stop`, `restart`, `manage`, `unmanage`, `maintenance` and `failcount`. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { NO_OVERRIDES } from "../../../src/model/mod.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../src/model/mod.ts";
 import type { ResourceOnNode, ResourceView, UnitView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { PROMOTABLE_CLONE_VIEW, THREE_NODE_VIEWS } from "../views/status/clones.ts";
@@ -148,7 +148,7 @@ Deno.test("hb start prints the promoted node of a promotable clone", async () =>
 
 Deno.test("hb restart waits for the stop and the start", async () => {
   const under = statusDocumentOf({
-    wishes: { ...NO_OVERRIDES, restarting: ["web"] },
+    wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, restarting: ["web"] },
     units: [web([reportOnNode(n1, "started", { busy: "stop" })], STOPPED)],
   });
   const again = statusDocumentOf({

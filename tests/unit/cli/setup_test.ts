@@ -6,7 +6,10 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { BUILD } from "../../../src/cli/build_info.ts";
 import { exampleConfigFile } from "../../../src/cli/install/installed_files.ts";
 import { main } from "../../../src/cli/mod.ts";
-import { generateInitialConfig, type SetupNode } from "../../../src/cli/setup/first_config.ts";
+import {
+  generateInitialConfig,
+  type InitialConfigNode,
+} from "../../../src/cli/setup/first_config.ts";
 import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
@@ -91,7 +94,7 @@ Deno.test("hb setup adapts the generated configuration and its steps to the serv
 });
 
 Deno.test("hb setup's timers detect a fault within 2 s, with the same split-brain guarantees as the defaults", () => {
-  const members = [1, 2, 3].map((number): SetupNode => ({
+  const members = [1, 2, 3].map((number): InitialConfigNode => ({
     name: `node${number}`,
     interface: "eth0",
     address: `192.168.1.${number}`,

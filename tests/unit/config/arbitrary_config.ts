@@ -14,7 +14,7 @@ import {
   parseAgentRef,
   type ResourceConfig,
   resourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
   unitName,
 } from "../../../src/model/mod.ts";
 import { arbitraryConstraints, type ConstraintSubject } from "./arbitrary_constraints.ts";
@@ -104,7 +104,7 @@ const RECURRING = {
 };
 
 /** The meta attributes that resources, groups, clones and [defaults] share. */
-const meta: fc.Arbitrary<ResourceMeta> = fc.record({
+const meta: fc.Arbitrary<ResourceMetaAttributes> = fc.record({
   priority: fc.constantFrom(0, 10, -1_000_000, 1_000_000),
   critical: fc.boolean(),
   targetRole: fc.constantFrom("started", "stopped"),
@@ -116,7 +116,7 @@ const meta: fc.Arbitrary<ResourceMeta> = fc.record({
   allowUnhealthyNodes: fc.boolean(),
 }, { requiredKeys: [] });
 
-const inheritable: fc.Arbitrary<ResourceMeta> = fc.tuple(
+const inheritable: fc.Arbitrary<ResourceMetaAttributes> = fc.tuple(
   meta,
   fc.record({
     migrationThreshold: fc.constantFrom(1, 1_000_000),
@@ -222,7 +222,7 @@ const units = (ids: readonly string[], nodes: readonly NodeName[]): fc.Arbitrary
     };
   });
 
-const CLONE: fc.Arbitrary<ResourceMeta> = fc.tuple(
+const CLONE: fc.Arbitrary<ResourceMetaAttributes> = fc.tuple(
   inheritable,
   fc.record({
     promotable: fc.boolean(),

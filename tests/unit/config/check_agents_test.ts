@@ -2,17 +2,18 @@
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { assertEquals } from "@std/assert";
 import postgresqlExample from "../../../config/postgresql.toml" with { type: "text" };
-import { parseMetadata } from "../../../src/engine/executor/mod.ts";
+import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
 import {
   type AgentDescriptions,
-  checkHost,
+  checkConfigAgainstHost,
   formatProblem,
   parseConfig,
 } from "../../../src/config/mod.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
-const parse = (xml: string) => parseMetadata(`<resource-agent name="a">${xml}</resource-agent>`);
+const parse = (xml: string) =>
+  parseAgentMetadataXml(`<resource-agent name="a">${xml}</resource-agent>`);
 
 const FILESYSTEM = parse(`<parameters>
   <parameter name="device" required="1"><content type="string"/></parameter>
@@ -48,7 +49,7 @@ ${TWO_NODES}${more}`;
     commandPath: (name: string) => `/usr/sbin/${name}`,
     agents,
   };
-  return checkHost(parsed, nodeName("n1"), facts, "c")
+  return checkConfigAgainstHost(parsed, nodeName("n1"), facts, "c")
     .map((problem) => formatProblem(problem).replace(/^c:\d+:\d+: /, ""));
 }
 

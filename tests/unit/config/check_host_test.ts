@@ -1,5 +1,10 @@
 import { assertEquals } from "@std/assert";
-import { checkHost, formatProblem, type HostFacts, parseConfig } from "../../../src/config/mod.ts";
+import {
+  checkConfigAgainstHost,
+  formatProblem,
+  type HostFacts,
+  parseConfig,
+} from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
@@ -46,7 +51,7 @@ const GOOD: HostFacts = {
 
 function check(facts: Partial<HostFacts>, text = TEXT, node = "node1"): readonly string[] {
   const parsed = parseConfig(text, "cluster.toml");
-  return checkHost(parsed, nodeName(node), { ...GOOD, ...facts }, "cluster.toml")
+  return checkConfigAgainstHost(parsed, nodeName(node), { ...GOOD, ...facts }, "cluster.toml")
     .map((problem) => formatProblem(problem).replace("cluster.toml:", ""));
 }
 
@@ -62,14 +67,14 @@ const withInterface = (
   interfaces: GOOD.interfaces.map((found) => found.name === name ? { ...found, ...change } : found),
 });
 
-Deno.test("checkHost reports nothing for a host that matches the configuration", () =>
+Deno.test("checkConfigAgainstHost reports nothing for a host that matches the configuration", () =>
   assertEquals(check({}), []));
 
-Deno.test("checkHost reports nothing if the file itself has errors", () => {
+Deno.test("checkConfigAgainstHost reports nothing if the file itself has errors", () => {
   assertEquals(check({}, "[cluster]\n"), []);
 });
 
-Deno.test("checkHost reports an error if the local node is not listed in cluster.toml", () => {
+Deno.test("checkConfigAgainstHost reports an error if the local node is not listed in cluster.toml", () => {
   assertEquals(check({ hostname: "nod1" }, TEXT, "nod1"), [
     "4:1: error: Cannot find this node in the file: this host is called nod1 (uname -n), " +
     "but the nodes are node1, node2; add it, or select a node with --node; did you mean " +
@@ -77,7 +82,7 @@ Deno.test("checkHost reports an error if the local node is not listed in cluster
   ]);
 });
 
-Deno.test("checkHost reports an error unless the keys file exists and is accessible only to root", () => {
+Deno.test("checkConfigAgainstHost reports an error unless the keys file exists and is accessible only to root", () => {
   assertEquals(check(keysFile({ exists: false, mode: null, owner: null })), [
     '3:8: error: Cannot use keys = "/etc/hb/keys": there is no such file; create it once ' +
     "with (umask 077; hb keygen > /etc/hb/keys), and copy it to every node",

@@ -1,6 +1,6 @@
 /** The host checks for [[alert]], [[run]] and [status]. */
 import { assertEquals } from "@std/assert";
-import { checkHost, type HostFacts, parseConfig } from "../../../src/config/mod.ts";
+import { checkConfigAgainstHost, type HostFacts, parseConfig } from "../../../src/config/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
 const TEXT = `[cluster]
@@ -32,10 +32,10 @@ const GOOD: HostFacts = {
 };
 
 const check = (facts: Partial<HostFacts>): readonly string[] =>
-  checkHost(parseConfig(TEXT, "f"), nodeName("node1"), { ...GOOD, ...facts }, "f")
+  checkConfigAgainstHost(parseConfig(TEXT, "f"), nodeName("node1"), { ...GOOD, ...facts }, "f")
     .map(({ severity, line, message }) => `${line} ${severity}: ${message}`);
 
-Deno.test("checkHost reports a missing sendmail, [[run]] program, TLS file or token file", () => {
+Deno.test("checkConfigAgainstHost reports a missing sendmail, [[run]] program, TLS file or token file", () => {
   assertEquals(check({}), []);
   assertEquals(check({ fileExists: () => false }), [
     "10 warning: Alert ops cannot send mail from this host: /usr/sbin/sendmail does not " +
@@ -48,7 +48,7 @@ Deno.test("checkHost reports a missing sendmail, [[run]] program, TLS file or to
   ]);
 });
 
-Deno.test("checkHost reports secrets that other users can read, and programs run as root that other users can modify", () => {
+Deno.test("checkConfigAgainstHost reports secrets that other users can read, and programs run as root that other users can modify", () => {
   const open = check({ wayTo: (path) => [{ path, mode: 0o646, uid: 0, gid: 0 }] });
   assertEquals(open.slice(2), [
     "7 warning: Non-root users can read the webhook of chat: chmod 600 f",

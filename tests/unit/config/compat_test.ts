@@ -5,7 +5,7 @@
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
-  checkHost,
+  checkConfigAgainstHost,
   guaranteesOf,
   parseConfig,
   printConfig,
@@ -71,7 +71,7 @@ Deno.test("a running cluster can disable Heartbeat 3 mode, but enabling it requi
 Deno.test("the authkeys file must exist and be readable only by root", () => {
   const parsed = parseConfig(`${BASE}\n${COMPAT}`, "f");
   const found = (exists: boolean, mode: number) =>
-    checkHost(parsed, nodeName("node1"), {
+    checkConfigAgainstHost(parsed, nodeName("node1"), {
       hostname: "node1",
       interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: ["192.168.1.1/24"] }],
       keysFile: { exists: true, mode: 0o600, owner: 0, problem: null },

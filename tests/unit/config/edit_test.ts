@@ -1,7 +1,7 @@
 /** `hb set` changes one value and leaves the rest of the file untouched. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { editToml } from "../../../src/config/mod.ts";
+import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";
 
 const FILE = `# The shop.
 [cluster]
@@ -22,17 +22,17 @@ port = 80
 `;
 
 const edited = (path: string, value: string | null, text = FILE): string | { why: string } => {
-  const result = editToml(text, path, value);
+  const result = setConfigValueByDottedPath(text, path, value);
   return result.ok ? result.value : { why: result.problem };
 };
 
-Deno.test("editToml replaces a value in place and keeps comments and order", () => {
+Deno.test("setConfigValueByDottedPath replaces a value in place and keeps comments and order", () => {
   assertEquals(edited("cluster.deadtime", '"5s"'), FILE.replace('"10s"', '"5s"'));
   assertEquals(edited("resource.vip.params.interface", '"eth1"'), FILE.replace("eth0", "eth1"));
   assertEquals(edited("resource.web.params.port", "8080"), FILE.replace("80\n", "8080\n"));
 });
 
-Deno.test("editToml appends a new key to its table and a new table to the file", () => {
+Deno.test("setConfigValueByDottedPath appends a new key to its table and a new table to the file", () => {
   assertEquals(
     edited("cluster.keepalive", '"1s"'),
     FILE.replace("the manual\n", 'the manual\nkeepalive = "1s"\n'),
@@ -52,7 +52,7 @@ Deno.test("editToml appends a new key to its table and a new table to the file",
   assertEquals(edited("defaults.stickiness", "100"), `${FILE}\n[defaults]\nstickiness = 100\n`);
 });
 
-Deno.test("editToml removes a key together with its line or its comma", () => {
+Deno.test("setConfigValueByDottedPath removes a key together with its line or its comma", () => {
   assertEquals(
     edited("cluster.deadtime", null),
     FILE.replace('deadtime = "10s"   # see the manual\n', ""),
@@ -67,7 +67,7 @@ Deno.test("editToml removes a key together with its line or its comma", () => {
   );
 });
 
-Deno.test("editToml rejects an invalid path with an explanation", () => {
+Deno.test("setConfigValueByDottedPath rejects an invalid path with an explanation", () => {
   assertEquals(edited("deadtime", "5"), {
     why: "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor",
   });
@@ -91,7 +91,7 @@ Deno.test("unsetting a resource operation, or its last setting, removes the oper
   assertEquals(edited("resource.web.operation.start.on_fail", null, withOnFail), withStart);
 });
 
-Deno.test("editToml selects a link by its name as shown in hb status, or by its position in the file", () => {
+Deno.test("setConfigValueByDottedPath selects a link by its name as shown in hb status, or by its position in the file", () => {
   const text = '[cluster]\nname = "shop"\n[[node]]\nname = "n1"\n[[node]]\nname = "n2"\n' +
     '[[link]]\nkind = "bcast"\ninterface = "eth0.7"\n';
   assertEquals(edited("link.bcast:eth0.7.port", "700", text), `${text}port = 700\n`);

@@ -6,7 +6,7 @@ import "../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  checkHost,
+  checkConfigAgainstHost,
   parseConfig,
   type ParsedConfig,
   parseKeysFile,
@@ -46,7 +46,7 @@ function assertRead(drawn: string): ParsedConfig {
   assertEquals(config === null, problems.some(({ severity }) => severity === "error"));
   if (config === null) return parsed;
   assertEquals(parseConfig(printConfig(config), "").config, config);
-  checkHost(parsed, nodeName("node1"), HOST, "f");
+  checkConfigAgainstHost(parsed, nodeName("node1"), HOST, "f");
   return parsed;
 }
 

@@ -4,9 +4,9 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  type Fault,
   FAULT_DESCRIPTIONS,
-  FAULTS,
+  FAULT_KINDS,
+  type FaultKind,
   guaranteesOf,
   summarizeGuarantee,
 } from "../../../src/config/mod.ts";
@@ -28,7 +28,7 @@ const COLUMNS: Readonly<Record<string, ClusterConfig>> = {
   "three, fencing": of(3, IPMI),
 };
 
-function cell(config: ClusterConfig, fault: Fault): string {
+function cell(config: ClusterConfig, fault: FaultKind): string {
   const found = guaranteesOf(config).find((promise) => promise.fault === fault);
   return found === undefined ? "" : summarizeGuarantee(found);
 }
@@ -37,7 +37,7 @@ const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
 const table = [
   row(["Fault", ...Object.keys(COLUMNS)]),
-  ...FAULTS.map((fault) =>
+  ...FAULT_KINDS.map((fault) =>
     row([FAULT_DESCRIPTIONS[fault], ...Object.values(COLUMNS).map((config) => cell(config, fault))])
   ),
 ];

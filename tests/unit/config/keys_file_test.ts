@@ -1,10 +1,10 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
 import {
+  formatKeysFile,
   formatProblem,
   generateKeysFileText,
   parseKeysFile,
-  printKeysFile,
 } from "../../../src/config/mod.ts";
 import type { ClusterKey, ClusterKeys } from "../../../src/model/mod.ts";
 
@@ -74,7 +74,7 @@ Deno.test("a keys file without any key is rejected", () => {
   ]);
 });
 
-Deno.test("printKeysFile and parseKeysFile round-trip", () => {
+Deno.test("formatKeysFile and parseKeysFile round-trip", () => {
   const key: fc.Arbitrary<ClusterKey> = fc.record({
     id: fc.stringMatching(/^[A-Za-z0-9._-]{1,32}$/),
     secret: fc.uint8Array({ minLength: 16, maxLength: 64 }).map((bytes) => Uint8Array.from(bytes)),
@@ -86,7 +86,7 @@ Deno.test("printKeysFile and parseKeysFile round-trip", () => {
   });
   fc.assert(fc.property(keys, (some) => {
     assertEquals(
-      parseKeysFile(printKeysFile(some as unknown as ClusterKeys), "keys").keys,
+      parseKeysFile(formatKeysFile(some as unknown as ClusterKeys), "keys").keys,
       some as unknown as ClusterKeys,
     );
   }));

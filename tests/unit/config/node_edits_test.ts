@@ -1,7 +1,7 @@
 /** Adding nodes to cluster.toml and removing them. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
-  addNode,
+  addNodeToConfig,
   type ConfigEdit,
   parseConfig,
   readTomlValue,
@@ -62,7 +62,7 @@ function edited(edit: ConfigEdit, text: string): string {
 }
 
 const trio = (): string =>
-  edited(addNode("c", true, [{ interface: "bond0", address: "10.0.0.3" }, null]), PAIR);
+  edited(addNodeToConfig("c", true, [{ interface: "bond0", address: "10.0.0.3" }, null]), PAIR);
 
 Deno.test("a new node joins the network links but not a serial link", () => {
   const text = trio();
@@ -90,7 +90,7 @@ Deno.test("removeNode refuses to remove the only node that may use a fence devic
   assertStringIncludes(result.problem, "fence device pdu");
 });
 
-Deno.test("addNode lets the new node use a fence device that every node except the device's target may use", () => {
+Deno.test("addNodeToConfig lets the new node use a fence device that every node except the device's target may use", () => {
   const text = `${PAIR}
 [[fence]]
 name = "own"
@@ -104,6 +104,6 @@ agent = "manual"
 level = 9
 `;
   const ends = [{ interface: "eth0", address: "10.0.0.3" }, null];
-  const added = edited(addNode("c", false, ends), text);
+  const added = edited(addNodeToConfig("c", false, ends), text);
   assertEquals(readTomlValue(added, ["fence", "own", "from"]), ["old.example", "c"]);
 });

@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { parseConfig, printConfig, vipInterface } from "../../../src/config/mod.ts";
+import { configuredVipInterface, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import { linkInterfaceOnNode } from "../../../src/model/mod.ts";
 
 const parse = (link: string, params: string) =>
@@ -30,10 +30,13 @@ Deno.test("links and virtual IPs can use a different interface on each node", ()
   assert(config && link?.kind === "bcast");
   assertEquals<string>(link.name, "bcast:eth0");
   assertEquals(config.nodes.map(({ name }) => linkInterfaceOnNode(link, name)), ["eth0", "ens192"]);
-  assertEquals(config.nodes.map(({ name }) => vipInterface(config.resources[0]!.params, name)), [
-    "eth0",
-    "ens192",
-  ]);
+  assertEquals(
+    config.nodes.map(({ name }) => configuredVipInterface(config.resources[0]!.params, name)),
+    [
+      "eth0",
+      "ens192",
+    ],
+  );
   assertEquals(parseConfig(printConfig(config), "printed").config, config);
 });
 

@@ -6,11 +6,11 @@ import { assertEquals } from "@std/assert";
 import {
   configKeyExample,
   describeConfigKey,
-  keysDocumentedElsewhere,
+  keysDocumentedInEarlierTables,
 } from "../../../src/cli/help/config_help.ts";
 import { wrapWords } from "../../../src/cli/help/help.ts";
 import {
-  configReference,
+  buildConfigKeyReference,
   type KeyReference,
   type TableReference,
   VIP_PARAMS,
@@ -55,13 +55,13 @@ const section = (table: TableReference): readonly string[] => [
   `## \`${table.header}\``,
   paragraph(table.about),
   ...table.keys.filter(({ like }) => like === null).map(keyEntry),
-  ...keysDocumentedElsewhere(table).map(([header, keys]) =>
+  ...keysDocumentedInEarlierTables(table).map(([header, keys]) =>
     `Same as in ${link(header)}:\n${paragraph(keys.replace(/\w+/g, "`$&`"))}.`
   ),
 ];
 
 Deno.test("docs/reference/configuration.md is current", () => {
-  const tables = configReference();
+  const tables = buildConfigKeyReference();
   const page = [
     INTRODUCTION,
     tables.map(({ header }) => link(header)).join(",\n"),

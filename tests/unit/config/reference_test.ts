@@ -4,14 +4,14 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { stringify } from "@std/toml";
 import {
-  configReference,
+  buildConfigKeyReference,
   formatProblem,
   type KeyReference,
   parseConfig,
   type TableReference,
 } from "../../../src/config/mod.ts";
 
-const tables = configReference();
+const tables = buildConfigKeyReference();
 
 for (const table of tables) {
   Deno.test(`each key of ${table.header} has a description and a valid example`, () => {

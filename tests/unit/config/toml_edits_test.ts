@@ -218,32 +218,32 @@ function property(
 }
 
 property(
-  "setValue replaces one value and keeps all comments",
+  "setTomlValue replaces one value and keeps all comments",
   (path, old, value) =>
     typeof old !== "object" && { edit: setTomlValue(path, value), expected: value },
 );
 
 property(
-  "setValue adds one key and keeps all comments",
+  "setTomlValue adds one key and keeps all comments",
   (path, old, value) =>
     isTable(old) &&
     { edit: setTomlValue([...path, "new.key"], value), expected: { ...old, "new.key": value } },
 );
 
-property("setValue replaces the content of a table or an array", (path, old, value) => {
+property("setTomlValue replaces the content of a table or an array", (path, old, value) => {
   const expected = isArray(old) ? [{ added: value }, ...old.slice(1).reverse()] : { added: value };
   return typeof old === "object" &&
     { edit: setTomlValue(path, expected), expected, mayRemoveComments: true };
 });
 
 property(
-  "unsetValue removes one value and only its own comments",
+  "unsetTomlValue removes one value and only its own comments",
   (path) =>
     path.length > 0 && { edit: unsetTomlValue(path), expected: null, mayRemoveComments: true },
 );
 
 property(
-  "insertItem inserts at any position and keeps all comments",
+  "insertTomlItem inserts at any position and keeps all comments",
   (path, old, value, speller) => {
     if (!isArray(old)) return false;
     const index = speller.pick(...old.keys(), old.length);

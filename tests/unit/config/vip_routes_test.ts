@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
-import { parseRoutes } from "../../../src/config/mod.ts";
+import { parseVipRoutes } from "../../../src/config/mod.ts";
 
 Deno.test("a route's destination may follow its options, and the destination default uses the gateway's IP version", () => {
-  const routes = parseRoutes(
+  const routes = parseVipRoutes(
     "src 10.0.0.9 to 10.1.0.0/16 dev eth1,\n default via fd00::1 table 7,",
   );
   assertEquals(
@@ -26,7 +26,7 @@ Deno.test("an invalid route is rejected with its text and the reason", () => {
       "hb does not support mtu; it supports to, via, dev, src, metric, table, scope and onlink",
   };
   for (const [route, cause] of Object.entries(cases)) {
-    assertEquals(parseRoutes(`10.9.0.0/16, ${route}`), {
+    assertEquals(parseVipRoutes(`10.9.0.0/16, ${route}`), {
       ok: false,
       problem: `${route}: ${cause}`,
     });

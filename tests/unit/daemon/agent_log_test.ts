@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { AgentLog } from "../../../src/engine/executor/mod.ts";
+import { AgentOutputLogFilter } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import type { AgentAction, Instant } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
@@ -44,7 +44,7 @@ echo "NFS: ready"
  * default log level.
  */
 function logOf(agent = "ocf:test:db") {
-  const log = new AgentLog();
+  const log = new AgentOutputLogFilter();
   return (action: AgentAction, status: number, output: string, minute = 0): readonly string[] =>
     log.messages(
       operation(agent, action),

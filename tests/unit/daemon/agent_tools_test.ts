@@ -3,7 +3,10 @@
  * systems that are mounted noexec.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { makeAgentTools, testAgentTools } from "../../../src/daemon/agent/tools.ts";
+import {
+  installPacemakerToolsForAgents,
+  verifyAgentToolsRun,
+} from "../../../src/daemon/agent/tools.ts";
 
 const MODULE: string = new URL("../../../src/daemon/agent/tools.ts", import.meta.url).href;
 
@@ -16,8 +19,8 @@ async function withMounts(runtime: string, fallback: string, command: string): P
     { path: `${root}/hb.sock`, onListen: () => {} },
     async (request) => new Response(`0\n1called ${(await request.text()).split("\0")[0]}\n`),
   );
-  const install = `import { makeAgentTools } from "${MODULE}";
-    for (const warning of makeAgentTools("${root}/run/bin", "${root}/hb.sock", "${root}/usr/hb")) {
+  const install = `import { installPacemakerToolsForAgents } from "${MODULE}";
+    for (const warning of installPacemakerToolsForAgents("${root}/run/bin", "${root}/hb.sock", "${root}/usr/hb")) {
       console.log(warning);
     }`;
   const script = `mkdir ${root}/run ${root}/usr
@@ -50,15 +53,18 @@ Deno.test("hb warns if no directory can hold the agent tools", async () => {
   assertStringIncludes(output, "Read-only file system");
 });
 
-Deno.test("testAgentTools reports the exit status and output of a tool that fails", async () => {
+Deno.test("verifyAgentToolsRun reports the exit status and output of a tool that fails", async () => {
   const root = await Deno.makeTempDir();
   const write = (script: string): Promise<void> =>
     Deno.writeTextFile(`${root}/crm_attribute`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   try {
     await write("echo Socket.pm is missing >&2; exit 2");
-    assertStringIncludes(await testAgentTools(root) ?? "", "exited with 2 (Socket.pm is missing)");
+    assertStringIncludes(
+      await verifyAgentToolsRun(root) ?? "",
+      "exited with 2 (Socket.pm is missing)",
+    );
     await write("exit 0");
-    assertEquals(await testAgentTools(root), null);
+    assertEquals(await verifyAgentToolsRun(root), null);
   } finally {
     await Deno.remove(root, { recursive: true });
   }
@@ -67,7 +73,7 @@ Deno.test("testAgentTools reports the exit status and output of a tool that fail
 Deno.test("HA_SBIN_DIR has the system programs that agents expect there", async () => {
   const root = await Deno.makeTempDir();
   try {
-    makeAgentTools(root, `${root}/hb.sock`);
+    installPacemakerToolsForAgents(root, `${root}/hb.sock`);
     assertEquals(await Deno.readLink(`${root}/sm-notify`), "/usr/sbin/sm-notify");
   } finally {
     await Deno.remove(root, { recursive: true });

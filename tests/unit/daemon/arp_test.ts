@@ -34,7 +34,7 @@ Deno.test("parseIpv4 rejects malformed addresses", () => {
   assertEquals(formatIpv4(address("255.1.0.254")), "255.1.0.254");
 });
 
-Deno.test("sharePrefix compares only the prefix bits of two IPv4 addresses", () => {
+Deno.test("haveSameNetworkPrefix compares only the prefix bits of two IPv4 addresses", () => {
   const isIn = (one: string, other: string, prefix: number) =>
     haveSameNetworkPrefix(address(one), address(other), prefix);
   assertEquals(isIn("10.0.0.200", "10.0.0.1", 24), true);

@@ -2,10 +2,10 @@
 import { assertEquals } from "@std/assert";
 import {
   type AgentHostSettings,
-  interpretOutcome,
-  parseMetadata,
+  interpretAgentOutcome,
+  parseAgentMetadataXml,
 } from "../../../src/engine/executor/mod.ts";
-import { queryAgent, runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { queryAgent, runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 
@@ -31,11 +31,11 @@ async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<
       ...params,
     });
     const run = operation(check, action, { interval: action === "monitor" ? 1000 : 0 });
-    const outcome = await runOperation(run, host);
+    const outcome = await runAgentOperation(run, host);
     if (outcome.kind === "exited" && outcome.attribute) {
       values.push(outcome.attribute.value ?? "deleted");
     }
-    const { verdict, reason } = interpretOutcome(check.agent, action, outcome);
+    const { verdict, reason } = interpretAgentOutcome(check.agent, action, outcome);
     return `${verdict} ${reason}`.trim();
   };
   const told = () => values.join(" ");
@@ -89,7 +89,7 @@ Deno.test("a check fails to start if its command is missing or a number is inval
 
 Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
   const outcome = await queryAgent(resource("ocf:hb:check"), "meta-data", HOST, 20_000);
-  const metadata = parseMetadata(outcome?.kind === "exited" ? outcome.output : "");
+  const metadata = parseAgentMetadataXml(outcome?.kind === "exited" ? outcome.output : "");
   assertEquals(
     metadata.ok && metadata.value.parameters.map(({ name }) => name),
     [

@@ -5,10 +5,10 @@
 import {
   type AgentHostSettings,
   type AgentOutcome,
-  standaloneOperation,
+  createOneOffOperation,
 } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
-import { Links } from "../../../src/daemon/link/links.ts";
+import { LinkManager } from "../../../src/daemon/link/links.ts";
 import { PingNodeMonitor } from "../../../src/daemon/ping/pings.ts";
 import {
   type AgentAction,
@@ -121,7 +121,7 @@ function runVip(
   const resource = (params: unknown) =>
     ({ id: "ip", agent: { class: "hb", type: "vip" }, params }) as ResourceConfig;
   const operation = {
-    ...standaloneOperation(resource(params), action, TIMEOUT_MS),
+    ...createOneOffOperation(resource(params), action, TIMEOUT_MS),
     before: resource(before),
   };
   return new Promise((resolve) => {
@@ -140,7 +140,7 @@ function countAddresses(): number {
 
 async function execute(
   command: ChildCommand,
-  links: Links,
+  links: LinkManager,
   pings: PingNodeMonitor,
 ): Promise<unknown> {
   switch (command.kind) {
@@ -166,7 +166,7 @@ async function execute(
 }
 
 if (import.meta.main) {
-  const links = new Links();
+  const links = new LinkManager();
   links.listen({
     onDatagram: (link, bytes) => {
       const heard = new TextDecoder("latin1").decode(bytes);

@@ -4,7 +4,7 @@ import { Hono } from "hono";
 import { parseNetwork } from "../../../src/config/mod.ts";
 import { parseHttpResponse, sendControlRequest } from "../../../src/daemon/http/control_client.ts";
 import { openControlSocket } from "../../../src/daemon/http/control_server.ts";
-import { describeUser, groupId } from "../../../src/host/facts/host.ts";
+import { describeUser, lookUpGroupId } from "../../../src/host/facts/host.ts";
 import type { HttpHandler } from "../../../src/daemon/http/server.ts";
 import { connectionLimitKeyOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
@@ -66,7 +66,7 @@ testInOwnProcess(
       const server = await open(path, app.fetch);
       const { mode, gid } = await Deno.stat(path);
       assertEquals(mode! & 0o777, 0o660);
-      const group = groupId("haclient");
+      const group = lookUpGroupId("haclient");
       if (group !== null && Deno.uid() === 0) assertEquals(gid, group);
       await server.close();
       const after = await Deno.stat(path).catch((error) => error);

@@ -1,6 +1,6 @@
 /** The modes of files in the runtime directory do not depend on the umask. */
 import { assertEquals } from "@std/assert";
-import { makeAgentTools } from "../../../src/daemon/agent/tools.ts";
+import { installPacemakerToolsForAgents } from "../../../src/daemon/agent/tools.ts";
 import { makeDirectory } from "../../../src/host/file/stat.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
@@ -15,7 +15,10 @@ testInOwnProcess(
     try {
       makeDirectory(`${directory}/run/hb`, 0o755);
       makeDirectory(`${directory}/run/hb/agents`, 0o755, true);
-      await makeAgentTools(`${directory}/run/hb/bin`, `${directory}/run/hb/hb.sock`);
+      await installPacemakerToolsForAgents(
+        `${directory}/run/hb/bin`,
+        `${directory}/run/hb/hb.sock`,
+      );
       for (const path of ["", "/agents", "/bin", "/bin/crm_attribute"]) {
         assertEquals([path, await modeOf(`${directory}/run/hb${path}`)], [path, 0o755]);
       }

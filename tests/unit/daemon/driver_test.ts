@@ -1,14 +1,18 @@
 import { assert, assertEquals } from "@std/assert";
-import { Driver, type DriverHost, type Engine } from "../../../src/daemon/core/driver.ts";
+import {
+  type ClusterEngine,
+  Driver,
+  type EngineEffectHandlers,
+} from "../../../src/daemon/core/driver.ts";
 import { workQueue } from "../../../src/host/system/work_queue.ts";
 import type { Operation } from "../../../src/engine/executor/mod.ts";
-import type { FenceOperation } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation } from "../../../src/engine/fencing/mod.ts";
 import { Bug } from "../../../src/base/mod.ts";
 import { type Instant, instant, nodeName } from "../../../src/model/mod.ts";
 import type {
   Datagram,
   Effect,
-  Input,
+  EngineInput,
   SavedState,
   Snapshot,
 } from "../../../src/engine/node/mod.ts";
@@ -24,13 +28,13 @@ class DriverFixture {
   readonly log: string[] = [];
   /** Datagrams that have arrived in the kernel but have not been read yet. */
   readonly inKernel: Datagram[] = [];
-  answers: (input: Input) => readonly Effect[] = () => [];
+  answers: (input: EngineInput) => readonly Effect[] = () => [];
   persisted: Promise<string | null> = Promise.resolve(null);
   onCancel: () => void = () => {};
   readonly driver: Driver;
 
   constructor() {
-    const engine: Engine = {
+    const engine: ClusterEngine = {
       step: (input, now) => {
         this.log.push(`${now} ${input.kind}`);
         if (input.kind === "wake") this.deadline = now + 1000;
@@ -42,7 +46,7 @@ class DriverFixture {
       mayClaimAddress: () => true,
       accepted: 0,
     };
-    const world: DriverHost = {
+    const world: EngineEffectHandlers = {
       config: () => Promise.resolve(null),
       now: (): Instant => instant(this.time),
       wall: () => 0,
@@ -90,7 +94,7 @@ const withDriver = async (act: (fixture: DriverFixture) => void | Promise<void>)
   }
 };
 
-const datagram: Input = { kind: "datagram", link: "l" as never, bytes: new Uint8Array() };
+const datagram: EngineInput = { kind: "datagram", link: "l" as never, bytes: new Uint8Array() };
 
 const queueIsIdle = (): Promise<void> =>
   new Promise((resolve) => workQueue.add("background", resolve));
@@ -99,9 +103,9 @@ Deno.test("the driver delivers 1,000 results in order in four batches, and runs 
   withDriver(async (fixture) => {
     const results = Array.from(
       { length: 1000 },
-      (_, at): Input => ({ kind: "persisted", problem: `${at}` }),
+      (_, at): EngineInput => ({ kind: "persisted", problem: `${at}` }),
     );
-    const received: Input[] = [];
+    const received: EngineInput[] = [];
     fixture.answers = (input) => {
       if (input.kind === "batch") fixture.time = 2 * received.push(...input.inputs);
       return [];
@@ -201,7 +205,7 @@ const stallBeforeEffects = (
   fixture.driver.turn(datagram);
 };
 
-const operation = (id: number) => ({ id }) as Operation & FenceOperation;
+const operation = (id: number) => ({ id }) as Operation & FenceAgentOperation;
 
 Deno.test("an agent operation that a daemon stall delayed does not run if the engine cancels it after the stall", () =>
   withDriver((fixture) => {
@@ -238,7 +242,10 @@ Deno.test("fencing and watchdog feeds that the engine requested before a daemon 
 
 Deno.test("a fence device monitor that was requested before a daemon stall still runs after it", () =>
   withDriver((fixture) => {
-    const monitor: FenceOperation = { ...operation(1) as FenceOperation, action: "monitor" };
+    const monitor: FenceAgentOperation = {
+      ...operation(1) as FenceAgentOperation,
+      action: "monitor",
+    };
     stallBeforeEffects(fixture, [{ kind: "runFence", operation: monitor }], []);
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "fence 1"]);
   }));

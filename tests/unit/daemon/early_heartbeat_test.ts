@@ -2,13 +2,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { bootId } from "../../../src/host/system/clock.ts";
 import { daemonPathsOf } from "../../../src/daemon/core/paths.ts";
-import { fileMarkOf } from "../../../src/host/file/stat.ts";
+import { fileFingerprintOf } from "../../../src/host/file/stat.ts";
 import { claimRestartHint } from "../../../src/daemon/core/early_heartbeat.ts";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { writeRestartHint } from "../../../src/daemon/state/restart_hint.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
-import { lockDirectory } from "../../../src/daemon/state/own_directory.ts";
+import { lockStateDirectory } from "../../../src/daemon/state/own_directory.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
 /**
@@ -53,7 +53,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
     const opened = await openStateDirectory(paths.state, WALL);
     assert(opened.ok);
     const generation = await opened.value.store.reserveNextGeneration();
-    const [config, keys] = [fileMarkOf(usual.config), fileMarkOf(`${room}/keys`)];
+    const [config, keys] = [fileFingerprintOf(usual.config), fileFingerprintOf(`${room}/keys`)];
     assert(generation !== null && config !== null && keys !== null);
     const from = { version: "1", cluster: "c", self: nodeName("n1"), configDigest: "d" };
     const numbers = { generation, succeeds: WALL, encrypt: false };
@@ -66,7 +66,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
       speaks: (more) => {
         const heritage = claimRestartHint(optionsOf(more), paths);
         heritage?.unlock();
-        const again = lockDirectory(paths.state);
+        const again = lockStateDirectory(paths.state);
         if (again.ok) again.value();
         return heritage !== null;
       },
@@ -89,7 +89,7 @@ Deno.test("after a daemon is killed, its successor may send one heartbeat before
     assertEquals(heritage.hint.generation, WALL + 1);
     assertEquals(heritage.hint.succeeds, WALL);
     assertEquals([heritage.key.id, heritage.key.secret.length], ["k1", SECRET.length / 2]);
-    assert(!lockDirectory(paths.state).ok, "the state directory is not its own");
+    assert(!lockStateDirectory(paths.state).ok, "the state directory is not its own");
     heritage.unlock();
     assertEquals(speaks(), false);
   }));
@@ -126,7 +126,7 @@ Deno.test("no early heartbeat is sent if the node name, version or configuration
 
 Deno.test("a restarted daemon sends its startup heartbeat only if no other daemon has locked the state directory", () =>
   afterKill(({ room, speaks }) => {
-    const other = lockDirectory(`${room}/state`);
+    const other = lockStateDirectory(`${room}/state`);
     assert(other.ok);
     assertEquals(speaks(), false);
     other.value();

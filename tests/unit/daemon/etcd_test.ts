@@ -2,7 +2,7 @@
  * Tests `EtcdStore`, the arbiter's etcd client, against a real etcd from the package etcd-server.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
+import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
 import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
 import { ArbiterWriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
 import { type ArbiterConfig, nodeName } from "../../../src/model/mod.ts";
@@ -40,8 +40,8 @@ async function withStore(
 async function retryUntilSuccess(
   store: EtcdStore,
   request: ArbiterRequest,
-): Promise<ArbiterAnswer> {
-  let answer: ArbiterAnswer = { kind: "failed", why: "" };
+): Promise<ArbiterResponse> {
+  let answer: ArbiterResponse = { kind: "failed", why: "" };
   await eventually(async () => {
     answer = await store.ask(request);
     return answer.kind !== "failed";
@@ -49,12 +49,14 @@ async function retryUntilSuccess(
   return answer;
 }
 
-function assertHeld(answer: ArbiterAnswer): { readonly lease: string; readonly revision: string } {
+function assertHeld(
+  answer: ArbiterResponse,
+): { readonly lease: string; readonly revision: string } {
   assert(answer.kind === "held", JSON.stringify(answer));
   return answer;
 }
 
-function failureReason(answer: ArbiterAnswer): string {
+function failureReason(answer: ArbiterResponse): string {
   assert(answer.kind === "failed", JSON.stringify(answer));
   return answer.why;
 }

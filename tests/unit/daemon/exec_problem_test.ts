@@ -6,12 +6,12 @@ import { assertEquals } from "@std/assert";
 import {
   agentInvocationOf,
   type AgentOutcome,
-  interpretOutcome,
+  interpretAgentOutcome,
 } from "../../../src/engine/executor/mod.ts";
 import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
-import { runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 
 async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {
@@ -25,7 +25,7 @@ async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {
 
 const describeOutcome = (agent: string, action: AgentAction, outcome: AgentOutcome): string => {
   const { resource } = operation(agent, action);
-  const { verdict, status, reason } = interpretOutcome(resource.agent, action, outcome);
+  const { verdict, status, reason } = interpretAgentOutcome(resource.agent, action, outcome);
   return `${verdict} ${status} ${reason}`.trim();
 };
 
@@ -63,7 +63,7 @@ for (const [fault, text, mode, expected] of BROKEN) {
     inFolder(async (dir) => {
       const file = `${dir}/agent`;
       await Deno.writeTextFile(file, text, { mode });
-      const outcome = await runOperation(operation("lsb:agent", "probe"), {
+      const outcome = await runAgentOperation(operation("lsb:agent", "probe"), {
         ...HOST,
         initDir: dir,
       });
@@ -79,7 +79,7 @@ Deno.test("an agent's own exit status 127, 126 or 2, or a signal, is not mistake
     const host = { ...HOST, initDir: dir };
     for (const end of ["exit 127", "exit 126", "exit 2", "kill -USR2 $$"]) {
       await Deno.writeTextFile(`${dir}/agent`, `#!/bin/sh\n${end}\n`, { mode: 0o755 });
-      const { kind } = await runOperation(operation("lsb:agent", "start"), host);
+      const { kind } = await runAgentOperation(operation("lsb:agent", "start"), host);
       assertEquals(kind, "exited", end);
     }
   }));
@@ -90,7 +90,7 @@ Deno.test("a failed stop of an init script counts as success only if its status 
     const stop = async (agent: string, status: string) => {
       const text = `#!/bin/sh\n[ "$1" = status ] || exit 1\n${status}\n`;
       await Deno.writeTextFile(`${dir}/agent`, text, { mode: 0o755 });
-      return describeOutcome(agent, "stop", await runOperation(operation(agent, "stop"), host))
+      return describeOutcome(agent, "stop", await runAgentOperation(operation(agent, "stop"), host))
         .split(" ")[0];
     };
     assertEquals(await stop("lsb:agent", "exit 1"), "done");
@@ -101,7 +101,7 @@ Deno.test("a failed stop of an init script counts as success only if its status 
     assertEquals(await stop("heartbeat:agent", "echo running"), "failed");
     assertEquals(await stop("heartbeat:agent", "exit 1"), "failed");
     await Deno.writeTextFile(`${dir}/agent`, "#!/bin/sh\necho no config file; exit 1\n");
-    const aborted = await runOperation(operation("lsb:agent", "stop"), host);
+    const aborted = await runAgentOperation(operation("lsb:agent", "stop"), host);
     assertEquals(describeOutcome("lsb:agent", "stop", aborted), "failed 1 no config file");
   }));
 

@@ -6,20 +6,20 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
 import { ExternalCheckRunner } from "../../../src/daemon/checks/external/rounds.ts";
 import { externalCheckTargets } from "../../../src/daemon/checks/external/targets.ts";
-import { readFirewall } from "../../../src/host/facts/firewalld.ts";
+import { readFirewalldRules } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import type { CheckResult, NodeName } from "../../../src/model/mod.ts";
+import type { HealthCheckResult, NodeName } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import { alertOf } from "../../../src/views/status/events/alert.ts";
+import { alertForEvent } from "../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../src/views/status/text/nagios.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { n1, n2, statusDocumentOf, web } from "../views/status/documents.ts";
 
-const PASSED: CheckResult = { verdict: "passed", cause: null, detail: "status 200" };
-const FAILED: CheckResult = { verdict: "failed", cause: "unreachable", detail: "no route" };
-const UNKNOWN: CheckResult = { verdict: "unknown", cause: "exhausted", detail: "stalled" };
+const PASSED: HealthCheckResult = { verdict: "passed", cause: null, detail: "status 200" };
+const FAILED: HealthCheckResult = { verdict: "failed", cause: "unreachable", detail: "no route" };
+const UNKNOWN: HealthCheckResult = { verdict: "unknown", cause: "exhausted", detail: "stalled" };
 
 const shapeWith = (check: string): ClusterShape => ({
   nodes: 2,
@@ -33,7 +33,7 @@ const CONFIG = clusterConfig(shapeWith('http = "http://10.0.0.9/?key=secret"'));
 
 class Pair {
   readonly rig: Rig = Rig.settled({ nodes: 2, ...WEB });
-  #results: readonly CheckResult[] = [];
+  #results: readonly HealthCheckResult[] = [];
   readonly rounds: readonly ExternalCheckRunner[] = [n1, n2].map((name, index) => {
     const rounds = new ExternalCheckRunner(name, {
       snapshot: () => this.snapshot(name),
@@ -56,7 +56,7 @@ class Pair {
 
   get alerts(): readonly string[] {
     return [n1, n2].flatMap((name) =>
-      this.rig.reports(name).map((event) => alertOf(event, this.snapshot(name))?.facts ?? {})
+      this.rig.reports(name).map((event) => alertForEvent(event, this.snapshot(name))?.facts ?? {})
     ).map(({ node, task, rc }) => `${node} ${task} ${rc}`);
   }
 
@@ -64,7 +64,7 @@ class Pair {
    * Runs the health checks `count` times on both nodes. The checks on n1 return `results[0]`, and
    * those on n2 return `results[1]`.
    */
-  async run(count: number, ...results: readonly CheckResult[]): Promise<void> {
+  async run(count: number, ...results: readonly HealthCheckResult[]): Promise<void> {
     this.#results = results;
     for (let round = 0; round < count; round += 1) {
       for (const rounds of this.rounds) await rounds.run();
@@ -148,7 +148,7 @@ Deno.test("a health check runs from other nodes only if its target is a virtual 
 Deno.test("the firewall advice names the interface's firewalld zone and adds only the missing rules", async () => {
   const zones =
     "public\n  ports: 25/tcp\ndmz\n  interfaces: eth1\n  services: http\n  ports: 25/udp";
-  const firewall = await readFirewall({
+  const firewall = await readFirewalldRules({
     runTool: (argv) =>
       Promise.resolve({
         status: 0,

@@ -1,8 +1,8 @@
 /** Tests how a health check that really fails appears in the status and reaches an alert agent. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
-import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
-import { alertOf, renderStatusText } from "../../../src/views/status/mod.ts";
+import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
+import { alertForEvent, renderStatusText } from "../../../src/views/status/mod.ts";
 import { dummyResource, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import {
@@ -28,7 +28,7 @@ async function failed(): Promise<ExecutorRig> {
     fall: 1,
   };
   const rig = new ExecutorRig([dummyResource("a", { check })]).tick().end(OK).tick().clear();
-  const checkResult = await runCheck(check);
+  const checkResult = await runHealthCheckOnce(check);
   return rig.end({ kind: "exited", status: 0, output: "", notes: [], checkResult });
 }
 
@@ -45,7 +45,7 @@ Deno.test("the status shows a failed health check with the check's interval, not
 
 Deno.test("an alert agent receives one alert for a failed health check", async () => {
   const [alert, ...others] = (await failed()).events
-    .flatMap((event) => alertOf(event, snapshotOf()) ?? []);
+    .flatMap((event) => alertForEvent(event, snapshotOf()) ?? []);
   assert(alert !== undefined && others.length === 0);
   const directory = await Deno.makeTempDir();
   try {

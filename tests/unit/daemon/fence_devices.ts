@@ -9,7 +9,7 @@ import {
   nodeName,
 } from "../../../src/model/mod.ts";
 import { fenceDevice } from "../../support/fence_device.ts";
-import type { FenceOperation } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation } from "../../../src/engine/fencing/mod.ts";
 import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
 
 export const n2: NodeName = nodeName("n2");
@@ -32,9 +32,9 @@ export const fenceDeviceFor = (
 
 export function fenceOperationFor(
   device: FenceDeviceConfig,
-  action: FenceOperation["action"],
+  action: FenceAgentOperation["action"],
   timeout = 20_000,
-): FenceOperation {
+): FenceAgentOperation {
   return { id: 1, device, action, target: action === "monitor" ? null : n2, timeout };
 }
 

@@ -3,11 +3,11 @@
  * directory.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { hashOfText } from "../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { runConfigFileTask } from "../../../src/daemon/core/file_task.ts";
 
 const LOADER = { validate: () => Promise.resolve(null), reload: () => Promise.resolve(null) };
-const STAGE = { action: "stage", text: "new", replaces: [hashOfText("old")] } as const;
+const STAGE = { action: "stage", text: "new", replaces: [hashOfConfigText("old")] } as const;
 const INSTALL = { ...STAGE, action: "install", backup: ".old" } as const;
 
 function test(name: string, run: (path: string, files: () => unknown) => Promise<void>): void {

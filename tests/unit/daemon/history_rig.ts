@@ -1,12 +1,15 @@
 /** A real configuration history in a temporary directory. */
 import { libc } from "../../../src/host/system/libc.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
-import { nodeName, type Revision } from "../../../src/model/mod.ts";
+import { type ConfigRevision, nodeName } from "../../../src/model/mod.ts";
 
 // Load libc outside the tests. It stays open, so a test would report it as a leak.
 libc();
 
-export const revisionOf = (number: number, changes: Partial<Revision> = {}): Revision => ({
+export const revisionOf = (
+  number: number,
+  changes: Partial<ConfigRevision> = {},
+): ConfigRevision => ({
   number,
   digest: `d${number}`,
   parent: number === 1 ? null : `d${number - 1}`,

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import {
   HttpServer,
   type HttpServerOptions,
-  UNKNOWN_CALLER,
+  UNKNOWN_HTTP_CALLER,
 } from "../../../src/daemon/http/server.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
 
@@ -26,7 +26,7 @@ async function withServer(
     listener: own ?? options.listener!,
     handler: echo,
     bounds: { maxTotal: 100, maxPerPeer: () => 100 },
-    clientOf: () => ({ peer: "test", asker: UNKNOWN_CALLER }),
+    clientOf: () => ({ peer: "test", asker: UNKNOWN_HTTP_CALLER }),
     ...options,
   });
   try {
@@ -146,7 +146,7 @@ Deno.test("idle connections are evicted and counted, so they cannot lock out a n
 
 Deno.test("the server closes the connection of a client that is not allowed to connect", () =>
   withServer(
-    { clientOf: () => ({ peer: null, asker: UNKNOWN_CALLER }) },
+    { clientOf: () => ({ peer: null, asker: UNKNOWN_HTTP_CALLER }) },
     async (port, server) => {
       assertEquals(await sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), "");
       assertEquals(server.rejected, 1);

@@ -2,7 +2,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
-import { startTimeOf } from "../../../src/host/process/start_time.ts";
+import { processStartTimeOf } from "../../../src/host/process/start_time.ts";
 import { LeftoverAgents } from "../../../src/daemon/agent/leftovers.ts";
 import { later, resourceId } from "../../../src/model/mod.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
@@ -54,7 +54,7 @@ Deno.test("an orphaned agent is killed when its timeout expires", () =>
     const child = sleeper("600");
     new LeftoverAgents(dir).note(
       WEB,
-      { pid: child.pid, startedAt: startTimeOf(child.pid) },
+      { pid: child.pid, startedAt: processStartTimeOf(child.pid) },
       bootNow(),
     );
     await new LeftoverAgents(dir).settle(WEB, new AbortController().signal);

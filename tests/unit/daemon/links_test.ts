@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { type LinkConfig, linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
 import { libc } from "../../../src/host/system/libc.ts";
-import { Links } from "../../../src/daemon/link/links.ts";
+import { LinkManager } from "../../../src/daemon/link/links.ts";
 import { type ChildMessage, NamespaceChild } from "./child.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -297,7 +297,7 @@ linksTest(
 );
 
 Deno.test("if a link changes state before any listener exists, the first listener is notified exactly once", async () => {
-  const links = new Links();
+  const links = new LinkManager();
   links.configure([bcast("nowhere0")], ONE);
   const states: string[] = [];
   const events = {

@@ -1,7 +1,7 @@
 /** Tests the stream of status changes over real connections. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
-import { HttpServer, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
+import { HttpServer, UNKNOWN_HTTP_CALLER } from "../../../src/daemon/http/server.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };
@@ -30,7 +30,7 @@ async function withFeed(
         ? new Response(feed.open(), { headers: { "content-type": "text/event-stream" } })
         : new Response("well"),
     bounds: { maxTotal: maxConnections, maxPerPeer: () => maxConnections },
-    clientOf: () => ({ peer: "test", asker: UNKNOWN_CALLER }),
+    clientOf: () => ({ peer: "test", asker: UNKNOWN_HTTP_CALLER }),
   });
   try {
     await act(play);

@@ -1,6 +1,6 @@
 /** Tests fetching a peer's event log over a link that loses messages. */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { eventTransferProblem } from "../../../src/daemon/core/cluster_history.ts";
+import { explainWhyPeerCannotSendEvents } from "../../../src/daemon/core/cluster_history.ts";
 import { PeerHistoryTransfers } from "../../../src/daemon/core/peer_events.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
@@ -49,10 +49,10 @@ Deno.test("no events are requested from an offline or older peer, or over a seri
     ({ links: [{ name: eth0, kind }], heartbeat: null }) as unknown as ClusterConfig;
   const hb = { ...PROTOCOL_LEVELS, version: null, understood: true };
   assertEquals([
-    eventTransferProblem(peerView({ hb }), config("bcast")),
-    eventTransferProblem(peerView({ hb }), config("serial")),
-    eventTransferProblem(peerView({ hb: { ...hb, featureSet: 1 } }), config("bcast")),
-    eventTransferProblem(peerView({ because: "silent" }), config("bcast")),
+    explainWhyPeerCannotSendEvents(peerView({ hb }), config("bcast")),
+    explainWhyPeerCannotSendEvents(peerView({ hb }), config("serial")),
+    explainWhyPeerCannotSendEvents(peerView({ hb: { ...hb, featureSet: 1 } }), config("bcast")),
+    explainWhyPeerCannotSendEvents(peerView({ because: "silent" }), config("bcast")),
   ], [
     null,
     "it has no direct network link to this node",

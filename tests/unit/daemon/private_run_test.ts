@@ -3,14 +3,19 @@
  * these tests, hb has earlier found that the host supports such namespaces.
  */
 import { assertMatch } from "@std/assert";
-import { runPreflight } from "../../../src/daemon/checks/readiness/preflight.ts";
+import { runPreflightCommand } from "../../../src/daemon/checks/readiness/preflight.ts";
 import { PRIVATE_RUN_DIR_COMMAND } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { namespaceTest } from "./namespaces.ts";
 
 async function verdict(prefix: readonly string[], ...command: readonly string[]): Promise<string> {
   const wrap = () =>
     Promise.resolve(["unshare", "--user", ...prefix, ...PRIVATE_RUN_DIR_COMMAND, ...command]);
-  const problem = await runPreflight(command, new Set(), { wrap }, new AbortController().signal);
+  const problem = await runPreflightCommand(
+    command,
+    new Set(),
+    { wrap },
+    new AbortController().signal,
+  );
   return `${problem?.kind}: ${problem?.reason}`;
 }
 

@@ -4,7 +4,7 @@ import { WebhookSender } from "../../../src/daemon/alert/webhook.ts";
 import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
 import { fetchText } from "../../../src/host/net/client.ts";
-import { proxyFor } from "../../../src/host/net/proxy.ts";
+import { selectProxyForUrl } from "../../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 import { arbiterConfig } from "./etcd_members.ts";
@@ -67,6 +67,6 @@ Deno.test("a webhook's proxy is chosen by the URL's scheme and by no_proxy", () 
     "https://[fd00::1]": undefined,
   };
   for (const [url, proxy] of Object.entries(cases)) {
-    assertEquals(proxyFor(new URL(url), env)?.label.split(" ")[1], proxy, url);
+    assertEquals(selectProxyForUrl(new URL(url), env)?.label.split(" ")[1], proxy, url);
   }
 });

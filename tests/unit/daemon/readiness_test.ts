@@ -3,7 +3,7 @@
  * real files and programs.
  */
 import { assertEquals, assertMatch } from "@std/assert";
-import { hostFacts } from "../../../src/host/facts/host.ts";
+import { collectHostFacts } from "../../../src/host/facts/host.ts";
 import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
 import {
@@ -41,7 +41,7 @@ async function verdict(properties: string, ...lines: readonly string[]): Promise
       app: lines[0]?.startsWith("agent") ? lines : ['agent = "systemd:app"', ...lines],
     };
     const config = clusterConfig({ nodes: 2, groups: ["web: vip app"], alone: ["disk"], resource });
-    const host = hostFacts("/nonexistent");
+    const host = collectHostFacts("/nonexistent");
     const commandPath = (name: string): string | null =>
       name === "systemctl" ? systemctl : host.commandPath(name);
     const { signal } = new AbortController();
@@ -122,7 +122,7 @@ Deno.test("readiness verification is requested at startup and every minute until
   const inputs: string[] = [];
   const verifier = new ReadinessVerifier(
     nodeName("n1"),
-    () => hostFacts("/nonexistent"),
+    () => collectHostFacts("/nonexistent"),
     new PrivateRunDirectory(() => {}),
     ({ kind }) => inputs.push(kind),
   );

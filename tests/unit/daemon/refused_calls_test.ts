@@ -3,8 +3,8 @@
  * attrd_updater.
  */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { AgentLog } from "../../../src/engine/executor/mod.ts";
-import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
+import { AgentOutputLogFilter } from "../../../src/engine/executor/mod.ts";
+import { type HttpCaller, UNKNOWN_HTTP_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import type { Instant } from "../../../src/model/mod.ts";
 import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
@@ -12,7 +12,7 @@ import { statusDocumentOf } from "../views/status/documents.ts";
 
 /** Returns the warnings that these tool calls cause if the engine refuses every change. */
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
-  const log = new AgentLog();
+  const log = new AgentOutputLogFilter();
   const warnings: string[] = [];
   const handler = withToolEndpoint(
     () => Response.json({ problem: "no space" }, { status: 409 }),
@@ -23,7 +23,10 @@ async function warningsOf(resource: string, ...calls: readonly string[]): Promis
   );
   for (const [name, ...args] of calls.map((call) => call.split(" "))) {
     const body = [name, "n1", resource, ...args].join("\0");
-    await (await handler(new Request("http://hb/tool", { method: "POST", body }), UNKNOWN_CALLER))
+    await (await handler(
+      new Request("http://hb/tool", { method: "POST", body }),
+      UNKNOWN_HTTP_CALLER,
+    ))
       .text();
   }
   return warnings;
@@ -65,5 +68,5 @@ Deno.test("only root can mark a control request as coming from a resource agent"
   for (const asker of [{ by: "root (uid 0)", uid: 0 }, alice]) {
     await handler(new Request("http://hb/control/attribute?agent", { method: "POST" }), asker);
   }
-  assertEquals(askers, [UNKNOWN_CALLER, alice]);
+  assertEquals(askers, [UNKNOWN_HTTP_CALLER, alice]);
 });

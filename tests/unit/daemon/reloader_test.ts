@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { Reloader } from "../../../src/daemon/core/reloader.ts";
+import { ConfigReloader } from "../../../src/daemon/core/reloader.ts";
 import type { Logger } from "../../../src/daemon/log/log.ts";
 
 const ignore = (): void => {};
@@ -12,7 +12,7 @@ Deno.test("a reload of the daemon switches to an upgraded hb executable, but hb 
   const directory = await Deno.makeTempDir();
   try {
     let upgrades = 0;
-    const reloader = new Reloader(
+    const reloader = new ConfigReloader(
       { config: `${directory}/cluster.toml`, version: "1" },
       directory,
       {

@@ -4,8 +4,8 @@
  */
 import { assertEquals } from "@std/assert";
 import {
+  readAndDeleteRestartHint,
   type RestartHint,
-  takeRestartHint,
   writeRestartHint,
 } from "../../../src/daemon/state/restart_hint.ts";
 import { linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
@@ -55,27 +55,27 @@ function inDirectory(act: (directory: string) => void): void {
 
 Deno.test("a restart hint can be used only once, and only its owner may read the file", () =>
   inDirectory((directory) => {
-    assertEquals(takeRestartHint(directory, VERSION), null);
+    assertEquals(readAndDeleteRestartHint(directory, VERSION), null);
     writeRestartHint(directory, { ...LEFT, generation: 7 });
     writeRestartHint(directory, LEFT);
     assertEquals((Deno.statSync(`${directory}/next-life`).mode ?? 0) & 0o777, 0o600);
-    assertEquals(takeRestartHint(directory, VERSION), LEFT);
-    assertEquals(takeRestartHint(directory, VERSION), null);
+    assertEquals(readAndDeleteRestartHint(directory, VERSION), LEFT);
+    assertEquals(readAndDeleteRestartHint(directory, VERSION), null);
     assertEquals([...Deno.readDirSync(directory)], []);
   }));
 
 Deno.test("a restart hint from another version of hb is ignored and deleted", () =>
   inDirectory((directory) => {
     writeRestartHint(directory, LEFT);
-    assertEquals(takeRestartHint(directory, "1.2.4"), null);
-    assertEquals(takeRestartHint(directory, VERSION), null);
+    assertEquals(readAndDeleteRestartHint(directory, "1.2.4"), null);
+    assertEquals(readAndDeleteRestartHint(directory, VERSION), null);
   }));
 
 Deno.test("unknown fields in a restart hint are ignored", () =>
   inDirectory((directory) => {
     const more = { ...LEFT, more: [1], config: { ...MARK, more: 1 } };
     writeRestartHint(directory, more);
-    assertEquals(takeRestartHint(directory, VERSION), LEFT);
+    assertEquals(readAndDeleteRestartHint(directory, VERSION), LEFT);
   }));
 
 Deno.test("a corrupt restart hint is ignored and deleted", () =>
@@ -98,7 +98,7 @@ Deno.test("a corrupt restart hint is ignored and deleted", () =>
     ];
     for (const text of broken) {
       Deno.writeTextFileSync(`${directory}/next-life`, text);
-      assertEquals(takeRestartHint(directory, VERSION), null, text);
+      assertEquals(readAndDeleteRestartHint(directory, VERSION), null, text);
       assertEquals([...Deno.readDirSync(directory)], [], text);
     }
   }));

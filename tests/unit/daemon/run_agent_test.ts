@@ -3,11 +3,11 @@ import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } f
 import {
   type AgentHostSettings,
   type AgentOutcome,
-  interpretOutcome,
+  interpretAgentOutcome,
   type Operation,
 } from "../../../src/engine/executor/mod.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
-import { AgentRunner, queryAgent, runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { AgentRunner, queryAgent, runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
 import { AgentTraitsCache } from "../../../src/daemon/agent/metadata.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
@@ -38,8 +38,8 @@ async function script(path: string, body: string): Promise<void> {
 }
 
 async function run(operation: Operation, host: AgentHostSettings): Promise<string> {
-  const outcome = await runOperation(operation, host);
-  const { verdict, text, reason } = interpretOutcome(
+  const outcome = await runAgentOperation(operation, host);
+  const { verdict, text, reason } = interpretAgentOutcome(
     operation.resource.agent,
     operation.action,
     outcome,
@@ -86,7 +86,7 @@ Deno.test({
 });
 
 Deno.test({
-  name: "AgentCatalog reads timeouts from real agents' meta-data, and reports a missing agent",
+  name: "AgentTraitsCache reads timeouts from real agents' meta-data, and reports a missing agent",
   ignore: !HAS_AGENTS,
   fn: () =>
     onHost(async (host) => {
@@ -137,7 +137,7 @@ testInOwnProcess(
        grep -E 'Sig(Blk|Ign)' /proc/self/status; ps -o sid=,pid= -p $$`,
       );
       protectSelf("-500");
-      const outcome = await runOperation(operation("lsb:show", "start"), host);
+      const outcome = await runAgentOperation(operation("lsb:show", "start"), host);
       assert(outcome.kind === "exited");
       const said = outcome.output.trim().split("\n");
       const variables = said.slice(0, said.indexOf("0022")).map((line) => line.split("=")[0]);
@@ -208,7 +208,7 @@ Deno.test("a service that an agent starts keeps running, and its open output doe
 Deno.test("an agent and all its children are killed when it times out", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/hang`, `sleep 60 & echo $! >${dir}/pid; echo waiting; wait`);
-    const outcome = await runOperation(operation("lsb:hang", "start", { timeout: 300 }), host);
+    const outcome = await runAgentOperation(operation("lsb:hang", "start", { timeout: 300 }), host);
     assert(outcome.kind === "timedOut");
     assertEquals(outcome.output, "waiting\n");
     const pid = Number(await Deno.readTextFile(`${dir}/pid`));
@@ -238,7 +238,7 @@ Deno.test("only the last 4 KiB of an agent's output are kept", () =>
       `${dir}/chatty`,
       `head -c 5000000 /dev/zero | tr '\\0' x; echo; echo the end; exit 1`,
     );
-    const outcome = await runOperation(operation("lsb:chatty", "start"), host);
+    const outcome = await runAgentOperation(operation("lsb:chatty", "start"), host);
     assert(outcome.kind === "exited");
     assertLess(outcome.output.length, 4097);
     assert(outcome.output.endsWith("x\nthe end\n"));
@@ -261,10 +261,10 @@ esac`,
     const leaky = resource("ocf:test:tells", params);
     const monitor = operation(leaky, "monitor", { secrets: ["pin"] });
     assertEquals(await run(monitor, ocf), "failed (error) login hb:**** pin **** failed");
-    const started = await runOperation(operation(leaky, "start"), ocf);
+    const started = await runAgentOperation(operation(leaky, "start"), ocf);
     assert(started.kind === "exited");
     assertMatch(started.output, /^\*{4} +$/);
-    const stopped = await runOperation(operation(leaky, "stop", { timeout: 500 }), ocf);
+    const stopped = await runAgentOperation(operation(leaky, "stop", { timeout: 500 }), ocf);
     assert(stopped.kind === "timedOut");
     assertEquals(stopped.output, "connecting as hb with ****");
     const asked = await queryAgent(leaky, "validate-all", ocf, 5000);
@@ -282,10 +282,10 @@ testInOwnProcess(
     onHost(async (host, dir) => {
       await script(`${dir}/ok`, `exit 0`);
       const open = () => [...Deno.readDirSync("/proc/self/fd")].length;
-      await runOperation(operation("lsb:ok", "monitor"), host);
+      await runAgentOperation(operation("lsb:ok", "monitor"), host);
       const before = open();
       for (let round = 0; round < 20; round++) {
-        await runOperation(operation("lsb:ok", "monitor"), host);
+        await runAgentOperation(operation("lsb:ok", "monitor"), host);
       }
       assertEquals(open(), before);
     }),
@@ -354,7 +354,10 @@ const strayOf = (dir: string): number => {
 Deno.test("a child in another session is killed when its agent times out", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "status");
-    const outcome = await runOperation(operation("lsb:strayer", "monitor", { timeout: 500 }), host);
+    const outcome = await runAgentOperation(
+      operation("lsb:strayer", "monitor", { timeout: 500 }),
+      host,
+    );
     assertEquals(outcome.kind, "timedOut");
     assert(strayOf(dir) > 0, "there was no stray");
     await eventually(() => !alive(strayOf(dir)), "it is dead");

@@ -1,8 +1,8 @@
 /** Single health check attempts against real sockets and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { standaloneOperation } from "../../../src/engine/executor/mod.ts";
-import { resumeService } from "../../../src/daemon/agent/resume_service.ts";
-import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
+import { createOneOffOperation } from "../../../src/engine/executor/mod.ts";
+import { resumeSuspendedService } from "../../../src/daemon/agent/resume_service.ts";
+import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
 import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
 import type { HealthCheckRequest } from "../../../src/model/mod.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
@@ -22,7 +22,7 @@ const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;
 async function exchange(parts: Iterable<string>, options: Partial<HealthCheckRequest> = {}) {
   using listener = Deno.listen(LOOPBACK);
   const http = `http://localhost:${listener.addr.port}/a?b`;
-  const result = runCheck({ http, timeout, ...options });
+  const result = runHealthCheckOnce({ http, timeout, ...options });
   using connection = await listener.accept();
   const buffer = new Uint8Array(4096);
   const request = new TextDecoder().decode(buffer.subarray(0, await connection.read(buffer) ?? 0));
@@ -66,16 +66,16 @@ Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", 
   withCertificate(async ({ certificate: caFile }) => {
     using listener = Deno.listen(LOOPBACK);
     const tcp = `127.0.0.1:${listener.addr.port}`;
-    assertEquals((await runCheck({ tcp, timeout })).verdict, "passed");
+    assertEquals((await runHealthCheckOnce({ tcp, timeout })).verdict, "passed");
     for (const http of [`http://${tcp}`, `https://${tcp}`]) {
       // Retry until the check reports a timeout. If the test process stalls, the check reports a
       // different cause.
       await eventually(async () =>
-        (await runCheck({ http, caFile, timeout: 200 })).cause === "timeout"
+        (await runHealthCheckOnce({ http, caFile, timeout: 200 })).cause === "timeout"
       );
     }
     const controller = new AbortController();
-    const pending = runCheck({ http: `http://${tcp}`, timeout: 3_600_000 }, controller);
+    const pending = runHealthCheckOnce({ http: `http://${tcp}`, timeout: 3_600_000 }, controller);
     controller.abort();
     assertEquals((await pending).cause, "cancelled");
   }));
@@ -85,7 +85,7 @@ Deno.test("an HTTPS check closes its connection during an unanswered handshake",
     using listener = Deno.listen(LOOPBACK);
     const controller = new AbortController();
     const http = `https://127.0.0.1:${listener.addr.port}/`;
-    const result = runCheck({ http, caFile, timeout }, controller);
+    const result = runHealthCheckOnce({ http, caFile, timeout }, controller);
     using connection = await listener.accept();
     const buffer = new Uint8Array(65_536);
     await connection.read(buffer);
@@ -107,11 +107,11 @@ Deno.test("a slow, endless response body does not extend the timeout", async () 
   await using server = Deno.serve({ ...LOOPBACK, onListen() {} }, () => new Response(body()));
   const check = { http: `http://127.0.0.1:${server.addr.port}/`, body: "up", timeout: 200 };
   // Retry, because a stall of the test process would report a different cause.
-  await eventually(async () => (await runCheck(check)).cause === "timeout");
+  await eventually(async () => (await runHealthCheckOnce(check)).cause === "timeout");
 });
 
 Deno.test("a command check runs as its user", { ignore: Deno.uid() !== 0 }, async () => {
-  const run = (...command: string[]) => runCheck({ command, user: "daemon", timeout });
+  const run = (...command: string[]) => runHealthCheckOnce({ command, user: "daemon", timeout });
   const { detail } = await run("sh", "-c", 'echo "$(id -un) $(id -Gn) $USER"; exit 1');
   assertEquals(detail, "exit status 1: daemon daemon daemon");
   assertEquals((await run("true")).verdict, "passed");
@@ -125,11 +125,14 @@ Deno.test("an HTTPS check verifies the certificate", () =>
       () => new Response("up"),
     );
     const check = { http: `https://127.0.0.1:${server.addr.port}/`, body: "up", caFile, timeout };
-    assertEquals((await runCheck(check)).verdict, "passed");
-    assertEquals((await runCheck({ ...check, host: "other" })).cause, "tls");
-    assertEquals((await runCheck({ ...check, caFile: `${caFile}.missing` })).cause, "setup");
+    assertEquals((await runHealthCheckOnce(check)).verdict, "passed");
+    assertEquals((await runHealthCheckOnce({ ...check, host: "other" })).cause, "tls");
+    assertEquals(
+      (await runHealthCheckOnce({ ...check, caFile: `${caFile}.missing` })).cause,
+      "setup",
+    );
     await renew();
-    assertEquals((await runCheck(check)).cause, "tls");
+    assertEquals((await runHealthCheckOnce(check)).cause, "tls");
   }));
 
 Deno.test("an HTTPS check explains why it rejects a certificate that lacks subjectAltName or is marked as a CA", async () => {
@@ -144,14 +147,17 @@ Deno.test("an HTTPS check explains why it rejects a certificate that lacks subje
         () => new Response(),
       );
       const http = `https://127.0.0.1:${server.addr.port}/`;
-      assertMatch((await runCheck({ http, host: "localhost", caFile, timeout })).detail, expected);
+      assertMatch(
+        (await runHealthCheckOnce({ http, host: "localhost", caFile, timeout })).detail,
+        expected,
+      );
     }, extensions);
   }
 });
 
 Deno.test("a command check distinguishes a failure from a command that cannot run", async () => {
   const run = (command: string[], more: Partial<HealthCheckRequest> = {}) =>
-    runCheck({ command, timeout, ...more });
+    runHealthCheckOnce({ command, timeout, ...more });
   assertEquals((await run(["true"])).verdict, "passed");
   const failed = await run(["sh", "-c", 'echo "$0"; exit 3', "password=hunter2"]);
   assertEquals([failed.cause, failed.detail], ["exit", "exit status 3: password=****"]);
@@ -160,7 +166,7 @@ Deno.test("a command check distinguishes a failure from a command that cannot ru
   assertEquals((await run(["true"], { user: "no-such-user" })).cause, "setup");
 });
 
-Deno.test("resumeService sends SIGCONT only to the stopped processes of the given service", async () => {
+Deno.test("resumeSuspendedService sends SIGCONT only to the stopped processes of the given service", async () => {
   const marks = [crypto.randomUUID(), crypto.randomUUID()];
   const children = marks.map((HB_RUN) =>
     new Deno.Command("sh", { args: ["-c", "kill -STOP $$; exec sleep 600"], env: { HB_RUN } })
@@ -170,7 +176,10 @@ Deno.test("resumeService sends SIGCONT only to the stopped processes of the give
     children.map(({ pid }) => Deno.readTextFileSync(`/proc/${pid}/stat`).includes(") T "));
   try {
     await eventually(() => stopped().every(Boolean));
-    await resumeService(standaloneOperation(dummyResource("a"), "stop", timeout), marks[0]);
+    await resumeSuspendedService(
+      createOneOffOperation(dummyResource("a"), "stop", timeout),
+      marks[0],
+    );
     assertEquals(stopped(), [false, true]);
   } finally {
     for (const child of children) child.kill("SIGKILL");

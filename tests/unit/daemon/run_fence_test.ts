@@ -1,9 +1,9 @@
 /** Tests how fence agents are called, with scripts that record their input. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
 import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
-import { FenceRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
+import { FenceOperationRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
 import { fenceDeviceFor, fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -210,7 +210,7 @@ Deno.test("each fence operation is reported once, with its duration", () =>
   inDirectory(async (_, host) => {
     const { runner, next, took } = watched(host);
     const device = fenceDeviceFor({ kind: "command", command: ["true"] });
-    const operations: readonly FenceOperation["action"][] = ["off", "status", "monitor", "on"];
+    const operations: readonly FenceAgentOperation["action"][] = ["off", "status", "monitor", "on"];
     operations.forEach((action, id) => runner.run({ ...fenceOperationFor(device, action), id }));
     const ids = [];
     for (const _ of operations) ids.push((await next()).id);
@@ -226,7 +226,7 @@ interface Ended {
 function watched(host: FenceAgentHostConfig) {
   const ended: Ended[] = [];
   const took: number[] = [];
-  const runner = new FenceRunner(host, (id, outcome, length) => {
+  const runner = new FenceOperationRunner(host, (id, outcome, length) => {
     ended.push({ id, outcome });
     took.push(length);
   });

@@ -3,9 +3,9 @@
  * that only one copy runs.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { restartDelayAfter } from "../../../src/daemon/programs/supervised_program.ts";
+import { restartDelayAfterExits } from "../../../src/daemon/programs/supervised_program.ts";
 import { ProgramSupervisor } from "../../../src/daemon/programs/program_supervisor.ts";
-import { startTimeOf } from "../../../src/host/process/start_time.ts";
+import { processStartTimeOf } from "../../../src/host/process/start_time.ts";
 import type { SupervisedProgramConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -56,7 +56,7 @@ const supervisorTest = (name: string, act: (fixture: Fixture) => Promise<void>, 
     },
   });
 
-const isAlive = (pid: string | undefined): boolean => startTimeOf(Number(pid)) !== null;
+const isAlive = (pid: string | undefined): boolean => processStartTimeOf(Number(pid)) !== null;
 
 supervisorTest(
   "a program's output is logged, and closing the supervisor kills the program and its children",
@@ -190,7 +190,7 @@ supervisorTest(
 
 Deno.test("the restart delay doubles up to five minutes", () => {
   assertEquals(
-    [1, 2, 3, 9, 10, 2000].map(restartDelayAfter),
+    [1, 2, 3, 9, 10, 2000].map(restartDelayAfterExits),
     [1, 2, 4, 256, 300, 300].map((s) => s * 1000),
   );
 });

@@ -2,7 +2,7 @@
  * A child process that runs an operation while it has no free file descriptor, and prints the
  * outcome. Its arguments are the duration of the shortage, the operation and the host.
  */
-import { runOperation } from "../../../src/daemon/agent/run_agent.ts";
+import { runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 
 if (import.meta.main) {
@@ -19,7 +19,7 @@ if (import.meta.main) {
   } catch {
     setTimeout(release, Number(lacking));
   }
-  const outcome = await runOperation(JSON.parse(operation), JSON.parse(host));
+  const outcome = await runAgentOperation(JSON.parse(operation), JSON.parse(host));
   release();
   console.log(JSON.stringify(outcome));
   Deno.exit(0);

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
-import type { StatusConfig } from "../../../src/model/mod.ts";
+import type { HttpStatusEndpointConfig } from "../../../src/model/mod.ts";
 import { createStatusApp } from "../../../src/views/status/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { type TestCertificate, withCertificate } from "./certificate.ts";
@@ -30,7 +30,7 @@ const withPort = (act: (port: Port) => Promise<void>) =>
     const tokenFile = `${made.certificate}.token`;
     await Deno.writeTextFile(tokenFile, `${TOKEN}\n`, { mode: 0o600 });
     const port = freePort();
-    const config: StatusConfig = {
+    const config: HttpStatusEndpointConfig = {
       listen: { hostname: "127.0.0.1", port },
       tls: { certificate: made.certificate, key: made.keyFile },
       tokenFile,

@@ -3,7 +3,7 @@
  * caller, and which calls it handles itself.
  */
 import { assertEquals } from "@std/assert";
-import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
+import { type HttpCaller, UNKNOWN_HTTP_CALLER } from "../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -30,7 +30,7 @@ async function attributedCallers(
 Deno.test("a tool call from a resource agent is not attributed to an operator, but only if the caller is root", async () => {
   const root = { by: "root (uid 0)", uid: 0 };
   const alice = { by: "alice (uid 1001)", uid: 1001 };
-  assertEquals(await attributedCallers(root, "db"), [UNKNOWN_CALLER]);
+  assertEquals(await attributedCallers(root, "db"), [UNKNOWN_HTTP_CALLER]);
   assertEquals(await attributedCallers(root, ""), [root]);
   assertEquals(await attributedCallers(alice, "db"), [alice]);
 });
@@ -50,7 +50,7 @@ Deno.test("the daemon returns 404 for tool calls that need the whole configurati
     const [name = "", ...args] = typed.split(" ");
     const body = [name, "n1", "pg", ...args].join("\0");
     const request = new Request("http://hb/tool", { method: "POST", body });
-    const answer = await handler(request, UNKNOWN_CALLER);
+    const answer = await handler(request, UNKNOWN_HTTP_CALLER);
     await answer.body?.cancel();
     assertEquals(answer.status, status, typed);
   }

@@ -10,7 +10,7 @@ const trial = (command: readonly string[], fall = 1, timeout = 60_000): Proposed
   virtualIps: new Set(),
 });
 
-Deno.test("tryChecks returns the results in the order in which the checks were given", async () => {
+Deno.test("testRunHealthChecks returns the results in the order in which the checks were given", async () => {
   const results = await testRunHealthChecks([
     trial(["sleep", "0.1"]),
     trial(["sh", "-c", "echo no database; exit 2"]),
@@ -32,7 +32,7 @@ Deno.test("a test run retries a failed health check only if the check's `fall` c
   }
 });
 
-Deno.test("tryChecks cancels running and queued checks when its overall time limit expires", async () => {
+Deno.test("testRunHealthChecks cancels running and queued checks when its overall time limit expires", async () => {
   const results = await testRunHealthChecks(
     Array.from({ length: 20 }, () => trial(["sleep", "60"])),
     300,

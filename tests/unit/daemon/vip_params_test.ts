@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../src/host/net/ip.ts";
-import { vipAddress } from "../../../src/daemon/vip/address.ts";
+import { createVipAddress } from "../../../src/daemon/vip/address.ts";
 import {
   findVipInterface,
   type Ipv4Vip,
@@ -111,7 +111,7 @@ Deno.test("an InfiniBand interface reports that it cannot send gratuitous ARP, w
   assert(params.ok);
   const place = host(["if0", "10.0.0.1/24"]).get("if0")!;
   const announce = (isInfiniBand: boolean) =>
-    vipAddress(params.value[0]!, { ...place, isInfiniBand }, new Map()).advertise(true);
+    createVipAddress(params.value[0]!, { ...place, isInfiniBand }, new Map()).advertise(true);
   assertEquals(announce(false), "nothing");
   assertStringIncludes(JSON.stringify(announce(true)), "InfiniBand");
 });

@@ -1,9 +1,9 @@
 /** The removal of a virtual IP's routes. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { parseRoutes } from "../../../src/config/mod.ts";
+import { parseVipRoutes } from "../../../src/config/mod.ts";
 import { systemErrorOf } from "../../../src/host/system/libc.ts";
 import { interfaceCache } from "../../../src/host/net/interfaces.ts";
-import { removeRoutes } from "../../../src/daemon/vip/vip_routes.ts";
+import { removeVipRoutes } from "../../../src/daemon/vip/vip_routes.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import { NamespaceChild } from "./child.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
@@ -18,11 +18,14 @@ const ROUTED = { ...PLAIN, routes: "blackhole 10.3.0.0/16" };
 const EMFILE = 24;
 
 Deno.test("removing routes reports an error if the interface list is unreadable, but not if the route's interface is missing", () => {
-  const routes = parseRoutes("10.2.0.0/16 dev hb-absent");
+  const routes = parseVipRoutes("10.2.0.0/16 dev hb-absent");
   assert(routes.ok);
-  assertEquals(removeRoutes(routes.value), []);
+  assertEquals(removeVipRoutes(routes.value), []);
   using _read = stubProperty(interfaceCache, "read", () => refuse(systemErrorOf(EMFILE)));
-  assertMatch(removeRoutes(routes.value).join(), /^Cannot remove route 10\.2.*Too many open files/);
+  assertMatch(
+    removeVipRoutes(routes.value).join(),
+    /^Cannot remove route 10\.2.*Too many open files/,
+  );
 });
 
 namespaceTest(

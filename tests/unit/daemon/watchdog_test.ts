@@ -1,7 +1,10 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { systemErrorOf } from "../../../src/host/system/libc.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
-import type { OpenWatchdog, WatchdogDevice } from "../../../src/daemon/fence/watchdog_device.ts";
+import type {
+  WatchdogDevice,
+  WatchdogDeviceOpener,
+} from "../../../src/daemon/fence/watchdog_device.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import { Softdog, whyNoSoftdog } from "./softdog.ts";
@@ -23,7 +26,7 @@ class WatchdogFixture {
 
   constructor() {
     const record = (said: unknown) => void this.log.push(said);
-    const open: OpenWatchdog = (path) => {
+    const open: WatchdogDeviceOpener = (path) => {
       this.log.push(`open ${path}`);
       return this.problem === null ? ok(this.#device()) : refuse(this.problem);
     };

@@ -1,10 +1,10 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { groupId, hostFacts, hostname } from "../../../src/host/facts/host.ts";
+import { collectHostFacts, hostname, lookUpGroupId } from "../../../src/host/facts/host.ts";
 
 Deno.test("hostFacts reports this host's name, interfaces, files and commands", async () => {
   const keys = await Deno.makeTempFile();
   await Deno.chmod(keys, 0o640);
-  const facts = hostFacts(keys);
+  const facts = collectHostFacts(keys);
   await Deno.remove(keys);
   assertEquals(facts.hostname, (await Deno.readTextFile("/proc/sys/kernel/hostname")).trim());
   assertEquals(facts.hostname, hostname());
@@ -22,7 +22,7 @@ Deno.test("hostFacts reports this host's name, interfaces, files and commands", 
 });
 
 Deno.test("hostFacts reports a missing keys file instead of throwing", () => {
-  const { keysFile } = hostFacts("/no/such/keys");
+  const { keysFile } = collectHostFacts("/no/such/keys");
   assertEquals(keysFile, {
     exists: false,
     mode: null,
@@ -31,7 +31,7 @@ Deno.test("hostFacts reports a missing keys file instead of throwing", () => {
   });
 });
 
-Deno.test("groupId returns the ID of a group, or null if it does not exist", () => {
-  assertEquals(groupId("root"), 0);
-  assertEquals(groupId("no-such-group"), null);
+Deno.test("lookUpGroupId returns the ID of a group, or null if it does not exist", () => {
+  assertEquals(lookUpGroupId("root"), 0);
+  assertEquals(lookUpGroupId("no-such-group"), null);
 });

@@ -1,6 +1,6 @@
 /** Tests running helper programs other than agents. */
 import { assertEquals } from "@std/assert";
-import { runTool } from "../../../src/host/process/run_tool.ts";
+import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 
 Deno.test("a program whose file is still being written is run once it is complete", async () => {
   const path = await Deno.makeTempFile();
@@ -8,7 +8,7 @@ Deno.test("a program whose file is still being written is run once it is complet
     await Deno.writeTextFile(path, "#!/bin/sh\necho complete\n");
     await Deno.chmod(path, 0o755);
     const writer = await Deno.open(path, { write: true });
-    const running = runTool([path]);
+    const running = runHostUtility([path]);
     setTimeout(() => writer.close(), 100);
     assertEquals(await running, { status: 0, output: "complete" });
   } finally {

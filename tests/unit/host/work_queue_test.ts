@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { priorityOf, WorkQueue } from "../../../src/host/system/work_queue.ts";
+import { workPriorityOfAction, WorkQueue } from "../../../src/host/system/work_queue.ts";
 import { instant } from "../../../src/model/mod.ts";
 
 /** A queue with a manual clock, in which each task costs one millisecond. */
@@ -28,10 +28,12 @@ class Fixture {
 Deno.test("each event loop turn runs 10 ms of queued work, and a resource stop overtakes queued starts and monitors", async () => {
   const fixture = new Fixture();
   for (const action of ["monitor", "start"] as const) {
-    for (let at = 0; at < 1000; at++) fixture.queue.add(priorityOf(action), fixture.task(action));
+    for (let at = 0; at < 1000; at++) {
+      fixture.queue.add(workPriorityOfAction(action), fixture.task(action));
+    }
   }
   assertEquals(await fixture.turn(), Array(10).fill("start"));
-  fixture.queue.add(priorityOf("stop"), fixture.task("stop"));
+  fixture.queue.add(workPriorityOfAction("stop"), fixture.task("stop"));
   assertEquals(await fixture.turn(), ["stop", ...Array(9).fill("start")]);
 });
 

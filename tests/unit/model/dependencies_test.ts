@@ -2,8 +2,8 @@
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  disabledDependencyFinder,
-  NO_OVERRIDES,
+  createDisabledDependencyFinder,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   unitName,
   unitsOf,
 } from "../../../src/model/mod.ts";
@@ -23,8 +23,8 @@ const config = clusterConfig({
 });
 
 const disabledDependency = (unit: string, ...stopped: readonly string[]): string | null =>
-  disabledDependencyFinder(config, unitsOf(config), {
-    ...NO_OVERRIDES,
+  createDisabledDependencyFinder(config, unitsOf(config), {
+    ...NO_RUNTIME_RESOURCE_OVERRIDES,
     targetRoles: Object.fromEntries(stopped.map((name) => [name, "stopped" as const])),
   })(unitName(unit));
 

@@ -1,13 +1,18 @@
 /** Tests how runtime overrides combine with the configured meta attributes. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { applyOverrides, NO_OVERRIDES, type ResourceMeta } from "../../../src/model/mod.ts";
+import {
+  applyOverrides,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
+  type ResourceMetaAttributes,
+} from "../../../src/model/mod.ts";
 
 const withOverrides = (
-  meta: ResourceMeta,
+  meta: ResourceMetaAttributes,
   names: readonly string[],
-  overrides: Partial<typeof NO_OVERRIDES>,
-): ResourceMeta => applyOverrides(meta, names, { ...NO_OVERRIDES, ...overrides });
+  overrides: Partial<typeof NO_RUNTIME_RESOURCE_OVERRIDES>,
+): ResourceMetaAttributes =>
+  applyOverrides(meta, names, { ...NO_RUNTIME_RESOURCE_OVERRIDES, ...overrides });
 
 Deno.test("the configured meta attributes apply if there are no overrides", () => {
   const meta = { targetRole: "unpromoted", managed: true, priority: 3 } as const;

@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { isSecretName, redact, secretsAmong } from "../../../src/model/mod.ts";
+import { findSecretsInParams, isSecretName, redact } from "../../../src/model/mod.ts";
 
 const redacted = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
-  redact(text, secretsAmong(params, named));
+  redact(text, findSecretsInParams(params, named));
 
 Deno.test("isSecretName matches passwords, keys and tokens, but not file paths or public keys", () => {
   const secret = ["passwd", "OCF_password", "admin_pass", "community", "api_key", "key", "secret"];
@@ -41,10 +41,10 @@ Deno.test("secrets embedded in mount options, URLs and command lines are redacte
   assertEquals(redacted("login tops3cret, a b", { command }), "login ****, ****");
 });
 
-Deno.test("secretsAmong stays fast on a word of 20,000 characters", () => {
+Deno.test("findSecretsInParams stays fast on a word of 20,000 characters", () => {
   const word = `${"x".repeat(20_000)}-y:`;
   const start = performance.now();
-  assertEquals(secretsAmong({ a: `$ü${word} --password s3cret` }), ["s3cret"]);
+  assertEquals(findSecretsInParams({ a: `$ü${word} --password s3cret` }), ["s3cret"]);
   assert(performance.now() - start < 5000);
 });
 
@@ -63,7 +63,7 @@ Deno.test("key file paths and very short secrets are not redacted", () => {
 Deno.test("redact removes a secret from any surrounding text, even if the output is truncated", () => {
   const word = fc.string({ minLength: 6, maxLength: 12, unit: fc.constantFrom(..."abcXYZ019-_") });
   fc.assert(fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
-    const secrets = secretsAmong({ password: secret });
+    const secrets = findSecretsInParams({ password: secret });
     assert(!redact(before + secret + after, secrets).includes(secret));
     const end = `${secret.slice(cut)} ${secret.slice(0, secret.length - cut)}`;
     const left = redact(end, secrets, true);
@@ -74,6 +74,6 @@ Deno.test("redact removes a secret from any surrounding text, even if the output
 });
 
 Deno.test("a secret with a single quote is redacted from a shell trace", () => {
-  const secrets = secretsAmong({ password: "it's-secret" });
+  const secrets = findSecretsInParams({ password: "it's-secret" });
   assertEquals(redact("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
 });

@@ -37,7 +37,7 @@ export const withInheritedRealTimePriority = (
  * Returns the command line that runs hb as the named helper process. Pass it to
  * `LinuxNamespaceSet.enter`.
  */
-export function helperCommandLine(
+export function childProcessCommandLine(
   hb: HbCommandLine,
   part: string,
   args: readonly string[],
@@ -52,15 +52,15 @@ export function helperCommandLine(
 }
 
 /**
- * Like `helperCommandLine`, but the child process runs at real-time priority. Use it for processes
- * that measure time.
+ * Like `childProcessCommandLine`, but the child process runs at real-time priority. Use it for
+ * processes that measure time.
  */
 export const realTimeHelperCommandLine = (
-  ...part: Parameters<typeof helperCommandLine>
-): readonly string[] => withRealTimePriority(helperCommandLine(...part));
+  ...part: Parameters<typeof childProcessCommandLine>
+): readonly string[] => withRealTimePriority(childProcessCommandLine(...part));
 
 /** Returns the arguments that the parent passed to this child process in the environment. */
-export function helperArguments(): readonly string[] {
+export function readChildProcessArguments(): readonly string[] {
   return JSON.parse(Deno.env.get(ARGUMENTS) ?? "[]");
 }
 

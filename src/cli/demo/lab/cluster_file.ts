@@ -3,7 +3,7 @@
  * server.
  */
 
-export interface LabGroup {
+export interface LabResourceGroupOptions {
   readonly name: string;
   /** The virtual IP, without a prefix length. It must be in the first network. */
   readonly address: string;
@@ -22,7 +22,7 @@ export interface LabGroup {
   readonly prefer?: readonly string[];
 }
 
-export interface LabCluster {
+export interface LabClusterOptions {
   readonly nodes: readonly string[];
   /** The directory with the keys file. */
   readonly directory: string;
@@ -37,14 +37,14 @@ export interface LabCluster {
   readonly more?: string;
   /** Lines of TOML under `[defaults]`. */
   readonly defaults?: string;
-  readonly groups: readonly LabGroup[];
+  readonly groups: readonly LabResourceGroupOptions[];
 }
 
 /** Returns the first three octets of the network with this zero-based index. */
 export const labNetworkPrefix = (index: number): string => `10.77.${index}`;
 
 /** Returns the cluster.toml for all nodes. By default, keepalive is 200 ms and deadtime is 1 s. */
-export function labClusterToml(cluster: LabCluster): string {
+export function labClusterToml(cluster: LabClusterOptions): string {
   const { nodes, directory, keepalive = "200ms", deadtime = "1s", initdead = "3s" } = cluster;
   return [
     `[cluster]
@@ -76,7 +76,7 @@ function linkTable(
 }
 
 function groupTables(
-  { name, address, conflict, agent, more, prefer }: LabGroup,
+  { name, address, conflict, agent, more, prefer }: LabResourceGroupOptions,
 ): readonly string[] {
   const params = { address: `${address}/24`, interface: "eth0", ...(conflict && { conflict }) };
   const given = Object.entries(params).map(([key, value]) => `${key} = "${value}"`).join(", ");

@@ -5,11 +5,11 @@
 import { sendControlRequest } from "../../../daemon/mod.ts";
 import type { StatusDocument } from "../../../views/status/mod.ts";
 import type { VethLink } from "./veth_link.ts";
-import type { CommandResult } from "./command.ts";
+import type { LabCommandResult } from "./command.ts";
 import type { LabHost } from "./site.ts";
 import { until } from "./until.ts";
 
-export abstract class ClusterNode {
+export abstract class LabClusterNode {
   constructor(protected readonly ground: LabHost) {}
 
   get name(): string {
@@ -25,7 +25,7 @@ export abstract class ClusterNode {
   abstract get socket(): string;
 
   /** Runs an hb command on this node. */
-  abstract hb(...args: readonly string[]): Promise<CommandResult>;
+  abstract hb(...args: readonly string[]): Promise<LabCommandResult>;
 
   protected abstract log(): Promise<string>;
 

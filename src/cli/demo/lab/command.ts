@@ -5,7 +5,7 @@ export class LabProblem extends Error {
   override name = "LabProblem";
 }
 
-export interface CommandResult {
+export interface LabCommandResult {
   readonly code: number;
   /** Standard output and standard error, in this order. */
   readonly output: string;
@@ -15,7 +15,10 @@ export interface CommandResult {
  * Runs `argv` with `input` as its standard input and waits for it. The exit code is 127 if it
  * cannot be started.
  */
-export async function runLabCommand(argv: readonly string[], input = ""): Promise<CommandResult> {
+export async function runLabCommand(
+  argv: readonly string[],
+  input = "",
+): Promise<LabCommandResult> {
   const [program = "", ...args] = argv;
   let child: Deno.ChildProcess;
   try {

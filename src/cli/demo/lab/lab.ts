@@ -2,8 +2,8 @@
 import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { LinuxNamespaceSet } from "./namespace.ts";
-import { PRIVATE_MOUNTS_SCRIPT } from "./own_files.ts";
-import { type HbCommandLine, helperCommandLine } from "./child_process.ts";
+import { NODE_MOUNT_SETUP_SCRIPT } from "./own_files.ts";
+import { childProcessCommandLine, type HbCommandLine } from "./child_process.ts";
 import { HttpProbe } from "./probe.ts";
 import { addClientHost, LabInfrastructure } from "./site.ts";
 import { buildLabWebService, WEB_SERVER_PID_FILE } from "./web_service.ts";
@@ -114,13 +114,13 @@ async function makeNode(
   const ground = await site.add({
     name: `n${number}`,
     octet: number,
-    script: PRIVATE_MOUNTS_SCRIPT,
+    script: NODE_MOUNT_SETUP_SCRIPT,
   });
   const { name, directory } = ground;
   const service = buildLabWebService(
     name,
     directory,
-    helperCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),
+    childProcessCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),
     realTimeService,
   );
   await Deno.writeTextFile(`${directory}/init.d/${service.name}`, service.script, { mode: 0o755 });

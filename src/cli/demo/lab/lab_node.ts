@@ -1,8 +1,8 @@
 /** One node of the lab, with methods that control its daemon, its power and its links. */
-import { ClusterNode } from "./cluster_node.ts";
-import { type CommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
+import { LabClusterNode } from "./cluster_node.ts";
+import { type LabCommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
 import { type LinuxNamespaceSet, pidsInNetworkNamespace } from "./namespace.ts";
-import { POWER_LOSS_SCRIPT } from "./own_files.ts";
+import { RESET_RUN_DIRECTORY_SCRIPT } from "./own_files.ts";
 import { type HbCommandLine, withRealTimePriority } from "./child_process.ts";
 import type { LabHost } from "./site.ts";
 import { labNow } from "./until.ts";
@@ -20,7 +20,7 @@ const NOT_INHERITED = ["NOTIFY_SOCKET", "STATE_DIRECTORY", "RUNTIME_DIRECTORY", 
  */
 const WITHOUT_REBOOT = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"];
 
-export class LabNode extends ClusterNode {
+export class LabNode extends LabClusterNode {
   /**
    * The PIDs of helper processes in the node's namespaces, which a simulated crash must not kill.
    */
@@ -151,7 +151,7 @@ export class LabNode extends ClusterNode {
     // them over within deadtime.
     await Promise.all([cut, this.forgetAddresses()]);
     await this.#daemon?.status;
-    await this.shell(POWER_LOSS_SCRIPT);
+    await this.shell(RESET_RUN_DIRECTORY_SCRIPT);
     return at;
   }
 
@@ -186,7 +186,7 @@ export class LabNode extends ClusterNode {
     return pids.length;
   }
 
-  override async hb(...args: readonly string[]): Promise<CommandResult> {
+  override async hb(...args: readonly string[]): Promise<LabCommandResult> {
     return await runLabCommand(
       this.space.enter(["env", ...NOT_INHERITED, ...this.executable, ...args]),
     );

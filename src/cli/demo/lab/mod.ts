@@ -18,13 +18,17 @@
  *
  * A failed set-up step throws `LabProblem`.
  */
-export { type LabCluster, labClusterToml, type LabGroup } from "./cluster_file.ts";
-export { type CommandResult, findProgram, LabProblem, runLabCommand } from "./command.ts";
+export {
+  type LabClusterOptions,
+  labClusterToml,
+  type LabResourceGroupOptions,
+} from "./cluster_file.ts";
+export { findProgram, type LabCommandResult, LabProblem, runLabCommand } from "./command.ts";
 export { Lab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
 export { checkLabSupport } from "./namespace.ts";
 export type { HbCommandLine } from "./child_process.ts";
 export { runLabChildProgram } from "./child_programs.ts";
-export { HttpProbe, type ProbeResponse } from "./probe.ts";
+export { type HttpPollResponse, HttpProbe } from "./probe.ts";
 export { PortForwarder } from "./relay.ts";
 export { labNow, pause, until } from "./until.ts";

@@ -2,8 +2,8 @@
 import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
   type HbCommandLine,
-  helperArguments,
   HelperProcess,
+  readChildProcessArguments,
   realTimeHelperCommandLine,
   reportToParentProcess,
 } from "./child_process.ts";
@@ -20,7 +20,7 @@ const REQUEST_TIMEOUT = 250;
  */
 const STALL_THRESHOLD = 100;
 
-export interface ProbeResponse {
+export interface HttpPollResponse {
   /** The arrival time of the response, on `labNow`'s clock. */
   readonly at: number;
   /** The name of the responding node, taken from the response body. */
@@ -34,7 +34,7 @@ export interface ProbeResponse {
 
 /** The helper process that polls the address until it is killed. */
 export async function runHttpProbe(): Promise<void> {
-  const [address = "", port = "80"] = helperArguments();
+  const [address = "", port = "80"] = readChildProcessArguments();
   let next = labNow();
   let before = 0;
   const stood = () => {
@@ -83,7 +83,7 @@ function quietly(close: () => void): void {
 
 /** The lab's handle on a running HTTP client. */
 export class HttpProbe {
-  readonly #part: HelperProcess<ProbeResponse>;
+  readonly #part: HelperProcess<HttpPollResponse>;
 
   constructor(client: LinuxNamespaceSet, hb: HbCommandLine, address: string, port = 80) {
     this.#part = new HelperProcess(
@@ -92,11 +92,11 @@ export class HttpProbe {
   }
 
   /** All responses, in order of arrival. */
-  get answers(): readonly ProbeResponse[] {
+  get answers(): readonly HttpPollResponse[] {
     return this.#part.messages;
   }
 
-  get last(): ProbeResponse | null {
+  get last(): HttpPollResponse | null {
     return this.answers.at(-1) ?? null;
   }
 

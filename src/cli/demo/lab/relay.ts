@@ -4,10 +4,10 @@
  */
 import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
+  childProcessCommandLine,
   type HbCommandLine,
-  helperArguments,
-  helperCommandLine,
   HelperProcess,
+  readChildProcessArguments,
   reportToParentProcess,
 } from "./child_process.ts";
 
@@ -16,7 +16,7 @@ import {
  * address.
  */
 export async function runPortForwarder(): Promise<void> {
-  const [path = "", hostname = "", port = "80"] = helperArguments();
+  const [path = "", hostname = "", port = "80"] = readChildProcessArguments();
   const listener = Deno.listen({ transport: "unix", path });
   reportToParentProcess({ listening: true });
   for await (const visitor of listener) {
@@ -43,7 +43,7 @@ export class PortForwarder {
     wanted: number,
   ) {
     this.#part = new HelperProcess(
-      space.enter(helperCommandLine(hb, "relay", [path, to.hostname, String(to.port)])),
+      space.enter(childProcessCommandLine(hb, "relay", [path, to.hostname, String(to.port)])),
     );
     this.#listener = listenNear(wanted);
     this.#accept(path);

@@ -4,7 +4,7 @@
  */
 import { quoteShellArgument } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
-import { helperArguments, withInheritedRealTimePriority } from "./child_process.ts";
+import { readChildProcessArguments, withInheritedRealTimePriority } from "./child_process.ts";
 
 export interface LabWebService {
   /** The init script's name: `nginx`. */
@@ -128,7 +128,7 @@ esac
 
 /** The helper process that serves HTTP if nginx is not installed. It runs until SIGTERM. */
 export async function runWebServer(): Promise<void> {
-  const [node = "", pidFile = ""] = helperArguments();
+  const [node = "", pidFile = ""] = readChildProcessArguments();
   const server = Deno.serve({
     hostname: "0.0.0.0",
     port: 80,

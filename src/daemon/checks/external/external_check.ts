@@ -8,20 +8,20 @@
  * count rises. This rule uses no clock, so a slow node cannot cause a false alarm.
  */
 import {
-  type CheckResult,
   type ExternalCheckFailure,
   type HealthCheck,
+  healthCheckDisplayName,
   type HealthCheckEndpoint,
-  healthCheckName,
+  type HealthCheckResult,
   type NodeName,
-  truncate,
+  truncateWithEllipsis,
   type UnreachableService,
 } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { ExternalCheckTarget } from "./targets.ts";
 
 export interface ExternalCheckIo {
-  run(check: HealthCheck): Promise<CheckResult>;
+  run(check: HealthCheck): Promise<HealthCheckResult>;
   advise(endpoint: HealthCheckEndpoint): Promise<string>;
 }
 
@@ -70,7 +70,12 @@ export class ExternalCheck {
     if (verdict === "passed") this.failure = null;
     else if (!isConfirmed && (verdict === "failed" || cause === "setup")) {
       const attempts = (this.failure?.attempts ?? 0) + 1;
-      this.failure = { resource, active, detail: truncate(detail, MAX_DETAIL), attempts };
+      this.failure = {
+        resource,
+        active,
+        detail: truncateWithEllipsis(detail, MAX_DETAIL),
+        attempts,
+      };
     }
   }
 
@@ -102,10 +107,10 @@ export class ExternalCheck {
     if (confirmed === undefined) return;
     this.unreachable = {
       resource,
-      check: truncate(healthCheckName(check), MAX_DETAIL),
+      check: truncateWithEllipsis(healthCheckDisplayName(check), MAX_DETAIL),
       from: confirmed.from,
       detail: confirmed.detail,
-      advice: truncate(await this.host.advise(endpoint), MAX_ADVICE),
+      advice: truncateWithEllipsis(await this.host.advise(endpoint), MAX_ADVICE),
     };
   }
 

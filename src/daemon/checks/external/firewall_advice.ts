@@ -1,11 +1,11 @@
 /** Explains why other hosts may be unable to reach a TCP port of this host. */
 import {
+  buildFirewallCmdInvocation,
   clientFirewallZones,
-  firewallCmdLine,
   type FirewalldRules,
   firewallPortOptions,
+  firewallRuleSetsBlockingPort,
   type InterfaceFacts,
-  ruleSetsWithPortClosed,
 } from "../../../config/mod.ts";
 import type { Result } from "../../../base/mod.ts";
 import type { HealthCheckEndpoint, NodeName } from "../../../model/mod.ts";
@@ -32,15 +32,17 @@ export function firewallAdvice(
   const subnet = place.addresses.find((one) => one.startsWith(`${host}/`)) ?? host;
   const zones = clientFirewallZones(firewall.value, place.name, subnet);
   const zone = zones.findLast((zone) =>
-    ruleSetsWithPortClosed(firewall.value, { zone, port }).includes("runtime")
+    firewallRuleSetsBlockingPort(firewall.value, { zone, port }).includes("runtime")
   );
   if (zone === undefined) {
     const where = `in firewalld zone ${zones.join(" and ")}`;
     return `Port ${port}/tcp has an accept rule ${where} on ${node}. ${otherCauses}`;
   }
-  const closed = ruleSetsWithPortClosed(firewall.value, { zone, port });
+  const closed = firewallRuleSetsBlockingPort(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
-    firewallCmdLine(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).join(" ")
+    buildFirewallCmdInvocation(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).join(
+      " ",
+    )
   );
   return `Port ${port}/tcp is closed in firewalld zone ${zone}. On ${node}, run: ${
     commands.join(" && ")

@@ -3,14 +3,14 @@
  * this host's timers, sockets and firewalld.
  */
 import type { ClusterConfig, HealthCheckEndpoint, Millis, NodeName } from "../../../model/mod.ts";
-import { runCheck } from "../probe/run_check.ts";
-import { readFirewall } from "../../../host/facts/firewalld.ts";
-import { hostFacts } from "../../../host/facts/host.ts";
+import { runHealthCheckOnce } from "../probe/run_check.ts";
+import { readFirewalldRules } from "../../../host/facts/firewalld.ts";
+import { collectHostFacts } from "../../../host/facts/host.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
-import { runTool } from "../../../host/process/run_tool.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 import { firewallAdvice } from "./firewall_advice.ts";
-import { type ExternalCheckEngine, ExternalCheckRunner } from "./rounds.ts";
+import { type ExternalCheckEngineCallbacks, ExternalCheckRunner } from "./rounds.ts";
 
 /**
  * firewall-cmd is slow, so its output is reused for this long while a service stays unreachable
@@ -30,7 +30,7 @@ export class ExternalCheckMonitor {
   constructor(
     private readonly self: NodeName,
     private config: ClusterConfig,
-    engine: ExternalCheckEngine,
+    engine: ExternalCheckEngineCallbacks,
   ) {
     this.#rounds = new ExternalCheckRunner(self, {
       snapshot: () => engine.snapshot(),
@@ -39,7 +39,7 @@ export class ExternalCheckMonitor {
         engine.report(report);
       },
     }, {
-      run: (check) => runCheck(check, { signal: this.#closed.signal }),
+      run: (check) => runHealthCheckOnce(check, { signal: this.#closed.signal }),
       advise: (endpoint) => this.#advise(endpoint),
     });
   }
@@ -75,9 +75,9 @@ export class ExternalCheckMonitor {
   }
 
   async #inspectHost(): Promise<Adviser> {
-    const { interfaces } = hostFacts(this.config.keysFile);
-    const firewall = await readFirewall({
-      runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+    const { interfaces } = collectHostFacts(this.config.keysFile);
+    const firewall = await readFirewalldRules({
+      runTool: (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
       readFile: readText,
     }, "tcp");
     return (endpoint) => firewallAdvice(this.self, endpoint, firewall, interfaces);

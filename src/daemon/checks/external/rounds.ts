@@ -19,7 +19,7 @@ const CONCURRENCY = 8;
  */
 const MAX_REPORTED = 16;
 
-export interface ExternalCheckEngine {
+export interface ExternalCheckEngineCallbacks {
   snapshot(): Snapshot;
   report(report: ExternalCheckReport): void;
 }
@@ -31,7 +31,7 @@ export class ExternalCheckRunner {
 
   constructor(
     private readonly self: NodeName,
-    private readonly engine: ExternalCheckEngine,
+    private readonly engine: ExternalCheckEngineCallbacks,
     private readonly host: ExternalCheckIo,
   ) {}
 

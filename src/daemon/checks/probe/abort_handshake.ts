@@ -10,7 +10,7 @@ const SO_PEERNAME = 28;
 const SHUT_RDWR = 2;
 
 /** Shuts down the socket, which it identifies by its two ports. */
-export function abortHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
+export function abortTlsHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
   const [socket, another] = listOwnSockets().filter(({ fd, address }) =>
     portOf(new DataView(address.buffer)) === localAddr.port &&
     portOf(readSocketOption(fd, SO_PEERNAME, 4)) === remoteAddr.port

@@ -8,7 +8,7 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type CertificateValidity, type Instant, type Millis, since } from "../../../model/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
-import { runTool } from "../../../host/process/run_tool.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 
 export interface TlsServer {
   readonly address: string;
@@ -66,7 +66,7 @@ export class CertificateCache {
 async function readValidity({ address, port, name }: TlsServer): Promise<Reading> {
   const target = `${address.includes(":") ? `[${address}]` : address}:${port}`;
   const sni = /^[\d.]+$|:/.test(name) ? ["-noservername"] : ["-servername", name];
-  const { status, output } = await runTool(
+  const { status, output } = await runHostUtility(
     ["openssl", "s_client", "-connect", target, ...sni],
     READ_TIMEOUT,
     MAX_OUTPUT_BYTES,

@@ -3,12 +3,12 @@
  * replaces itself with the program (exec). A check that uses `pgrep -f` therefore cannot match the
  * wrapper's command line.
  */
-import { type AgentInvocation, exitReasonOf } from "../../../engine/executor/mod.ts";
+import { type AgentInvocation, extractAgentExitReason } from "../../../engine/executor/mod.ts";
 import {
-  type CheckResult,
+  findSecretsInParams,
   formatMillis,
   type HealthCheckRequest,
-  secretsAmong,
+  type HealthCheckResult,
 } from "../../../model/mod.ts";
 import { COMMAND_PATH } from "../../../host/facts/host.ts";
 import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../../host/process/as_user.ts";
@@ -24,9 +24,9 @@ export interface CommandCheckOptions {
 
 export async function runCommandCheck(
   { command = [], user, timeout }: HealthCheckRequest,
-  { signal, env = {}, summarize = exitReasonOf }: CommandCheckOptions,
-): Promise<CheckResult> {
-  const secrets = secretsAmong({ ...env, words: command.join(" ") });
+  { signal, env = {}, summarize = extractAgentExitReason }: CommandCheckOptions,
+): Promise<HealthCheckResult> {
+  const secrets = findSecretsInParams({ ...env, words: command.join(" ") });
   const outcome = await runProgram(invocationOf(command, user, env), { timeout, signal, secrets });
   if (outcome.kind === "notSpawned") {
     const cause = outcome.transient ? "exhausted" : "setup";

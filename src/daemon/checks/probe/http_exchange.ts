@@ -1,6 +1,6 @@
 /** Sends a health check's GET request and evaluates the response (RFC 9112). */
 import { Buffer } from "node:buffer";
-import type { CheckResult, HealthCheckRequest } from "../../../model/mod.ts";
+import type { HealthCheckRequest, HealthCheckResult } from "../../../model/mod.ts";
 import { HttpResponseReader } from "../../../host/net/http_response.ts";
 
 /**
@@ -16,11 +16,11 @@ const MAX_BYTES = 64 * 1024;
  * Sends the GET request, and reads only as much of the response as is needed to pass or fail the
  * check. Throws if the response is not valid HTTP.
  */
-export async function exchangeHttp(
+export async function performHttpHealthCheck(
   connection: Deno.Conn,
   url: URL,
   check: HealthCheckRequest,
-): Promise<CheckResult> {
+): Promise<HealthCheckResult> {
   let unsent = Buffer.from(requestText(url, check));
   while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
   const buffer = new Uint8Array(2048);

@@ -6,12 +6,12 @@
  */
 import { Buffer } from "node:buffer";
 import type { HealthCheckAttempt } from "../../../engine/executor/mod.ts";
-import { type CheckResult, healthCheckEndpoint } from "../../../model/mod.ts";
+import { healthCheckEndpoint, type HealthCheckResult } from "../../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, isResourceExhaustion } from "../../../host/system/libc.ts";
 import { ipv4Bytes } from "../../../host/net/ip.ts";
-import { buildNetlinkBody, netlinkQuery } from "../../../host/net/netlink.ts";
+import { buildNetlinkBody, requestNetlinkObject } from "../../../host/net/netlink.ts";
 import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
-import { runCheck } from "./run_check.ts";
+import { runHealthCheckOnce } from "./run_check.ts";
 import { parseIpv4, parseIpv6 } from "../../../base/mod.ts";
 
 const certificates = new CertificateCache();
@@ -19,7 +19,7 @@ const certificates = new CertificateCache();
 export async function runLocalHealthCheck(
   { check, virtualIps }: HealthCheckAttempt,
   signal?: AbortSignal,
-): Promise<CheckResult> {
+): Promise<HealthCheckResult> {
   const absent: string[] = [];
   const redirect = (address: string): string => {
     if (!virtualIps.has(address) || isLocal(bytesOf(address))) return address;
@@ -29,7 +29,7 @@ export async function runLocalHealthCheck(
   const servers: TlsServer[] = [];
   const onHandshake = (server: TlsServer): void => void servers.push(server);
   const result = withCertificate(
-    await runCheck(check, { signal, redirect, onHandshake }),
+    await runHealthCheckOnce(check, { signal, redirect, onHandshake }),
     servers[0],
   );
   const [address] = absent;
@@ -41,7 +41,10 @@ export async function runLocalHealthCheck(
     : { ...result, detail: `${result.detail} on loopback; ${why}` };
 }
 
-function withCertificate(result: CheckResult, server: TlsServer | undefined): CheckResult {
+function withCertificate(
+  result: HealthCheckResult,
+  server: TlsServer | undefined,
+): HealthCheckResult {
   if (server === undefined || result.verdict !== "passed") return result;
   const reading = certificates.lookUp(server);
   if (reading === null) return result;
@@ -62,7 +65,7 @@ const RTM_TYPE_OFFSET = 7;
 function isLocal(address: Bytes): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
-  const route = netlinkQuery(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));
+  const route = requestNetlinkObject(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));
   // If the route query fails because file descriptors ran out, treat the address as local. The
   // health check's connection then fails for the same reason and reports it.
   if (!route.ok) return isResourceExhaustion(route.problem.name);

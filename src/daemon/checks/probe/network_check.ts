@@ -3,10 +3,10 @@
  * not use fetch(), which pools connections and obeys proxy variables.
  */
 import {
-  type CheckResult,
   formatMillis,
   type HealthCheckEndpoint,
   type HealthCheckRequest,
+  type HealthCheckResult,
   type Millis,
 } from "../../../model/mod.ts";
 import { readText } from "../../../host/file/text_file.ts";
@@ -14,9 +14,9 @@ import { bootNow } from "../../../host/system/clock.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
-import { abortHandshake } from "./abort_handshake.ts";
+import { abortTlsHandshake } from "./abort_handshake.ts";
 import type { TlsServer } from "./certificate_cache.ts";
-import { exchangeHttp } from "./http_exchange.ts";
+import { performHttpHealthCheck } from "./http_exchange.ts";
 import { resolveHost } from "./resolve.ts";
 import { describeTlsProblem } from "./tls_problem.ts";
 
@@ -43,7 +43,7 @@ export async function runNetworkCheck(
   check: HealthCheckRequest,
   endpoint: HealthCheckEndpoint,
   { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkCheckOptions,
-): Promise<CheckResult> {
+): Promise<HealthCheckResult> {
   const attempt = new Attempt(check, endpoint, redirect, onHandshake);
   const start = bootNow();
   const result = await awaitWithTimeout(check.timeout, attempt.run(), signal);
@@ -67,7 +67,7 @@ class Attempt {
     private readonly onHandshake: (server: TlsServer) => void,
   ) {}
 
-  async run(): Promise<CheckResult> {
+  async run(): Promise<HealthCheckResult> {
     try {
       return await this.#exchange();
     } catch (error) {
@@ -77,7 +77,7 @@ class Attempt {
     }
   }
 
-  async #exchange(): Promise<CheckResult> {
+  async #exchange(): Promise<HealthCheckResult> {
     const { check, endpoint } = this;
     const addresses = await resolveHost(endpoint.host);
     const url = check.http === undefined ? null : new URL(check.http);
@@ -90,7 +90,7 @@ class Attempt {
     if (url === null) return { verdict: "passed", cause: null, detail: "connected" };
     const connection = caCerts === null ? tcp : await this.#startTls(tcp, caCerts);
     this.#phase = "protocol";
-    return await exchangeHttp(connection, url, check);
+    return await performHttpHealthCheck(connection, url, check);
   }
 
   /** Tries each address, because a service on "localhost" may listen on only one of them. */
@@ -126,7 +126,7 @@ class Attempt {
 
   close(): void {
     if (!this.#closed && this.#connection === null) this.#connecting.abort();
-    if (this.#phase === "tls" && this.#connection !== null) abortHandshake(this.#connection);
+    if (this.#phase === "tls" && this.#connection !== null) abortTlsHandshake(this.#connection);
     this.#closed = true;
     try {
       this.#connection?.close();
@@ -136,14 +136,14 @@ class Attempt {
     this.#connection = null;
   }
 
-  timedOut(): CheckResult {
+  timedOut(): HealthCheckResult {
     const limit = `within ${formatMillis(this.check.timeout)}`;
     return this.#phase === "tls" || this.#phase === "protocol"
       ? { verdict: "failed", cause: "timeout", detail: `no complete response ${limit}` }
       : this.#failure(new Error(`no response ${limit}`));
   }
 
-  #failure(error: Error): CheckResult {
+  #failure(error: Error): HealthCheckResult {
     const detail = error.message.replace(/ \(os error \d+\)/, "");
     if (EXHAUSTION.test(error.message)) return { verdict: "unknown", cause: "exhausted", detail };
     const cause = this.#phase;

@@ -1,17 +1,17 @@
 /** Runs one attempt of a health check. */
 import {
-  type CheckResult,
   healthCheckEndpoint,
   type HealthCheckRequest,
+  type HealthCheckResult,
 } from "../../../model/mod.ts";
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
 import { type NetworkCheckOptions, runNetworkCheck } from "./network_check.ts";
 
 /** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
-export async function runCheck(
+export async function runHealthCheckOnce(
   check: HealthCheckRequest,
   options: NetworkCheckOptions & CommandCheckOptions = {},
-): Promise<CheckResult> {
+): Promise<HealthCheckResult> {
   const endpoint = healthCheckEndpoint(check);
   const result = endpoint === null
     ? await runCommandCheck(check, options)

@@ -1,9 +1,9 @@
 /** Reads a number from a file with the rules of keepalived's `track_file`. */
-import type { CheckResult } from "../../../model/mod.ts";
+import type { HealthCheckResult } from "../../../model/mod.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
 export interface TrackedFileResult {
-  readonly result: CheckResult;
+  readonly result: HealthCheckResult;
   /** The node's score: ten times the change that keepalived would make to the VRRP priority. */
   readonly score: number;
 }

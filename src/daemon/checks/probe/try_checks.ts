@@ -2,7 +2,7 @@
  * Test-runs new or changed health checks before a configuration change is accepted. The test run
  * has a time limit.
  */
-import { type CheckResult, formatMillis, type Millis } from "../../../model/mod.ts";
+import { formatMillis, type HealthCheckResult, type Millis } from "../../../model/mod.ts";
 import type { ProposedHealthCheck } from "../../../engine/node/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { workQueue } from "../../../host/system/work_queue.ts";
@@ -29,10 +29,10 @@ const RETRY_DELAY: Millis = 200;
 export async function testRunHealthChecks(
   trials: readonly ProposedHealthCheck[],
   limit: Millis = TIME_LIMIT,
-): Promise<readonly CheckResult[]> {
+): Promise<readonly HealthCheckResult[]> {
   const deadline = bootNow() + limit;
   const detail = `it did not finish within the trial's limit of ${formatMillis(limit)}`;
-  const results: CheckResult[] = [];
+  const results: HealthCheckResult[] = [];
   const queue = trials.entries();
   const work = async (): Promise<void> => {
     for (const [index, trial] of queue) {
@@ -48,8 +48,11 @@ export async function testRunHealthChecks(
  * Repeats a failing health check a few times. Returns the result of the last attempt that finished
  * before the deadline, or null if none did.
  */
-async function tryCheck(trial: ProposedHealthCheck, deadline: Millis): Promise<CheckResult | null> {
-  let last: CheckResult | null = null;
+async function tryCheck(
+  trial: ProposedHealthCheck,
+  deadline: Millis,
+): Promise<HealthCheckResult | null> {
+  let last: HealthCheckResult | null = null;
   for (let attempt = 0; attempt < Math.min(trial.check.fall, MAX_ATTEMPTS); attempt++) {
     if (attempt > 0) await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY));
     if (bootNow() >= deadline) break;

@@ -3,9 +3,12 @@
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { ResourceConfig } from "../../../model/mod.ts";
-import type { ToolResult } from "../../../host/process/run_tool.ts";
+import type { HostUtilityResult } from "../../../host/process/run_tool.ts";
 
-type RunTool = (argv: readonly [string, ...string[]], keptBytes?: number) => Promise<ToolResult>;
+type RunTool = (
+  argv: readonly [string, ...string[]],
+  keptBytes?: number,
+) => Promise<HostUtilityResult>;
 export type DrbdOptions = ReadonlyMap<string, string>;
 
 /** The PATH that the DRBD module gives to its handlers. */

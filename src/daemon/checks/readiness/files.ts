@@ -6,8 +6,8 @@ import { agentPath, explainMissingAgent, type HostFacts } from "../../../config/
 import { type AgentRef, fullSystemdUnitName, type Millis } from "../../../model/mod.ts";
 import type { ReadinessProblem } from "../../../engine/node/mod.ts";
 import { COMMAND_PATH } from "../../../host/facts/host.ts";
-import { execProblem } from "../../../host/process/exec_problem.ts";
-import { runTool } from "../../../host/process/run_tool.ts";
+import { diagnoseExecFailure } from "../../../host/process/exec_problem.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 
 type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 
@@ -37,7 +37,7 @@ async function verifyUnit(
   systemctl: string,
   host: Host,
 ): Promise<ReadinessProblem | null> {
-  const { output } = await runTool(
+  const { output } = await runHostUtility(
     [systemctl, "show", PROPERTIES, "--", unit],
     SYSTEMCTL_TIMEOUT,
     65_536,
@@ -70,7 +70,7 @@ export async function verifyProgramInstalled(
 ): Promise<ReadinessProblem | null> {
   const path = name.includes("/") ? resolve("/", name) : host.commandPath(name);
   if (path === null) return { kind: "file", path: name, reason: `${name} is not installed` };
-  const problem = await execProblem(path, COMMAND_PATH.join(":"));
+  const problem = await diagnoseExecFailure(path, COMMAND_PATH.join(":"));
   return problem && await fileProblem(path, problem.why);
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Millis } from "../../../model/mod.ts";
 import type { ReadinessProblem } from "../../../engine/node/mod.ts";
-import { runCheck } from "../probe/run_check.ts";
+import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { isPrivateRunDirSetupFailure, type PrivateRunDirectory } from "./private_run.ts";
 
 const TIMEOUT: Millis = 20_000;
@@ -13,7 +13,7 @@ const TIMEOUT: Millis = 20_000;
  * Runs a resource's preflight command. Returns the problem that it found, or null.
  * @param lateAddresses the virtual IPs that are assigned before the resource starts.
  */
-export async function runPreflight(
+export async function runPreflightCommand(
   command: readonly string[],
   lateAddresses: ReadonlySet<string>,
   privateRun: Pick<PrivateRunDirectory, "wrap">,
@@ -21,7 +21,7 @@ export async function runPreflight(
 ): Promise<ReadinessProblem | null> {
   const check = { command: await privateRun.wrap(command), timeout: TIMEOUT };
   let output = "";
-  const { verdict, detail } = await runCheck(check, {
+  const { verdict, detail } = await runHealthCheckOnce(check, {
     signal,
     summarize: (text) => {
       output = text;

@@ -7,7 +7,7 @@
  * resolv.conf from the command, so each existing entry is bind-mounted.
  */
 import { readTextSync } from "../../../host/file/text_file.ts";
-import { runTool } from "../../../host/process/run_tool.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 
 type Command = readonly [string, ...string[]];
 
@@ -75,6 +75,6 @@ async function whyUnavailable(): Promise<string | null> {
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
     return "/ is not a shared mount, as it is under systemd";
   }
-  const { status, output } = await runTool([...PRIVATE_RUN_DIR_COMMAND, "true"]);
+  const { status, output } = await runHostUtility([...PRIVATE_RUN_DIR_COMMAND, "true"]);
   return status === 0 ? null : output;
 }

@@ -4,7 +4,7 @@
  */
 import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
-import type { Input, ReadinessFinding } from "../../../engine/node/mod.ts";
+import type { EngineInput, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 import { verifyResourcePrograms, verifyVipInterfaces } from "./verify.ts";
 
@@ -20,13 +20,13 @@ export class ReadinessVerifier {
   #interval: ReturnType<typeof setInterval> | undefined;
   #debounce: ReturnType<typeof setTimeout> | undefined;
   #resources: readonly ResourceConfig[] = [];
-  #interfaceFindings: readonly ReadinessFinding[] = [];
+  #interfaceFindings: readonly ResourceReadinessProblem[] = [];
 
   constructor(
     private readonly self: NodeName,
     private readonly host: () => HostFacts,
     private readonly privateRun: Pick<PrivateRunDirectory, "wrap">,
-    private readonly turn: (input: Input) => void,
+    private readonly turn: (input: EngineInput) => void,
   ) {}
 
   start(): void {
@@ -60,7 +60,7 @@ export class ReadinessVerifier {
   }
 
   /** Every host has a loopback interface, so an empty list means that the query failed. */
-  #verifyInterfaces(): readonly ReadinessFinding[] {
+  #verifyInterfaces(): readonly ResourceReadinessProblem[] {
     const { interfaces } = this.host();
     return verifyVipInterfaces(this.#resources, this.self, interfaces).map((finding) =>
       interfaces.length > 0

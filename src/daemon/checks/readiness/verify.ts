@@ -12,10 +12,10 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
-import type { ReadinessFinding, ReadinessProblem } from "../../../engine/node/mod.ts";
+import type { ReadinessProblem, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
-import { runTool } from "../../../host/process/run_tool.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
   drbdHandlerToolsProblem,
   type DrbdResource,
@@ -23,7 +23,7 @@ import {
   readDrbdOptions,
 } from "./drbd_handlers.ts";
 import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
-import { runPreflight } from "./preflight.ts";
+import { runPreflightCommand } from "./preflight.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 
 type Test = () => Promise<ReadinessProblem | null>;
@@ -50,7 +50,7 @@ export async function verifyResourcePrograms(
   host: Pick<HostFacts, "fileExists" | "commandPath">,
   privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal: AbortSignal,
-): Promise<readonly ReadinessFinding[]> {
+): Promise<readonly ResourceReadinessProblem[]> {
   const results = new Map<string, ReadinessProblem | null>();
   const once = async (key: string, test: Test): Promise<ReadinessProblem | null> => {
     if (!results.has(key) && !signal.aborted) {
@@ -63,7 +63,7 @@ export async function verifyResourcePrograms(
     return results.get(key) ?? null;
   };
   const addresses = resourceVirtualIps(resources);
-  const findings: ReadinessFinding[] = [];
+  const findings: ResourceReadinessProblem[] = [];
   for (const resource of resources) {
     const { id, agent, preflight, overlap } = resource;
     let problem = await once(formatAgentRef(agent), () => verifyAgentInstalled(agent, host));
@@ -76,7 +76,12 @@ export async function verifyResourcePrograms(
         JSON.stringify([preflight, overlap]),
         async () =>
           await verifyProgramInstalled(preflight[0] ?? "", host) ??
-            await runPreflight(preflight, overlap ? new Set() : addresses, privateRun, signal),
+            await runPreflightCommand(
+              preflight,
+              overlap ? new Set() : addresses,
+              privateRun,
+              signal,
+            ),
       );
     }
     if (problem !== null) findings.push({ ...problem, resource: id });
@@ -86,7 +91,7 @@ export async function verifyResourcePrograms(
 
 async function verifyDrbdTools(drbd: DrbdResource): Promise<ReadinessProblem | null> {
   const run = (argv: readonly [string, ...string[]], keptBytes?: number) =>
-    runTool(argv, TOOL_TIMEOUT, keptBytes);
+    runHostUtility(argv, TOOL_TIMEOUT, keptBytes);
   const options = await readDrbdOptions(drbd, run);
   if (!options.ok) {
     return { kind: "inconclusive", reason: `DRBD resource ${drbd.name}: ${options.problem}` };
@@ -99,7 +104,7 @@ export function verifyVipInterfaces(
   resources: readonly ResourceConfig[],
   node: NodeName,
   interfaces: HostFacts["interfaces"],
-): readonly ReadinessFinding[] {
+): readonly ResourceReadinessProblem[] {
   // Ignore the virtual IPs, so that an interface matches a subnet only through its permanent
   // addresses.
   const virtual = resourceVirtualIps(resources);
@@ -108,7 +113,7 @@ export function verifyVipInterfaces(
     addresses: one.addresses.filter((address) => !virtual.has(hostPart(address))),
   }));
   const up = all.filter((one) => one.up);
-  return resources.flatMap((resource): readonly ReadinessFinding[] => {
+  return resources.flatMap((resource): readonly ResourceReadinessProblem[] => {
     const vip = asBuiltIn(resource);
     if (explainMissingVipInterface(vip, node, up) === null) return [];
     const reason = explainMissingVipInterface(vip, node, all)?.reason ??

@@ -14,9 +14,9 @@ interface Owner {
  * The resource that owns each virtual IP, keyed by address. The key of a link-local address ends
  * with `%` and its interface.
  */
-export type VirtualIpOwners = ReadonlyMap<string, Owner>;
+export type ResourcesByVirtualIp = ReadonlyMap<string, Owner>;
 
-export const virtualIpOwnersOf = (resources: readonly ResourceConfig[]): VirtualIpOwners =>
+export const virtualIpOwnersOf = (resources: readonly ResourceConfig[]): ResourcesByVirtualIp =>
   new Map(resources.flatMap((config, index) => {
     const { id: resource, params } = config;
     const device = (params["interface"] ?? params["nic"])?.split(":")[0];
@@ -24,7 +24,7 @@ export const virtualIpOwnersOf = (resources: readonly ResourceConfig[]): Virtual
   }));
 
 export const findAssignedVirtualIps = (
-  owners: VirtualIpOwners,
+  owners: ResourcesByVirtualIp,
   interfaces: NetworkInterfaces,
 ): readonly StrayResource[] =>
   owners.size === 0

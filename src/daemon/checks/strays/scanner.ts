@@ -12,10 +12,14 @@ import {
   singleInstanceResources,
   type StrayResource,
 } from "../../../model/mod.ts";
-import { statOf } from "../../../host/file/stat.ts";
-import { readInterfaces } from "../../../host/net/interfaces.ts";
-import { runTool } from "../../../host/process/run_tool.ts";
-import { findAssignedVirtualIps, type VirtualIpOwners, virtualIpOwnersOf } from "./addresses.ts";
+import { statOrNull } from "../../../host/file/stat.ts";
+import { readNetworkInterfaces } from "../../../host/net/interfaces.ts";
+import { runHostUtility } from "../../../host/process/run_tool.ts";
+import {
+  findAssignedVirtualIps,
+  type ResourcesByVirtualIp,
+  virtualIpOwnersOf,
+} from "./addresses.ts";
 import { SystemdUnitScanner } from "./units.ts";
 
 const INTERVAL: Millis = 10_000;
@@ -28,10 +32,12 @@ const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 
 export class HostResourceScanner {
-  readonly #units = new SystemdUnitScanner((argv, kept) => runTool(argv, SYSTEMCTL_TIMEOUT, kept));
+  readonly #units = new SystemdUnitScanner((argv, kept) =>
+    runHostUtility(argv, SYSTEMCTL_TIMEOUT, kept)
+  );
   #resources: readonly ResourceConfig[] = [];
   #watched: ReadonlySet<ResourceId> = new Set();
-  #owners: VirtualIpOwners = new Map();
+  #owners: ResourcesByVirtualIp = new Map();
   /**
    * The systemd units and virtual IPs that the last successful search of this host found. A failed
    * search leaves them unchanged, because it does not prove that they have stopped.
@@ -70,9 +76,9 @@ export class HostResourceScanner {
 
   async #scan(): Promise<void> {
     // The directory exists only if the host runs systemd (sd_booted(3)).
-    if (statOf("/run/systemd/system") !== null) await this.#scanSystemdUnits();
+    if (statOrNull("/run/systemd/system") !== null) await this.#scanSystemdUnits();
     if (this.#isClosed) return;
-    const interfaces = readInterfaces();
+    const interfaces = readNetworkInterfaces();
     if (interfaces.ok) {
       this.#found.addresses = findAssignedVirtualIps(this.#owners, interfaces.value);
     }

@@ -10,9 +10,12 @@ import {
   type ResourceId,
   type StrayResource,
 } from "../../../model/mod.ts";
-import type { ToolResult } from "../../../host/process/run_tool.ts";
+import type { HostUtilityResult } from "../../../host/process/run_tool.ts";
 
-type RunTool = (argv: readonly [string, ...string[]], keptBytes: number) => Promise<ToolResult>;
+type RunTool = (
+  argv: readonly [string, ...string[]],
+  keptBytes: number,
+) => Promise<HostUtilityResult>;
 type Properties = ReadonlyMap<string, string>;
 
 const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";

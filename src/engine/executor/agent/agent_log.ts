@@ -2,13 +2,13 @@
 import { stripControlCodes } from "../../../base/mod.ts";
 import {
   type Instant,
+  isInProcessAgent,
   type Millis,
   type ResourceId,
-  runsInProcess,
   since,
-  truncate,
+  truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import { interpretOutcome } from "./exit_status.ts";
+import { interpretAgentOutcome } from "./exit_status.ts";
 import type { AgentOutcome, Operation } from "../operation.ts";
 import { EXIT_REASON_PREFIX } from "./output.ts";
 import { describeRefusedToolCall, type RefusedToolCall } from "./refused_call.ts";
@@ -24,7 +24,7 @@ export interface AgentLogMessage {
 const MINUTE: Millis = 60_000;
 const MAX_LINE = 1000;
 
-export class AgentLog {
+export class AgentOutputLogFilter {
   /**
    * Monitors have their own rate limit, so that a noisy monitor cannot hide the output of a
    * failure.
@@ -42,7 +42,7 @@ export class AgentLog {
     secrets: readonly string[],
     now: Instant,
   ): readonly AgentLogMessage[] {
-    const text = truncate(describeRefusedToolCall(call, secrets), MAX_LINE);
+    const text = truncateWithEllipsis(describeRefusedToolCall(call, secrets), MAX_LINE);
     return this.#refusals.apply(call.resource, { level: "warning", text }, now)
       .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
   }
@@ -58,15 +58,15 @@ export class AgentLog {
         "hb, and may have an outdated configuration";
       return didRestartAlreadyActiveService(outcome.output) ? [{ level: "warning", text }] : [];
     }
-    const failed = interpretOutcome(agent, action, outcome).severity !== "none";
+    const failed = interpretAgentOutcome(agent, action, outcome).severity !== "none";
     // A built-in agent prints only problems. Skip its output if the operation failed, because the
     // engine already logs the failure.
-    if (runsInProcess(agent) && (failed || action === "probe")) return [];
+    if (isInProcessAgent(agent) && (failed || action === "probe")) return [];
     const isHealthyMonitor = action === "monitor" && !failed;
     const limit = isHealthyMonitor ? this.#monitors : this.#others;
     return outcome.output.split("\n")
       .map((line) =>
-        parseLine(stripControlCodes(line), failed || runsInProcess(agent) ? "warning" : "info")
+        parseLine(stripControlCodes(line), failed || isInProcessAgent(agent) ? "warning" : "info")
       )
       .filter(({ text }) => text !== "")
       .map((line) => isHealthyMonitor && line.level === "info" ? asDebug(line) : line)
@@ -99,7 +99,7 @@ function parseLine(line: string, defaultLevel: Level): AgentLogMessage {
     : PREFIX.exec(line) ?? [];
   const level = LEVELS[priority];
   const text = level === undefined ? line : line.slice(prefix.length);
-  return { level: level ?? defaultLevel, text: truncate(text.trim(), MAX_LINE) };
+  return { level: level ?? defaultLevel, text: truncateWithEllipsis(text.trim(), MAX_LINE) };
 }
 
 interface Quota {

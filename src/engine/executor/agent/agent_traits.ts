@@ -7,10 +7,10 @@ import {
   type ActionWithTimeout,
   type AgentAction,
   formatAgentRef,
+  isInProcessAgent,
   isVirtualIp,
   type Millis,
   type ResourceConfig,
-  runsInProcess,
 } from "../../../model/mod.ts";
 import type { AgentMetadata } from "./metadata.ts";
 import type { ReloadAction } from "../operation.ts";
@@ -80,7 +80,7 @@ export const AGENT_TRAITS_WITHOUT_METADATA: AgentTraits = {
   reload: null,
 };
 
-export const agentTraitsOf = (metadata: AgentMetadata): AgentTraits =>
+export const agentTraitsFromMetadata = (metadata: AgentMetadata): AgentTraits =>
   metadata.unitType === undefined ? traitsOfOcfAgent(metadata) : {
     timeouts: unitTimeouts(advisedTimeouts(metadata)),
     reload: null,
@@ -147,7 +147,7 @@ export function pidFilesOf(
   { agent, params }: Pick<ResourceConfig, "agent" | "params">,
   traits: AgentTraits | undefined,
 ): readonly string[] {
-  if (runsInProcess(agent) || agent.class === "systemd") return [];
+  if (isInProcessAgent(agent) || agent.class === "systemd") return [];
   const configured = Object.entries(params).flatMap(([name, value]) =>
     pidFileFromParameter(name, value)
   );

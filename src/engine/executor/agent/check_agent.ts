@@ -17,7 +17,7 @@ export const attributeNameOfCheckAgent = ({ id, params }: ResourceConfig): strin
  * Returns the `weight` parameter of a check that reads a number from a file, or 0 for other checks.
  * With a non-zero weight, the node attribute holds a score instead of 1 (passed) or 0 (failed).
  */
-export const trackedFileWeight = (params: Params): number =>
+export const fileCheckWeightOf = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
 
 /** Returns the error in the parameters of `ocf:hb:check`, or null if they are valid. */

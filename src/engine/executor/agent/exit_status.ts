@@ -1,7 +1,11 @@
 /** Interprets an agent's exit status and output as a resource state and a failure severity. */
-import { type AgentAction, type AgentRef, runsInProcess } from "../../../model/mod.ts";
+import { type AgentAction, type AgentRef, isInProcessAgent } from "../../../model/mod.ts";
 import type { AgentOutcome, Operation } from "../operation.ts";
-import { exitReasonOf, isRunningPerHeartbeatScript, readSystemdState } from "./output.ts";
+import {
+  extractAgentExitReason,
+  isRunningPerHeartbeatScript,
+  parseSystemdServiceState,
+} from "./output.ts";
 
 export interface InterpretedAgentResult {
   /**
@@ -42,7 +46,7 @@ export const isHardFailure = ({ severity }: InterpretedAgentResult): boolean =>
  * Interprets the outcome of an agent run. Sources: OCF resource agent API 1.1, LSB 5 "Init Script
  * Actions".
  */
-export function interpretOutcome(
+export function interpretAgentOutcome(
   agent: AgentRef,
   action: AgentAction,
   outcome: AgentOutcome,
@@ -61,7 +65,7 @@ function judge(agent: AgentRef, action: AgentAction, outcome: AgentOutcome): Jud
         severity: "soft",
         status: null,
         text: "timed out",
-        reason: exitReasonOf(outcome.output) ||
+        reason: extractAgentExitReason(outcome.output) ||
           `did not finish within ${Math.round(outcome.after) / 1000}s`,
       };
     case "notSpawned":
@@ -142,7 +146,7 @@ function judgeCheck(
     }
     case "systemd": {
       if (status !== 0) return judgeStatus(action, status, status, output);
-      const state = readSystemdState(output);
+      const state = parseSystemdServiceState(output);
       return judgeStatus(action, state.like, status, "", state.reason);
     }
   }
@@ -152,12 +156,12 @@ function judgeCheck(
  * Returns two OCF exit statuses for a failed operation: the actual one (`rc`) and the expected one
  * (`targetRc`). Results of other agent classes are converted to OCF statuses.
  */
-export function ocfStatusesOf(
+export function actualAndExpectedOcfStatus(
   { resource: { agent }, action }: Operation,
   { verdict, status }: InterpretedAgentResult,
   isPromoted: boolean,
 ): { readonly rc: number; readonly targetRc: number } {
-  const isOcf = agent.class === "ocf" || runsInProcess(agent);
+  const isOcf = agent.class === "ocf" || isInProcessAgent(agent);
   const targetRc = action === "monitor" && isPromoted ? RUNNING_PROMOTED : OK;
   if (verdict === "stopped") return { rc: NOT_RUNNING, targetRc };
   const isUsable = (isOcf || !isProbeOrMonitor(action)) && status !== null && status !== targetRc;
@@ -173,7 +177,7 @@ export const needsStatusCheckAfterStop = (
   outcome: AgentOutcome,
 ): boolean =>
   action === "stop" && (agent.class === "lsb" || agent.class === "heartbeat") &&
-  outcome.kind === "exited" && interpretOutcome(agent, action, outcome).verdict === "failed";
+  outcome.kind === "exited" && interpretAgentOutcome(agent, action, outcome).verdict === "failed";
 
 /**
  * Reinterprets an init script's failed stop, using a `status` call that ran after it. If `status`
@@ -213,7 +217,13 @@ function judgeStatus(
   const { text, severity } = describeOcfStatus(like);
   if (like === OK) return { verdict: "running", severity: "none", status, text, reason: "" };
   if (RUNNING.has(like)) {
-    return { verdict: "running", severity: "none", status, text, reason: exitReasonOf(output) };
+    return {
+      verdict: "running",
+      severity: "none",
+      status,
+      text,
+      reason: extractAgentExitReason(output),
+    };
   }
   const because = reason || failureReason(status, output);
   if (like === NOT_RUNNING) {
@@ -240,7 +250,7 @@ export const isAgentUnavailable = (status: number | null): boolean =>
   status === INVALID_PARAMETER || status === NOT_INSTALLED;
 
 function failureReason(status: number, output: string): string {
-  const agentReason = exitReasonOf(output);
+  const agentReason = extractAgentExitReason(output);
   if (agentReason !== "") return agentReason;
   if (status in OCF_STATUS) return "";
   // Shells and hb's process runner (`host/process`) return 128 + N if signal N killed the process.

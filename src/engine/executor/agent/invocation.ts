@@ -3,9 +3,9 @@ import {
   type AgentAction,
   type AgentRef,
   fullSystemdUnitName,
+  isInProcessAgent,
   type NodeName,
   type ResourceConfig,
-  runsInProcess,
 } from "../../../model/mod.ts";
 import type { Operation } from "../operation.ts";
 import { systemdScript } from "./systemd_scripts.ts";
@@ -60,7 +60,7 @@ export function agentInvocationOf(
 ): AgentInvocation | null {
   const { resource, action } = operation;
   const { agent } = resource;
-  if (action === "announce" || runsInProcess(agent)) return null;
+  if (action === "announce" || isInProcessAgent(agent)) return null;
   // Only OCF agents understand notifications.
   if (action === "notify" && agent.class !== "ocf") return null;
   switch (agent.class) {

@@ -1,7 +1,12 @@
 /** Parses an OCF agent's meta-data: its parameters and its recommended timeouts. */
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
-import { isTrue, type Millis } from "../../../model/mod.ts";
-import { childOf, childrenOf, type Element, parseLooseXml } from "../../../base/xml/mod.ts";
+import { isTrueText, type Millis } from "../../../model/mod.ts";
+import {
+  childElementsNamed,
+  firstChildElementNamed,
+  parseXmlLeniently,
+  type XmlElement,
+} from "../../../base/xml/mod.ts";
 
 export interface AgentMetadata {
   readonly name: string;
@@ -63,8 +68,8 @@ export interface AgentActionMetadata {
  * Parses the output of an agent's `meta-data` action. On failure, returns an error message for the
  * user.
  */
-export function parseMetadata(xml: string): Result<AgentMetadata, string> {
-  const root = parseLooseXml(xml);
+export function parseAgentMetadataXml(xml: string): Result<AgentMetadata, string> {
+  const root = parseXmlLeniently(xml);
   if (!root.ok) return refuse(`Cannot read the agent's meta-data: ${root.problem}`);
   const agent = root.value;
   if (agent.name !== "resource-agent") {
@@ -76,23 +81,25 @@ export function parseMetadata(xml: string): Result<AgentMetadata, string> {
     ocfVersion: text(agent, "version"),
     shortdesc: text(agent, "shortdesc") || attribute(agent, "shortdesc"),
     longdesc: text(agent, "longdesc"),
-    parameters: childrenOf(childOf(agent, "parameters"), "parameter").map(readParameter),
-    actions: childrenOf(childOf(agent, "actions"), "action").map(readAction),
+    parameters: childElementsNamed(firstChildElementNamed(agent, "parameters"), "parameter").map(
+      readParameter,
+    ),
+    actions: childElementsNamed(firstChildElementNamed(agent, "actions"), "action").map(readAction),
   });
 }
 
-function readParameter(element: Element): AgentParameter {
-  const content = childOf(element, "content");
+function readParameter(element: XmlElement): AgentParameter {
+  const content = firstChildElementNamed(element, "content");
   return {
     name: attribute(element, "name"),
-    required: isTrue(attribute(element, "required")),
+    required: isTrueText(attribute(element, "required")),
     type: attribute(content, "type") || "string",
     default: getOwnProperty(content?.attributes ?? {}, "default") ?? null,
-    unique: isTrue(attribute(element, "unique")) || attribute(element, "unique-group") !== "",
-    reloadable: isTrue(attribute(element, "reloadable")),
-    secret: isTrue(attribute(element, "private")),
-    deprecated: isTrue(attribute(element, "deprecated")) ||
-      childOf(element, "deprecated") !== null ||
+    unique: isTrueText(attribute(element, "unique")) || attribute(element, "unique-group") !== "",
+    reloadable: isTrueText(attribute(element, "reloadable")),
+    secret: isTrueText(attribute(element, "private")),
+    deprecated: isTrueText(attribute(element, "deprecated")) ||
+      firstChildElementNamed(element, "deprecated") !== null ||
       /\bdeprecated\b/i.test(text(element, "shortdesc")),
     oldName: attribute(element, "obsoletes"),
     shortdesc: text(element, "shortdesc"),
@@ -100,7 +107,7 @@ function readParameter(element: Element): AgentParameter {
   };
 }
 
-function readAction(element: Element): AgentActionMetadata {
+function readAction(element: XmlElement): AgentActionMetadata {
   const role = attribute(element, "role");
   const startDelay = readTime(attribute(element, "start-delay"));
   return {
@@ -108,7 +115,7 @@ function readAction(element: Element): AgentActionMetadata {
     timeout: readTime(attribute(element, "timeout")),
     interval: readTime(attribute(element, "interval")),
     depth: Number(attribute(element, "depth")) || 0,
-    automatic: isTrue(attribute(element, "automatic")),
+    automatic: isTrueText(attribute(element, "automatic")),
     ...role ? { role } : {},
     ...startDelay ? { startDelay } : {},
   };
@@ -141,8 +148,9 @@ const MILLIS_IN: Readonly<Record<string, Millis>> = {
   hr: 3_600_000,
 };
 
-const attribute = (element: Element | null, name: string): string =>
+const attribute = (element: XmlElement | null, name: string): string =>
   getOwnProperty(element?.attributes ?? {}, name) ?? "";
 
 /** Returns the text of a child element. If there is one child per language, the first is used. */
-const text = (element: Element, name: string): string => childOf(element, name)?.text?.trim() ?? "";
+const text = (element: XmlElement, name: string): string =>
+  firstChildElementNamed(element, name)?.text?.trim() ?? "";

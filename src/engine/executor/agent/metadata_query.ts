@@ -1,29 +1,29 @@
 /** Interprets the result of a `meta-data` query, for the daemon and for `hb check`. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AgentRef, formatMillis, type Millis } from "../../../model/mod.ts";
-import { type AgentActionMetadata, type AgentMetadata, parseMetadata } from "./metadata.ts";
+import { type AgentActionMetadata, type AgentMetadata, parseAgentMetadataXml } from "./metadata.ts";
 import type { AgentOutcome } from "../operation.ts";
 import { parseSystemdUnitProperties } from "./output.ts";
 
 /** The timeout of one query for an agent's meta-data. */
-export const METADATA_TIMEOUT: Millis = 30_000;
+export const METADATA_QUERY_TIMEOUT: Millis = 30_000;
 
-export const hasMetadata = (agent: AgentRef): boolean =>
+export const agentProvidesMetadata = (agent: AgentRef): boolean =>
   agent.class === "ocf" || agent.class === "systemd";
 
-export function metadataFromOutcome(
+export function parseMetadataQueryOutcome(
   agent: AgentRef,
   outcome: AgentOutcome,
 ): Result<AgentMetadata, string> {
   if (outcome.kind === "notSpawned") return refuse(outcome.why);
   const query = agent.class === "systemd" ? "systemctl show" : "meta-data";
   if (outcome.kind === "timedOut") {
-    return refuse(`${query} timed out after ${formatMillis(METADATA_TIMEOUT)}`);
+    return refuse(`${query} timed out after ${formatMillis(METADATA_QUERY_TIMEOUT)}`);
   }
   if (outcome.status !== 0) return refuse(`${query} exited with status ${outcome.status}`);
   return agent.class === "systemd"
     ? ok(unitMetadata(agent.type, outcome.output))
-    : parseMetadata(outcome.output);
+    : parseAgentMetadataXml(outcome.output);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Parses the output of agents and of `systemctl show`. */
 import { stripControlCodes } from "../../../base/mod.ts";
-import { truncate } from "../../../model/mod.ts";
+import { truncateWithEllipsis } from "../../../model/mod.ts";
 
 /** The state of a service. The field `like` holds the equivalent OCF exit status. */
 export interface ServiceState {
@@ -47,7 +47,7 @@ export function didSystemdUnitCrashAtStart(output: string): boolean {
  * Result gives the reason. A unit that is still activating when the timeout ends is in a restart
  * loop, so it counts as failed and possibly running.
  */
-export function readSystemdState(output: string): ServiceState {
+export function parseSystemdServiceState(output: string): ServiceState {
   const properties = parseSystemdUnitProperties(output);
   const survivor = properties.get("Survivor");
   if (survivor !== undefined) {
@@ -99,11 +99,11 @@ const MAX_REASON_LENGTH = 200;
  * Returns the line of an agent's output to show to the user: the last exit reason, or else the last
  * line. It has at most 200 characters.
  */
-export function exitReasonOf(output: string): string {
+export function extractAgentExitReason(output: string): string {
   const lines = output.split("\n").map(stripControlCodes).filter((line) => line !== "");
   const given = lines.findLast((line) => line.includes(EXIT_REASON_PREFIX));
   const line = given === undefined
     ? lines.at(-1) ?? ""
     : given.slice(given.indexOf(EXIT_REASON_PREFIX) + EXIT_REASON_PREFIX.length).trim();
-  return truncate(line, MAX_REASON_LENGTH);
+  return truncateWithEllipsis(line, MAX_REASON_LENGTH);
 }

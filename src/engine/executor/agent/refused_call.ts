@@ -1,12 +1,12 @@
 /** A tool call by a resource agent that hb refused. Agents often discard the error message. */
 import * as v from "valibot";
 import {
+  findSecretsInParams,
   type Infer,
   isSecretName,
   nameSchema,
   redact,
   type ResourceId,
-  secretsAmong,
 } from "../../../model/mod.ts";
 
 export const REFUSED_TOOL_CALL_SCHEMA = v.object({
@@ -36,7 +36,7 @@ export function describeRefusedToolCall(
       : []
   );
   const name = command.some(isSecretName) ? "secret" : "value";
-  const passed = values.flatMap((value) => secretsAmong({ [name]: value }));
+  const passed = values.flatMap((value) => findSecretsInParams({ [name]: value }));
   const text = `${command.join(" ")} exited with ${status}: ${errors.join("; ")}`;
   return redact(text, [...secrets, ...passed].sort((one, other) => other.length - one.length));
 }

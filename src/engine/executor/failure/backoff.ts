@@ -7,7 +7,7 @@
  */
 import { type Instant, type Millis, since, type WallTime } from "../../../model/mod.ts";
 
-export interface Backoff {
+export interface RetryBackoff {
   /** The number of failures in the series. Unlike the fail count, it is not reset by a retry. */
   readonly failures: number;
   /** The time of the last failure. */
@@ -26,7 +26,7 @@ export const longRetryDelay = (failures: number): Millis =>
   Math.min(3_600_000, 300_000 * 2 ** (failures - 1));
 
 /** Continues the series of failures, or begins a new one if the last failure was long ago. */
-export function nextBackoff(last: Backoff | null, wall: WallTime, now: Instant): Backoff {
+export function nextBackoff(last: RetryBackoff | null, wall: WallTime, now: Instant): RetryBackoff {
   const continues = last !== null && since(last.at, now) < 2 * longRetryDelay(last.failures);
   return { failures: continues ? last.failures + 1 : 1, at: now, wall, passedElsewhere: false };
 }

@@ -10,13 +10,21 @@ import {
 import { nextBackoff } from "./backoff.ts";
 import {
   hasPeerRecoveredWithoutRestart,
-  learnStartDuration,
+  recordUsualStartTime,
 } from "../monitoring/check_failures.ts";
-import { clearFailures, failuresExpireAt, isRedefinedSinceFailure } from "./failures.ts";
-import { interpretOutcome, isHardFailure } from "../agent/exit_status.ts";
+import { clearFailures, failuresExpireAt, hasDefinitionChangedSinceFailure } from "./failures.ts";
+import { interpretAgentOutcome, isHardFailure } from "../agent/exit_status.ts";
 import type { FinishedOperation } from "../operation.ts";
-import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
-import { mayRecoverAutomatically, retryStageEndsAt, retryStatusOf } from "./retry_schedule.ts";
+import {
+  pendingActionOf,
+  resourceConfigForAction,
+  type ResourceRecord,
+} from "../resource_record.ts";
+import {
+  mayRecoverAutomatically,
+  resourceRetryStatusOf,
+  retryStageEndsAt,
+} from "./retry_schedule.ts";
 import { cleanupConfirmsStop } from "../stop_evidence.ts";
 
 /** The executor callbacks that `ResourceFailureClearer` uses. */
@@ -70,7 +78,7 @@ export class ResourceFailureClearer {
       record.isCauseGone = record.hasFailedCheck && hasPeerRecoveredWithoutRestart(record, report);
       this.owner.save();
     }
-    learnStartDuration(record, report.history);
+    recordUsualStartTime(record, report.history);
   }
 
   /**
@@ -83,7 +91,11 @@ export class ResourceFailureClearer {
     { outcome, wall }: FinishedOperation,
     now: Instant,
   ): void {
-    const meaning = interpretOutcome(definitionForAction(record, "probe").agent, "probe", outcome);
+    const meaning = interpretAgentOutcome(
+      resourceConfigForAction(record, "probe").agent,
+      "probe",
+      outcome,
+    );
     if (!isHardFailure(meaning) && meaning.verdict !== "failed") {
       return this.cleanUp(record, "verified");
     }
@@ -97,7 +109,7 @@ export class ResourceFailureClearer {
     // until the resource is cleanly started or stopped. Clearing earlier would skip the `on_fail`
     // recovery, or unblock a resource whose stop failed.
     const isSettled = record.state === "started" || record.state === "stopped";
-    if (isSettled && pendingActionOf(record) === null && isRedefinedSinceFailure(record)) {
+    if (isSettled && pendingActionOf(record) === null && hasDefinitionChangedSinceFailure(record)) {
       record.hasFailedCheck = false;
       this.cleanUp(record, "redefined");
     }
@@ -128,7 +140,7 @@ export class ResourceFailureClearer {
   }
 
   #updateRetry(record: ResourceRecord, now: Instant): void {
-    const retry = retryStatusOf(record, this.owner.isRetryEnabled(), now);
+    const retry = resourceRetryStatusOf(record, this.owner.isRetryEnabled(), now);
     if (JSON.stringify(retry) === JSON.stringify(record.retry)) return;
     record.retry = retry;
     this.owner.changed(record, []);

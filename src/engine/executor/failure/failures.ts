@@ -23,7 +23,7 @@ const thresholdOf = ({ config }: ResourceRecord): number => config?.migrationThr
 export const hasReachedMigrationThreshold = (record: ResourceRecord): boolean =>
   failcountOf(record) >= thresholdOf(record);
 
-export const failCountEvent = (record: ResourceRecord): Event => ({
+export const buildFailCountEvent = (record: ResourceRecord): Event => ({
   kind: "failures",
   resource: record.id,
   count: failcountOf(record),
@@ -75,7 +75,7 @@ export function digestOfFailingDefinition(
 }
 
 /** Whether the agent, the parameters or the check have changed since the last failure. */
-export const isRedefinedSinceFailure = ({ failedAs, config }: ResourceRecord): boolean =>
+export const hasDefinitionChangedSinceFailure = ({ failedAs, config }: ResourceRecord): boolean =>
   failedAs !== null && config !== null && failedAs !== digestOfResourceDefinition(config);
 
 /**

@@ -7,7 +7,7 @@ import {
   type RetryStatus,
   type WallTime,
 } from "../../../model/mod.ts";
-import { type Backoff, longRetryDelay, shortRetryDelay } from "./backoff.ts";
+import { longRetryDelay, type RetryBackoff, shortRetryDelay } from "./backoff.ts";
 import { configuredOnFail, hasReachedMigrationThreshold } from "./failures.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
@@ -24,7 +24,7 @@ export function mayRecoverAutomatically(record: ResourceRecord): boolean {
 
 interface Schedule {
   readonly cause: RetryStatus["cause"];
-  readonly backoff: Backoff;
+  readonly backoff: RetryBackoff;
   /**
    * Two delays, both measured from the last failure. After `due`, hb may retry the resource on this
    * node. After `overdue`, hb may do so even if it must move running services.
@@ -55,7 +55,7 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
 }
 
 /** Returns the resource's retry status. Null if it has no failure that hb retries. */
-export function retryStatusOf(
+export function resourceRetryStatusOf(
   record: ResourceRecord,
   isEnabled: boolean,
   now: Instant,

@@ -8,23 +8,24 @@
  */
 import {
   type ActionWithTimeout,
-  type CheckResult,
   type Event,
   type HealthCheck,
+  type HealthCheckResult,
   type HistoryEntry,
   type Instant,
   MAX_REASON_LENGTH,
   type Millis,
   type OnFail,
   type ResourceReport,
-  truncate,
+  truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import { failCountEvent, failcountOf, recordFailure } from "../failure/failures.ts";
-import { activeMonitorsOf, expectedRoleOf, isMonitored } from "./monitors.ts";
-import { addToHistory, type ResourceRecord } from "../resource_record.ts";
+import { buildFailCountEvent, failcountOf, recordFailure } from "../failure/failures.ts";
+import { activeMonitorsOf, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
+import { addToOperationHistory, type ResourceRecord } from "../resource_record.ts";
 
-export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" | "wall" | "took"> {
-  readonly cause: CheckResult["cause"];
+export interface HealthCheckFailure
+  extends Pick<HistoryEntry, "reason" | "interval" | "wall" | "took"> {
+  readonly cause: HealthCheckResult["cause"];
   /** The service has not passed the check since it started. */
   readonly isStarting: boolean;
 }
@@ -33,7 +34,7 @@ export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" |
  * Failure causes that show that the service has responded. It is neither frozen nor dead, so a
  * restart seldom helps.
  */
-const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "body", "tls"]);
+const WRONG_RESPONSES: ReadonlySet<HealthCheckResult["cause"]> = new Set(["status", "body", "tls"]);
 
 /**
  * Whether to give up waiting for a starting service to pass its health check, before the operation
@@ -46,7 +47,7 @@ const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "b
 export function shouldStopWaitingForHealthCheck(
   record: ResourceRecord,
   { interval }: HealthCheck,
-  result: CheckResult,
+  result: HealthCheckResult,
   waited: Millis,
 ): boolean {
   if (result.verdict !== "failed" || result.isTemporary || !WRONG_RESPONSES.has(result.cause)) {
@@ -78,7 +79,10 @@ export function hasPeerRecoveredWithoutRestart(
  * Records how long the resource usually takes to start: the longest start or promotion in
  * `history`. The history must come from a node on which the resource's health check passes.
  */
-export function learnStartDuration(record: ResourceRecord, history: readonly HistoryEntry[]): void {
+export function recordUsualStartTime(
+  record: ResourceRecord,
+  history: readonly HistoryEntry[],
+): void {
   const starts = history.filter(({ action }) => action === "start" || action === "promote");
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
 }
@@ -109,9 +113,9 @@ export const isRetryAfterFailedHealthCheck = (
   hasFailedCheck && backoff?.passedElsewhere === false &&
   (retry?.stage === "due" || backoff.failures > 1);
 
-export function applyCheckFailure(
+export function applyHealthCheckFailure(
   record: ResourceRecord,
-  failure: CheckFailure,
+  failure: HealthCheckFailure,
   now: Instant,
 ): readonly Event[] {
   if (onFailOf(record) !== "restart") {
@@ -133,28 +137,28 @@ export function applyCheckFailure(
 
 function countFailure(
   record: ResourceRecord,
-  check: CheckFailure,
+  check: HealthCheckFailure,
   now: Instant,
   limit: { readonly mayBan: boolean },
 ): readonly Event[] {
   const interval = activeMonitorsOf(record)[0]?.interval ?? check.interval;
-  const reason = truncate(check.reason, MAX_REASON_LENGTH);
+  const reason = truncateWithEllipsis(check.reason, MAX_REASON_LENGTH);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
   const entry = {
     ...result,
     interval,
-    role: expectedRoleOf(record),
+    role: roleExpectedByMonitor(record),
     status: 1,
     wall: check.wall,
     checkInterval: check.interval,
   };
   const before = failcountOf(record);
-  addToHistory(record, entry);
+  addToOperationHistory(record, entry);
   recordFailure(record, entry, false, now, limit);
   const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
   return [
     { kind: "operation", resource: record.id, good: false, ...result, failure },
-    ...failcountOf(record) > before ? [failCountEvent(record)] : [],
+    ...failcountOf(record) > before ? [buildFailCountEvent(record)] : [],
   ];
 }
 
@@ -164,10 +168,10 @@ function countFailure(
  * If the check had marked the resource as "failed", the resource returns to "started", provided
  * that its monitors pass. This applies only if `on_fail` is "ignore" or "block".
  */
-export function applyCheckRecovery(record: ResourceRecord): void {
+export function applyHealthCheckRecovery(record: ResourceRecord): void {
   if (!isMonitored(record)) return;
   record.hasFailedCheck = false;
-  learnStartDuration(record, record.history);
+  recordUsualStartTime(record, record.history);
   if (!record.failedByCheck) return;
   record.failedByCheck = false;
   const monitorsPass = record.lastMonitorResults.values().every((key) =>

@@ -8,13 +8,13 @@
  * detect a service that has exited.
  */
 import {
-  type CheckResult,
-  type CheckStatus,
-  countCheckResult,
+  countHealthCheckResult,
   earliest,
   type Event,
   type HealthCheck,
-  healthCheckName,
+  healthCheckDisplayName,
+  type HealthCheckResult,
+  type HealthCheckStatus,
   type Instant,
   later,
   type Millis,
@@ -24,17 +24,21 @@ import {
   since,
 } from "../../../model/mod.ts";
 import {
-  applyCheckFailure,
-  applyCheckRecovery,
+  applyHealthCheckFailure,
+  applyHealthCheckRecovery,
   isRetryAfterFailedHealthCheck,
   shouldFailOperationOnFailedCheck,
   shouldStopWaitingForHealthCheck,
 } from "./check_failures.ts";
 import { recordHealthCheckStatus } from "./check_status.ts";
-import { interpretOutcome } from "../agent/exit_status.ts";
+import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
 import type { AgentOutcome, FinishedOperation, Operation } from "../operation.ts";
-import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
+import {
+  pendingActionOf,
+  resourceConfigForAction,
+  type ResourceRecord,
+} from "../resource_record.ts";
 
 /** The executor callbacks that `HealthChecks` uses. */
 export interface HealthCheckHooks {
@@ -198,7 +202,7 @@ export class HealthChecks {
       return true;
     }
     const result = resultOf(end.outcome);
-    watch.count = countCheckResult(watch.count, result, watch.check);
+    watch.count = countHealthCheckResult(watch.count, result, watch.check);
     if (watch.startup === null) this.#apply(watch, result, end, now);
     else this.#applyDuringStartup(watch, watch.startup, result, end, now);
     return true;
@@ -278,8 +282,8 @@ export class HealthChecks {
   #applyMonitor({ record, startup }: Watch, end: FinishedOperation, now: Instant): void {
     if (startup === null) return;
     startup.monitorDueAt = later(now, lowestDepthMonitor(record)?.interval ?? Infinity);
-    const { agent } = definitionForAction(record, "monitor");
-    const { verdict, reason } = interpretOutcome(agent, "monitor", end.outcome);
+    const { agent } = resourceConfigForAction(record, "monitor");
+    const { verdict, reason } = interpretAgentOutcome(agent, "monitor", end.outcome);
     if (verdict !== "stopped") return;
     this.reset(record);
     const detail = reason === "" ? "" : `: ${reason}`;
@@ -290,7 +294,7 @@ export class HealthChecks {
   #applyDuringStartup(
     watch: Watch,
     startup: Startup,
-    result: CheckResult,
+    result: HealthCheckResult,
     end: FinishedOperation,
     now: Instant,
   ): void {
@@ -339,7 +343,7 @@ export class HealthChecks {
 
   #apply(
     watch: Watch,
-    result: CheckResult,
+    result: HealthCheckResult,
     { wall, took }: FinishedOperation,
     now: Instant,
     isStarting = false,
@@ -348,7 +352,7 @@ export class HealthChecks {
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
     if (count.streak > 0) return;
     if (count.healthy) {
-      applyCheckRecovery(record);
+      applyHealthCheckRecovery(record);
       return this.#report(watch, "passing", result);
     }
     const reason = failureText(check, result);
@@ -360,7 +364,7 @@ export class HealthChecks {
       took,
       isStarting,
     };
-    this.#report(watch, "failing", result, applyCheckFailure(record, failure, now));
+    this.#report(watch, "failing", result, applyHealthCheckFailure(record, failure, now));
   }
 
   /**
@@ -370,17 +374,17 @@ export class HealthChecks {
    */
   #report(
     watch: Watch,
-    state: CheckStatus["state"],
+    state: HealthCheckStatus["state"],
     { cause, detail, certificate }:
-      & Pick<CheckResult, "cause" | "detail">
-      & Pick<CheckStatus, "certificate">,
+      & Pick<HealthCheckResult, "cause" | "detail">
+      & Pick<HealthCheckStatus, "certificate">,
     failure: readonly Event[] = [],
   ): void {
     const key = `${state} ${cause ?? detail} ${certificate?.notAfter}`;
     if (key === watch.reported && failure.length === 0) return;
     watch.reported = key;
     const status = {
-      name: healthCheckName(watch.check),
+      name: healthCheckDisplayName(watch.check),
       state,
       detail,
       ...certificate && { certificate },
@@ -396,9 +400,9 @@ function applicableCheck({ config, promoted, running }: ResourceRecord): HealthC
   return check !== undefined && (check.role ?? role) === role ? check : null;
 }
 
-const resultOf = (outcome: AgentOutcome): CheckResult =>
+const resultOf = (outcome: AgentOutcome): HealthCheckResult =>
   (outcome.kind === "exited" ? outcome.checkResult : undefined) ??
     { verdict: "unknown", cause: "exhausted", detail: "the check did not run" };
 
-const failureText = (check: HealthCheck, { detail }: CheckResult): string =>
-  `health check ${healthCheckName(check)} failed: ${detail}`;
+const failureText = (check: HealthCheck, { detail }: HealthCheckResult): string =>
+  `health check ${healthCheckDisplayName(check)} failed: ${detail}`;

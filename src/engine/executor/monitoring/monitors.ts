@@ -20,7 +20,7 @@ export const monitorKeyOf = ({ interval, depth, role }: MonitorKey): string =>
   `${interval} ${depth} ${role ?? "unpromoted"}`;
 
 /** The role that a monitor of a promotable clone must find; null for other resources. */
-export const expectedRoleOf = (record: ResourceRecord): OperationRole =>
+export const roleExpectedByMonitor = (record: ResourceRecord): OperationRole =>
   !isPromotable(record) ? null : record.promoted ? "promoted" : "unpromoted";
 
 /**
@@ -74,7 +74,7 @@ export function scheduleImmediateMonitor(record: ResourceRecord, now: Instant): 
 }
 
 /** Returns a monitor that is due and may run now, or null. */
-export function dueMonitor(record: ResourceRecord, now: Instant): MonitorConfig | null {
+export function findDueMonitor(record: ResourceRecord, now: Instant): MonitorConfig | null {
   if (monitorsDueAt(record) > now || record.next !== null) return null;
   const due = (monitor: MonitorConfig) =>
     (record.monitorDueAt.get(monitorKeyOf(monitor)) ?? NEVER) <= now;

@@ -5,10 +5,10 @@
 import type { ResourceId } from "../../../model/mod.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
-export type ResourceFilter = (id: ResourceId) => boolean;
+export type ResourceIdPredicate = (id: ResourceId) => boolean;
 
 export class PausedMonitors {
-  #isPausedNow: ResourceFilter = () => false;
+  #isPausedNow: ResourceIdPredicate = () => false;
   readonly #toProbe = new Set<ResourceRecord>();
 
   /**
@@ -16,7 +16,7 @@ export class PausedMonitors {
    * @returns the resources that are no longer paused. They need a probe, because their state is
    * unknown.
    */
-  pause(paused: ResourceFilter, records: Iterable<ResourceRecord>): readonly ResourceRecord[] {
+  pause(paused: ResourceIdPredicate, records: Iterable<ResourceRecord>): readonly ResourceRecord[] {
     const resumed = [...records].filter(({ id }) => this.#isPausedNow(id) && !paused(id));
     this.#isPausedNow = paused;
     for (const record of resumed) this.#toProbe.add(record);

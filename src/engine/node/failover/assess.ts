@@ -25,26 +25,26 @@ import {
 } from "../../../model/mod.ts";
 import {
   configuredInstancesOf,
-  type Placement,
+  type PlacementDecision,
   type ProjectedPlan,
   projectPlanInStages,
   withColocatedResources,
 } from "../../scheduler/mod.ts";
-import { excludedResources } from "../readiness/exclusions.ts";
+import { resourcesExcludedFromNode } from "../readiness/exclusions.ts";
 import {
-  explainExcludedNode,
   explainImpossibleFailover,
-  explainNodeDefect,
   explainQuorumLoss,
+  explainWhyNodeIsExcluded,
   explainWhyNodeIsNotChosen,
+  explainWhyUnitWouldFailOnNode,
 } from "./obstacles.ts";
 import {
+  clusterStateAfterNodeLoss,
   type FailoverPredictionInput,
-  healthyAttributes,
-  healthyStateAfterLoss,
-  stateAfterLoss,
+  healthyClusterAfterNodeLoss,
+  nodeAttributesIfHealthy,
 } from "./hypothetical_states.ts";
-import type { FailoverBlocker, FailoverView, UnitFailover } from "./view.ts";
+import type { FailoverBlocker, FailoverReadinessView, UnitFailover } from "./view.ts";
 
 /** A resource that must stay available after a failover, and whether it must be promoted. */
 interface Service {
@@ -57,7 +57,9 @@ interface Service {
  * Computes whether each running resource could fail over. The generator yields between planning
  * stages, so that the caller can do other work.
  */
-export function* assessFailover(input: FailoverPredictionInput): Generator<void, FailoverView> {
+export function* assessFailoverReadiness(
+  input: FailoverPredictionInput,
+): Generator<void, FailoverReadinessView> {
   const services = servicesIn(input);
   const units: UnitFailover[] = [];
   for (const node of input.cluster.nodes) {
@@ -98,12 +100,12 @@ function* assessLoss(
   services: readonly Service[],
   input: FailoverPredictionInput,
 ): Generator<void, readonly UnitFailover[]> {
-  const hypothetical = stateAfterLoss(lost, input);
+  const hypothetical = clusterStateAfterNodeLoss(lost, input);
   const actual = yield* project(hypothetical, services);
   const missing = new Set(missingIn(actual.outcome, services));
   const healthy = missing.size === 0
     ? actual
-    : yield* project(healthyStateAfterLoss(lost, input), [...missing]);
+    : yield* project(healthyClusterAfterNodeLoss(lost, input), [...missing]);
   const pinned = new Set(missingIn(healthy.outcome, [...missing]));
   yield;
   const loss = new Loss(lost, input, actual);
@@ -153,7 +155,7 @@ function* project(
 }
 
 function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
-  if (explainNodeDefect(unit, node) !== null) return "unready";
+  if (explainWhyUnitWouldFailOnNode(unit, node) !== null) return "unready";
   const { readiness } = node;
   const isVerified = readiness?.state === "current" &&
     unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
@@ -165,7 +167,7 @@ function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
  * failing over.
  */
 class Loss {
-  readonly #placements: ReadonlyMap<UnitName, Placement>;
+  readonly #placements: ReadonlyMap<UnitName, PlacementDecision>;
   readonly #excluded = new Map<NodeName, ReadonlySet<ResourceId>>();
 
   constructor(
@@ -222,8 +224,8 @@ class Loss {
 
   #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverBlocker | null {
     const { bans = [] } = this.input.cluster;
-    return explainExcludedNode(unit, node, this.#objectionTo(node, unit), bans) ??
-      explainNodeDefect(unit, node);
+    return explainWhyNodeIsExcluded(unit, node, this.#objectionTo(node, unit), bans) ??
+      explainWhyUnitWouldFailOnNode(unit, node);
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
@@ -246,8 +248,12 @@ class Loss {
     return nodes.filter(({ name }) => {
       if (name === lost || isWitness(config, name)) return false;
       const excluded = getOrInsertComputed(this.#excluded, name, () => {
-        const attributes = healthyAttributes(name, lost, input);
-        return excludedResources({ name, attributes }, { ...input.view, settings: {} }, now);
+        const attributes = nodeAttributesIfHealthy(name, lost, input);
+        return resourcesExcludedFromNode(
+          { name, attributes },
+          { ...input.view, settings: {} },
+          now,
+        );
       });
       return members.some(({ id }) => !excluded.has(id));
     });

@@ -14,7 +14,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
-import { permanentNodeValues } from "../../settings/mod.ts";
+import { nodeAttributesOrUtilizationOf } from "../../settings/mod.ts";
 
 export interface FailoverPredictionInput {
   readonly view: ClusterView;
@@ -34,7 +34,10 @@ export interface FailoverPredictionInput {
  * Retries of failed resources (`retryFailed`) are disabled in this state. A node does not count as
  * ready to take over if the resource would only be retried there as a last resort.
  */
-export function stateAfterLoss(lost: NodeName, input: FailoverPredictionInput): ClusterState {
+export function clusterStateAfterNodeLoss(
+  lost: NodeName,
+  input: FailoverPredictionInput,
+): ClusterState {
   const { cluster } = input;
   return {
     ...cluster,
@@ -79,11 +82,11 @@ export function votesAfterNodeLoss(
  * online and as healthy as it was. If a resource cannot fail over even then, the cause is the
  * configuration and not a fault.
  */
-export function healthyStateAfterLoss(
+export function healthyClusterAfterNodeLoss(
   lost: NodeName,
   input: FailoverPredictionInput,
 ): ClusterState {
-  const cluster = stateAfterLoss(lost, input);
+  const cluster = clusterStateAfterNodeLoss(lost, input);
   const { config } = cluster;
   const nodes = cluster.nodes.map((node): ClusterNodeState =>
     node.name === lost || isWitness(config, node.name) ? node : {
@@ -98,7 +101,7 @@ export function healthyStateAfterLoss(
       unclean: null,
       fenceProblem: null,
       reach: null,
-      attributes: healthyAttributes(node.name, lost, input),
+      attributes: nodeAttributesIfHealthy(node.name, lost, input),
       ordered: {},
     }
   );
@@ -119,14 +122,14 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
  * Returns the attributes that `node` would have if it were healthy. It keeps its own permanent
  * attributes. Its transient attributes and promotion scores are copied from the `active` node.
  */
-export function healthyAttributes(
+export function nodeAttributesIfHealthy(
   node: NodeName,
   active: NodeName,
   { view: { config, settings }, cluster }: FailoverPredictionInput,
 ): ClusterNodeState["attributes"] {
   const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
     const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};
-    return permanentNodeValues(settings, "attribute", name, configured);
+    return nodeAttributesOrUtilizationOf(settings, "attribute", name, configured);
   };
   const fixed = permanent(active);
   const health = Object.entries(cluster.nodes.find(({ name }) => name === active)?.attributes ?? {})

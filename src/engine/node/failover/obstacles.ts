@@ -7,7 +7,6 @@ import {
   banAppliesToNode,
   type ClusterNodeState,
   CONNECTIVITY_LOSS_TEXTS,
-  connectivityOf,
   describeBan,
   formatClearBanCommand,
   isMember,
@@ -17,6 +16,7 @@ import {
   reasonText,
   type ResourceBan,
   type Unit,
+  virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
 import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
 import type { FailoverBlocker } from "./view.ts";
@@ -27,7 +27,7 @@ import type { FailoverBlocker } from "./view.ts";
  *
  * @param objection the planner's reason for not using the node.
  */
-export function explainExcludedNode(
+export function explainWhyNodeIsExcluded(
   unit: Unit,
   { name: node }: ClusterNodeState,
   objection: Reason | null,
@@ -79,7 +79,10 @@ function remedyFor(objection: Reason): string | null {
  * check. Returns null if there is none. The planner still uses a node with such a problem as a last
  * resort.
  */
-export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverBlocker | null {
+export function explainWhyUnitWouldFailOnNode(
+  unit: Unit,
+  node: ClusterNodeState,
+): FailoverBlocker | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
     if (resources?.[id]?.retry?.cause === "check") {
@@ -91,7 +94,7 @@ export function explainNodeDefect(unit: Unit, node: ClusterNodeState): FailoverB
       const reason = `${name} failed the readiness verification of ${id}`;
       return { node: name, reason, remedy: `fix the cause on ${name}` };
     }
-    const connectivity = connectivityOf(id, attributes);
+    const connectivity = virtualIpConnectivityOf(id, attributes);
     if (connectivity !== "full") {
       const reason = `the network interface of ${id} on ${name} ${
         CONNECTIVITY_LOSS_TEXTS[connectivity]

@@ -17,9 +17,9 @@ import {
   since,
 } from "../../../model/mod.ts";
 import { nodeReadinessComparisonKey } from "../../scheduler/mod.ts";
-import { assessFailover } from "./assess.ts";
+import { assessFailoverReadiness } from "./assess.ts";
 import type { FailoverPredictionInput } from "./hypothetical_states.ts";
-import type { FailoverView, UnitFailover } from "./view.ts";
+import type { FailoverReadinessView, UnitFailover } from "./view.ts";
 
 /**
  * The longest time for which the failover prediction is postponed while resources start or stop.
@@ -39,9 +39,10 @@ const REPORT_AFTER: Millis = 10_000;
 type Basis = readonly unknown[];
 
 export class FailoverTracker {
-  #view: FailoverView | null = null;
+  #view: FailoverReadinessView | null = null;
   #basis: Basis = [];
-  #work: { readonly basis: Basis; readonly stages: Generator<void, FailoverView> } | null = null;
+  #work: { readonly basis: Basis; readonly stages: Generator<void, FailoverReadinessView> } | null =
+    null;
   #outdatedSince: Instant | null = null;
   #reported = "";
   #unreportedSince: Instant | null = null;
@@ -50,7 +51,7 @@ export class FailoverTracker {
    * The latest failover assessment. Null until the first one has finished, and while this node has
    * no DC.
    */
-  get view(): FailoverView | null {
+  get view(): FailoverReadinessView | null {
     return this.#view;
   }
 
@@ -73,7 +74,7 @@ export class FailoverTracker {
       if (this.#work !== null && !isSame(basis, this.#work.basis)) this.#work = null;
       if (isInTransition(input.cluster)) return false;
     }
-    this.#work ??= { basis, stages: assessFailover(input) };
+    this.#work ??= { basis, stages: assessFailoverReadiness(input) };
     const { done, value } = this.#work.stages.next();
     if (!done) return true;
     [this.#view, this.#basis] = [value, this.#work.basis];
@@ -87,7 +88,7 @@ export class FailoverTracker {
    */
   takeEvent(now: Instant): Event | null {
     if (this.#view === null) return null;
-    const exposed = this.#view.units.filter(cannotFailOver);
+    const exposed = this.#view.units.filter(isUnitUnableToFailOver);
     const units = [...new Set(exposed.map(({ unit }) => unit))];
     if (units.join() === this.#reported) {
       this.#unreportedSince = null;
@@ -100,11 +101,11 @@ export class FailoverTracker {
     const [first] = exposed;
     return first === undefined
       ? { kind: "failoverPossible", units: before }
-      : { kind: "failoverImpossible", units, why: describeFailoverObstacles(first) };
+      : { kind: "failoverImpossible", units, why: describeWhyFailoverIsBlocked(first) };
   }
 }
 
-export const cannotFailOver = ({ state }: UnitFailover): boolean =>
+export const isUnitUnableToFailOver = ({ state }: UnitFailover): boolean =>
   state === "impossible" || state === "unready";
 
 /** The maximum number of reasons that a message lists for a unit that cannot fail over. */
@@ -114,7 +115,7 @@ const MAX_LISTED = 3;
  * Formats the reasons why a resource, group or clone cannot fail over. Each reason is followed by
  * its remedy.
  */
-export const describeFailoverObstacles = ({ obstacles }: UnitFailover): string =>
+export const describeWhyFailoverIsBlocked = ({ obstacles }: UnitFailover): string =>
   obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
     "; also, ",
   );

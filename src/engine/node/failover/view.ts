@@ -1,7 +1,7 @@
 /** Failover readiness in the status: the expected result of losing each active node. */
 import type { NodeName, UnitName } from "../../../model/mod.ts";
 
-export interface FailoverView {
+export interface FailoverReadinessView {
   /** One entry for each resource, group or clone that the loss of a node would move or stop. */
   readonly units: readonly UnitFailover[];
 }

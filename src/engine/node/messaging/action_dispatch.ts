@@ -34,7 +34,7 @@ interface OrderSource {
   readonly seq: number;
 }
 
-export class ActionDispatch {
+export class ActionDispatcher {
   /**
    * The DC from which this node accepts action requests. Null while it accepts them from no node.
    */

@@ -20,7 +20,7 @@ import {
   wrapForRelay,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import { IncompatibleNodes, RejectedDatagramLog } from "./limited_events.ts";
+import { IncompatibleNodeTracker, RejectedDatagramLog } from "./limited_events.ts";
 
 /** The result of receiving one datagram. */
 export interface InboxResult {
@@ -39,9 +39,9 @@ const RELAYS = 2;
 /** The maximum number of times that a datagram is relayed. */
 const MAX_HOPS = 2;
 
-export class Inbox {
+export class DatagramInbox {
   readonly #rejected = new RejectedDatagramLog();
-  readonly #incompatible: IncompatibleNodes;
+  readonly #incompatible: IncompatibleNodeTracker;
   #received = 0;
 
   constructor(
@@ -49,7 +49,7 @@ export class Inbox {
     private readonly codec: MessageCodec,
     private readonly membership: Membership,
   ) {
-    this.#incompatible = new IncompatibleNodes(codec.release);
+    this.#incompatible = new IncompatibleNodeTracker(codec.release);
   }
 
   /** The number of datagrams received, including rejected ones. */

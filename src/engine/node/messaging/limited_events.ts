@@ -90,7 +90,7 @@ export class RejectedDatagramLog {
 }
 
 /** Tracks the nodes that share no protocol level with this node. They are alive but cannot join. */
-export class IncompatibleNodes {
+export class IncompatibleNodeTracker {
   readonly #lastSeen = new Map<NodeName, { readonly release: Release; readonly at: Instant }>();
   readonly #rateLimiter = new RateLimiter<NodeName>();
 

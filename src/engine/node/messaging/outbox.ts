@@ -31,14 +31,14 @@ import type {
 import type { TransientAttributes } from "../requests/attributes.ts";
 import type { Effect } from "../effect.ts";
 import { OversizedValueLog } from "./limited_events.ts";
-import type { NodeInit } from "../node_init.ts";
+import type { NodeEngineOptions } from "../node_init.ts";
 import type { PublishedNodeState } from "./own_state.ts";
 import {
-  areReportedFieldsSame,
-  attributeChanges,
+  areNonResourceReportFieldsSame,
+  diffNodeAttributes,
   type LastReportInputs,
   type ReportDelta,
-  withoutHistories,
+  reportWithoutOperationHistories,
 } from "./report_delta.ts";
 
 /** The minimum interval between requests for a node's report, as a fraction of `keepalive`. */
@@ -112,7 +112,7 @@ export class Outbox {
     private readonly codec: MessageCodec,
     private readonly membership: Membership,
     private readonly executor: Executor,
-    { now, earlyHeartbeatAt }: Pick<NodeInit, "now" | "earlyHeartbeatAt">,
+    { now, earlyHeartbeatAt }: Pick<NodeEngineOptions, "now" | "earlyHeartbeatAt">,
   ) {
     this.#nextHeartbeatAt = now;
     this.#lastHeartbeatAt = now;
@@ -189,7 +189,7 @@ export class Outbox {
     const last = this.#lastReport;
     const executor = this.executor.version;
     const areOthersSame = last?.settings === settings && last.others === others &&
-      areReportedFieldsSame(last.reported, reported);
+      areNonResourceReportFieldsSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
     // Delay the report if its only change is that operations have begun. An administrator's command
@@ -210,7 +210,7 @@ export class Outbox {
       executor: last?.executor ?? 0,
       // Send all runtime settings or none, so that no node acts on a partial set.
       settings: last?.settings === settings ? {} : settings,
-      attributes: attributeChanges(last?.reported.attributes ?? {}, attributes),
+      attributes: diffNodeAttributes(last?.reported.attributes ?? {}, attributes),
       delays: last?.reported.delays === delays ? undefined : delays,
       fencing: last?.reported.fencing === fencing ? null : fencing,
       readiness: last?.reported.readiness === readiness ? undefined : readiness,
@@ -258,7 +258,7 @@ export class Outbox {
     const report = { ...rest, ...ownState.reported, ...changed, resources };
     const message = { kind: "report", base, report, gone, settings, blocked, pending } as const;
     const sent = this.#trySend(message, to, now) ??
-      this.#trySend({ ...message, report: withoutHistories(report) }, to, now);
+      this.#trySend({ ...message, report: reportWithoutOperationHistories(report) }, to, now);
     this.#tooLong = sent === null
       ? `the report for ${Object.keys(resources).length} resources exceeds the message size limit`
       : null;

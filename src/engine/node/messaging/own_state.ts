@@ -10,7 +10,7 @@ import {
   type Reason,
   reasonText,
   type Settings,
-  truncate,
+  truncateWithEllipsis,
   type UnitName,
 } from "../../../model/mod.ts";
 import type { BlockedUnit, Heartbeat } from "../../wire/mod.ts";
@@ -85,11 +85,11 @@ export const describeBlockedUnits = (
 ): readonly BlockedUnit[] =>
   blocked.map(({ unit, reason }) => ({
     unit,
-    why: truncate(reasonText(reason), maxReasonLength(blocked.length)),
+    why: truncateWithEllipsis(reasonText(reason), maxReasonLength(blocked.length)),
     unsureOf: reason.kind === "unknown" ? reason.node : null,
   }));
 
-export const ownStateOf = (
+export const buildPublishedNodeState = (
   { accepted: epoch, coordinator, follows, highest, leads, coordinating, missing, lacksRevision }:
     Leadership,
   rest: Omit<PublishedNodeState, LeadershipField>,
@@ -105,7 +105,7 @@ export const ownStateOf = (
   blocked: describeBlockedUnits(coordinating?.blocked ?? []),
   pending: coordinating?.fencing.progress.map(({ problem, because, ...rest }) => ({
     ...rest,
-    because: truncate(because, MAX_REASON_LENGTH),
-    problem: problem === null ? null : truncate(problem, MAX_REASON_LENGTH),
+    because: truncateWithEllipsis(because, MAX_REASON_LENGTH),
+    problem: problem === null ? null : truncateWithEllipsis(problem, MAX_REASON_LENGTH),
   })) ?? [],
 });

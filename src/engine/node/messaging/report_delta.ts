@@ -32,7 +32,7 @@ export interface ReportDelta
 }
 
 /** Returns the attributes that changed. A removed attribute has the value null. */
-export function attributeChanges(
+export function diffNodeAttributes(
   before: NodeReport["attributes"],
   now: NodeReport["attributes"],
 ): NodeReportDelta["attributes"] {
@@ -45,7 +45,7 @@ export function attributeChanges(
 /**
  * Shrinks an oversized report by dropping the operation histories, which are only informational.
  */
-export const withoutHistories = (report: NodeReportDelta): NodeReportDelta => ({
+export const reportWithoutOperationHistories = (report: NodeReportDelta): NodeReportDelta => ({
   ...report,
   resources: Object.fromEntries(
     Object.entries(report.resources).map(([id, resource]) => [
@@ -60,7 +60,7 @@ export const withoutHistories = (report: NodeReportDelta): NodeReportDelta => ({
  * compared by identity, because each stays the same object until it changes. The field `unsaved`,
  * which lists state that is not on disk yet, is ignored: sending it is less urgent.
  */
-export const areReportedFieldsSame = (
+export const areNonResourceReportFieldsSame = (
   one: NonResourceReportFields,
   other: NonResourceReportFields,
 ): boolean =>

@@ -21,7 +21,7 @@ import { bansIn, runtimeOverridesIn } from "../../settings/mod.ts";
  *
  * @param now the Unix time in seconds, which date rules are evaluated against.
  */
-export function excludedResources(
+export function resourcesExcludedFromNode(
   { name: node, attributes }: Pick<ClusterNodeState, "name" | "attributes">,
   { config, units, settings }: ClusterView,
   now: number,

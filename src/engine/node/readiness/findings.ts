@@ -4,7 +4,7 @@ import {
   type ReadinessReport,
   type ResourceConfig,
   type ResourceId,
-  truncate,
+  truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import { withColocatedResources } from "../../scheduler/mod.ts";
 
@@ -19,7 +19,7 @@ export type ReadinessProblem =
     | { readonly kind: "interface" | "preflight" | "inconclusive" }
   );
 
-export type ReadinessFinding = ReadinessProblem & { readonly resource: ResourceId };
+export type ResourceReadinessProblem = ReadinessProblem & { readonly resource: ResourceId };
 
 const FILE_SYSTEM = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
 const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
@@ -43,7 +43,7 @@ interface Provider {
  * @param active the resources that ran on this node during the whole check.
  */
 export function classifyReadinessFindings(
-  findings: readonly ReadinessFinding[],
+  findings: readonly ResourceReadinessProblem[],
   config: ClusterConfig,
   active: ReadonlySet<ResourceId>,
 ): Pick<ReadinessReport, "failed" | "inconclusive"> {
@@ -55,7 +55,7 @@ export function classifyReadinessFindings(
     const absent = providers.find((provider) => explains(provider, finding))?.resource.id;
     const prefix = absent === undefined ? "" : `${absent} is not active on that node, and `;
     const list = absent !== undefined || finding.kind === "inconclusive" ? inconclusive : failed;
-    list[finding.resource] = truncate(prefix + finding.reason, limit);
+    list[finding.resource] = truncateWithEllipsis(prefix + finding.reason, limit);
   }
   return { failed, inconclusive };
 }
@@ -74,7 +74,7 @@ const absentProviders = (
     return { resource, related: withColocatedResources(config, [...tied, ...ordered, ...inSets]) };
   });
 
-function explains({ resource, related }: Provider, finding: ReadinessFinding): boolean {
+function explains({ resource, related }: Provider, finding: ResourceReadinessProblem): boolean {
   if (resource.id === finding.resource) return false;
   const isRelated = related.has(finding.resource);
   switch (finding.kind) {

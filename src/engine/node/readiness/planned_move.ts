@@ -10,7 +10,7 @@ import { buildReadinessView } from "./view.ts";
  * Forced requests are excluded. So are bans with an explicit ID, because those come from programs
  * such as DRBD's fence handler.
  */
-export const isPlannedMove = (request: Request): boolean =>
+export const isRefusableMoveRequest = (request: Request): boolean =>
   (request.kind === "move" || (request.kind === "standby" && request.on) ||
     (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
 
@@ -22,7 +22,8 @@ export const isPlannedMove = (request: Request): boolean =>
  * - a command that can cause a failback.
  */
 export const needsFreshReadiness = (request: Request): boolean =>
-  isPlannedMove(request) || request.kind === "verifyReadiness" || request.kind === "cleanup" ||
+  isRefusableMoveRequest(request) || request.kind === "verifyReadiness" ||
+  request.kind === "cleanup" ||
   (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
 
 /**
@@ -30,7 +31,7 @@ export const needsFreshReadiness = (request: Request): boolean =>
  * Returns the reason for refusing the command, or null. It compares the plans with and without the
  * command, so it also detects moves of colocated resources.
  */
-export function reasonToRefuseMove(
+export function reasonToRefuseMoveToUnreadyNode(
   { kind }: Request,
   view: ClusterView,
   before: ClusterState,

@@ -23,7 +23,7 @@ import {
   unitsOf,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
-import { classifyReadinessFindings, type ReadinessFinding } from "./findings.ts";
+import { classifyReadinessFindings, type ResourceReadinessProblem } from "./findings.ts";
 
 interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
   readonly config: ClusterConfig;
@@ -37,7 +37,7 @@ interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
  */
 const EVENTS_PER_RESULT = 10;
 
-export class Readiness {
+export class ResourceReadinessTracker {
   /** This node's readiness report. Undefined until the first verification is scheduled. */
   #report: ReadinessReport | undefined;
   #config: ClusterConfig | null = null;
@@ -145,7 +145,7 @@ export class Readiness {
    * event.
    */
   finish(
-    findings: readonly ReadinessFinding[],
+    findings: readonly ResourceReadinessProblem[],
     excluded: () => ReadonlySet<ResourceId>,
     now: Instant,
   ): readonly Event[] {

@@ -5,13 +5,13 @@
 import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import {
   CONNECTIVITY_LOSS_TEXTS,
-  connectivityOf,
   type ReadinessReport,
   type ResourceId,
   type UnitName,
+  virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
-import { excludedResources } from "./exclusions.ts";
+import { resourcesExcludedFromNode } from "./exclusions.ts";
 
 export interface ReadinessEntry {
   readonly unit: UnitName;
@@ -45,7 +45,7 @@ export function buildReadinessView(
   now: number,
 ): { readonly readiness?: ReadinessView } {
   if (node.readiness === undefined || node.standing === "witness") return {};
-  const excluded = excludedResources(node, view, now);
+  const excluded = resourcesExcludedFromNode(node, view, now);
   const entries = (reasons: ReadinessReport["failed"]): readonly ReadinessEntry[] =>
     view.units.flatMap(({ name: unit, members }) =>
       members.flatMap(({ id: resource }) => {
@@ -56,7 +56,7 @@ export function buildReadinessView(
   // List a disconnected network interface as inconclusive instead of failed, because placement
   // already accounts for it.
   const disconnected = Object.fromEntries(view.config.resources.flatMap(({ id }) => {
-    const connectivity = connectivityOf(id, node.attributes);
+    const connectivity = virtualIpConnectivityOf(id, node.attributes);
     return connectivity === "full"
       ? []
       : [[id, `its network interface ${CONNECTIVITY_LOSS_TEXTS[connectivity]}`]];

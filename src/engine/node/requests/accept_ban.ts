@@ -3,11 +3,11 @@ import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   type ConfigPart,
   configPartsByName,
-  defaultBanId,
-  explainBansUnsupported,
+  defaultBanConstraintId,
+  explainWhyBansAreUnsupported,
   hasDefaultBanId,
   haveSameBanScope,
-  isBanLiftedFor,
+  isBanBeingLiftedFromOtherNodes,
   MAX_NAME_LENGTH,
   MAX_TEXT_LENGTH,
   mergeSettings,
@@ -16,13 +16,13 @@ import {
   stripInstanceSuffix,
 } from "../../../model/mod.ts";
 import {
-  amendBan,
   banKey,
   bansIn,
-  clearMove,
+  clearPendingMove,
   pendingMoves,
   setBan,
   setSettingTimeLimit,
+  updateBanUnlessSuperseded,
 } from "../../settings/mod.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
 import type { BanRequest, ClearBanRequest } from "../input.ts";
@@ -48,7 +48,7 @@ function partNamed(name: string, { config }: RuntimeSettingRequestContext): Conf
 }
 
 /** Validates a ban and returns the new settings. Returns null if the resource is not configured. */
-export function acceptBan(
+export function acceptBanRequest(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
   view: RuntimeSettingRequestContext,
   seconds: number,
@@ -56,7 +56,7 @@ export function acceptBan(
   const { config, self, settings } = view;
   const resource = partNamed(name, view)?.name;
   if (resource === undefined) return null;
-  const unsupported = explainBansUnsupported(view.snapshot().nodes);
+  const unsupported = explainWhyBansAreUnsupported(view.snapshot().nodes);
   if (unsupported !== null) return refuse(unsupported);
   if (promoted && !config.clones.some((one) => one.name === resource && one.meta.promotable)) {
     return refuse(`${resource} is not a promotable clone, so it has no promoted role`);
@@ -67,7 +67,7 @@ export function acceptBan(
   if (id !== null && (!CONSTRAINT_ID.test(id) || id.startsWith("cli-ban-"))) {
     return refuse("a constraint ID must be an XML name that does not start with cli-ban-");
   }
-  const banId = id ?? defaultBanId(resource, nodes.join());
+  const banId = id ?? defaultBanConstraintId(resource, nodes.join());
   const existing = bansIn(settings, config).find((one) =>
     one.resource === resource && one.id === banId
   );
@@ -77,7 +77,7 @@ export function acceptBan(
   // If a removal of this ban is in progress, record the removal locally before setting the ban
   // again. Another node may already have committed that removal. The extra write gives the new ban
   // a higher logical timestamp, so that the ban wins.
-  const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
+  const base = existing?.lifting ? updateBanUnlessSuperseded(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
   // Refuse a ban whose value is too long, because peers would reject every report that contains it.
   if ((banned[banKey(ban)]?.value ?? "").length > MAX_TEXT_LENGTH) {
@@ -86,7 +86,9 @@ export function acceptBan(
     );
   }
   if (validateOnly) return ok(settings);
-  const current = existing === undefined || isBanLiftedFor(existing, self) ? null : existing;
+  const current = existing === undefined || isBanBeingLiftedFromOtherNodes(existing, self)
+    ? null
+    : existing;
   // Refuse the request if the existing ban differs from the one that the client means to replace.
   // Accept it if the existing ban already equals the requested one. A client repeats a request if
   // it does not know whether the first attempt succeeded.
@@ -125,13 +127,15 @@ export function acceptClearBanRequest(
   const unseen = id !== null || promoted
     ? []
     : config.nodes.filter((one) => node === null || one.name === node)
-      .map((one) => ({ resource, id: defaultBanId(resource, one.name) })).filter(isStorable);
+      .map((one) => ({ resource, id: defaultBanConstraintId(resource, one.name) })).filter(
+        isStorable,
+      );
   const unit = part?.parents.at(-1)?.name ?? resource;
   const moves = pendingMoves(settings).filter((move) =>
     id === null && move.unit === unit && (node === null || move.to === node)
   );
   return ok([
     ...[...lifted, ...unseen].map((ban) => setBan(settings, ban, null, self, seconds)),
-    ...moves.map((move) => clearMove(settings, move.unit, self, seconds)),
+    ...moves.map((move) => clearPendingMove(settings, move.unit, self, seconds)),
   ].reduce(mergeSettings, settings));
 }

@@ -12,7 +12,7 @@ import {
   mergeSettings,
   type NodeName,
   type ResourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
   type Settings,
 } from "../../../model/mod.ts";
 import {
@@ -197,7 +197,7 @@ const isIn = ({ resources }: ConfigPart, id: ResourceId): boolean =>
 const metaIn = (
   part: ConfigPart,
   { config, settings }: RuntimeSettingRequestContext,
-): ResourceMeta => effectiveMeta(part, config.defaults, runtimeOverridesIn(settings));
+): ResourceMetaAttributes => effectiveMeta(part, config.defaults, runtimeOverridesIn(settings));
 
 /**
  * Lists a resource, group or clone and its members. Each entry has the meta attributes that
@@ -209,7 +209,7 @@ const metaIn = (
 function partWithMembers(
   part: ConfigPart,
   { config }: RuntimeSettingRequestContext,
-): readonly { readonly name: string; readonly configured: ResourceMeta }[] {
+): readonly { readonly name: string; readonly configured: ResourceMetaAttributes }[] {
   const known = configPartsByName(config);
   const own = { ...config.defaults, ...part.parents.at(-1)?.meta, ...part.parents[0]?.meta };
   const cloned = config.clones.find(({ name }) => name as string === part.name)?.of as string;

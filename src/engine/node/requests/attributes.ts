@@ -14,7 +14,7 @@ import {
   type Event,
   type Instant,
   isConnectivityAttribute,
-  jsonBytes,
+  jsonByteLength,
   type LastAppliedAttributeUpdate,
   MAX_RESOURCE_INSTANCES,
   MAX_TRANSIENT_ATTRIBUTE_BYTES,
@@ -23,19 +23,19 @@ import {
   type NodeName,
   type NodeReport,
 } from "../../../model/mod.ts";
-import { validateAttribute } from "../../settings/mod.ts";
-import type { AttributeWrite } from "../../wire/mod.ts";
-import { AttributeDampening, type AttributeDelays } from "./dampening.ts";
+import { explainInvalidAttribute } from "../../settings/mod.ts";
+import type { TransientAttributeWrite } from "../../wire/mod.ts";
+import { AttributeDampening, type AttributeDampeningDelays } from "./dampening.ts";
 import { OversizedValueLog } from "../messaging/limited_events.ts";
 
-export type AttributeValues = Readonly<Record<string, string>>;
+export type NodeAttributeValues = Readonly<Record<string, string>>;
 
 export class TransientAttributes {
-  #own: AttributeValues = {};
-  #delays: AttributeDelays | undefined;
+  #own: NodeAttributeValues = {};
+  #delays: AttributeDampeningDelays | undefined;
   readonly #dampening = new AttributeDampening();
   #written: NodeReport["written"] = {};
-  readonly #pending = new Map<NodeName, readonly AttributeWrite[]>();
+  readonly #pending = new Map<NodeName, readonly TransientAttributeWrite[]>();
   #serial = 0;
   readonly #oversize = new OversizedValueLog("attributes");
   /**
@@ -47,7 +47,7 @@ export class TransientAttributes {
     private readonly self: NodeName,
     private generation: number,
     private readonly reports: PeerReports,
-    saved: AttributeValues,
+    saved: NodeAttributeValues,
     now: Instant,
   ) {
     const writes = Object.entries(saved).map(([name, value]) => ({ serial: 0, name, value }));
@@ -65,12 +65,12 @@ export class TransientAttributes {
   /**
    * This node's own transient attributes. The same object is returned until an attribute changes.
    */
-  get own(): AttributeValues {
+  get own(): NodeAttributeValues {
     return this.#own;
   }
 
   /** The dampening delays of this node's attributes; the same object until one changes. */
-  get delays(): AttributeDelays | undefined {
+  get delays(): AttributeDampeningDelays | undefined {
     return this.#delays;
   }
 
@@ -83,14 +83,14 @@ export class TransientAttributes {
    * Returns a node's transient attributes. For a peer, these are the values that it last reported,
    * plus this node's writes that it has not acknowledged yet.
    */
-  of(node: NodeName): AttributeValues {
+  of(node: NodeName): NodeAttributeValues {
     if (node === this.self) return this.#own;
     const reported = this.reports.of(node)?.attributes ?? {};
     return (this.#pending.get(node) ?? []).reduce(changed, reported);
   }
 
   /** The node's attributes after dampening, as the scheduler uses them. */
-  dampenedOf(node: NodeName): AttributeValues {
+  dampenedOf(node: NodeName): NodeAttributeValues {
     return { ...this.of(node), ...this.#dampening.published(node) };
   }
 
@@ -110,7 +110,7 @@ export class TransientAttributes {
     return this.#dampening.deadline;
   }
 
-  #delaysOf(node: NodeName): AttributeDelays {
+  #delaysOf(node: NodeName): AttributeDampeningDelays {
     const reported = node === this.self ? this.#delays : this.reports.of(node)?.delays;
     return this.pendingFor(node).reduce(changedDelays, reported) ?? {};
   }
@@ -127,7 +127,7 @@ export class TransientAttributes {
     isNodeUp: boolean,
     newDelay?: Millis,
   ): string | null {
-    const problem = validateAttribute(name, value);
+    const problem = explainInvalidAttribute(name, value);
     if (problem !== null) return problem;
     if (!isNodeUp) return null;
     const known = this.of(node);
@@ -143,7 +143,7 @@ export class TransientAttributes {
     const others = this.pendingFor(node).filter((pending) => pending.name !== name);
     const pending = [...others, write];
     const hasTooManyPending = pending.length > 2 * MAX_TRANSIENT_ATTRIBUTES ||
-      jsonBytes(pending) > 2 * MAX_TRANSIENT_ATTRIBUTE_BYTES;
+      jsonByteLength(pending) > 2 * MAX_TRANSIENT_ATTRIBUTE_BYTES;
     if (node !== this.self && hasTooManyPending) {
       return `Too many pending attribute updates: ${node} has not acknowledged the earlier ones; ` +
         "try again";
@@ -161,7 +161,7 @@ export class TransientAttributes {
   receive(
     from: NodeName,
     generation: number,
-    writes: readonly AttributeWrite[],
+    writes: readonly TransientAttributeWrite[],
     now: Instant,
   ): readonly Event[] {
     const last = lastSerialOf(getOwnProperty(this.#written, from), generation);
@@ -177,9 +177,10 @@ export class TransientAttributes {
    * Applies the writes that are valid and within the limits. Returns a description of the rejected
    * ones, or null.
    */
-  #applyWithinLimits(writes: readonly AttributeWrite[]): string | null {
+  #applyWithinLimits(writes: readonly TransientAttributeWrite[]): string | null {
     const left = writes.flatMap((write) => {
-      const why = validateAttribute(write.name, write.value) ?? exceededLimit(this.#own, write);
+      const why = explainInvalidAttribute(write.name, write.value) ??
+        exceededLimit(this.#own, write);
       if (why === null) this.#apply(write);
       return why === null ? [] : [{ name: write.name, why }];
     });
@@ -189,7 +190,7 @@ export class TransientAttributes {
     return `${first.name}${more}: ${first.why}`;
   }
 
-  #apply(write: AttributeWrite): void {
+  #apply(write: TransientAttributeWrite): void {
     this.#own = changed(this.#own, write);
     this.#delays = changedDelays(this.#delays, write);
   }
@@ -216,7 +217,7 @@ export class TransientAttributes {
   }
 
   /** The writes that the node has not acknowledged yet. */
-  pendingFor(node: NodeName): readonly AttributeWrite[] {
+  pendingFor(node: NodeName): readonly TransientAttributeWrite[] {
     return this.#pending.get(node) ?? [];
   }
 }
@@ -228,16 +229,19 @@ export class TransientAttributes {
 const lastSerialOf = (last: LastAppliedAttributeUpdate | undefined, generation: number): number =>
   last?.generation === generation ? last.serial : 0;
 
-function changed(values: AttributeValues, { name, value }: AttributeWrite): AttributeValues {
+function changed(
+  values: NodeAttributeValues,
+  { name, value }: TransientAttributeWrite,
+): NodeAttributeValues {
   if (value !== null) return { ...values, [name]: value };
   const { [name]: _, ...rest } = values;
   return rest;
 }
 
 function changedDelays(
-  delays: AttributeDelays | undefined,
-  { name, value, delay }: AttributeWrite,
-): AttributeDelays | undefined {
+  delays: AttributeDampeningDelays | undefined,
+  { name, value, delay }: TransientAttributeWrite,
+): AttributeDampeningDelays | undefined {
   const before = getOwnProperty(delays ?? {}, name) ?? 0;
   const after = value === null ? 0 : delay ?? before;
   if (after === before) return delays;
@@ -252,7 +256,7 @@ const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =
  * Describes the limit that `write` would exceed, or returns null. A write that shrinks the
  * attributes is always allowed.
  */
-function exceededLimit(all: AttributeValues, write: AttributeWrite): string | null {
+function exceededLimit(all: NodeAttributeValues, write: TransientAttributeWrite): string | null {
   if (write.value === null) return null;
   // A lost carrier sets one attribute for every virtual IP on the interface, so carrier attributes
   // have a separate, higher limit.
@@ -268,7 +272,7 @@ function exceededLimit(all: AttributeValues, write: AttributeWrite): string | nu
   if (Object.keys(after).length > MAX_TRANSIENT_ATTRIBUTES) {
     return `a node is limited to ${MAX_TRANSIENT_ATTRIBUTES} attributes`;
   }
-  const [bytes, before] = [jsonBytes(after), jsonBytes(values)];
+  const [bytes, before] = [jsonByteLength(after), jsonByteLength(values)];
   return bytes <= MAX_TRANSIENT_ATTRIBUTE_BYTES || bytes < before
     ? null
     : `the attributes of a node are limited to ${MAX_TRANSIENT_ATTRIBUTE_BYTES} bytes; this change would ` +

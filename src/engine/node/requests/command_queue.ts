@@ -31,18 +31,18 @@ import {
 } from "../../../model/mod.ts";
 import {
   type ConfirmationRequirements,
-  findUnconfirmedParty,
+  findMissingConfirmation,
   hasReceivedSettings,
-  isNoQuorumPolicyIgnore,
-  settingsSaveProgressOf,
+  ignoresLossOfQuorum,
+  quorumSaveProgressOf,
   warningIfOfflineNodesMissChange,
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
-import type { Input, Request } from "../input.ts";
+import type { EngineInput, Request } from "../input.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { needsFreshReadiness } from "../readiness/planned_move.ts";
 
-type Command = Input & { readonly kind: "request" };
+type Command = EngineInput & { readonly kind: "request" };
 
 /**
  * Two time limits for an administrator's command, both counted from its arrival. The daemon must
@@ -182,7 +182,7 @@ export class CommandQueue {
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
     const { command, needs, arrived, verification } = waiting;
     const { self, readiness } = this.parts;
-    const missing = findUnconfirmedParty(
+    const missing = findMissingConfirmation(
       this.parts,
       needs,
       (peer) => this.#hasEchoed(peer, arrived),
@@ -225,10 +225,8 @@ export class CommandQueue {
     const { command, needs, arrived, changes, storedAt, isTentative } = stored;
     const { self } = this.parts;
     const hasChanges = (peer: NodeName): boolean => hasReceivedSettings(this.parts, peer, changes);
-    const missing = findUnconfirmedParty(this.parts, needs, hasChanges, now);
-    const save = needs.save && !isTentative
-      ? settingsSaveProgressOf(this.parts, changes, now)
-      : null;
+    const missing = findMissingConfirmation(this.parts, needs, hasChanges, now);
+    const save = needs.save && !isTentative ? quorumSaveProgressOf(this.parts, changes, now) : null;
     const awaitsDisks = save?.isPending &&
       (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
     if ((missing !== null || awaitsDisks) && now < later(arrived, REPLY_WITHIN)) return [];
@@ -265,7 +263,7 @@ export class CommandQueue {
   #lacksQuorum(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     const reachable = membership.names.filter((peer) => !membership.off(peer));
-    return !leadership.quorum.held && !isNoQuorumPolicyIgnore(this.parts) &&
+    return !leadership.quorum.held && !ignoresLossOfQuorum(this.parts) &&
       lifecycle.phase !== "starting" &&
       !hasQuorum(membership.votes(reachable, now));
   }

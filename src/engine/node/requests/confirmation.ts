@@ -29,14 +29,14 @@ export interface ConfirmationRequirements {
   readonly reports?: true;
 }
 
-export const isNoQuorumPolicyIgnore = ({ change }: NodeParts): boolean =>
+export const ignoresLossOfQuorum = ({ change }: NodeParts): boolean =>
   change.active.config.noQuorum === "ignore";
 
 /**
  * Returns the party whose confirmation of a command is still missing: "a quorum of nodes", "the DC"
  * or a node's name. Returns null if all have confirmed.
  */
-export function findUnconfirmedParty(
+export function findMissingConfirmation(
   parts: NodeParts,
   needs: ConfirmationRequirements,
   confirms: (peer: NodeName) => boolean,
@@ -62,7 +62,7 @@ export const hasReceivedSettings = (
   changes: Settings,
 ): boolean => contains(reports.settingsOf(peer), changes);
 
-export interface SettingsSaveProgress {
+export interface QuorumSaveProgress {
   readonly savedBy: readonly NodeName[];
   /** A message that explains why no quorum has saved the changes yet. Null once a quorum has. */
   readonly problem: string | null;
@@ -70,11 +70,11 @@ export interface SettingsSaveProgress {
   readonly isPending: boolean;
 }
 
-export function settingsSaveProgressOf(
+export function quorumSaveProgressOf(
   parts: NodeParts,
   changes: Settings,
   now: Instant,
-): SettingsSaveProgress {
+): QuorumSaveProgress {
   const { self, entries, persistence, reports, runtimeSettings } = parts;
   const nodes = [self, ...parts.membership.onlinePeers];
   const savedBy = nodes.filter((node) =>
@@ -134,7 +134,7 @@ export function warningIfOfflineNodesMissChange(
 export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
   const setting = parts.runtimeSettings.settings[key];
   return setting?.stamp.by === parts.self &&
-    settingsSaveProgressOf(parts, { [key]: setting }, now).problem !== null;
+    quorumSaveProgressOf(parts, { [key]: setting }, now).problem !== null;
 }
 
 /**
@@ -143,7 +143,7 @@ export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant
  */
 const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isAcknowledgementQuorum(nodes, parts, now) ||
-  (isNoQuorumPolicyIgnore(parts) &&
+  (ignoresLossOfQuorum(parts) &&
     [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));
 
 const contains = (settings: Settings, changes: Settings): boolean =>

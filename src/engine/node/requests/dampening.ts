@@ -25,7 +25,7 @@ type Values = Readonly<Record<string, string>>;
  * The dampening delays of a node's attributes, by name. An attribute without a value or without a
  * delay is omitted.
  */
-export type AttributeDelays = Readonly<Record<string, Millis>>;
+export type AttributeDampeningDelays = Readonly<Record<string, Millis>>;
 
 /** One attribute of one node. */
 interface Entry {
@@ -49,7 +49,7 @@ export class AttributeDampening {
   }
 
   /** Records a node's current attributes. The first value of an attribute is not delayed. */
-  observe(node: NodeName, values: Values, delays: AttributeDelays, now: Instant): void {
+  observe(node: NodeName, values: Values, delays: AttributeDampeningDelays, now: Instant): void {
     for (const name of Object.keys(delays)) {
       if (!this.#entries.has(name)) this.#entries.set(name, new Map());
     }

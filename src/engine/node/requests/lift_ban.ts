@@ -14,7 +14,7 @@
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { banAppliesToNode, type Settings } from "../../../model/mod.ts";
-import { amendBan, banKey, bansIn } from "../../settings/mod.ts";
+import { banKey, bansIn, updateBanUnlessSuperseded } from "../../settings/mod.ts";
 import { hasReceivedSettings } from "./confirmation.ts";
 import type { ClearBanRequest } from "../input.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
@@ -29,7 +29,11 @@ export function acceptBanRemovalStage(
   const setting = ban && settings[banKey(ban)];
   if (ban === undefined || setting === undefined) return ok(settings);
   if (stage === "announce") {
-    return ok(ban.lifting ? settings : amendBan(settings, ban, { ...ban, lifting: true }, self));
+    return ok(
+      ban.lifting
+        ? settings
+        : updateBanUnlessSuperseded(settings, ban, { ...ban, lifting: true }, self),
+    );
   }
   if (!ban.lifting) return refuse(`another request has renewed the ban ${id}`);
   const missing = config.nodes.find(({ name: node }) =>
@@ -37,6 +41,6 @@ export function acceptBanRemovalStage(
     !hasReceivedSettings(view, node, { [banKey(ban)]: setting })
   );
   return missing === undefined
-    ? ok(amendBan(settings, ban, null, self))
+    ? ok(updateBanUnlessSuperseded(settings, ban, null, self))
     : refuse(`${missing.name} has not acknowledged the lift of the ban ${id}`);
 }

@@ -2,7 +2,7 @@
  * Validates administrators' requests, and either refuses them with a reason or writes them to the
  * runtime settings.
  */
-import { closestMatch, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
+import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansOfUnitOnNode,
   configPartsByName,
@@ -26,20 +26,20 @@ import {
   acknowledgeSplitBrains,
   bansIn,
   clusterPropertiesIn,
-  confirmNodeOff,
   describeSetting,
-  permanentNodeValues,
+  nodeAttributesOrUtilizationOf,
+  recordFenceConfirmation,
   requestCleanup,
   requestFence,
   requestMove,
   setClusterProperty,
+  setNodeStandby,
   setPermanentNodeValue,
   setSettingTimeLimit,
-  setStandby,
   standbySettingKey,
 } from "../../settings/mod.ts";
 import type { NodeGeneration } from "../../wire/mod.ts";
-import { acceptBan, acceptClearBanRequest } from "./accept_ban.ts";
+import { acceptBanRequest, acceptClearBanRequest } from "./accept_ban.ts";
 import { overrideQuorum } from "./accept_override.ts";
 import { acceptRuntimeSettingRequest } from "./accept_setting.ts";
 import type { Request } from "../input.ts";
@@ -70,7 +70,7 @@ export interface AcceptedRequest {
  * Validates a request. Returns its changes, attributed to the user `by`, or the reason for the
  * refusal.
  */
-export function acceptRequest(
+export function validateAndApplyAdminRequest(
   by: string | undefined,
   request: SettingRequest,
   view: RequestContext,
@@ -122,7 +122,7 @@ function acceptOne(
     case "standby": {
       const problem = unknownNode(request.node, view);
       if (problem !== null) return problem;
-      const set = setStandby(settings, request.node, request.on, self, seconds);
+      const set = setNodeStandby(settings, request.node, request.on, self, seconds);
       return ok(
         setSettingTimeLimit(
           set,
@@ -142,7 +142,7 @@ function acceptOne(
         request.nodes.some((node) => unknownNode(node, view) === null);
       const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));
       return checked.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
-        acceptBan(request, view, seconds) ?? refuse(unknownName(request.name, view));
+        acceptBanRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
     case "clear": {
       if (request.stage !== undefined) return acceptBanRemovalStage(request, view);
@@ -223,7 +223,9 @@ function acceptAttribute(
   const value = applyIncrement(request.value, currentOf(request, view));
   if (scope !== "reboot") {
     const kind = scope === "forever" ? "attribute" : "utilization";
-    if (isRepeatedByAgent(request, value, permanentNodeValues(settings, kind, node, {}))) {
+    if (
+      isRepeatedByAgent(request, value, nodeAttributesOrUtilizationOf(settings, kind, node, {}))
+    ) {
       return ok(settings);
     }
     return setPermanentNodeValue(settings, { kind, node, name, value }, self, seconds);
@@ -243,10 +245,13 @@ function currentOf(
   const { settings, config, attributes } = view;
   if (scope === "reboot") return getOwnProperty(attributes.of(node), name);
   if (scope === "utilization") {
-    return getOwnProperty(permanentNodeValues(settings, "utilization", node, {}), name);
+    return getOwnProperty(nodeAttributesOrUtilizationOf(settings, "utilization", node, {}), name);
   }
   const configured = config.nodes.find((each) => each.name === node)?.attributes ?? {};
-  return getOwnProperty(permanentNodeValues(settings, "attribute", node, configured), name);
+  return getOwnProperty(
+    nodeAttributesOrUtilizationOf(settings, "attribute", node, configured),
+    name,
+  );
 }
 
 /**
@@ -386,7 +391,7 @@ function acceptCleanup(
 
 function unknownNode(node: NodeName, view: RequestContext): Result<never, string> | null {
   if (view.config.nodes.some(({ name }) => name === node)) return null;
-  const meant = closestMatch(node, view.config.nodes.map(({ name }) => name));
+  const meant = findClosestSpelling(node, view.config.nodes.map(({ name }) => name));
   const question = meant === null ? `the nodes are ${nodesOf(view)}` : `did you mean ${meant}?`;
   return refuse(`There is no node ${node}; ${question}`);
 }
@@ -396,7 +401,7 @@ const nodesOf = ({ config }: RequestContext): string =>
 
 function unknownName(name: string, { config }: RequestContext): string {
   const names = [...configPartsByName(config).keys()];
-  const meant = closestMatch(name, names);
+  const meant = findClosestSpelling(name, names);
   const question = meant === null
     ? `the configured names are ${names.join(", ")}`
     : `did you mean ${meant}?`;
@@ -437,7 +442,9 @@ function acceptConfirmation(
     return refuse(`${node} is not powered off: it is still sending heartbeats`);
   }
   const generation = view.entries.lastGenerationOf(node);
-  return ok(confirmNodeOff(view.settings, { node, generation }, requesterOf(view), seconds));
+  return ok(
+    recordFenceConfirmation(view.settings, { node, generation }, requesterOf(view), seconds),
+  );
 }
 
 /**

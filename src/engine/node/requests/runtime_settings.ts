@@ -15,8 +15,8 @@ import {
 } from "../../../model/mod.ts";
 import {
   describeSetting,
-  dueCleanups,
   isInMaintenance,
+  pendingCleanupsForNode,
   runtimeOverridesIn,
 } from "../../settings/mod.ts";
 import { OversizedValueLog } from "../messaging/limited_events.ts";
@@ -97,7 +97,13 @@ export class RuntimeSettings {
     if (this.unmanaged.update(config, this.settings, self)) {
       executor.pauseMonitors(this.unmanaged.unmonitored);
     }
-    for (const { key, resource, counter } of dueCleanups(this.settings, self, this.carriedOut)) {
+    for (
+      const { key, resource, counter } of pendingCleanupsForNode(
+        this.settings,
+        self,
+        this.carriedOut,
+      )
+    ) {
       this.noteCarriedOut({ key, counter });
       executor.cleanUp(resource);
     }

@@ -4,9 +4,9 @@
  */
 import type { Executor } from "../../executor/mod.ts";
 import type { Instant } from "../../../model/mod.ts";
-import type { Input } from "../input.ts";
+import type { EngineInput } from "../input.ts";
 
-export type HostEvent = Input & { readonly kind: "processEnded" | "addressInterface" };
+export type HostEvent = EngineInput & { readonly kind: "processEnded" | "addressInterface" };
 
 export function handleHostEvent(event: HostEvent, executor: Executor, now: Instant): void {
   const isGood = event.kind === "addressInterface" && event.state === "up";

@@ -60,7 +60,7 @@ export class LeftoverResourceStopper {
     const exempt = leaseExemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
     // Leave a resource running only if the peers know that it keeps running here after this node's
-    // lease expires. Otherwise the peers would start a second copy. See `LeaseExemption`.
+    // lease expires. Otherwise the peers would start a second copy. See `LeaseExemptionTracker`.
     this.#isSpared = (id) =>
       (unmanaged.onAllNodes(id) || isPublished(id)) &&
       !saved?.unacknowledged?.includes(id);

@@ -24,7 +24,7 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
-  isKnownToHaveRun,
+  isResourceKnownToHaveRun,
   type NodeName,
   type NodeReport,
   type ResourceId,
@@ -164,7 +164,8 @@ export class ManualChangeDetector {
  */
 const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
   resource !== undefined &&
-  (isKnownToHaveRun(resource) || (resource.state === "unknown" && resource.definition !== null));
+  (isResourceKnownToHaveRun(resource) ||
+    (resource.state === "unknown" && resource.definition !== null));
 
 const limitsIn = (config: ClusterConfig) =>
   new Map(configuredInstancesOf(config).map(({ resource, limit }) => [resource.id, limit]));

@@ -4,9 +4,9 @@
  * would trust that state, and would not fence the node even if it ran resources.
  */
 import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
-import { type NodeEntriesDependencies, wouldNoticeAbsentNodeReturn } from "../node_entries.ts";
+import { type NodeEntriesDependencies, wouldNoticeIfAbsentNodeReturned } from "../node_entries.ts";
 
-export class RejoiningNodes {
+export class RejoiningNodeTracker {
   /**
    * The returned nodes that may run resources again, each with its generation. A node is added once
    * enough nodes have recorded its return on disk.
@@ -46,7 +46,9 @@ export class RejoiningNodes {
       if (this.#rejoined.get(node) === current) return [];
       const outdated = [...connected.keys()].filter((one) => one !== node && mayTestify(one, node));
       const absent = membership.names.filter((name) => !connected.has(name));
-      if (outdated.length > 0 && wouldNoticeAbsentNodeReturn([...outdated, ...absent], config)) {
+      if (
+        outdated.length > 0 && wouldNoticeIfAbsentNodeReturned([...outdated, ...absent], config)
+      ) {
         return node;
       }
       // Record the node's return as complete only while this node has quorum. Without quorum, the

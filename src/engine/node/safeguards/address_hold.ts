@@ -27,7 +27,7 @@ import {
 import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
 
-export const ADDRESS_PING_INTERVAL: Millis = 1000;
+export const VIRTUAL_IP_PING_INTERVAL: Millis = 1000;
 /**
  * The takeover proceeds once this many consecutive pings of the virtual IPs have gone unanswered.
  */
@@ -96,7 +96,7 @@ export class VirtualIpTakeoverGuard {
 
   #pingIfDue(node: NodeName, config: ClusterConfig, now: Instant): readonly Effect[] {
     if (this.#nextPing !== NEVER && now < this.#nextPing) return [];
-    this.#nextPing = later(now, ADDRESS_PING_INTERVAL);
+    this.#nextPing = later(now, VIRTUAL_IP_PING_INTERVAL);
     if (this.#reply !== null && ++this.#reply.requests > MAX_UNANSWERED) this.#reply = null;
     // Do not ping cloned virtual IPs, because they may be anycast addresses that other hosts also
     // serve.

@@ -36,7 +36,7 @@ import type { RuntimeSettings } from "../requests/runtime_settings.ts";
  * The state from the previous daemon process that determines which resources may keep running
  * without a lease.
  */
-export interface PreviousExemptionState {
+export interface SavedLeaseExemption {
   /**
    * The resources that this node had asked to run without a lease, but that its peers had not yet
    * acknowledged. Null if there is no saved state, or if it comes from an older hb without this
@@ -46,7 +46,7 @@ export interface PreviousExemptionState {
   readonly shutDownCleanly: boolean;
 }
 
-export class LeaseExemption {
+export class LeaseExemptionTracker {
   /**
    * The resources that this node wants to run without a lease, but that its peers have not yet
    * acknowledged. The array keeps its identity until its content changes.
@@ -59,7 +59,7 @@ export class LeaseExemption {
    * The previous daemon process's record of which resources may run without a lease. It is set to
    * null once `update` has restored it.
    */
-  #previous: PreviousExemptionState | null;
+  #previous: SavedLeaseExemption | null;
   #isPublishedAsAll = false;
 
   constructor(
@@ -68,7 +68,7 @@ export class LeaseExemption {
     private readonly reports: PeerReports,
     private readonly executor: Executor,
     private readonly runtimeSettings: RuntimeSettings,
-    previous: PreviousExemptionState,
+    previous: SavedLeaseExemption,
   ) {
     this.#previous = previous;
   }
@@ -121,7 +121,7 @@ export class LeaseExemption {
    * in maintenance mode, where the new daemon has no lease yet but must not stop running resources.
    * After a crash, the set includes only resources that the peers had acknowledged.
    */
-  #restore({ unacknowledged, shutDownCleanly }: PreviousExemptionState): void {
+  #restore({ unacknowledged, shutDownCleanly }: SavedLeaseExemption): void {
     const { executor, runtimeSettings: { settings, unmanaged } } = this;
     const saved = leaseExemptionOf(settings, this.self);
     const active = executor.active();

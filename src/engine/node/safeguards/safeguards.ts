@@ -5,18 +5,22 @@
  */
 import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
 import {
+  type ConfirmedEndedGeneration,
   DampenedPingCounts,
-  type EndedGeneration,
   type Leadership,
   type PeerReports,
 } from "../../coordinator/mod.ts";
 import {
   FenceExecutor,
   provesTargetFenced,
+  type ReasonNotToUnfence,
   type Unfencer,
-  type UnfencingObstacle,
 } from "../../fencing/mod.ts";
-import { isTwoNodeCluster, type Membership, PingNodes } from "../../membership/mod.ts";
+import {
+  isTwoNodeCluster,
+  type Membership,
+  PingNodeReachabilityTracker,
+} from "../../membership/mod.ts";
 import type { Random } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -26,32 +30,32 @@ import {
   type FenceOrder,
   type FencingReport,
   type Instant,
-  isStorageFencing,
+  isStorageFenceAttempt,
   MAX_REASON_LENGTH,
   maxWatchdogResetDelay,
   type Millis,
   mustStopWithoutQuorum,
   NEVER,
   type NodeName,
-  type SbdReport,
-  truncate,
+  type SbdDaemonReport,
+  truncateWithEllipsis,
   type WallTime,
   type WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
 import { ArbiterVotePolicy, type ArbiterVotePolicyInput } from "./arbiter_need.ts";
-import type { DeadlineSources } from "../deadlines.ts";
+import type { DeadlineGettersByComponent } from "../deadlines.ts";
 import type { Effect } from "../effect.ts";
-import type { Input } from "../input.ts";
+import type { EngineInput } from "../input.ts";
 import type { NonResourceReportFields } from "../messaging/own_state.ts";
 import type { NodeEntries } from "../node_entries.ts";
 import { WatchdogFeeder } from "./watchdog_feeding.ts";
 
-export type SafeguardInput = Extract<
-  Input,
+export type SplitBrainSafeguardInput = Extract<
+  EngineInput,
   { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" | "sbd" }
 >;
 
-export interface SafeguardsContext extends ArbiterVotePolicyInput {
+export interface SplitBrainSafeguardsContext extends ArbiterVotePolicyInput {
   /** True if a resource on this node has missed the deadline by which it had to stop. */
   readonly overdue: boolean;
 }
@@ -64,9 +68,9 @@ interface Parts {
   readonly entries: NodeEntries;
 }
 
-export class Safeguards {
+export class SplitBrainSafeguards {
   readonly #fenceExecutor: FenceExecutor;
-  readonly #pings: PingNodes;
+  readonly #pings: PingNodeReachabilityTracker;
   readonly #pingScores: DampenedPingCounts;
   readonly #watchdog: WatchdogFeeder;
   readonly #arbiterNeed: ArbiterVotePolicy;
@@ -76,9 +80,9 @@ export class Safeguards {
    * recorded.
    */
   #seen: readonly FenceAttempt[];
-  #sbd: readonly SbdReport[] = [];
+  #sbd: readonly SbdDaemonReport[] = [];
   #events: Event[] = [];
-  readonly deadlines: DeadlineSources = {
+  readonly deadlines: DeadlineGettersByComponent = {
     "fence executor": () => this.#fenceExecutor.deadline(),
     "ping nodes": () => this.#pings.deadline(),
     reach: () => this.#pingScores.deadline(),
@@ -104,7 +108,7 @@ export class Safeguards {
       unfenced,
     );
     this.#seen = this.#fenceExecutor.report.attempts;
-    this.#pings = new PingNodes(config.pings, now);
+    this.#pings = new PingNodeReachabilityTracker(config.pings, now);
     this.#pingScores = new DampenedPingCounts(config);
     this.#watchdog = new WatchdogFeeder(now);
     this.#arbiterNeed = new ArbiterVotePolicy(parts.membership, parts.leadership, now);
@@ -128,7 +132,7 @@ export class Safeguards {
     } else this.#emit(...this.#arbiter.configure(arbiter, now));
   }
 
-  handleInput(input: SafeguardInput, now: Instant): void {
+  handleInput(input: SplitBrainSafeguardInput, now: Instant): void {
     switch (input.kind) {
       case "fenceFinished": {
         const { operation, outcome, wall, took } = input;
@@ -146,14 +150,14 @@ export class Safeguards {
     }
   }
 
-  #noteSbd(reports: readonly SbdReport[]): void {
+  #noteSbd(reports: readonly SbdDaemonReport[]): void {
     if (JSON.stringify(reports) === JSON.stringify(this.#sbd)) return;
     this.#sbd = reports;
     for (const { device, problem } of reports) this.#emit({ kind: "sbd", device, problem });
   }
 
   /** The state of a node's sbd daemon, from its last report. */
-  sbdOf(node: NodeName): readonly SbdReport[] {
+  sbdOf(node: NodeName): readonly SbdDaemonReport[] {
     return node === this.parts.self ? this.#sbd : this.parts.reports.lastOf(node)?.sbd ?? [];
   }
 
@@ -173,7 +177,7 @@ export class Safeguards {
     return this.#fenceExecutor.unfencer;
   }
 
-  unfence(obstacle: UnfencingObstacle | null, now: Instant): void {
+  unfence(obstacle: ReasonNotToUnfence | null, now: Instant): void {
     this.#fenceExecutor.unfence(obstacle, now);
   }
 
@@ -224,7 +228,7 @@ export class Safeguards {
    * the watchdog. Call it after the DC election, because the arbiter and the watchdog depend on
    * quorum and on the DC.
    */
-  settle({ config, leaves, overdue, runs }: SafeguardsContext, now: Instant): void {
+  settle({ config, leaves, overdue, runs }: SplitBrainSafeguardsContext, now: Instant): void {
     const { leadership } = this.parts;
     this.#recordOwnFencings(config, now);
     this.#updatePingScores(now);
@@ -245,7 +249,7 @@ export class Safeguards {
     for (const attempt of attempts) {
       const isNew = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
       if (isNew && provesTargetFenced(fencing, attempt)) {
-        const mayBeRunning = isStorageFencing(fencing, attempt);
+        const mayBeRunning = isStorageFenceAttempt(fencing, attempt);
         this.recordFenced(
           [{ node: attempt.target, generation: attempt.generation, mayBeRunning }],
           now,
@@ -267,7 +271,7 @@ export class Safeguards {
   }
 
   /** Records that these nodes were fenced, so that they are not fenced again. */
-  recordFenced(fenced: readonly EndedGeneration[], now: Instant): void {
+  recordFenced(fenced: readonly ConfirmedEndedGeneration[], now: Instant): void {
     for (const { node, generation, mayBeRunning } of fenced) {
       this.parts.entries.noteFenced(node, generation, mayBeRunning ? "fenced" : "off", now);
     }
@@ -329,4 +333,4 @@ export class Safeguards {
 const clipped = (report: WatchdogDeviceStatus): WatchdogDeviceStatus =>
   report.problem === null
     ? report
-    : { ...report, problem: truncate(report.problem, MAX_REASON_LENGTH) };
+    : { ...report, problem: truncateWithEllipsis(report.problem, MAX_REASON_LENGTH) };

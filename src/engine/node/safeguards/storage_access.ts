@@ -5,7 +5,7 @@
  * number. A fencing confirmation names the old generation, so it remains true after the node
  * rejoins. See docs/internals/safety.md, "Unfencing".
  */
-import type { UnfencingObstacle } from "../../fencing/mod.ts";
+import type { ReasonNotToUnfence } from "../../fencing/mod.ts";
 import { isTwoNodeCluster } from "../../membership/mod.ts";
 import type {
   ClusterConfig,
@@ -45,7 +45,7 @@ export class StorageFencingTracker {
    * Returns why this node may not restore its access to shared storage (unfence itself) yet.
    * Returns null if unfencing is allowed or unnecessary.
    */
-  obstacle(config: ClusterConfig, now: Instant): UnfencingObstacle | null {
+  obstacle(config: ClusterConfig, now: Instant): ReasonNotToUnfence | null {
     const { self, executor, leadership, lifecycle, membership, safeguards } = this.parts;
     if (!safeguards.unfencer.isMissing) return null;
     const active = executor.active();
@@ -93,5 +93,5 @@ export class StorageFencingTracker {
   }
 }
 
-const passing = (why: string): UnfencingObstacle => ({ why, passing: true });
-const lasting = (why: string): UnfencingObstacle => ({ why, passing: false });
+const passing = (why: string): ReasonNotToUnfence => ({ why, passing: true });
+const lasting = (why: string): ReasonNotToUnfence => ({ why, passing: false });

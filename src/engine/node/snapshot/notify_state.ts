@@ -5,19 +5,19 @@ import {
   INFINITY,
   isUnitFullyActive,
   type LocationConstraint,
-  type NotifyState,
+  type NotifyScriptState,
   type Rule,
 } from "../../../model/mod.ts";
 import { evaluateRule } from "../../scheduler/mod.ts";
 import type { ResourceView, Snapshot } from "./snapshot.ts";
 
-export interface NotifyObservation {
+export interface ObservedVrrpState {
   /**
    * The keepalived state of the resource, or one of two intermediate states:
    * - "unchecked": the resource is stopped, and a health check that it tracks has no result yet.
    * - "unsettled": the resource is not probed yet, or is partly running.
    */
-  readonly state: NotifyState | "unchecked" | "unsettled";
+  readonly state: NotifyScriptState | "unchecked" | "unsettled";
   /** The sum of the finite scores of the location rules that match this node. */
   readonly score: number;
   readonly managed: boolean;
@@ -29,11 +29,11 @@ export interface NotifyObservation {
  *
  * @param now seconds since 1970.
  */
-export function createNotifyStateObserver(
+export function createVrrpStateObserver(
   snapshot: Snapshot,
   locations: readonly LocationConstraint[],
   now: number,
-): (part: ConfigPart) => NotifyObservation {
+): (part: ConfigPart) => ObservedVrrpState {
   const self = snapshot.nodes.find(({ name }) => name === snapshot.node);
   const own = self?.attributes;
   const attributes = new Map<string, string>(
@@ -64,7 +64,7 @@ export function createNotifyStateObserver(
         return [{ rule, score: value || 0 }];
       });
     const bans = matches.filter(({ score }) => score <= -INFINITY);
-    const stateOf = (): NotifyObservation["state"] => {
+    const stateOf = (): ObservedVrrpState["state"] => {
       const reports = members.map(local);
       if (isUnitFullyActive(reports, false)) return "MASTER";
       if (reports.some((report) => report?.state !== "stopped")) return "unsettled";
@@ -93,16 +93,16 @@ function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean
  * The last state for which notify scripts ran, or "INIT" if the resource was found stopped and no
  * script has run yet.
  */
-export type LastNotifyState = NotifyState | "INIT";
+export type LastNotifiedVrrpState = NotifyScriptState | "INIT";
 
 /**
  * Returns the states for which notify scripts must run next, in order. As in VRRP, a node passes
  * through BACKUP before MASTER.
  */
 export function notifyTransitions(
-  previous: LastNotifyState | undefined,
-  { state, managed }: NotifyObservation,
-): readonly LastNotifyState[] {
+  previous: LastNotifiedVrrpState | undefined,
+  { state, managed }: ObservedVrrpState,
+): readonly LastNotifiedVrrpState[] {
   // Run no script for a resource that has been unmanaged since hb started. During a migration from
   // keepalived, keepalived still runs the scripts.
   if (previous === undefined && !managed) return [];

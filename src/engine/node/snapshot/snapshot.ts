@@ -5,7 +5,6 @@ import type { ArbiterView } from "../../arbiter/mod.ts";
 import type {
   AgentAction,
   AgentRef,
-  CheckStatus,
   Epoch,
   ExternalCheckReport,
   FenceAgentRef,
@@ -13,21 +12,22 @@ import type {
   FenceConflict,
   FenceDeviceName,
   FenceDeviceReport,
+  HealthCheckStatus,
   HistoryEntry,
   LinkName,
   Millis,
   NodeName,
   NodeState,
   OperationFailures,
-  Overrides,
   PendingFencing,
-  PingName,
+  PingNodeName,
   Release,
   ResourceBan,
   ResourceId,
   ResourceState,
   RetryStatus,
   Role,
+  RuntimeResourceOverrides,
   Score,
   StopEvidence,
   StrayResource,
@@ -48,7 +48,7 @@ export interface Snapshot {
   readonly cluster: string;
   readonly node: NodeName;
   readonly generation: number;
-  readonly phase: NodePhase;
+  readonly phase: NodeLifecyclePhase;
   /** The DC that this node follows, or null. */
   readonly coordinator: NodeName | null;
   /** The reason why this node has no DC. Null if it has a DC, or if it merely lacks votes. */
@@ -95,11 +95,11 @@ export interface Snapshot {
    */
   readonly maintenance: boolean;
   /** The runtime settings with which administrators override cluster.toml. */
-  readonly wishes: Overrides;
+  readonly wishes: RuntimeResourceOverrides;
   /** The standby and maintenance settings that have a time limit. */
   readonly limited: readonly ExpiringSettingView[];
   /** Runtime bans. Absent if there are none. */
-  readonly bans?: readonly BanView[];
+  readonly bans?: readonly ResourceBanView[];
   /**
    * The unmanaged resources that this node would still have to stop if it lost quorum. They may
    * keep running only once the peers have acknowledged this. Absent if there are none.
@@ -121,7 +121,7 @@ export interface Snapshot {
   readonly counters: Readonly<Record<string, number>>;
 }
 
-export interface BanView extends ResourceBan {
+export interface ResourceBanView extends ResourceBan {
   /** The time until the ban expires; null if it has no time limit. */
   readonly left: Millis | null;
   /** True if this node has stored the ban, but a quorum of reachable nodes does not have it yet. */
@@ -143,7 +143,7 @@ export interface ExpiringSettingView {
  * - `releasing`: it is stopping its resources on its own, without a DC.
  * - `leaving`: it is shutting down, and handing its resources over to other nodes.
  */
-export type NodePhase = "starting" | "joined" | "apart" | "releasing" | "leaving";
+export type NodeLifecyclePhase = "starting" | "joined" | "apart" | "releasing" | "leaving";
 
 export type NodeStatus =
   | "online"
@@ -199,7 +199,7 @@ export interface NodeView {
   /** True if the node's configuration has the same digest as the local node's. Null if unknown. */
   readonly sameConfig: boolean | null;
   /** The node's version of hb, or null if unknown. */
-  readonly hb: ReleaseView | null;
+  readonly hb: HbReleaseView | null;
   /**
    * False if the node's quorum configuration differs from the local node's, so that neither counts
    * the other's vote. Null if unknown.
@@ -224,8 +224,8 @@ export interface NodeView {
    * hb.
    */
   readonly readiness?: ReadinessView;
-  readonly pings: Readonly<Record<PingName, boolean>>;
-  readonly attributes: NodeAttributes;
+  readonly pings: Readonly<Record<PingNodeName, boolean>>;
+  readonly attributes: NodeAttributesView;
   readonly links: readonly {
     readonly link: LinkName;
     readonly up: boolean;
@@ -235,7 +235,7 @@ export interface NodeView {
   }[];
 }
 
-export interface ReleaseView extends Release {
+export interface HbReleaseView extends Release {
   /**
    * True if this hb release shares a protocol level with the local node's, so that they can
    * communicate.
@@ -266,7 +266,7 @@ export interface FenceDeviceView {
   readonly on: readonly (Omit<FenceDeviceReport, "device"> & { readonly node: NodeName })[];
 }
 
-export interface NodeAttributes {
+export interface NodeAttributesView {
   /** Attributes that last while the node is up, usually set by agents. */
   readonly transient: Readonly<Record<string, string>>;
   /**
@@ -387,7 +387,7 @@ export interface ResourceOnNode {
   readonly lastFailure: HistoryEntry | null;
   readonly failures: readonly OperationFailures[];
   /** The status of the resource's health check. Absent unless one is active. */
-  readonly check?: CheckStatus;
+  readonly check?: HealthCheckStatus;
   /** Absent unless the resource has a failure that hb retries. */
   readonly retry?: RetryStatus;
   /** Recent operations, oldest first. */

@@ -4,9 +4,10 @@ import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
+  explainSbdNotReady,
   type FenceAgentRef,
   fenceConflicts,
-  formatHeldTakeoverWarning,
+  formatBlockedTakeoverWarning,
   type GenerationEndReason,
   type Instant,
   isFencingEnabled,
@@ -17,7 +18,6 @@ import {
   type ResourceReport,
   sameDigest,
   sbdDevicesFor,
-  sbdProblem,
   since,
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
@@ -27,10 +27,10 @@ import {
   clusterPropertiesIn,
   fenceRequestsIn,
   isInMaintenance,
-  isStandby,
-  permanentNodeValues,
+  isNodeInStandby,
+  nodeAttributesOrUtilizationOf,
   runtimeOverridesIn,
-  splitBrainsIn,
+  unacknowledgedSplitBrainsIn,
 } from "../../settings/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
 import { buildQuorumOverrideView } from "../requests/accept_override.ts";
@@ -42,15 +42,15 @@ import { buildReadinessView } from "../readiness/view.ts";
 import { resourcesLeftRunningOn } from "../node_states.ts";
 import type {
   FencingView,
-  NodeAttributes,
-  NodePhase,
+  NodeAttributesView,
+  NodeLifecyclePhase,
   NodeStatus,
   NodeView,
   Snapshot,
 } from "./snapshot.ts";
 import { buildUnitViews } from "./unit_view.ts";
 
-export interface SnapshotSources extends NodeParts, ClusterView {
+export interface ClusterSnapshotSources extends NodeParts, ClusterView {
   readonly generation: number;
   /** This node's view of the state of each node. */
   readonly seen: readonly ObservedNodeState[];
@@ -58,7 +58,7 @@ export interface SnapshotSources extends NodeParts, ClusterView {
 
 type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
 
-export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
+export function takeClusterSnapshot(sources: ClusterSnapshotSources, now: Instant): Snapshot {
   const { self, config, leadership } = sources;
   const overrides = runtimeOverridesIn(sources.settings);
   const maintenance = overrides.maintenance ?? config.options.maintenanceMode;
@@ -78,7 +78,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const unacknowledged = sources.exemption.unacknowledged.filter(
     sources.runtimeSettings.unmanaged.here,
   );
-  const splitBrains = splitBrainsIn(sources.settings);
+  const splitBrains = unacknowledgedSplitBrainsIn(sources.settings);
   return {
     cluster: config.name,
     node: self,
@@ -131,7 +131,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
  * Returns the groups, clones and standalone resources that cannot run, each with the reason. If no
  * DC can act, all of them are listed with the same reason.
  */
-function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
+function blockedUnits(sources: ClusterSnapshotSources): readonly BlockedUnit[] {
   const { units, config, leadership, reports } = sources;
   const { coordinator, coordinating } = leadership;
   const reason = leadership.blockedReason(config);
@@ -149,7 +149,10 @@ function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
  * configuration is older and lacks one of their resources. The DC cannot report this problem
  * itself.
  */
-function unitsUnknownTo(node: NodeName, { units, seen }: SnapshotSources): readonly BlockedUnit[] {
+function unitsUnknownTo(
+  node: NodeName,
+  { units, seen }: ClusterSnapshotSources,
+): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);
   if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
   const known = new Set((Object.keys(dc.resources) as ResourceId[]).map(baseResourceId));
@@ -179,7 +182,7 @@ const optionsOf = (
   "symmetric-cluster": String(options.symmetric),
 });
 
-function phaseOf({ lifecycle: { phase }, leadership }: SnapshotSources): NodePhase {
+function phaseOf({ lifecycle: { phase }, leadership }: ClusterSnapshotSources): NodeLifecyclePhase {
   switch (phase) {
     case "starting":
     case "releasing":
@@ -192,7 +195,7 @@ function phaseOf({ lifecycle: { phase }, leadership }: SnapshotSources): NodePha
   }
 }
 
-function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
+function resourcesOn(name: NodeName, sources: ClusterSnapshotSources, now: Instant): NodeResources {
   if (name === sources.self) return sources.executor.changesSince(0, now).resources;
   const peer = sources.membership.peer(name);
   const report = sources.reports.of(name);
@@ -204,14 +207,14 @@ function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): No
  * Returns the resources that a node left running at its shutdown. They are treated as running until
  * the node is confirmed to be off.
  */
-function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
+function leftRunning(name: NodeName, sources: ClusterSnapshotSources, now: Instant): NodeResources {
   const { self, entries, config } = sources;
   return name === self || entries.isFenced(name, config, now)
     ? {}
     : resourcesLeftRunningOn(name, sources);
 }
 
-function viewSelf(seen: ObservedNodeState, sources: SnapshotSources): NodeView {
+function viewSelf(seen: ObservedNodeState, sources: ClusterSnapshotSources): NodeView {
   const { self, generation } = sources;
   return {
     ...stateOf(seen, sources),
@@ -242,7 +245,11 @@ function contactWith(peer: Peer, ending: GenerationEndReason | null): NodeView["
   return ending === "fenced" || ending === "off" ? "silent" : peer.kind;
 }
 
-function viewPeer(seen: ObservedNodeState, sources: SnapshotSources, now: Instant): NodeView {
+function viewPeer(
+  seen: ObservedNodeState,
+  sources: ClusterSnapshotSources,
+  now: Instant,
+): NodeView {
   const { name } = seen;
   const { membership } = sources;
   const peer = membership.peer(name);
@@ -275,7 +282,11 @@ function viewPeer(seen: ObservedNodeState, sources: SnapshotSources, now: Instan
   };
 }
 
-function incompatibleReleaseView(name: NodeName, { inbox, config }: SnapshotSources, now: Instant) {
+function incompatibleReleaseView(
+  name: NodeName,
+  { inbox, config }: ClusterSnapshotSources,
+  now: Instant,
+) {
   const release = inbox.incompatibleRelease(name, config.deadtime, now);
   return release === null ? null : { ...release, understood: false };
 }
@@ -284,7 +295,7 @@ function incompatibleReleaseView(name: NodeName, { inbox, config }: SnapshotSour
  * Returns the status fields for a node's configured votes, and for the watchdog, ping and health
  * check results in its report.
  */
-function reportedFields(name: NodeName, sources: SnapshotSources) {
+function reportedFields(name: NodeName, sources: ClusterSnapshotSources) {
   const { self, config, safeguards, reports } = sources;
   const node = config.nodes.find((each) => each.name === name);
   const { votes = 1, witness = false } = node ?? {};
@@ -292,7 +303,7 @@ function reportedFields(name: NodeName, sources: SnapshotSources) {
   const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
   const strays = name === self ? sources.strays.report : reports.of(name)?.strays;
   const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
-    const problem = sbdProblem(device, name, safeguards.sbdOf(name));
+    const problem = explainSbdNotReady(device, name, safeguards.sbdOf(name));
     return problem === null ? [] : [{ device: device.name, problem }];
   });
   return {
@@ -308,7 +319,7 @@ function reportedFields(name: NodeName, sources: SnapshotSources) {
 
 function stateOf(
   { name, standing, unclean, departure }: ObservedNodeState,
-  { settings }: SnapshotSources,
+  { settings }: ClusterSnapshotSources,
 ) {
   return {
     name,
@@ -316,7 +327,7 @@ function stateOf(
     state: standing,
     ...departure === undefined ? {} : { stopEvidence: departure.evidence },
     ...departure?.except.length ? { mayRun: departure.except } : {},
-    standby: isStandby(settings, name),
+    standby: isNodeInStandby(settings, name),
     maintenance: isInMaintenance(settings, name),
     unclean: unclean && reasonText(unclean),
   } as const;
@@ -337,7 +348,7 @@ const DISPLAYED_STATUS: Readonly<Record<NodeState, NodeStatus>> = {
 };
 
 /** The fence devices, the fencing history and the pending fencings. */
-function viewFencing(sources: SnapshotSources): FencingView {
+function viewFencing(sources: ClusterSnapshotSources): FencingView {
   const { config: { fencing }, settings, leadership: { pendingFences: pending } } = sources;
   const reports = fencingReports(sources);
   const notUnfenced = reports.flatMap(([node, { unfencing }]) =>
@@ -382,13 +393,13 @@ const withoutArguments = (agent: FenceAgentRef): FenceAgentRef =>
   agent.kind === "command" ? { ...agent, command: agent.command.slice(0, 1) } : agent;
 
 /** The available fencing reports, each paired with its node. */
-const fencingReports = ({ self, config, safeguards, reports }: SnapshotSources) =>
+const fencingReports = ({ self, config, safeguards, reports }: ClusterSnapshotSources) =>
   config.nodes.flatMap(({ name }) => {
     const report = name === self ? safeguards.fencing : reports.of(name)?.fencing;
     return report === undefined ? [] : [[name, report] as const];
   });
 
-function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes {
+function attributesOf(name: NodeName, sources: ClusterSnapshotSources): NodeAttributesView {
   const { config, settings } = sources;
   const node = config.nodes.find((each) => each.name === name);
   const capacities = Object.entries(node?.utilization ?? {}).map((
@@ -396,8 +407,13 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes 
   ) => [kind, String(has)]);
   return {
     transient: sources.attributes.of(name),
-    permanent: permanentNodeValues(settings, "attribute", name, node?.attributes ?? {}),
-    utilization: permanentNodeValues(settings, "utilization", name, Object.fromEntries(capacities)),
+    permanent: nodeAttributesOrUtilizationOf(settings, "attribute", name, node?.attributes ?? {}),
+    utilization: nodeAttributesOrUtilizationOf(
+      settings,
+      "utilization",
+      name,
+      Object.fromEntries(capacities),
+    ),
   };
 }
 
@@ -406,7 +422,8 @@ function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes 
  * failure to save the state.
  */
 function warningsOf(
-  { addressHold, persistence, leadership, membership, inbox, reports, config }: SnapshotSources,
+  { addressHold, persistence, leadership, membership, inbox, reports, config }:
+    ClusterSnapshotSources,
   resources: ReadonlyMap<NodeName, NodeResources>,
   now: Instant,
 ): readonly string[] {
@@ -427,7 +444,7 @@ function warningsOf(
     ...isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
     ...twoNodeClusterWarnings(membership),
-    ...addressHold.current === null ? [] : [formatHeldTakeoverWarning(addressHold.current)],
+    ...addressHold.current === null ? [] : [formatBlockedTakeoverWarning(addressHold.current)],
     ...remarks,
   ];
 }

@@ -3,36 +3,36 @@
  * each node.
  */
 import { baseResourceId, type CloneSettings, resourceInstancesOf } from "../../executor/mod.ts";
-import { redactAgent } from "../../../config/mod.ts";
+import { redactAgentArguments } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   type ConfigPart,
   configPartsByName,
-  disabledDependencyFinder,
+  createDisabledDependencyFinder,
   effectiveMeta,
   isUnitFullyActive,
+  membersAllowedToOverlapInMove,
   type NodeName,
-  overlapEnabledMembersOf,
-  type Overrides,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
+  type RuntimeResourceOverrides,
   type Unit,
 } from "../../../model/mod.ts";
-import type { Placement } from "../../scheduler/mod.ts";
+import type { PlacementDecision } from "../../scheduler/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
 import type { CloneView, ResourceOnNode, ResourceView, UnitView } from "./snapshot.ts";
 
 export interface UnitViewSources {
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
-  readonly overrides: Overrides;
+  readonly overrides: RuntimeResourceOverrides;
   /** The resources that each node reports. */
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
   /** The resources that each node left running at its shutdown. */
   readonly left: UnitViewSources["resources"];
   readonly blocked: readonly BlockedUnit[];
-  readonly placements: readonly Placement[];
+  readonly placements: readonly PlacementDecision[];
 }
 
 export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
@@ -44,7 +44,7 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
     else known.ids.push(id);
   }
   const parts = configPartsByName(sources.config);
-  const disabledDependencyOf = disabledDependencyFinder(
+  const disabledDependencyOf = createDisabledDependencyFinder(
     sources.config,
     sources.units,
     sources.overrides,
@@ -75,14 +75,14 @@ function viewUnit(
   instances: ReadonlyMap<ResourceId, Instances>,
   parts: ReadonlyMap<string, ConfigPart>,
   sources: UnitViewSources,
-  placement: Placement | undefined,
+  placement: PlacementDecision | undefined,
   obstacle: BlockedUnit | undefined,
 ): Omit<UnitView, "lacks"> {
   const idsOf = ({ id }: ResourceConfig) => instances.get(id)?.ids ?? [id];
   const [first] = unit.members;
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
   const activeNodes = activeNodesOf(unit, unit.members.map(idsOf), sources);
-  const overlapping = overlapEnabledMembersOf(unit, sources.config);
+  const overlapping = membersAllowedToOverlapInMove(unit, sources.config);
   return {
     name: unit.name,
     isGroup: unit.isGroup,
@@ -180,5 +180,5 @@ function viewResource(
   });
   const limits = { migrationThreshold, failureTimeout };
   const unmonitored = monitors.length === 0 ? { unmonitored: true } as const : {};
-  return { id, agent: redactAgent(agent), ...desired, ...limits, ...unmonitored, on };
+  return { id, agent: redactAgentArguments(agent), ...desired, ...limits, ...unmonitored, on };
 }

@@ -9,21 +9,21 @@ import {
   totalFailcount,
   type WorkingSet,
 } from "../state/mod.ts";
-import { newAction, newOrdering } from "../graph/mod.ts";
+import { findOrCreateResourceAction, newOrdering } from "../graph/mod.ts";
 
 /**
  * Schedules the deletion of a resource's history on a node, between its stop and its start. It is
  * used for orphans and for resources whose agent has changed. A failed resource keeps its history,
  * so that administrators can see the failure. Source: pcmk__schedule_cleanup.
  */
-export function scheduleCleanup(
+export function scheduleHistoryDeletion(
   working: WorkingSet,
   resource: Primitive,
   node: SchedulerNode,
   optional: boolean,
 ): void {
   if (resource.failed || node.unclean || !node.online) return;
-  newAction(working, { resource, node, task: "delete", optional });
+  findOrCreateResourceAction(working, { resource, node, task: "delete", optional });
   // The order is stop, history deletion, start. If the deletion is optional, the orderings also
   // propagate: a required stop makes the deletion required, which makes the start required.
   const flags = optional ? ORDERING_FLAGS.impliesThen : ORDERING_FLAGS.optional;
@@ -38,7 +38,12 @@ export function clearFailcount(
   node: SchedulerNode,
   why: string,
 ): GraphAction {
-  const action = newAction(working, { resource, node, task: "clear_failcount", optional: false });
+  const action = findOrCreateResourceAction(working, {
+    resource,
+    node,
+    task: "clear_failcount",
+    optional: false,
+  });
   action.reason ??= why;
   return action;
 }

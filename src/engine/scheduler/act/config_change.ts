@@ -3,9 +3,9 @@
  * (pcmk__handle_rsc_config_changes).
  */
 import {
-  cloneOf,
   effectiveFailcount,
-  findOperation,
+  enclosingCloneOf,
+  findConfiguredOperation,
   isNodeAvailable,
   ORDERING_FLAGS,
   type Primitive,
@@ -14,8 +14,8 @@ import {
 } from "../state/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName, RecurringOperationState, ResourceStateOnNode } from "../input.ts";
-import { clearFailcount, scheduleCleanup } from "./cleanup.ts";
-import { newAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
+import { clearFailcount, scheduleHistoryDeletion } from "./cleanup.ts";
+import { findOrCreateResourceAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
 import { rescheduleRecurringOperation, scheduleRecurringCancellation } from "./recurring.ts";
 
 const BECAUSE = "resource definition change";
@@ -58,8 +58,8 @@ function applyFact(
   fact: ResourceStateOnNode,
   node: SchedulerNode,
 ): void {
-  if (resource.orphan && cloneOf(resource) === null) {
-    scheduleCleanup(working, resource, node, false);
+  if (resource.orphan && enclosingCloneOf(resource) === null) {
+    scheduleHistoryDeletion(working, resource, node, false);
     return;
   }
   if (resource.orphan) return;
@@ -95,10 +95,10 @@ function replaceAgent(
 ): void {
   triggerUnfencing(working, resource, node, "Device definition changed");
   if (active) {
-    newAction(working, { resource, node, task: "stop", optional: false });
+    findOrCreateResourceAction(working, { resource, node, task: "stop", optional: false });
     resource.startPending = true;
   }
-  scheduleCleanup(working, resource, node, false);
+  scheduleHistoryDeletion(working, resource, node, false);
 }
 
 /**
@@ -106,7 +106,12 @@ function replaceAgent(
  * because the scheduler assigns resources to nodes later.
  */
 function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
-  const start = newAction(working, { resource, node: null, task: "start", optional: false });
+  const start = findOrCreateResourceAction(working, {
+    resource,
+    node: null,
+    task: "start",
+    optional: false,
+  });
   start.reason = BECAUSE;
   triggerUnfencing(working, resource, node, "Device parameters changed");
 }
@@ -119,11 +124,16 @@ function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): 
   triggerUnfencing(working, resource, node, "Device parameters changed (reload)");
   if (!resource.managed || resource.failed) return;
   if (resource.startPending) {
-    newAction(working, { resource, node, task: "stop", optional: false });
+    findOrCreateResourceAction(working, { resource, node, task: "stop", optional: false });
     return;
   }
   resource.reload = true;
-  const action = newAction(working, { resource, node, task: "reload-agent", optional: false });
+  const action = findOrCreateResourceAction(working, {
+    resource,
+    node,
+    task: "reload-agent",
+    optional: false,
+  });
   action.reason ??= BECAUSE;
   for (const task of ["stop", "demote"]) {
     const flags = ORDERING_FLAGS.optional | ORDERING_FLAGS.cancelsFirst;
@@ -147,14 +157,15 @@ function applyRecurring(
     scheduleRecurringCancellation(working, recurring);
     return false;
   }
-  const configured = findOperation(resource.input, task, interval);
+  const configured = findConfiguredOperation(resource.input, task, interval);
   if (configured === undefined || configured.enabled === false) {
     if (working.input.options.stopOrphanActions) scheduleRecurringCancellation(working, recurring);
     return true;
   }
   if (same) return false;
   if (again) {
-    newAction(working, { resource, node: null, task, interval, optional: false }).reason = BECAUSE;
+    findOrCreateResourceAction(working, { resource, node: null, task, interval, optional: false })
+      .reason = BECAUSE;
     triggerUnfencing(working, resource, node, "Device parameters changed");
     return true;
   }

@@ -16,7 +16,7 @@ import { newResourcePseudoAction, orderActions, resourceActionsForTask } from ".
 import { createNotificationPseudoActions } from "./notifications.ts";
 
 /** Creates the actions of a resource and of its children (Pacemaker's method `create_actions`). */
-export function createActions(working: WorkingSet, resource: Resource): void {
+export function createResourceActions(working: WorkingSet, resource: Resource): void {
   switch (resource.kind) {
     case "primitive":
       return createPrimitiveActions(working, resource);
@@ -44,7 +44,7 @@ function createGroupActions(working: WorkingSet, group: Group): void {
 function createCloneActions(working: WorkingSet, clone: Clone): void {
   const states: State[] = [];
   for (const instance of clone.children) {
-    createActions(working, instance);
+    createResourceActions(working, instance);
     skipDeferredStarts(working, instance);
     collectStates(instance, states);
   }

@@ -18,7 +18,7 @@ import { findLatestResourceAction, orderActions, resourceActionsForTask } from "
 import { notifyAfterFencing } from "./notifications.ts";
 
 /** Orders the actions of all resources around the fencing of a node. */
-export function orderAgainstFencing(working: WorkingSet, fencing: GraphAction): void {
+export function orderActionsAroundFencing(working: WorkingSet, fencing: GraphAction): void {
   const node = fencing.node as SchedulerNode;
   for (const resource of working.resources) orderResource(working, resource, fencing, node);
 }

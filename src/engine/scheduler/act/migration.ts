@@ -6,14 +6,14 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import { newAction, orderTasks } from "../graph/mod.ts";
-import { scheduleCleanup } from "./cleanup.ts";
+import { addOrderingBetweenTasks, findOrCreateResourceAction } from "../graph/mod.ts";
+import { scheduleHistoryDeletion } from "./cleanup.ts";
 
 /**
  * Whether live migration is possible: the resource must allow it and be managed and healthy, and
  * neither node may be unclean (pcmk__rsc_can_migrate).
  */
-export function canMigrate(primitive: Primitive, current: SchedulerNode): boolean {
+export function canLiveMigrate(primitive: Primitive, current: SchedulerNode): boolean {
   const { assignedTo: next } = primitive;
   return primitive.meta.allowMigrate && primitive.managed && !primitive.failed &&
     !primitive.startPending && !current.unclean && next !== null && !next.unclean;
@@ -32,7 +32,7 @@ export function scheduleMigration(
   const target = primitive.assignedTo as SchedulerNode;
   const partial = primitive.partialMigration !== null;
   const make = (task: string, node: SchedulerNode): GraphAction =>
-    newAction(working, { resource: primitive, node, task, optional: true });
+    findOrCreateResourceAction(working, { resource: primitive, node, task, optional: true });
   const start = make("start", target);
   const stop = make("stop", current);
   const migrateTo = partial ? null : make("migrate_to", current);
@@ -43,7 +43,7 @@ export function scheduleMigration(
   start.pseudo = true;
   (migrateTo ?? migrateFrom).needs = start.needs;
   const then = (first: string, second: string, flags: number): void =>
-    orderTasks(working, primitive, first, primitive, second, flags);
+    addOrderingBetweenTasks(working, primitive, first, primitive, second, flags);
   const implied = ORDERING_FLAGS.optional | ORDERING_FLAGS.migration;
   if (migrateTo === null) {
     then("monitor", "migrate_from", ORDERING_FLAGS.optional);
@@ -66,8 +66,15 @@ export function scheduleMigration(
  */
 export function abortDanglingMigrations(working: WorkingSet, primitive: Primitive): void {
   for (const node of primitive.danglingMigrations) {
-    const stop = newAction(working, { resource: primitive, node, task: "stop", optional: false });
+    const stop = findOrCreateResourceAction(working, {
+      resource: primitive,
+      node,
+      task: "stop",
+      optional: false,
+    });
     stop.dangling = true;
-    if (working.input.options.removeAfterStop) scheduleCleanup(working, primitive, node, false);
+    if (working.input.options.removeAfterStop) {
+      scheduleHistoryDeletion(working, primitive, node, false);
+    }
   }
 }

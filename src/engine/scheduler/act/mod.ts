@@ -4,17 +4,17 @@
  *
  *     before assignment   clearPastFailures · applyConfigChanges
  *     each node           scheduleProbes · scheduleFencingAndShutdowns
- *     each resource       createActions: role changes, monitors, migrations, and the
+ *     each resource       createResourceActions: role changes, monitors, migrations, and the
  *                         pseudo actions of groups and clones
  *     orphans             clearOrphanFailcounts
- *     the finished plan   createNotifications
+ *     the finished plan   createCloneNotifyActions
  *
  * Input: resources with `role`, `runningOn`, `nextRole` and `assignedTo`. Output: the graph's
  * actions.
  */
 export { clearOrphanFailcounts, clearPastFailures } from "./cleanup.ts";
 export { applyConfigChanges } from "./config_change.ts";
-export { createActions } from "./create_actions.ts";
+export { createResourceActions } from "./create_actions.ts";
 export { scheduleFencingAndShutdowns } from "./node_down.ts";
-export { createNotifications } from "./notifications.ts";
+export { createCloneNotifyActions } from "./notifications.ts";
 export { scheduleProbes } from "./probe.ts";

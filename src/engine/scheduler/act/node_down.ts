@@ -14,7 +14,7 @@ import {
   newOrdering,
   orderActions,
 } from "../graph/mod.ts";
-import { orderAgainstFencing } from "./fence_order.ts";
+import { orderActionsAroundFencing } from "./fence_order.ts";
 
 /**
  * Schedules the fencing of unclean nodes, if any resource is managed, and the shutdown of nodes
@@ -29,7 +29,7 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   for (const node of working.nodes) {
     if (managing && node.unclean && canFence(working, node)) {
       const fencing = findOrCreateFenceAction(working, node, null, false, "node is unclean");
-      orderAgainstFencing(working, fencing);
+      orderActionsAroundFencing(working, fencing);
       if (node.dc) last = fencing;
       else addFencing(working, fencings, fencing);
     } else if (node.online && node.shutdown) {

@@ -19,7 +19,7 @@ interface InstanceOnNode {
   readonly node: SchedulerNode | null;
 }
 
-export interface NotificationFacts {
+export interface CloneNotificationData {
   /** The instances that will be started, stopped, promoted or demoted, by operation. */
   readonly doing: Readonly<Record<NotificationPseudoActions["operation"], InstanceOnNode[]>>;
   readonly active: InstanceOnNode[];
@@ -32,11 +32,11 @@ export interface NotificationFacts {
  * Collects the data for a clone notification. It always includes each instance's current role. If
  * `withActions` is true, it includes the instances' planned actions too.
  */
-export function collectNotificationFacts(
+export function collectCloneNotificationData(
   resource: Resource,
   withActions: boolean,
-): NotificationFacts {
-  const facts: NotificationFacts = {
+): CloneNotificationData {
+  const facts: CloneNotificationData = {
     doing: { start: [], stop: [], promote: [], demote: [] },
     active: [],
     inactive: [],
@@ -52,7 +52,7 @@ export function collectNotificationFacts(
   return facts;
 }
 
-function collectState(facts: NotificationFacts, entry: InstanceOnNode): void {
+function collectState(facts: CloneNotificationData, entry: InstanceOnNode): void {
   switch (entry.instance.role) {
     case "stopped":
       facts.inactive.push(entry);
@@ -72,7 +72,11 @@ function collectState(facts: NotificationFacts, entry: InstanceOnNode): void {
   }
 }
 
-function collectAction(facts: NotificationFacts, instance: Primitive, action: GraphAction): void {
+function collectAction(
+  facts: CloneNotificationData,
+  instance: Primitive,
+  action: GraphAction,
+): void {
   const { task, node, optional, runnable } = action;
   if (optional || node === null || !isCloneNotificationTask(task)) return;
   // A stop on an unclean node counts even if it is unrunnable, because fencing implies it.
@@ -92,7 +96,7 @@ export const isCloneNotificationTask = (
 export function notificationMetaAttributes(
   working: WorkingSet,
   resource: Resource,
-  facts: NotificationFacts,
+  facts: CloneNotificationData,
 ): Map<string, string> {
   const meta = new Map<string, string>();
   const lists: [string, readonly InstanceOnNode[]][] = [

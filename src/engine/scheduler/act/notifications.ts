@@ -15,11 +15,15 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findLatestResourceAction, newAction, orderActions } from "../graph/mod.ts";
 import {
-  collectNotificationFacts,
+  findLatestResourceAction,
+  findOrCreateResourceAction,
+  orderActions,
+} from "../graph/mod.ts";
+import {
+  type CloneNotificationData,
+  collectCloneNotificationData,
   isCloneNotificationTask,
-  type NotificationFacts,
   notificationMetaAttributes,
 } from "./notification_facts.ts";
 
@@ -66,7 +70,13 @@ function newNotificationPseudoAction(
 ): GraphAction {
   const task = type === "pre" || type === "post" ? "notify" : "notified";
   const key = notificationKey(resource, type, next.task);
-  const point = newAction(working, { resource, node: null, task, key, optional: next.optional });
+  const point = findOrCreateResourceAction(working, {
+    resource,
+    node: null,
+    task,
+    key,
+    optional: next.optional,
+  });
   point.pseudo = true;
   point.meta.set("notify_key_type", type);
   point.meta.set("notify_key_operation", next.task);
@@ -82,11 +92,11 @@ const notificationKey = (resource: Resource, type: string, operation: string): s
  * Creates a clone's notify actions. Call this only after it is settled which of the clone's other
  * actions are required and runnable.
  */
-export function createNotifications(working: WorkingSet, clone: Clone): void {
+export function createCloneNotifyActions(working: WorkingSet, clone: Clone): void {
   const { start, stop, promote, demote } = clone.notifications;
   for (const points of [start, stop, promote, demote]) {
     if (points === null) continue;
-    const facts = collectNotificationFacts(clone, true);
+    const facts = collectCloneNotificationData(clone, true);
     if (facts.doing[points.operation].length > 0) require(points);
     notifyAll(
       { working, points, meta: notificationMetaAttributes(working, clone, facts) },
@@ -112,7 +122,7 @@ export function notifyAfterFencing(
   notifyAll(
     { working, points, meta },
     topLevelResourceOf(instance),
-    collectNotificationFacts(instance, false),
+    collectCloneNotificationData(instance, false),
   );
 }
 
@@ -130,7 +140,7 @@ interface Notice {
   readonly meta: ReadonlyMap<string, string>;
 }
 
-function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts): void {
+function notifyAll(notice: Notice, resource: Resource, facts: CloneNotificationData): void {
   const { operation } = notice.points;
   // Send no notifications for an operation that no clone instance performs. Stop notifications are
   // never skipped, because fencing a node stops its instances even without a stop action in the
@@ -205,7 +215,7 @@ function newNotify(
   const type = point.meta.get("notify_type") ?? "";
   const key = notificationKey(resource, type, point.meta.get("notify_operation") ?? "");
   const { task, optional } = point;
-  const notify = newAction(working, { resource, node, task, key, optional });
+  const notify = findOrCreateResourceAction(working, { resource, node, task, key, optional });
   for (const [name, value] of point.meta) {
     if (!notify.meta.has(name)) notify.meta.set(name, value);
   }

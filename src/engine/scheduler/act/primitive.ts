@@ -9,8 +9,8 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import { abortDanglingMigrations, canMigrate, scheduleMigration } from "./migration.ts";
-import { newAction } from "../graph/mod.ts";
+import { abortDanglingMigrations, canLiveMigrate, scheduleMigration } from "./migration.ts";
+import { findOrCreateResourceAction } from "../graph/mod.ts";
 import { nextRoleTowards, type RoleChangeContext, scheduleRoleChange } from "./role_step.ts";
 import { scheduleRecurringOperations } from "./recurring.ts";
 
@@ -28,7 +28,7 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
   abortDanglingMigrations(working, primitive);
   const moving = current !== null && primitive.assignedTo !== null &&
     current !== primitive.assignedTo && roleRank(primitive.nextRole) >= roleRank("started");
-  const migrating = moving && canMigrate(primitive, current) &&
+  const migrating = moving && canLiveMigrate(primitive, current) &&
     keepsMigration(primitive, current, activity.nodes);
   const severed = abortPartialMigration(primitive, migrating);
   const several = !severed && primitive.partialMigration === null &&
@@ -39,7 +39,12 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
 
   if (primitive.startPending) {
     const { assignedTo: node } = primitive;
-    newAction(working, { resource: primitive, node, task: "start", optional: true }).shown = true;
+    findOrCreateResourceAction(working, {
+      resource: primitive,
+      node,
+      task: "start",
+      optional: true,
+    }).shown = true;
   }
   const { needStop, needPromote } = moving
     ? { needStop: true, needPromote: false }
@@ -112,7 +117,12 @@ function recoveryInPlace(
   if (primitive.blocked) return { needStop: true, needPromote: false };
   const { assignedTo: node } = primitive;
   if (roleRank(primitive.role) > roleRank("started") && current !== null && node !== null) {
-    const start = newAction(working, { resource: primitive, node, task: "start", optional: true });
+    const start = findOrCreateResourceAction(working, {
+      resource: primitive,
+      node,
+      task: "start",
+      optional: true,
+    });
     return { needStop: !start.optional, needPromote: false };
   }
   return { needStop: false, needPromote: false };

@@ -14,7 +14,7 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { newAction, newOrdering, orderAfterUnfencing } from "../graph/mod.ts";
+import { findOrCreateResourceAction, newOrdering, orderAfterUnfencing } from "../graph/mod.ts";
 
 /** Creates the missing probes on all online, clean nodes (pcmk__schedule_probes). */
 export function scheduleProbes(working: WorkingSet): void {
@@ -78,8 +78,14 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   if (primitive.known[node.index] === 1 && !primitive.facts.get(node.index)?.assumed) return;
   if (working.byId.has(primitive.input.container ?? "")) return;
   if (!isToBeDiscovered(primitive, node)) return;
-  const probe = newAction(working, { resource: primitive, node, task: "monitor", optional: false });
-  // Unmanaged resources are probed too, although `newAction` makes their actions optional.
+  const probe = findOrCreateResourceAction(working, {
+    resource: primitive,
+    node,
+    task: "monitor",
+    optional: false,
+  });
+  // Unmanaged resources are probed too, although `findOrCreateResourceAction` makes their actions
+  // optional.
   probe.optional = false;
   orderAfterUnfencing(working, primitive, node, probe, ORDERING_FLAGS.optional);
   if (!primitive.runningOn.includes(node)) probe.expects = OCF_EXIT_STATUS.notRunning;

@@ -11,11 +11,11 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
-  actionsOnNode,
-  newAction,
+  findOrCreateResourceAction,
   newOrdering,
   orderActions,
   resourceActionsForTask,
+  resourceActionsOnNode,
   triggerUnfencing,
 } from "../graph/mod.ts";
 import type { Millis, OperationOptions, Role } from "../../../model/mod.ts";
@@ -36,7 +36,7 @@ export function scheduleRecurringOperations(working: WorkingSet, resource: Primi
   if (resource.blocked || resource.maintenance) return;
   const { assignedTo: node, nextRole, managed } = resource;
   const start = node !== null && !node.maintenance && (nextRole !== "stopped" || !managed)
-    ? newAction(working, { resource, node, task: "start", optional: true })
+    ? findOrCreateResourceAction(working, { resource, node, task: "start", optional: true })
     : null;
   for (const operation of resource.input.operations) {
     if (!isRecurring(resource, operation)) continue;
@@ -84,7 +84,7 @@ function monitorActive(
     if (optional) cancelForRole(working, recurring);
     return;
   }
-  const monitor = newAction(working, { ...recurring, optional });
+  const monitor = findOrCreateResourceAction(working, { ...recurring, optional });
   if (!start.runnable || !node.online || node.unclean) monitor.runnable = false;
   if (nextRole === "promoted") monitor.expects = OCF_EXIT_STATUS.promoted;
   if (!resource.managed) return;
@@ -146,10 +146,13 @@ function monitorStopped(
       if (known !== undefined) cancelBeforeStart(working, recurring);
       continue;
     }
-    const monitor = newAction(working, { ...recurring, optional: known !== undefined });
+    const monitor = findOrCreateResourceAction(working, {
+      ...recurring,
+      optional: known !== undefined,
+    });
     monitor.expects = OCF_EXIT_STATUS.notRunning;
     if (resource.managed) {
-      for (const probe of actionsOnNode(resource, "monitor", node)) {
+      for (const probe of resourceActionsOnNode(resource, "monitor", node)) {
         orderActions(probe, monitor, ORDERING_FLAGS.needsFirst);
       }
     }
@@ -170,7 +173,7 @@ function orderAfterStops(
   { resource, node }: RecurringOperation,
   monitor: GraphAction,
 ): void {
-  for (const stop of actionsOnNode(resource, "stop", node)) {
+  for (const stop of resourceActionsOnNode(resource, "stop", node)) {
     if (!stop.optional && !monitor.optional && !resource.managed) monitor.optional = true;
     if (!stop.runnable) monitor.runnable = false;
     if (resource.managed) {
@@ -187,7 +190,7 @@ const findRecurring = (
 
 /** Creates an action that cancels a recurring operation on a node. */
 function newCancel(working: WorkingSet, recurring: RecurringOperation): GraphAction {
-  const action = newAction(working, { ...recurring, optional: false });
+  const action = findOrCreateResourceAction(working, { ...recurring, optional: false });
   action.turnIntoCancel();
   return action;
 }
@@ -211,5 +214,5 @@ export function rescheduleRecurringOperation(
 ): void {
   const { resource, node } = recurring;
   triggerUnfencing(working, resource, node, "Device parameters changed (reschedule)");
-  newAction(working, { ...recurring, optional: true }).reschedule = true;
+  findOrCreateResourceAction(working, { ...recurring, optional: true }).reschedule = true;
 }

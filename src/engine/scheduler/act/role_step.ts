@@ -8,13 +8,13 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
-  actionsOnNode,
   findOrCreateFenceAction,
-  newAction,
+  findOrCreateResourceAction,
   orderActions,
   orderAfterUnfencing,
+  resourceActionsOnNode,
 } from "../graph/mod.ts";
-import { scheduleCleanup } from "./cleanup.ts";
+import { scheduleHistoryDeletion } from "./cleanup.ts";
 
 /**
  * Returns the next role on the way from role `from` to role `to`. A resource is started before it
@@ -108,7 +108,7 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
     // the resource here.
     if (target !== null && node === target && node === primitive.assignedTo) continue;
     const needless = optional && target === null;
-    const stop = newAction(working, {
+    const stop = findOrCreateResourceAction(working, {
       resource: primitive,
       node,
       task: "stop",
@@ -117,7 +117,9 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
     if (primitive.assignedTo === null) stop.reason = "node availability";
     else if (primitive.restarting && steps.stopUnexpected) stop.reason = "being multiply active";
     if (!primitive.managed) stop.runnable = false;
-    if (working.input.options.removeAfterStop) scheduleCleanup(working, primitive, node, needless);
+    if (working.input.options.removeAfterStop) {
+      scheduleHistoryDeletion(working, primitive, node, needless);
+    }
     if (needsUnfencing(primitive)) {
       orderActions(
         stop,
@@ -130,7 +132,12 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
 
 function start(steps: RoleChangeContext, node: SchedulerNode, optional: boolean): void {
   const { working, primitive } = steps;
-  const action = newAction(working, { resource: primitive, node, task: "start", optional: true });
+  const action = findOrCreateResourceAction(working, {
+    resource: primitive,
+    node,
+    task: "start",
+    optional: true,
+  });
   orderAfterUnfencing(working, primitive, node, action, ORDERING_FLAGS.impliesThen);
   if (action.runnable && !optional) action.optional = false;
   if (isExpected(steps, node)) action.pseudo = true;
@@ -142,9 +149,14 @@ function start(steps: RoleChangeContext, node: SchedulerNode, optional: boolean)
  */
 function promote(steps: RoleChangeContext, node: SchedulerNode, optional: boolean): void {
   const { working, primitive } = steps;
-  const at = (task: string) => actionsOnNode(primitive, task, node);
+  const at = (task: string) => resourceActionsOnNode(primitive, task, node);
   if (at("start").every((one) => one.runnable)) {
-    const action = newAction(working, { resource: primitive, node, task: "promote", optional });
+    const action = findOrCreateResourceAction(working, {
+      resource: primitive,
+      node,
+      task: "promote",
+      optional,
+    });
     if (isExpected(steps, node)) action.pseudo = true;
   } else {
     for (const action of at("promote")) action.runnable = false;
@@ -155,6 +167,6 @@ function demoteEverywhere(steps: RoleChangeContext, optional: boolean): void {
   const { working, primitive } = steps;
   for (const node of primitive.runningOn) {
     if (isExpected(steps, node)) continue;
-    newAction(working, { resource: primitive, node, task: "demote", optional });
+    findOrCreateResourceAction(working, { resource: primitive, node, task: "demote", optional });
   }
 }

@@ -7,7 +7,7 @@ import {
   copyNodeScores,
   hasEligibleNode,
   haveSameAttributeValue,
-  recordColocationScores,
+  recordColocationScoreChanges,
   replaceNodeScores,
 } from "./assignment.ts";
 import {
@@ -16,7 +16,7 @@ import {
   type Colocation,
   type Group,
   highestRoleOf,
-  isBlocked,
+  isResourceOrChildBlocked,
   type Primitive,
   primitivesOf,
   type Resource,
@@ -25,9 +25,9 @@ import {
   soleNodeOfResource,
 } from "../state/mod.ts";
 import { addScores, INFINITY } from "../../../model/mod.ts";
-import { colocationEffectOf } from "./new_colocation.ts";
+import { remainingEffectOfColocation } from "./new_colocation.ts";
 import { findCompatibleCloneInstance } from "./compatible_instance.ts";
-import { finishAssignment } from "./finish_assignment.ts";
+import { assignPrimitiveOrStop } from "./finish_assignment.ts";
 
 /**
  * Applies a colocation to the scores of `dependent`. `dependent` and `primary` may be group members
@@ -43,7 +43,7 @@ export function applyColocationScores(
   const before = dependent.allowed.scores;
   const copy = dependent.parts === null ? before : before.slice();
   applyToPrimitive(a, dependent, primary, colocation);
-  recordColocationScores(a, dependent, copy, colocation);
+  recordColocationScoreChanges(a, dependent, copy, colocation);
 }
 
 /**
@@ -85,7 +85,7 @@ function applyWithPrimitive(
   primary: Primitive,
   colocation: Colocation,
 ): void {
-  switch (colocationEffectOf(dependent, primary, colocation, false)) {
+  switch (remainingEffectOfColocation(dependent, primary, colocation, false)) {
     case "nothing":
       return;
     case "location":
@@ -179,7 +179,7 @@ function applyWithClone(
     return applyInterleaved(a, dependent, clone, colocation);
   }
   if (colocation.score >= INFINITY) {
-    const usable = clone.children.filter((child) => !isBlocked(child));
+    const usable = clone.children.filter((child) => !isResourceOrChildBlocked(child));
     return restrictToNodesOf(a, dependent, usable, false);
   }
   for (const child of clone.children) applyToPrimitive(a, dependent, child, colocation);
@@ -205,7 +205,7 @@ function applyInterleaved(
 ): void {
   const instance = findCompatibleCloneInstance(a.working, dependent, clone, null, "next");
   if (instance !== null) return applyToPrimitive(a, dependent, instance, colocation);
-  if (colocation.score >= INFINITY) finishAssignment(a, dependent, null, true);
+  if (colocation.score >= INFINITY) assignPrimitiveOrStop(a, dependent, null, true);
 }
 
 /**

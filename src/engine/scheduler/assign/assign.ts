@@ -3,7 +3,7 @@ import type { Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { type AssignmentState, newAssignmentState } from "./assignment.ts";
 import { sortResourcesForAssignment } from "./resource_order.ts";
 import { assignPrimitive } from "./primitive.ts";
-import { assignGroup } from "./group.ts";
+import { assignGroupMembersToNodes } from "./group.ts";
 import { assignClone } from "./clone.ts";
 
 /**
@@ -28,7 +28,7 @@ export function assignResource(
     case "primitive":
       return assignPrimitive(a, resource, preferred);
     case "group":
-      return assignGroup(a, resource, preferred);
+      return assignGroupMembersToNodes(a, resource, preferred);
     case "clone":
       assignClone(a, resource, preferred);
       return null;

@@ -30,7 +30,7 @@ export interface AssignmentState {
   readonly scored: Set<Clone>;
   /** Promotable clones whose instances are sorted by promotion score. */
   readonly ranked: Set<Clone>;
-  /** Cache for `nodeClassesByAttribute`, by attribute name. */
+  /** Cache for `groupNodesByAttributeValue`, by attribute name. */
   readonly nodeClasses: Map<string, Int32Array>;
   /**
    * The number of times that this scheduler run has merged the node scores of colocated resources.
@@ -90,7 +90,10 @@ export function replaceNodeScores(resource: Resource, scores: Int32Array): void 
  * without the attribute share a number. Returns null for `#uname` and `#id`, which differ on every
  * node.
  */
-export function nodeClassesByAttribute(a: AssignmentState, attribute: string): Int32Array | null {
+export function groupNodesByAttributeValue(
+  a: AssignmentState,
+  attribute: string,
+): Int32Array | null {
   if (attribute === "#uname" || attribute === "#id") return null;
   const known = a.nodeClasses.get(attribute);
   if (known !== undefined) return known;
@@ -112,12 +115,12 @@ export function haveSameAttributeValue(
   one: SchedulerNode,
   other: SchedulerNode,
 ): boolean {
-  const places = nodeClassesByAttribute(a, attribute);
+  const places = groupNodesByAttributeValue(a, attribute);
   return places === null ? one === other : places[one.index] === places[other.index];
 }
 
 /** Records a colocation's changes to a resource's scores, for `hb explain`. */
-export function recordColocationScores(
+export function recordColocationScoreChanges(
   a: AssignmentState,
   resource: Resource,
   before: Int32Array,

@@ -8,9 +8,9 @@ import { type Colocation, type Group, type Resource, SCORE_NOT_ALLOWED } from ".
 import {
   type AssignmentState,
   copyNodeScores,
+  groupNodesByAttributeValue,
   hasEligibleNode,
-  nodeClassesByAttribute,
-  recordColocationScores,
+  recordColocationScoreChanges,
   replaceNodeScores,
 } from "./assignment.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
@@ -149,7 +149,7 @@ function addOwnScores(
   { attribute, factor, positive }: MergeOptions,
 ): Int32Array {
   const merged = copyNodeScores(a, scores);
-  const places = nodeClassesByAttribute(a, attribute);
+  const places = groupNodesByAttributeValue(a, attribute);
   const best = places === null ? null : bestScoreByNodeClass(a, allowed.scores, places);
   for (let node = 0; node < merged.length; node += 1) {
     const old = merged[node] as number;
@@ -238,5 +238,5 @@ export function addColocationDependentScores(
   });
   if (scores === before) return;
   replaceNodeScores(resource, scores);
-  recordColocationScores(a, resource, before, colocation);
+  recordColocationScoreChanges(a, resource, before, colocation);
 }

@@ -6,7 +6,7 @@ import {
   INFINITY,
   type ResourceSet,
 } from "../../../model/mod.ts";
-import { newColocation } from "./new_colocation.ts";
+import { addColocationToResources } from "./new_colocation.ts";
 
 export function unpackColocations(working: WorkingSet): void {
   for (const constraint of working.input.constraints.colocations) unpackPlain(working, constraint);
@@ -19,7 +19,7 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
   const dependent = findConstraintResource(working, constraint.resource);
   const primary = findConstraintResource(working, constraint.with);
   if (dependent === null || primary === null) return;
-  newColocation(working, {
+  addColocationToResources(working, {
     id: constraint.id,
     dependent,
     primary,
@@ -60,7 +60,7 @@ function unpackSet(
     // Anti-colocation is not transitive, so it needs one colocation for every pair of members.
     for (const primary of score > 0 ? earlier.slice(-1) : earlier) {
       const roles = { dependentRole: role, primaryRole: role };
-      newColocation(working, { id, dependent, primary, ...roles, score, influence });
+      addColocationToResources(working, { id, dependent, primary, ...roles, score, influence });
     }
     earlier.push(dependent);
   }
@@ -85,7 +85,7 @@ function relateSets(
     for (const other of to) {
       const primary = findConstraintResource(working, other);
       if (primary === null) return;
-      newColocation(working, { id, dependent, primary, ...roles, score, influence });
+      addColocationToResources(working, { id, dependent, primary, ...roles, score, influence });
     }
   }
 }
@@ -98,7 +98,7 @@ export function colocateGroupMembers(working: WorkingSet): void {
       const primary = group.children[index - 1];
       if (primary === undefined) return;
       const id = `group ${group.id}`;
-      newColocation(working, { id, dependent, primary, score: INFINITY, inGroup: true });
+      addColocationToResources(working, { id, dependent, primary, score: INFINITY, inGroup: true });
     });
   }
 }

@@ -3,7 +3,7 @@ import {
   type ChildResource,
   type Clone,
   highestRoleOf,
-  isBlocked,
+  isResourceOrChildBlocked,
   type Resource,
   type SchedulerNode,
   soleNodeOfResource,
@@ -46,6 +46,6 @@ function instanceOn(
   return clone.children.find((child) =>
     soleNodeOfResource(child, when) === node &&
     (role === null || role === "unknown" || highestRoleOf(child, when) === role) &&
-    !isBlocked(child)
+    !isResourceOrChildBlocked(child)
   ) ?? null;
 }

@@ -8,7 +8,7 @@ import {
   type SchedulerNode,
 } from "../state/mod.ts";
 import type { Score } from "../../../model/mod.ts";
-import { addNodeCapacity, consumeCapacity } from "./utilization.ts";
+import { addNodeCapacity, consumeNodeCapacity } from "./utilization.ts";
 
 /**
  * A listener that ignores changes to an action's flags, such as `optional` and `runnable`. It is
@@ -21,7 +21,7 @@ const untracked: FlagChangeListener = () => {};
  * Assigns the primitive to `node`, on which it has `score`. The primitive is stopped instead if
  * `node` is null, or if the node is ineligible and `forced` is false.
  */
-export function finishAssignment(
+export function assignPrimitiveOrStop(
   a: AssignmentState,
   resource: Primitive,
   node: SchedulerNode | null,
@@ -47,7 +47,7 @@ export function finishAssignment(
   a.assignedScore[resource.index] = score;
   chosen.assigned.unshift(resource);
   chosen.count += 1;
-  consumeCapacity(chosen.capacity, resource.input.utilization);
+  consumeNodeCapacity(chosen.capacity, resource.input.utilization);
 }
 
 /** Undoes a primitive's assignment, so that it can be assigned again (pcmk__unassign_resource). */

@@ -9,14 +9,14 @@ import { compareNames } from "../../../model/mod.ts";
  * Returns the items sorted with GLib's merge sort algorithm. The exact algorithm matters, because
  * Pacemaker's comparison of clone instances is not transitive.
  */
-export function mergeSorted<Item>(
+export function glibMergeSort<Item>(
   items: readonly Item[],
   compare: (one: Item, other: Item) => number,
 ): Item[] {
   if (items.length < 2) return [...items];
   const half = Math.floor(items.length / 2);
-  const left = mergeSorted(items.slice(0, half), compare);
-  const right = mergeSorted(items.slice(half), compare);
+  const left = glibMergeSort(items.slice(0, half), compare);
+  const right = glibMergeSort(items.slice(half), compare);
   const merged: Item[] = [];
   let [at, beside] = [0, 0];
   while (at < left.length && beside < right.length) {

@@ -16,7 +16,7 @@ import { INFINITY } from "../../../model/mod.ts";
  * Assigns each member of the group to a node. Returns the node of the first member that could be
  * placed. Returns null if no member could be placed, or if the group does not colocate its members.
  */
-export function assignGroup(
+export function assignGroupMembersToNodes(
   a: AssignmentState,
   group: Group,
   preferred: SchedulerNode | null,

@@ -9,8 +9,8 @@ import {
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
 } from "../state/mod.ts";
-import { mergeSorted } from "./glib_order.ts";
-import { initialNodeScore } from "./node_order.ts";
+import { glibMergeSort } from "./glib_order.ts";
+import { nodeScoreWithoutConstraints } from "./node_order.ts";
 import { mergeColocationScores } from "./colocated_scores.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
@@ -24,7 +24,7 @@ export function sortCloneInstances(
   before: (one: ChildResource, other: ChildResource) => number = () => 0,
 ): void {
   const sortKeys = instances.map((one) => sortKeyOf(a, one));
-  const sorted = mergeSorted(
+  const sorted = glibMergeSort(
     sortKeys,
     (one, other) => before(one.instance, other.instance) || compare(one, other),
   );
@@ -115,7 +115,7 @@ function attraction({ a, instance, node }: InstanceSortKey): number {
   const { parent } = instance;
   if (node === null || parent === null) return 0;
   let scores: Int32Array = new Int32Array(a.working.nodes.length).fill(SCORE_NOT_ALLOWED);
-  scores[node.index] = initialNodeScore(node);
+  scores[node.index] = nodeScoreWithoutConstraints(node);
   for (const colocation of parent.thisWith) {
     scores = mergeColocationScores(a, "primary", colocation, scores, { revertible: false });
   }

@@ -21,7 +21,7 @@ import type { PreviouslyChosenNodes } from "../input.ts";
  * @returns null if the resource must stay stopped, because it would use capacity that moving
  * resources need. Undefined if the caller should choose a node by score as usual.
  */
-export function intendedNode(
+export function chooseNodeFromEarlierPlan(
   a: AssignmentState,
   resource: Primitive,
   preferences: readonly (SchedulerNode | null)[],
@@ -47,7 +47,7 @@ export function intendedNode(
  * True if an earlier plan chose to promote the clone on the node to which this instance is
  * assigned. The instance must also still be eligible for promotion.
  */
-export function isIntendedPromotion(working: WorkingSet, instance: ChildResource): boolean {
+export function isPromotedInEarlierPlan(working: WorkingSet, instance: ChildResource): boolean {
   const place = soleNodeOfResource(instance, "next");
   return place !== null && instance.sortIndex >= 0 &&
     intendedOf(working, instance)?.promoted.has(place.name) === true;

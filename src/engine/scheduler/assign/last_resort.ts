@@ -10,8 +10,8 @@ import { INFINITY } from "../../../model/mod.ts";
 import {
   childrenOf,
   type ChildResource,
-  cloneOf,
   type Colocation,
+  enclosingCloneOf,
   type Primitive,
   type Resource,
   type SchedulerNode,
@@ -30,7 +30,7 @@ export function scoresWithLastResortsBanned(a: AssignmentState, resource: Primit
   const { scores } = resource.allowed;
   // Do not ban low-ranked nodes for clone instances. An instance that fails its health check may
   // still be useful, and has no better node to move to.
-  if (!working.input.lastResorts?.size || cloneOf(resource) !== null) return scores;
+  if (!working.input.lastResorts?.size || enclosingCloneOf(resource) !== null) return scores;
   const rankOn = rankingOf(working, resource);
   const fit = working.nodes.filter((node) => isEligibleNode(a, resource.allowed, node));
   const best = Math.min(...fit.map(rankOn));
@@ -48,7 +48,7 @@ export function hasWorseRankThanAssignedNode(
   resource: Primitive,
   node: SchedulerNode,
 ): boolean {
-  if (resource.assignedTo === null || cloneOf(resource) !== null) return false;
+  if (resource.assignedTo === null || enclosingCloneOf(resource) !== null) return false;
   const rankOn = rankingOf(working, resource);
   return rankOn(node) > rankOn(resource.assignedTo);
 }
@@ -81,7 +81,7 @@ function rankingOf(
   for (const resource of sharing) {
     if (resource.meta.targetRole === "stopped") continue;
     const clones = resource.thisWith.filter((one) => isMandatory(one) && one.primaryRole === null)
-      .flatMap(({ primary }) => cloneOf(primary) === null ? [] : childrenOf(primary));
+      .flatMap(({ primary }) => enclosingCloneOf(primary) === null ? [] : childrenOf(primary));
     for (const other of [...childrenOf(resource), ...dependentsIn(resource.withThis), ...clones]) {
       sharing.add(other);
     }

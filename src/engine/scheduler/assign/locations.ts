@@ -14,10 +14,10 @@ import {
 } from "../state/mod.ts";
 import { addScores, type LocationConstraint, type Role, type Score } from "../../../model/mod.ts";
 import { evaluateRule } from "../rule.ts";
-import { initialNodeScore } from "./node_order.ts";
-import { healthScores, readScore } from "../score_text.ts";
+import { nodeScoreWithoutConstraints } from "./node_order.ts";
+import { nodeHealthScoresFor, parseScoreText } from "../score_text.ts";
 
-export function unpackLocations(working: WorkingSet): void {
+export function unpackLocationConstraints(working: WorkingSet): void {
   for (const constraint of working.input.constraints.locations) {
     const resource = findConstraintResource(working, constraint.resource);
     const scores = resource === null ? null : scoresOf(working, constraint, resource);
@@ -55,7 +55,7 @@ function scoresOf(
     const score = ruleScore(working, where.score, node);
     // As in Pacemaker, an `or` rule adds the node's initial score to the rule's score. An offline
     // node therefore stays at -INFINITY.
-    const own = where.rule.kind === "any" ? initialNodeScore(node) : 0;
+    const own = where.rule.kind === "any" ? nodeScoreWithoutConstraints(node) : 0;
     scores.set(node.index, addScores(own, score));
   }
   return scores;
@@ -72,7 +72,7 @@ function ruleScore(
 }
 
 const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
-  readScore(text, healthScores(options.nodeHealth));
+  parseScoreText(text, nodeHealthScoresFor(options.nodeHealth));
 
 /**
  * Returns the role to which a location constraint applies, or null if it applies to all roles. A
@@ -112,7 +112,7 @@ function healthOf(working: WorkingSet, node: SchedulerNode, base: Score): Score 
 }
 
 /** Applies location scores in reverse order of creation, as Pacemaker does. */
-export function applyLocations(working: WorkingSet): void {
+export function applyLocationScores(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
     const { locations } = resource;
     for (let index = locations.length - 1; index >= 0; index -= 1) {

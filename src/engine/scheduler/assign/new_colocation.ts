@@ -7,7 +7,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { INFINITY, type Role } from "../../../model/mod.ts";
-import { orderTasks } from "../graph/mod.ts";
+import { addOrderingBetweenTasks } from "../graph/mod.ts";
 
 /**
  * The description of a colocation to add. The optional fields have these defaults:
@@ -24,7 +24,7 @@ interface ColocationSpec extends Pick<Colocation, "id" | "dependent" | "primary"
 }
 
 /** Adds a colocation to both of its resources, unless its score is 0 (pcmk__new_colocation). */
-export function newColocation(working: WorkingSet, wanted: ColocationSpec): void {
+export function addColocationToResources(working: WorkingSet, wanted: ColocationSpec): void {
   if (wanted.score === 0) return;
   const colocation: Colocation = {
     ...wanted,
@@ -108,7 +108,7 @@ function orderApart(
 ): void {
   for (const firstTask of losing(firstRole)) {
     for (const thenTask of gaining(thenRole)) {
-      orderTasks(working, first, firstTask, then, thenTask, ORDERING_FLAGS.apart);
+      addOrderingBetweenTasks(working, first, firstTask, then, thenTask, ORDERING_FLAGS.apart);
     }
   }
 }
@@ -145,7 +145,7 @@ type ColocationEffect = "nothing" | "location" | "role";
  * @param preview true to skip the requirement that the primary is assigned and the dependent is
  * not.
  */
-export function colocationEffectOf(
+export function remainingEffectOfColocation(
   dependent: Resource,
   primary: Resource,
   colocation: Colocation,

@@ -2,8 +2,8 @@
 import {
   addNodeScore,
   childrenOf,
-  cloneOf,
   effectiveFailcount,
+  enclosingCloneOf,
   type Primitive,
   type Resource,
   resourceDiscoveryOf,
@@ -12,25 +12,29 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { addNodeHealthLocations, applyLocations, unpackLocations } from "./locations.ts";
+import {
+  addNodeHealthLocations,
+  applyLocationScores,
+  unpackLocationConstraints,
+} from "./locations.ts";
 import { colocateGroupMembers, unpackColocations } from "./colocations.ts";
-import { unpackTickets } from "./tickets.ts";
+import { unpackTicketConstraints } from "./tickets.ts";
 import { addScores, formatScore, INFINITY } from "../../../model/mod.ts";
-import { newAction } from "../graph/mod.ts";
+import { findOrCreateResourceAction } from "../graph/mod.ts";
 
 /** Attaches node health, location, colocation and ticket constraints to the resources. */
 export function unpackPlacementConstraints(working: WorkingSet): void {
   addNodeHealthLocations(working);
-  unpackLocations(working);
+  unpackLocationConstraints(working);
   unpackColocations(working);
-  unpackTickets(working);
+  unpackTicketConstraints(working);
   colocateGroupMembers(working);
 }
 
 /** Applies locations, stickiness, failures, shutdown locks, and resource-discovery. */
 export function applyIndependentNodeScores(working: WorkingSet): void {
   applyShutdownLocks(working);
-  applyLocations(working);
+  applyLocationScores(working);
   for (const resource of working.byId.values()) {
     if (resource.kind === "primitive") applyStickiness(resource);
   }
@@ -101,7 +105,7 @@ function banUndiscovered(working: WorkingSet, resource: Resource): void {
 function applyShutdownLocks(working: WorkingSet): void {
   if (working.input.options.shutdownLock === null) return;
   for (const resource of working.byId.values()) {
-    if (resource.kind !== "primitive" || cloneOf(resource) !== null) continue;
+    if (resource.kind !== "primitive" || enclosingCloneOf(resource) !== null) continue;
     if (resource.input.agent.class === "stonith") continue;
     updateShutdownLock(working, resource);
     if (resource.lockedTo === null) continue;
@@ -121,7 +125,12 @@ function updateShutdownLock(working: WorkingSet, resource: Primitive): void {
   const [node] = runningOn;
   if (node === undefined) return;
   if (lockedTo !== null) {
-    newAction(working, { resource, node: lockedTo, task: "lrm_delete", optional: false });
+    findOrCreateResourceAction(working, {
+      resource,
+      node: lockedTo,
+      task: "lrm_delete",
+      optional: false,
+    });
     resource.lockedTo = null;
   } else if (runningOn.length === 1 && node.shutdown && !node.unclean) {
     resource.lockedTo = node;

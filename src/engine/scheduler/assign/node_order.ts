@@ -5,7 +5,7 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { byNodeName, mergeSorted, nodesInHashTableOrder } from "./glib_order.ts";
+import { byNodeName, glibMergeSort, nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY, type Score } from "../../../model/mod.ts";
 
 /**
@@ -33,11 +33,11 @@ export function sortNodesByPreference(
 /**
  * Returns all nodes sorted by preference, best first, without regard to any particular resource.
  */
-export const initialNodeOrder = (working: WorkingSet): SchedulerNode[] =>
+export const nodeOrderWithoutConstraints = (working: WorkingSet): SchedulerNode[] =>
   sorted(
     working,
     [...working.nodes].sort(byNodeName),
-    Int32Array.from(working.nodes, initialNodeScore),
+    Int32Array.from(working.nodes, nodeScoreWithoutConstraints),
     null,
   );
 
@@ -50,7 +50,7 @@ function sorted(
   const effective = (node: SchedulerNode): Score =>
     isNodeAvailable(node) ? scores[node.index] as number : -INFINITY;
   const allowed = nodes.filter(({ index }) => scores[index] !== SCORE_NOT_ALLOWED);
-  return mergeSorted(
+  return glibMergeSort(
     allowed,
     (one, other) =>
       effective(other) - effective(one) || compareLoad(placementStrategy, one, other, active) ||
@@ -62,7 +62,7 @@ function sorted(
  * Returns the best node for these scores, or null if no node is allowed. It equals the first
  * element of `sortNodesByPreference`, but usually avoids the sort.
  */
-export function bestNode(
+export function mostPreferredNode(
   working: WorkingSet,
   usable: Uint8Array,
   scores: Int32Array,
@@ -89,7 +89,7 @@ export function bestNode(
 }
 
 /** The score of a node for a resource without any constraint. */
-export const initialNodeScore = (node: SchedulerNode): Score =>
+export const nodeScoreWithoutConstraints = (node: SchedulerNode): Score =>
   node.online && !node.shutdown ? node.input.score : -INFINITY;
 
 function compareLoad(

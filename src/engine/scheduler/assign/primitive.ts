@@ -11,9 +11,9 @@ import {
 } from "./assignment.ts";
 import {
   addScoreOnAllNodes,
-  cloneOf,
   type Colocation,
   currentNodeOf,
+  enclosingCloneOf,
   type Primitive,
   roleRank,
   type SchedulerNode,
@@ -24,10 +24,10 @@ import { addColocationDependentScores } from "./colocated_scores.ts";
 import { recordAllocationScoreLines } from "./score_lines.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { applyColocationScores } from "./apply_colocation.ts";
-import { finishAssignment } from "./finish_assignment.ts";
-import { bestNode, initialNodeScore } from "./node_order.ts";
-import { banInsufficientCapacity } from "./utilization.ts";
-import { intendedNode } from "./intended.ts";
+import { assignPrimitiveOrStop } from "./finish_assignment.ts";
+import { mostPreferredNode, nodeScoreWithoutConstraints } from "./node_order.ts";
+import { banNodesWithoutCapacity } from "./utilization.ts";
+import { chooseNodeFromEarlierPlan } from "./intended.ts";
 import { scoresWithLastResortsBanned } from "./last_resort.ts";
 
 /**
@@ -96,14 +96,20 @@ function place(a: AssignmentState, resource: Primitive, preferred: SchedulerNode
     resource.nextRole = resource.role;
     resource.nextRoleBecause = "is not managed";
     const node = currentNodeOf(resource);
-    return finishAssignment(a, resource, node, true, node === null ? 0 : initialNodeScore(node));
+    return assignPrimitiveOrStop(
+      a,
+      resource,
+      node,
+      true,
+      node === null ? 0 : nodeScoreWithoutConstraints(node),
+    );
   }
-  if (stopAllResources) return finishAssignment(a, resource, null, true);
-  const mostFreeNode = banInsufficientCapacity(a, resource);
+  if (stopAllResources) return assignPrimitiveOrStop(a, resource, null, true);
+  const mostFreeNode = banNodesWithoutCapacity(a, resource);
   if (!resource.unassigned) return;
   const node = chooseNode(a, resource, preferred ?? mostFreeNode);
   const score = node === null ? 0 : resource.allowed.scores[node.index] as number;
-  finishAssignment(a, resource, node, false, score);
+  assignPrimitiveOrStop(a, resource, node, false, score);
 }
 
 function chooseNode(
@@ -113,9 +119,9 @@ function chooseNode(
 ): SchedulerNode | null {
   const scores = scoresWithLastResortsBanned(a, resource);
   const current = currentNodeOf(resource);
-  const best = bestNode(a.working, a.usable, scores, current);
+  const best = mostPreferredNode(a.working, a.usable, scores, current);
   if (best === null) return null;
-  const intended = intendedNode(a, resource, [preferred, current]);
+  const intended = chooseNodeFromEarlierPlan(a, resource, [preferred, current]);
   if (intended !== undefined) return intended;
   const highest = scores[best.index] as number;
   if (preferred !== null && scores[preferred.index] !== SCORE_NOT_ALLOWED) {
@@ -124,7 +130,7 @@ function chooseNode(
   }
   // If the current node ties with the best score, the resource stays there. Instances of a globally
   // unique clone skip this rule, because those that can stay were assigned earlier.
-  const unique = resource.parent?.kind === "clone" && cloneOf(resource)?.unique === true;
+  const unique = resource.parent?.kind === "clone" && enclosingCloneOf(resource)?.unique === true;
   if (unique || highest <= 0 || a.usable[best.index] === 0 || current === null) return best;
   const stays = a.usable[current.index] === 1 && scores[current.index] === highest;
   return stays ? current : best;

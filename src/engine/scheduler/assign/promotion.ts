@@ -17,12 +17,12 @@ import {
   soleNodeOfResource,
 } from "../state/mod.ts";
 import { recordPromotionScoreLine } from "./score_lines.ts";
-import { promotionScore } from "./promotion_score.ts";
+import { instancePromotionScoreOn } from "./promotion_score.ts";
 import { addScores, INFINITY, type Role } from "../../../model/mod.ts";
 import { applyColocationScores } from "./apply_colocation.ts";
 import { isTicketGranted } from "./tickets.ts";
 import { sortCloneInstances } from "./instance_order.ts";
-import { isIntendedPromotion } from "./intended.ts";
+import { isPromotedInEarlierPlan } from "./intended.ts";
 import { lastResortRankForPromotion } from "./last_resort.ts";
 import { mergeColocationScores } from "./colocated_scores.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
@@ -60,7 +60,7 @@ function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildR
     case "unknown":
       // An instance without a promotion score gets the priority -1, which prevents its promotion
       // unless a constraint raises the priority.
-      instance.priority = promotionScore(a.working, instance, place) ?? -1;
+      instance.priority = instancePromotionScoreOn(a.working, instance, place) ?? -1;
       break;
     case "unpromoted":
     case "stopped":
@@ -120,7 +120,8 @@ function sortByPromotionPriority(a: AssignmentState, clone: Clone): void {
     a,
     clone.children,
     (one, other) =>
-      Number(isIntendedPromotion(a.working, other)) - Number(isIntendedPromotion(a.working, one)) ||
+      Number(isPromotedInEarlierPlan(a.working, other)) -
+        Number(isPromotedInEarlierPlan(a.working, one)) ||
       lastResortRankForPromotion(a.working, one) - lastResortRankForPromotion(a.working, other) ||
       other.sortIndex - one.sortIndex ||
       roleRank(highestRoleOf(other, "now")) - roleRank(highestRoleOf(one, "now")),
@@ -212,7 +213,7 @@ function eligiblePromotionNode(
 
 function whyUnpromoted({ working }: AssignmentState, instance: ChildResource): string {
   const place = soleNodeOfResource(instance, "next");
-  return place !== null && promotionScore(working, instance, place) === null
+  return place !== null && instancePromotionScoreOn(working, instance, place) === null
     ? `no promotion score has been set on ${place.name}; check the agent's messages in the log`
     : "is not chosen for promotion";
 }

@@ -6,7 +6,7 @@ import type { AssignmentState } from "./assignment.ts";
 import {
   type ChildResource,
   type Clone,
-  cloneOf,
+  enclosingCloneOf,
   nameInOperationHistory,
   type Primitive,
   primitivesOf,
@@ -15,7 +15,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { addScores } from "../../../model/mod.ts";
-import { healthScores, readScore } from "../score_text.ts";
+import { nodeHealthScoresFor, parseScoreText } from "../score_text.ts";
 
 /**
  * Adds the agents' promotion scores to each instance's node scores, and raises each instance's
@@ -29,7 +29,7 @@ export function addPromotionScores(a: AssignmentState, clone: Clone): void {
     for (const node of a.working.nodes) {
       const old = scores[node.index] as number;
       if (old === SCORE_NOT_ALLOWED || a.usable[node.index] === 0) continue;
-      const score = promotionScore(a.working, instance, node) ?? 0;
+      const score = instancePromotionScoreOn(a.working, instance, node) ?? 0;
       if (score > 0) {
         scores[node.index] = addScores(old, score);
         instance.parts?.push({ node: node.name, name: "promotion score", score });
@@ -43,7 +43,7 @@ export function addPromotionScores(a: AssignmentState, clone: Clone): void {
  * The instance's promotion score on the node; for a group, the sum over its members. Null if no
  * agent has set one.
  */
-export function promotionScore(
+export function instancePromotionScoreOn(
   working: WorkingSet,
   instance: ChildResource,
   node: SchedulerNode,
@@ -68,7 +68,7 @@ function scoreOfPrimitive(
   if (text === undefined && !instance.unique) text = attributes.get(`master-${instance.baseId}`);
   return text === undefined
     ? null
-    : readScore(text, healthScores(working.input.options.nodeHealth));
+    : parseScoreText(text, nodeHealthScoresFor(working.input.options.nodeHealth));
 }
 
 /**
@@ -79,7 +79,7 @@ function scoreOfPrimitive(
 function promotionScoreApplies(instance: Primitive, node: SchedulerNode): boolean {
   const isAllowed = (instance.allowed.scores[node.index] as number) >= 0;
   if (!instance.unique) {
-    const clone = cloneOf(instance);
+    const clone = enclosingCloneOf(instance);
     const alike = clone === null
       ? []
       : primitivesOf(clone).filter(({ baseId }) => baseId === instance.baseId);

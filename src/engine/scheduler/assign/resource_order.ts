@@ -10,7 +10,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import type { AssignmentState } from "./assignment.ts";
-import { initialNodeOrder } from "./node_order.ts";
+import { nodeOrderWithoutConstraints } from "./node_order.ts";
 import { scoresWithColocationPrimaries } from "./colocated_scores.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
@@ -26,7 +26,7 @@ interface ResourceSortKey {
  */
 export function sortResourcesForAssignment(a: AssignmentState): void {
   const { working } = a;
-  const nodes = initialNodeOrder(working);
+  const nodes = nodeOrderWithoutConstraints(working);
   const sortKeys = working.resources.map((resource): ResourceSortKey => {
     const scores = scoresWithColocationPrimaries(a, resource);
     const active = resource.runningOn.length === 0

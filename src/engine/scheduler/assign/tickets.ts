@@ -15,7 +15,7 @@ import type { TicketInput } from "../input.ts";
 import { fenceNode } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-export function unpackTickets(working: WorkingSet): void {
+export function unpackTicketConstraints(working: WorkingSet): void {
   const states = new Map(working.input.tickets.map((ticket) => [ticket.id, ticket]));
   for (const constraint of working.input.constraints.tickets) {
     const resource = findConstraintResource(working, constraint.resource);

@@ -11,7 +11,7 @@ import {
 import { nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { compareCapacities } from "./node_order.ts";
-import { colocationEffectOf } from "./new_colocation.ts";
+import { remainingEffectOfColocation } from "./new_colocation.ts";
 
 type Amounts = ReadonlyMap<string, number>;
 
@@ -19,7 +19,7 @@ type Amounts = ReadonlyMap<string, number>;
  * Subtracts a resource's utilization from a node's capacity. As in Pacemaker, an attribute that the
  * node lacks is set to 0 instead of becoming negative (pcmk__consume_node_capacity).
  */
-export function consumeCapacity(capacity: Map<string, number>, used: Amounts): void {
+export function consumeNodeCapacity(capacity: Map<string, number>, used: Amounts): void {
   for (const [name, amount] of used) {
     const left = capacity.get(name);
     capacity.set(name, left === undefined ? 0 : left - amount);
@@ -37,7 +37,7 @@ export function addNodeCapacity(capacity: Map<string, number>, used: Amounts): v
  * null. If no node fits them all, a node needs to fit only the resource itself. The result is then
  * the node with the most free capacity.
  */
-export function banInsufficientCapacity(
+export function banNodesWithoutCapacity(
   a: AssignmentState,
   resource: Primitive,
 ): SchedulerNode | null {
@@ -142,7 +142,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
   for (const colocation of resource.thisWith) {
     const { primary, score } = colocation;
     if (primary === origin || score < INFINITY) continue;
-    if (colocationEffectOf(resource, primary, colocation, true) === "location") {
+    if (remainingEffectOfColocation(resource, primary, colocation, true) === "location") {
       collect(primary, origin, found);
     }
   }
@@ -151,7 +151,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
     if (dependent === origin || score < INFINITY) continue;
     // It is not yet known which instance of the clone the dependent will be colocated with.
     if (resource.kind === "clone" && dependent.kind !== "clone") continue;
-    if (colocationEffectOf(dependent, resource, colocation, true) === "location") {
+    if (remainingEffectOfColocation(dependent, resource, colocation, true) === "location") {
       collect(dependent, origin, found);
     }
   }

@@ -15,12 +15,12 @@ import {
  */
 export type FlagChangeListener = (action: GraphAction) => void;
 
-export type ActionFlag = "optional" | "runnable" | "migrateRunnable";
+export type GraphActionFlagName = "optional" | "runnable" | "migrateRunnable";
 
 /** Clears a flag. Returns true if it was set. */
 export function clearActionFlag(
   action: GraphAction,
-  flag: ActionFlag,
+  flag: GraphActionFlagName,
   touch: FlagChangeListener,
 ): boolean {
   if (!action[flag]) return false;
@@ -35,7 +35,7 @@ export function clearActionFlag(
  */
 export function clearActionFlagWithReason(
   action: GraphAction,
-  flag: ActionFlag,
+  flag: GraphActionFlagName,
   because: GraphAction,
   touch: FlagChangeListener,
 ): void {

@@ -20,7 +20,7 @@ export interface ActionIdentity {
  * Finds or creates the action for this task, interval and node. A matching action that has no node
  * yet is bound to the requested node.
  */
-export function findOrCreateAction(working: WorkingSet, name: ActionIdentity): GraphAction {
+export function findOrCreateGraphAction(working: WorkingSet, name: ActionIdentity): GraphAction {
   const { resource, node, task, interval = 0 } = name;
   const key = name.key ?? (resource === null ? task : null);
   const among = resource?.actions ?? working.nonResourceActions.get(key ?? task) ?? [];
@@ -47,14 +47,14 @@ export const findOrCreateNodeAction = (
   node: SchedulerNode,
   task: string,
   key: string,
-): GraphAction => findOrCreateAction(working, { resource: null, node, task, key });
+): GraphAction => findOrCreateGraphAction(working, { resource: null, node, task, key });
 
 /**
  * Finds or creates a pseudo action that belongs to no resource. A new action is optional. Source:
  * get_pseudo_op.
  */
 export function findOrCreatePseudoAction(working: WorkingSet, name: string): GraphAction {
-  const action = findOrCreateAction(working, { resource: null, node: null, task: name });
+  const action = findOrCreateGraphAction(working, { resource: null, node: null, task: name });
   action.pseudo = true;
   return action;
 }

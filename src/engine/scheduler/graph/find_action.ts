@@ -43,7 +43,7 @@ export function resourceActionsForTask(
 }
 
 /** A resource's actions for a task on one node, without recurring ones. */
-export const actionsOnNode = (
+export const resourceActionsOnNode = (
   resource: Resource,
   task: string,
   node: SchedulerNode,
@@ -81,7 +81,7 @@ export const memberTaskOfCollectiveTask = (task: string): string =>
 /**
  * For a notification pseudo action, the task that it announces. For any other action, its own task.
  */
-export const notifiedOrOwnTaskOf = (action: GraphAction): string =>
+export const announcedOrOwnTaskOf = (action: GraphAction): string =>
   action.task === "notify" || action.task === "notified"
     ? action.meta.get("notify_key_operation") ?? action.task
     : action.task;
@@ -91,7 +91,7 @@ export const notifiedOrOwnTaskOf = (action: GraphAction): string =>
  * as `start` for `running`.
  */
 export function instanceTaskOfCloneAction(action: GraphAction): string {
-  const point = notifiedOrOwnTaskOf(action);
+  const point = announcedOrOwnTaskOf(action);
   const resource = action.resource;
   const child = resource !== null && resource.kind === "clone" ? resource.children[0] : undefined;
   return child?.kind === "group" ? point : memberTaskOfCollectiveTask(point);

@@ -1,12 +1,13 @@
 /**
  * Builds the action graph. Every scheduler stage uses these functions.
  *
- *     newAction · findOrCreate…Action             create a resource, node or pseudo action
- *     fenceAction · fenceNode · triggerUnfencing  schedule fencing and unfencing
- *     newOrdering · orderTasks                    order actions that may not exist yet
- *     orderActions                                add an edge between two actions
- *     latestAction · actionsOf                    find a resource's actions by task
- *     clearFlag · actionFlags                     clear or read "optional" and "runnable"
+ *     findOrCreate…Action                     create a resource, node or pseudo action
+ *     fenceAction · fenceNode                 schedule fencing
+ *     triggerUnfencing                        schedule unfencing
+ *     newOrdering · addOrderingBetweenTasks   order actions that may not exist yet
+ *     orderActions                            add an edge between two actions
+ *     findLatestResourceAction                find a resource's action by task
+ *     clearActionFlag · effectiveActionFlags  clear or read "optional" and "runnable"
  *
  * The functions update `actions` and `orderings` of the working set and of its resources.
  *
@@ -17,11 +18,11 @@
  */
 export {
   ACTION_FLAG_BITS,
-  type ActionFlag,
   clearActionFlag,
   clearActionFlagWithReason,
   effectiveActionFlags,
   type FlagChangeListener,
+  type GraphActionFlagName,
   ownActionFlags,
 } from "./action_flags.ts";
 export { orderActions } from "./edge.ts";
@@ -33,15 +34,15 @@ export {
   triggerUnfencing,
 } from "./fence_action.ts";
 export {
-  actionsOnNode,
+  announcedOrOwnTaskOf,
   completionPseudoTaskOf,
   findLatestResourceAction,
   forEachNewestFirst,
   instanceTaskOfCloneAction,
-  notifiedOrOwnTaskOf,
   probeActionsOf,
   resourceActionsForTask,
+  resourceActionsOnNode,
 } from "./find_action.ts";
 export { findOrCreateNodeAction, findOrCreatePseudoAction } from "./create_action.ts";
-export { newAction, newResourcePseudoAction } from "./new_action.ts";
-export { newOrdering, orderTasks } from "./new_ordering.ts";
+export { findOrCreateResourceAction, newResourcePseudoAction } from "./new_action.ts";
+export { addOrderingBetweenTasks, newOrdering } from "./new_ordering.ts";

@@ -3,7 +3,7 @@
  * Source: Pacemaker's custom_action.
  */
 import { type GraphAction, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
-import { type ActionIdentity, findOrCreateAction } from "./create_action.ts";
+import { type ActionIdentity, findOrCreateGraphAction } from "./create_action.ts";
 import { fenceNode } from "./fence_action.ts";
 
 interface ActionSpec extends ActionIdentity {
@@ -16,9 +16,9 @@ interface ActionSpec extends ActionIdentity {
  * a later call does not make it optional again. The exception is an unmanaged resource, whose
  * non-recurring actions on a node are always optional.
  */
-export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
+export function findOrCreateResourceAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   const { resource, optional } = spec;
-  const action = findOrCreateAction(working, spec);
+  const action = findOrCreateGraphAction(working, spec);
   if (!action.pseudo && action.node !== null && !resource.managed && action.interval === 0) {
     action.optional = true;
   } else if (!optional) {
@@ -39,7 +39,7 @@ export function newResourcePseudoAction(
   optional: boolean,
   runnable: boolean,
 ): GraphAction {
-  const action = newAction(working, { resource, node: null, task, optional });
+  const action = findOrCreateResourceAction(working, { resource, node: null, task, optional });
   action.pseudo = true;
   if (runnable) action.runnable = true;
   return action;

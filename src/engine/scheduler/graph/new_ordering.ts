@@ -3,9 +3,9 @@
  * the equivalent orderings for live migrations.
  */
 import {
+  type ActionOrdering,
   containsResource,
   type GraphAction,
-  type Ordering,
   ORDERING_FLAGS,
   type Resource,
   type WorkingSet,
@@ -28,7 +28,7 @@ type End =
  */
 export function newOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
   if (flags === ORDERING_FLAGS.none) return;
-  const ordering: Ordering = {
+  const ordering: ActionOrdering = {
     firstResource: resourceOf(first),
     firstTask: taskOf(first),
     firstInterval: intervalOf(first),
@@ -44,7 +44,7 @@ export function newOrdering(working: WorkingSet, first: End, then: End, flags: n
 }
 
 /** Orders a non-recurring task of one resource before a non-recurring task of another. */
-export const orderTasks = (
+export const addOrderingBetweenTasks = (
   working: WorkingSet,
   first: Resource,
   firstTask: string,
@@ -72,7 +72,7 @@ const intervalOf = (end: End): number => "action" in end ? 0 : end.interval ?? 0
  * Extends an ordering of starts or stops to live migrations: `migrate_to` precedes a resource's
  * stop, and `migrate_from` replaces its start. Source: pcmk__order_migration_equivalents.
  */
-function orderMigrations(working: WorkingSet, ordering: Ordering): void {
+function orderMigrations(working: WorkingSet, ordering: ActionOrdering): void {
   const { firstResource: first, thenResource: then } = ordering;
   if (first === null || then === null || first === then) return;
   const firstMoves = first.meta.allowMigrate;
@@ -87,13 +87,20 @@ function orderMigrations(working: WorkingSet, ordering: Ordering): void {
     : ORDERING_FLAGS.optional;
   if (firstTask === "start" && thenTask === "start") {
     if (firstMoves) {
-      orderTasks(working, first, "migrate_from", then, "migrate_to", ORDERING_FLAGS.optional);
+      addOrderingBetweenTasks(
+        working,
+        first,
+        "migrate_from",
+        then,
+        "migrate_to",
+        ORDERING_FLAGS.optional,
+      );
     }
-    orderTasks(working, first, "start", then, "migrate_to", unlessMigrated);
+    addOrderingBetweenTasks(working, first, "start", then, "migrate_to", unlessMigrated);
   } else if (firstTask === "stop" && thenTask === "stop") {
     orderBefore(working, first, "stop", then, unlessMigrated);
   } else if (firstTask === "promote" && thenTask === "start") {
-    orderTasks(working, first, "promote", then, "migrate_to", ORDERING_FLAGS.optional);
+    addOrderingBetweenTasks(working, first, "promote", then, "migrate_to", ORDERING_FLAGS.optional);
   } else if (firstTask === "demote" && thenTask === "stop") {
     orderBefore(working, first, "demote", then, ORDERING_FLAGS.optional);
   }
@@ -111,8 +118,8 @@ function orderBefore(
   then: Resource,
   flags: number,
 ): void {
-  orderTasks(working, first, task, then, "migrate_to", flags);
+  addOrderingBetweenTasks(working, first, task, then, "migrate_to", flags);
   if (then.kind === "primitive" && then.partialMigration !== null) {
-    orderTasks(working, first, task, then, "migrate_from", flags);
+    addOrderingBetweenTasks(working, first, task, then, "migrate_from", flags);
   }
 }

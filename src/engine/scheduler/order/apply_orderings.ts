@@ -1,8 +1,8 @@
 /** Turns orderings into edges between actions, and propagates flags along the edges. */
 import {
+  type ActionOrdering,
   type GraphAction,
   highestRoleOf,
-  type Ordering,
   ORDERING_FLAGS,
   type Resource,
   type WorkingSet,
@@ -10,13 +10,13 @@ import {
 import { FlagPropagation } from "./flag_propagation.ts";
 import { updateActionForOrderings } from "./update_action.ts";
 import {
+  findOrCreateResourceAction,
   forEachNewestFirst,
-  newAction,
   orderActions,
   resourceActionsForTask,
 } from "../graph/mod.ts";
 import { blockColocationDependents } from "./block_dependents.ts";
-import { orderProbes } from "./probe_order.ts";
+import { addProbeOrderings } from "./probe_order.ts";
 import { breakUtilizationOrderingCycles } from "./plan.ts";
 
 /**
@@ -29,12 +29,12 @@ export function applyOrderings(working: WorkingSet): void {
   for (const ordering of working.orderings) resolve(working, ordering);
   const settling = new FlagPropagation(working, updateActionForOrderings);
   forEachNewestFirst(working.actions, (action) => blockColocationDependents(settling, action));
-  orderProbes(working);
+  addProbeOrderings(working);
   forEachNewestFirst(working.actions, (action) => settling.update(action));
   breakUtilizationOrderingCycles(working);
 }
 
-function resolve(working: WorkingSet, ordering: Ordering): void {
+function resolve(working: WorkingSet, ordering: ActionOrdering): void {
   const { firstResource, firstAction } = ordering;
   if (firstAction !== null) {
     orderThen(firstAction, ordering);
@@ -46,7 +46,7 @@ function resolve(working: WorkingSet, ordering: Ordering): void {
 function firstActions(
   working: WorkingSet,
   resource: Resource,
-  ordering: Ordering,
+  ordering: ActionOrdering,
 ): readonly GraphAction[] {
   const { firstTask: task, firstInterval: interval, thenResource } = ordering;
   if (task === null) return [];
@@ -54,7 +54,9 @@ function firstActions(
   if (found.length > 0 || resource === thenResource || isDone(resource, task)) return found;
   // Create the missing action without a node. It is unrunnable, so it blocks the actions that need
   // it.
-  return [newAction(working, { resource, node: null, task, interval, optional: true })];
+  return [
+    findOrCreateResourceAction(working, { resource, node: null, task, interval, optional: true }),
+  ];
 }
 
 /**
@@ -65,7 +67,7 @@ function isDone(resource: Resource, task: string): boolean {
   return task === "demote" && highestRoleOf(resource, "now") === "unpromoted";
 }
 
-function orderThen(first: GraphAction, ordering: Ordering): void {
+function orderThen(first: GraphAction, ordering: ActionOrdering): void {
   const { thenResource, thenAction, thenTask, thenInterval } = ordering;
   const dangling = first.dangling && first.resource !== null && first.resource === thenResource;
   const type = dangling ? ordering.type & ~ORDERING_FLAGS.impliesThen : ordering.type;

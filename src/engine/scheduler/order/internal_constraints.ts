@@ -6,7 +6,7 @@ import {
   byInstanceNumber,
   type ChildResource,
   type Clone,
-  cloneOf,
+  enclosingCloneOf,
   type Group,
   isFenceDevice,
   isUnfencingUsed,
@@ -17,9 +17,9 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findOrCreateFenceAction, newOrdering, orderTasks } from "../graph/mod.ts";
+import { addOrderingBetweenTasks, findOrCreateFenceAction, newOrdering } from "../graph/mod.ts";
 import { addUtilizationOrderings } from "./load_ordering.ts";
-import { newColocation } from "../assign/mod.ts";
+import { addColocationToResources } from "../assign/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 const { optional, impliesFirst, impliesThen, needsFirst, restart, sameNode } = ORDERING_FLAGS;
@@ -47,9 +47,16 @@ function orderInside(working: WorkingSet, resource: Resource): void {
 
 function orderPrimitive(working: WorkingSet, resource: Primitive): void {
   if (!resource.managed) return;
-  orderTasks(working, resource, "stop", resource, "start", optional | impliesThen | restart);
+  addOrderingBetweenTasks(
+    working,
+    resource,
+    "stop",
+    resource,
+    "start",
+    optional | impliesThen | restart,
+  );
   if (isInPromotable(resource) || roleRank(resource.role) > roleRank("unpromoted")) {
-    orderTasks(
+    addOrderingBetweenTasks(
       working,
       resource,
       "demote",
@@ -57,14 +64,28 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
       "stop",
       ORDERING_FLAGS.impliesFirstIfPromoted,
     );
-    orderTasks(working, resource, "start", resource, "promote", needsFirst);
+    addOrderingBetweenTasks(working, resource, "start", resource, "promote", needsFirst);
   }
   // If the resource's history on a node is to be deleted, delete it before probing that node. If
   // the probe must run anyway, cancel the deletion, because the probe's result replaces the
   // history.
-  orderTasks(working, resource, "delete", resource, "monitor", sameNode | cancelsFirst);
+  addOrderingBetweenTasks(
+    working,
+    resource,
+    "delete",
+    resource,
+    "monitor",
+    sameNode | cancelsFirst,
+  );
   if (working.input.options.shutdownLock !== null) {
-    orderTasks(working, resource, "lrm_delete", resource, "monitor", sameNode | cancelsFirst);
+    addOrderingBetweenTasks(
+      working,
+      resource,
+      "lrm_delete",
+      resource,
+      "monitor",
+      sameNode | cancelsFirst,
+    );
   }
   if (resource.requires === "unfencing" && isUnfencingUsed(working) && !isFenceDevice(resource)) {
     orderUnfencing(working, resource);
@@ -73,7 +94,8 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
   tieToContainer(working, resource);
 }
 
-const isInPromotable = (resource: Resource): boolean => cloneOf(resource)?.promotable === true;
+const isInPromotable = (resource: Resource): boolean =>
+  enclosingCloneOf(resource)?.promotable === true;
 
 /**
  * Adds this ordering on each node that may run the resource: stop the resource, unfence the node,
@@ -96,9 +118,9 @@ function orderUnfencing(working: WorkingSet, resource: Primitive): void {
 function tieToContainer(working: WorkingSet, resource: Primitive): void {
   const container = working.byId.get(resource.input.container ?? "");
   if (container === undefined) return;
-  orderTasks(working, container, "start", resource, "start", impliesThen | needsFirst);
-  orderTasks(working, resource, "stop", container, "stop", impliesFirst);
-  newColocation(working, {
+  addOrderingBetweenTasks(working, container, "start", resource, "start", impliesThen | needsFirst);
+  addOrderingBetweenTasks(working, resource, "stop", container, "stop", impliesFirst);
+  addColocationToResources(working, {
     id: "container",
     dependent: resource,
     primary: container,
@@ -112,9 +134,9 @@ function tieToContainer(working: WorkingSet, resource: Primitive): void {
  * previous member.
  */
 function orderGroup(working: WorkingSet, group: Group): void {
-  orderTasks(working, group, "stop", group, "stopped", needsFirst);
-  orderTasks(working, group, "stopped", group, "start", optional);
-  orderTasks(working, group, "start", group, "running", needsFirst);
+  addOrderingBetweenTasks(working, group, "stop", group, "stopped", needsFirst);
+  addOrderingBetweenTasks(working, group, "stopped", group, "start", optional);
+  addOrderingBetweenTasks(working, group, "start", group, "running", needsFirst);
   let previous: Primitive | null = null;
   let lastActive: Primitive | null = null;
   for (const member of group.children) {
@@ -130,7 +152,7 @@ function orderGroup(working: WorkingSet, group: Group): void {
       // member's stop before that of the nearest earlier member that is running.
       const gap = group.ordered && previous?.runningOn.length === 0;
       if (gap && lastActive !== null) {
-        orderTasks(working, member, "stop", lastActive, "stop", optional);
+        addOrderingBetweenTasks(working, member, "stop", lastActive, "stop", optional);
       }
       lastActive = member;
     }
@@ -153,30 +175,39 @@ function orderAround(
   const downDone = last ? impliesThen : showsThen;
   const upDone = needsFirst | impliesThen | showsThen;
   if (isInPromotable(group)) {
-    orderTasks(working, group, "demote", member, "demote", down);
-    orderTasks(working, member, "demote", group, "demoted", downDone);
-    orderTasks(working, member, "promote", group, "promoted", upDone);
-    orderTasks(working, group, "promote", member, "promote", showsFirst);
+    addOrderingBetweenTasks(working, group, "demote", member, "demote", down);
+    addOrderingBetweenTasks(working, member, "demote", group, "demoted", downDone);
+    addOrderingBetweenTasks(working, member, "promote", group, "promoted", upDone);
+    addOrderingBetweenTasks(working, group, "promote", member, "promote", showsFirst);
   }
-  orderTasks(working, group, "stop", member, "stop", down);
-  orderTasks(working, member, "stop", group, "stopped", downDone);
-  orderTasks(working, group, "start", member, "start", showsFirst);
-  orderTasks(working, member, "start", group, "running", upDone);
+  addOrderingBetweenTasks(working, group, "stop", member, "stop", down);
+  addOrderingBetweenTasks(working, member, "stop", group, "stopped", downDone);
+  addOrderingBetweenTasks(working, group, "start", member, "start", showsFirst);
+  addOrderingBetweenTasks(working, member, "start", group, "running", upDone);
 }
 
 /** In an unordered group, each member's start depends only on the group's start. */
 function startFromGroup(working: WorkingSet, group: Group, member: Primitive): void {
   const flags = impliesThen | needsFirst | showsFirst;
-  orderTasks(working, group, "start", member, "start", flags);
-  if (isInPromotable(group)) orderTasks(working, group, "promote", member, "promote", flags);
+  addOrderingBetweenTasks(working, group, "start", member, "start", flags);
+  if (isInPromotable(group)) {
+    addOrderingBetweenTasks(working, group, "promote", member, "promote", flags);
+  }
 }
 
 function orderAfter(working: WorkingSet, previous: Primitive, member: Primitive): void {
-  orderTasks(working, previous, "start", member, "start", impliesThen | needsFirst);
-  orderTasks(working, member, "stop", previous, "stop", optional | restart);
+  addOrderingBetweenTasks(working, previous, "start", member, "start", impliesThen | needsFirst);
+  addOrderingBetweenTasks(working, member, "stop", previous, "stop", optional | restart);
   if (!isInPromotable(member)) return;
-  orderTasks(working, previous, "promote", member, "promote", impliesThen | needsFirst);
-  orderTasks(working, member, "demote", previous, "demote", optional);
+  addOrderingBetweenTasks(
+    working,
+    previous,
+    "promote",
+    member,
+    "promote",
+    impliesThen | needsFirst,
+  );
+  addOrderingBetweenTasks(working, member, "demote", previous, "demote", optional);
 }
 
 /**
@@ -184,12 +215,12 @@ function orderAfter(working: WorkingSet, previous: Primitive, member: Primitive)
  * In an ordered clone, the instances also start and stop one after another.
  */
 function orderClone(working: WorkingSet, clone: Clone): void {
-  orderTasks(working, clone, "stopped", clone, "start", optional);
-  orderTasks(working, clone, "start", clone, "running", needsFirst);
-  orderTasks(working, clone, "stop", clone, "stopped", needsFirst);
+  addOrderingBetweenTasks(working, clone, "stopped", clone, "start", optional);
+  addOrderingBetweenTasks(working, clone, "start", clone, "running", needsFirst);
+  addOrderingBetweenTasks(working, clone, "stop", clone, "stopped", needsFirst);
   if (clone.promotable) {
-    orderTasks(working, clone, "demoted", clone, "stop", optional);
-    orderTasks(working, clone, "running", clone, "promote", needsFirst);
+    addOrderingBetweenTasks(working, clone, "demoted", clone, "stop", optional);
+    addOrderingBetweenTasks(working, clone, "running", clone, "promote", needsFirst);
   }
   if (clone.ordered) clone.children.sort(byInstanceNumber);
   let previous: ChildResource | null = null;
@@ -208,12 +239,16 @@ function orderInstance(
   previous: ChildResource | null,
 ) {
   const chained = clone.ordered ? previous : null;
-  orderTasks(working, clone, "start", instance, "start", needsFirst | showsFirst);
-  orderTasks(working, instance, "start", clone, "running", showsThen);
-  if (chained !== null) orderTasks(working, chained, "start", instance, "start", optional);
-  orderTasks(working, clone, "stop", instance, "stop", showsFirst);
-  orderTasks(working, instance, "stop", clone, "stopped", showsThen);
-  if (chained !== null) orderTasks(working, instance, "stop", chained, "stop", optional);
+  addOrderingBetweenTasks(working, clone, "start", instance, "start", needsFirst | showsFirst);
+  addOrderingBetweenTasks(working, instance, "start", clone, "running", showsThen);
+  if (chained !== null) {
+    addOrderingBetweenTasks(working, chained, "start", instance, "start", optional);
+  }
+  addOrderingBetweenTasks(working, clone, "stop", instance, "stop", showsFirst);
+  addOrderingBetweenTasks(working, instance, "stop", clone, "stopped", showsThen);
+  if (chained !== null) {
+    addOrderingBetweenTasks(working, instance, "stop", chained, "stop", optional);
+  }
 }
 
 /**
@@ -221,23 +256,27 @@ function orderInstance(
  * start or promote.
  */
 function orderRoles(working: WorkingSet, clone: Clone): void {
-  orderTasks(working, clone, "stopped", clone, "start", optional);
-  orderTasks(working, clone, "stopped", clone, "promote", optional);
-  orderTasks(working, clone, "demoted", clone, "stop", optional);
-  orderTasks(working, clone, "demoted", clone, "start", optional);
-  orderTasks(working, clone, "demoted", clone, "promote", optional);
-  orderTasks(working, clone, "running", clone, "promote", optional);
-  orderTasks(working, clone, "demote", clone, "demoted", optional);
+  addOrderingBetweenTasks(working, clone, "stopped", clone, "start", optional);
+  addOrderingBetweenTasks(working, clone, "stopped", clone, "promote", optional);
+  addOrderingBetweenTasks(working, clone, "demoted", clone, "stop", optional);
+  addOrderingBetweenTasks(working, clone, "demoted", clone, "start", optional);
+  addOrderingBetweenTasks(working, clone, "demoted", clone, "promote", optional);
+  addOrderingBetweenTasks(working, clone, "running", clone, "promote", optional);
+  addOrderingBetweenTasks(working, clone, "demote", clone, "demoted", optional);
   let previous: ChildResource | null = null;
   for (const instance of clone.children) {
     const chained = clone.ordered ? previous : null;
-    orderTasks(working, instance, "demote", instance, "promote", optional);
-    orderTasks(working, clone, "promote", instance, "promote", optional);
-    orderTasks(working, instance, "promote", clone, "promoted", optional);
-    if (chained !== null) orderTasks(working, chained, "promote", instance, "promote", optional);
-    orderTasks(working, clone, "demote", instance, "demote", showsFirst);
-    orderTasks(working, instance, "demote", clone, "demoted", showsThen);
-    if (chained !== null) orderTasks(working, instance, "demote", chained, "demote", optional);
+    addOrderingBetweenTasks(working, instance, "demote", instance, "promote", optional);
+    addOrderingBetweenTasks(working, clone, "promote", instance, "promote", optional);
+    addOrderingBetweenTasks(working, instance, "promote", clone, "promoted", optional);
+    if (chained !== null) {
+      addOrderingBetweenTasks(working, chained, "promote", instance, "promote", optional);
+    }
+    addOrderingBetweenTasks(working, clone, "demote", instance, "demote", showsFirst);
+    addOrderingBetweenTasks(working, instance, "demote", clone, "demoted", showsThen);
+    if (chained !== null) {
+      addOrderingBetweenTasks(working, instance, "demote", chained, "demote", optional);
+    }
     previous = instance;
   }
 }

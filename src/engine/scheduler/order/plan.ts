@@ -8,7 +8,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { effectiveActionFlags, forEachNewestFirst } from "../graph/mod.ts";
-import { createNotifications } from "../act/mod.ts";
+import { createCloneNotifyActions } from "../act/mod.ts";
 
 /** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
 export function markActionsInPlan(working: WorkingSet): void {
@@ -26,7 +26,7 @@ function addResource(working: WorkingSet, resource: Resource): void {
 
 function addClone(working: WorkingSet, clone: Clone): void {
   forEachNewestFirst(clone.actions, (action) => effectiveActionFlags(action, null, () => {}));
-  createNotifications(working, clone);
+  createCloneNotifyActions(working, clone);
   for (const instance of clone.children) addResource(working, instance);
   forEachNewestFirst(clone.actions, add);
 }

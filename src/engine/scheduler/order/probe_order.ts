@@ -3,8 +3,8 @@
  * resources. Source: pcmk__order_probes.
  */
 import {
+  type ActionOrdering,
   type GraphAction,
-  type Ordering,
   ORDERING_FLAGS,
   type Primitive,
   type Resource,
@@ -15,7 +15,7 @@ import { orderActions, probeActionsOf, resourceActionsForTask } from "../graph/m
 import { findCompatibleCloneInstance } from "../assign/mod.ts";
 
 /** Adds the orderings for all scheduled probes. */
-export function orderProbes(working: WorkingSet): void {
+export function addProbeOrderings(working: WorkingSet): void {
   const probes = new Map<Resource, readonly GraphAction[]>();
   for (const resource of working.byId.values()) {
     if (resource.kind !== "primitive") continue;
@@ -120,7 +120,7 @@ function followers(
  * probe may show that the stop is needed. Source: add_probe_orderings_for_stops.
  */
 function orderBeforeFollowers(
-  ordering: Ordering,
+  ordering: ActionOrdering,
   probes: ReadonlyMap<Resource, readonly GraphAction[]>,
 ): void {
   const { firstResource, thenResource, type } = ordering;
@@ -139,7 +139,7 @@ function orderBeforeFollowers(
   }
 }
 
-function followersOf(ordering: Ordering): readonly GraphAction[] {
+function followersOf(ordering: ActionOrdering): readonly GraphAction[] {
   const { thenAction, thenResource, thenTask, thenInterval } = ordering;
   if (thenAction !== null) return [thenAction];
   if (thenResource === null || thenTask === null) return [];

@@ -14,7 +14,7 @@ import {
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findOrCreatePseudoAction, newOrdering, orderTasks } from "../graph/mod.ts";
+import { addOrderingBetweenTasks, findOrCreatePseudoAction, newOrdering } from "../graph/mod.ts";
 
 type Kind = OrderConstraint["kind"];
 
@@ -97,13 +97,13 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
   if (enough > 0) {
     orderAfterEnough(working, order, first, then, enough, flags);
   } else {
-    orderTasks(working, first, firstAction, then, thenAction, flags);
+    addOrderingBetweenTasks(working, first, firstAction, then, thenAction, flags);
   }
   if (symmetry !== "symmetric") return;
   const up = inverse(thenAction);
   const down = inverse(firstAction);
   const back = flagsOf(kind, down, "inverse") | (follows ? ORDERING_FLAGS.impliesFirst : 0);
-  orderTasks(working, then, up, first, down, back);
+  addOrderingBetweenTasks(working, then, up, first, down, back);
 }
 
 /**
@@ -194,20 +194,20 @@ function orderWithin(
   if (sets.kind === "serialize") {
     for (const [index, first] of members.entries()) {
       for (const then of members.slice(index + 1)) {
-        orderTasks(working, first, action, then, action, flags);
+        addOrderingBetweenTasks(working, first, action, then, action, flags);
       }
     }
     return;
   }
   if (!set.input.sequential) return;
   for (const [first, then] of pairs(members)) {
-    orderTasks(working, first, action, then, action, flags);
+    addOrderingBetweenTasks(working, first, action, then, action, flags);
   }
   if (symmetry !== "symmetric") return;
   const back = inverse(action);
   const backFlags = flagsOf(sets.kind, back, "inverse");
   for (const [first, then] of pairs(members)) {
-    orderTasks(working, then, back, first, back, backFlags);
+    addOrderingBetweenTasks(working, then, back, first, back, backFlags);
   }
 }
 
@@ -234,7 +234,7 @@ function orderBetween(
   }
   for (const one of ends(first, back ? "first" : "last")) {
     for (const other of ends(then, back ? "last" : "first")) {
-      orderTasks(working, one, firstAction, other, thenAction, flags);
+      addOrderingBetweenTasks(working, one, firstAction, other, thenAction, flags);
     }
   }
 }

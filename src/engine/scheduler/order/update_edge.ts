@@ -1,5 +1,5 @@
 /** Applies each `ORDERING_FLAGS` flag of one edge to its two actions. */
-import { ACTION_FLAG_BITS, type ActionFlag, clearActionFlag } from "../graph/mod.ts";
+import { ACTION_FLAG_BITS, clearActionFlag, type GraphActionFlagName } from "../graph/mod.ts";
 import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
 import {
   type GraphAction,
@@ -9,7 +9,7 @@ import {
 } from "../state/mod.ts";
 import {
   isInterleavedOrdering,
-  type OrderingUpdate,
+  type OrderingFlagUpdate,
   updateOrderedActions,
 } from "./update_related.ts";
 
@@ -38,7 +38,7 @@ export function applyEdgeFlagsToActions(
   }
   const apply = (whose: Resource | null, type: number, filter: number, flags = firstFlags) => {
     if (whose === null) return;
-    const relation: OrderingUpdate = { first, then, node, flags, filter, type };
+    const relation: OrderingFlagUpdate = { first, then, node, flags, filter, type };
     changed |= updateOrderedActions(s, whose, relation);
   };
   const { resource } = then;
@@ -99,8 +99,12 @@ const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !==
  * Clears a flag of the action. Returns `whose`, the bit that marks this action as changed, if the
  * flag was set. Returns `CHANGED_ACTION_BITS.nothing` if it was already clear.
  */
-const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
-  clearActionFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;
+const clear = (
+  s: FlagPropagation,
+  action: GraphAction,
+  flag: GraphActionFlagName,
+  whose: number,
+): number => clearActionFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;
 
 function countRunnable(then: GraphAction): number {
   then.requiredBefore.runnable += 1;

@@ -14,16 +14,16 @@ import {
 import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
 import {
   ACTION_FLAG_BITS,
+  announcedOrOwnTaskOf,
   clearActionFlagWithReason,
   findLatestResourceAction,
   instanceTaskOfCloneAction,
-  notifiedOrOwnTaskOf,
   orderActions,
   ownActionFlags,
 } from "../graph/mod.ts";
 import { findCompatibleCloneInstance, unassignAndStop } from "../assign/mod.ts";
 
-export interface OrderingUpdate {
+export interface OrderingFlagUpdate {
   readonly first: GraphAction;
   readonly then: GraphAction;
   /** Limits the update to instances on this node. Null for all nodes. */
@@ -51,7 +51,7 @@ export interface OrderingUpdate {
 export function updateOrderedActions(
   s: FlagPropagation,
   whose: Resource,
-  relation: OrderingUpdate,
+  relation: OrderingFlagUpdate,
 ): number {
   switch (whose.kind) {
     case "primitive":
@@ -63,7 +63,7 @@ export function updateOrderedActions(
   }
 }
 
-function updateGroup(s: FlagPropagation, relation: OrderingUpdate): number {
+function updateGroup(s: FlagPropagation, relation: OrderingFlagUpdate): number {
   let changed = updatePair(s, relation);
   const { then, node } = relation;
   const { resource } = then;
@@ -75,7 +75,7 @@ function updateGroup(s: FlagPropagation, relation: OrderingUpdate): number {
   return changed;
 }
 
-function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
+function updateClone(s: FlagPropagation, relation: OrderingFlagUpdate): number {
   const { first, then, node } = relation;
   if (then.resource === null) return CHANGED_ACTION_BITS.nothing;
   if (isInterleavedOrdering(first, then)) return updateInterleaved(s, relation);
@@ -100,19 +100,19 @@ function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
 export function isInterleavedOrdering(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
   if (first.resource === then.resource) return false;
-  const point = notifiedOrOwnTaskOf(then);
+  const point = announcedOrOwnTaskOf(then);
   const goesDown = point === "stop" || point === "demote";
   return (goesDown ? first.resource : then.resource).meta.interleave;
 }
 
-function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number {
+function updateInterleaved(s: FlagPropagation, relation: OrderingFlagUpdate): number {
   const { first, then, node, type } = relation;
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") {
     return CHANGED_ACTION_BITS.nothing;
   }
   let changed: number = CHANGED_ACTION_BITS.nothing;
   const task = instanceTaskOfCloneAction(first);
-  const point = notifiedOrOwnTaskOf(first);
+  const point = announcedOrOwnTaskOf(first);
   const when = point === "stopped" || point === "demoted" ? "now" : "next";
   for (const instance of then.resource.children) {
     const beside = findCompatibleCloneInstance(s.working, instance, first.resource, null, when);
@@ -147,7 +147,7 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number
  */
 function updatePair(
   s: FlagPropagation,
-  { first, then, flags, filter, type }: OrderingUpdate,
+  { first, then, flags, filter, type }: OrderingFlagUpdate,
 ): number {
   const firstBefore = stateOf(first);
   const thenBefore = stateOf(then);

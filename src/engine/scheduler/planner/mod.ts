@@ -51,17 +51,21 @@
  * they print. `prediction/projection` runs the stages to assess failover readiness.
  */
 export {
-  type ConfiguredInstance,
   configuredInstancesOf,
+  type ConfiguredResourceInstance,
   withColocatedResources,
 } from "./input/configured_input.ts";
-export { cycleRetryDelay, inputForCycleRetry, isPausedByCycle } from "./rules/cycles.ts";
+export {
+  inputForCycleRetry,
+  isPausedBySchedulingCycle,
+  retryDelayAfterPlanCycle,
+} from "./rules/cycles.ts";
 export { currentSchedulerInput, forecastPlan } from "./prediction/forecast.ts";
 export { onlyPossibleNodeOf } from "./input/last_active.ts";
-export { isMultipleActive } from "./rules/multiple_active.ts";
+export { isWronglyActiveOnSeveralNodes } from "./rules/multiple_active.ts";
 export { hasExternalChange, nextScheduleInput, type PreviousPlan } from "./input/next_input.ts";
 export { type ProjectedPlan, projectPlanInStages } from "./prediction/projection.ts";
-export { constraintClosureOf } from "./input/related_resources.ts";
+export { resourcesLinkedByConstraints } from "./input/related_resources.ts";
 export { activeNodesOf, isActiveStatus, resourceStatusOn } from "./input/resource_status.ts";
 export { computePlan, computePlanInStages } from "./schedule.ts";
 export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";

@@ -1,25 +1,32 @@
 /** Computes the plan for a running cluster. `mod.ts` describes the stages. */
 import { baseResourceId } from "../../executor/mod.ts";
 import type { UnitName } from "../../../model/mod.ts";
-import type { BlockedTask } from "../input.ts";
+import type { BlockedResourceAction } from "../input.ts";
 import { runSchedulerInStages, runToCompletion } from "../run.ts";
 import type { BlockedUnit, PlannedAction, Transition } from "../transition_plan.ts";
-import { type ColocationBlock, removeUnsafePlannedActions } from "./output/action_filter.ts";
+import {
+  removeUnsafePlannedActions,
+  type StartBlockedByColocation,
+} from "./output/action_filter.ts";
 import { ActionReasons } from "./output/action_reasons.ts";
-import { blockedUnits } from "./output/blocked.ts";
-import { isIdlePlan, isNotificationAction } from "./prediction/state_after_plan.ts";
-import { overlapCopiesIn, unitsWithOverlapMembers, withoutOverlapCopies } from "./rules/overlap.ts";
+import { findBlockedUnits } from "./output/blocked.ts";
+import { isNotificationAction, planChangesNothing } from "./prediction/state_after_plan.ts";
+import {
+  overlapCopiesIn,
+  unitsWithOverlapMembers,
+  withOverlapCopiesHidden,
+} from "./rules/overlap.ts";
 import { deferBlockedCloneInstances, withoutCircularMigrations } from "./rules/corrected_input.ts";
-import { cycleRetryDelay, isBestStateOfCycle } from "./rules/cycles.ts";
+import { isBestStateOfCycle, retryDelayAfterPlanCycle } from "./rules/cycles.ts";
 import { plannedFencesOf, unitsBlockedByFencing } from "./rules/fencing.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
 import { withOverlappingMoves } from "./rules/overlap_move.ts";
-import { findStartsUndoneByLaterPlans, targetsPinningUnstableMoves } from "./rules/stable_plan.ts";
+import { findPinsAgainstEndlessMoves, findStartsUndoneByLaterPlans } from "./rules/stable_plan.ts";
 import { type LiveSchedulerInput, liveSchedulerInput } from "./input/scheduler_input.ts";
 import { gratuitousArpActions, withStopsOfSplitBrainCopies } from "./rules/multiple_active.ts";
 import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
 import { unitPlacementsWithScores } from "./output/placements.ts";
-import { extractPlan, type MustWaitPredicate } from "./output/read_plan.ts";
+import { extractPlan, type MustWaitForOperation } from "./output/read_plan.ts";
 import { isAwaitingHealthCheck, resourceStatusOn } from "./input/resource_status.ts";
 import { withFailCountsHiddenForRetry } from "./rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "./input/schedule_input.ts";
@@ -51,7 +58,7 @@ export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan>
   const plan = yield* stablePlan(input);
   // The plan is empty, so the moves that earlier plans began are complete. Forget their
   // destinations and plan again, because better nodes may exist now.
-  if (input.targets.length > 0 && isIdlePlan(plan)) {
+  if (input.targets.length > 0 && planChangesNothing(plan)) {
     return yield* computeCheckedPlan({ ...input, targets: [] });
   }
   const { schedulerInput } = plan;
@@ -62,10 +69,10 @@ export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan>
 /** Computes a plan, and leaves out the actions that later plans would undo. */
 function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   const first = yield* planInStages(input);
-  const staying = yield* targetsPinningUnstableMoves(first, input, planInStages);
+  const staying = yield* findPinsAgainstEndlessMoves(first, input, planInStages);
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
   let plan = staying.length === 0 ? first : yield* planInStages(lasting);
-  let shortLived: readonly BlockedTask[] = [];
+  let shortLived: readonly BlockedResourceAction[] = [];
   // Repeat until no start remains that a later plan would undo. After the start of one clone
   // instance is removed, the new plan may start another instance instead.
   for (;;) {
@@ -77,7 +84,7 @@ function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   }
 }
 
-const isSameAction = (one: BlockedTask, other: BlockedTask): boolean =>
+const isSameAction = (one: BlockedResourceAction, other: BlockedResourceAction): boolean =>
   one.resource === other.resource && one.task === other.task && one.node === other.node;
 
 /** Computes one plan. It does not check whether later plans would undo its actions. */
@@ -85,7 +92,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const known = withReportsAdaptedToDcConfig(reported);
   const overlapping = unitsWithOverlapMembers(known);
   const copies = overlapCopiesIn(known, overlapping);
-  const input = withFailCountsHiddenForRetry(withoutOverlapCopies(known, copies));
+  const input = withFailCountsHiddenForRetry(withOverlapCopiesHidden(known, copies));
   const unrestricted = liveSchedulerInput(input);
   yield;
   const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
@@ -116,7 +123,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
       [
         // Use the scheduler's first run to explain why units are blocked. Later runs leave out the
         // starts that must wait, so they no longer show the reasons.
-        ...blockedUnits(first, live, input, placements, actions),
+        ...findBlockedUnits(first, live, input, placements, actions),
         ...unitsBlockedByFencing(read.postponed, live, input),
         ...blocked,
       ],
@@ -135,7 +142,7 @@ function unitsIn(actions: readonly PlannedAction[], input: ScheduleInput): Reado
   );
 }
 
-const busyIn = ({ nodes }: ScheduleInput): MustWaitPredicate => (id, name, wanted) => {
+const busyIn = ({ nodes }: ScheduleInput): MustWaitForOperation => (id, name, wanted) => {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined || !resourceStatusOn(node, { id }).busy) return false;
   return (wanted !== "stop" && wanted !== "demote") || !isAwaitingHealthCheck(node, id);
@@ -149,7 +156,7 @@ const busyIn = ({ nodes }: ScheduleInput): MustWaitPredicate => (id, name, wante
  */
 const withColocationBlocks = (
   blocked: readonly BlockedUnit[],
-  separated: readonly ColocationBlock[],
+  separated: readonly StartBlockedByColocation[],
   changing: ReadonlySet<UnitName>,
 ): readonly BlockedUnit[] =>
   separated.reduce<readonly BlockedUnit[]>((all, { unit, from, reason }) => {
@@ -178,7 +185,7 @@ function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   const changes = plan.actions.filter((action) => !isNotificationAction(action));
   const staying = [...unitsIn(changes, input)].map((unit): BlockedUnit => ({
     unit,
-    reason: { kind: "cycle", unit, retryAfter: cycleRetryDelay(input) },
+    reason: { kind: "cycle", unit, retryAfter: retryDelayAfterPlanCycle(input) },
     passing: false,
   }));
   return {

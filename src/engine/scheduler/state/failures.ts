@@ -10,7 +10,7 @@ import type { SchedulerNode } from "./node.ts";
  * Finds a configured operation, even a disabled one. An operation named `migrate` matches both
  * `migrate_to` and `migrate_from`.
  */
-export function findOperation(
+export function findConfiguredOperation(
   input: PrimitiveInput,
   task: string,
   interval: Millis,
@@ -31,7 +31,7 @@ function onFailOf(
   task: string,
   interval: Millis,
 ): OnFail {
-  const options: Partial<OperationOptions> = findOperation(input, task, interval) ??
+  const options: Partial<OperationOptions> = findConfiguredOperation(input, task, interval) ??
     input.operationDefaults(task, interval);
   let asked = options.onFail;
   if (task === "stop" && (asked === "standby" || asked === "demote" || asked === "stop")) {

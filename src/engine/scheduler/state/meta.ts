@@ -2,7 +2,7 @@
  * Resolves meta attributes. The precedence is: the resource, its parent, the resource defaults,
  * Pacemaker's defaults.
  */
-import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
+import { INFINITY, type ResourceMetaAttributes } from "../../../model/mod.ts";
 
 /**
  * The meta attributes whose default is not fixed, but depends on the kind of resource or on the
@@ -11,8 +11,8 @@ import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
 type ContextDependent = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
 
 export type ResolvedMetaAttributes =
-  & Readonly<Required<Omit<ResourceMeta, ContextDependent>>>
-  & Readonly<Pick<ResourceMeta, ContextDependent>>;
+  & Readonly<Required<Omit<ResourceMetaAttributes, ContextDependent>>>
+  & Readonly<Pick<ResourceMetaAttributes, ContextDependent>>;
 
 const DEFAULTS: ResolvedMetaAttributes = {
   priority: 0,
@@ -41,7 +41,7 @@ const DEFAULTS: ResolvedMetaAttributes = {
  * `defaults`, and Pacemaker's defaults.
  */
 export const resolveMetaAttributes = (
-  own: ResourceMeta,
-  inherited: ResourceMeta | null,
-  defaults: ResourceMeta,
+  own: ResourceMetaAttributes,
+  inherited: ResourceMetaAttributes | null,
+  defaults: ResourceMetaAttributes,
 ): ResolvedMetaAttributes => ({ ...DEFAULTS, ...defaults, ...inherited, ...own });

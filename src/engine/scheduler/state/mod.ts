@@ -10,15 +10,15 @@
  * plan. This directory creates no actions and makes no decisions.
  */
 export { GraphAction, type IncomingEdge, OCF_EXIT_STATUS, type OutgoingEdge } from "./action.ts";
-export { effectiveFailcount, findOperation, totalFailcount } from "./failures.ts";
+export { effectiveFailcount, findConfiguredOperation, totalFailcount } from "./failures.ts";
 export { type ResolvedMetaAttributes, resolveMetaAttributes } from "./meta.ts";
 export { findConstraintResource, nameInOperationHistory, ResourceHistoryNames } from "./names.ts";
 export { isNodeAvailable, type SchedulerNode } from "./node.ts";
-export { type Ordering, ORDERING_FLAGS } from "./ordering.ts";
+export { type ActionOrdering, ORDERING_FLAGS } from "./ordering.ts";
 export {
   currentNodeOf,
   highestRoleOf,
-  isBlocked,
+  isResourceOrChildBlocked,
   resourceDiscoveryOf,
   soleNodeOfResource,
 } from "./resource_queries.ts";
@@ -35,18 +35,18 @@ export {
   childrenOf,
   type ChildResource,
   type Clone,
-  cloneOf,
   type Colocation,
   containsResource,
+  enclosingCloneOf,
   type Group,
   type LocationScores,
+  type NodeScoreComponent,
   type NodeScores,
   type NotificationPseudoActions,
   type Primitive,
   primitivesOf,
   type Resource,
   roleRank,
-  type ScorePart,
   type TicketDependency,
   topLevelResourceOf,
 } from "./resource.ts";

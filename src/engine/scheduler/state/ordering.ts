@@ -107,7 +107,7 @@ export const ORDERING_FLAGS = {
  * An ordering between two actions that may not exist yet. It is turned into edges of the action
  * graph after all actions have been created.
  */
-export interface Ordering {
+export interface ActionOrdering {
   readonly firstResource: Resource | null;
   readonly firstTask: string | null;
   readonly firstInterval: number;

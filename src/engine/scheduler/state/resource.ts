@@ -96,7 +96,7 @@ interface ResourceBase {
    * The named components of the resource's scores, for `hb explain`. Null unless scores are
    * collected.
    */
-  parts: ScorePart[] | null;
+  parts: NodeScoreComponent[] | null;
 }
 
 export interface NodeScores {
@@ -112,7 +112,7 @@ export interface NodeScores {
 }
 
 /** One contribution to a resource's score on a node. `name` says what caused it. */
-export interface ScorePart {
+export interface NodeScoreComponent {
   readonly node: string;
   /**
    * The origin of the score. Absent for origins other than these:
@@ -244,7 +244,7 @@ export interface TicketDependency {
 }
 
 /** The clone that contains the resource or is the resource itself. Null if there is none. */
-export function cloneOf(resource: Resource): Clone | null {
+export function enclosingCloneOf(resource: Resource): Clone | null {
   for (let one: Resource | null = resource; one !== null; one = one.parent) {
     if (one.kind === "clone") return one;
   }

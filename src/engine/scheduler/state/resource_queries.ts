@@ -51,8 +51,9 @@ export function highestRoleOf(resource: Resource, when: "now" | "next"): Role {
 }
 
 /** Whether the resource or any of its children is blocked. */
-export const isBlocked = (resource: Resource): boolean =>
-  resource.blocked || (resource.kind !== "primitive" && resource.children.some(isBlocked));
+export const isResourceOrChildBlocked = (resource: Resource): boolean =>
+  resource.blocked ||
+  (resource.kind !== "primitive" && resource.children.some(isResourceOrChildBlocked));
 
 /**
  * Returns the resource's current node, or null if it is inactive. If it is active on several nodes,

@@ -5,7 +5,7 @@
 import type { SchedulerInput } from "../input.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { Resource } from "./resource.ts";
-import type { Ordering } from "./ordering.ts";
+import type { ActionOrdering } from "./ordering.ts";
 import type { GraphAction } from "./action.ts";
 
 export interface WorkingSet {
@@ -17,7 +17,7 @@ export interface WorkingSet {
   /** All resources by id, instances included (`rsc:0`). */
   readonly byId: Map<string, Resource>;
   /** All orderings, in creation order. */
-  readonly orderings: Ordering[];
+  readonly orderings: ActionOrdering[];
   /** All actions, indexed by their `id`. */
   readonly actions: GraphAction[];
   /** The actions that belong to no resource, by key: fencing, shutdowns and pseudo actions. */

@@ -15,8 +15,8 @@ import {
 } from "../state/mod.ts";
 import type { FailureReaction, LiveMigrationState, ResourceStateOnNode } from "../input.ts";
 import { findResourceByHistoryName } from "./find_instance.ts";
-import { fenceNode, newAction } from "../graph/mod.ts";
-import { targetRoleLimitOf, unpackPrimitive } from "./resources.ts";
+import { fenceNode, findOrCreateResourceAction } from "../graph/mod.ts";
+import { roleForcedByTargetRole, unpackPrimitive } from "./resources.ts";
 import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { addActiveNode } from "./add_running.ts";
 
@@ -53,7 +53,7 @@ function unpackFact(working: WorkingSet, fact: ResourceStateOnNode, node: Schedu
   if (fact.blocked) blockResource(resource);
   if (fact.shutdownLock === "held") resource.lockedTo = node;
   else if (fact.shutdownLock === "expired") {
-    newAction(working, { resource, node, task: "lrm_delete", optional: false });
+    findOrCreateResourceAction(working, { resource, node, task: "lrm_delete", optional: false });
   }
   if (fact.pending !== null) notePending(resource, fact.pending, node);
   for (const { node: banned, why, instance = false, whole = false } of fact.bans) {
@@ -63,7 +63,7 @@ function unpackFact(working: WorkingSet, fact: ResourceStateOnNode, node: Schedu
   if (fact.migrating !== undefined) noteMigration(working, resource, fact.migrating, node);
   noteRecurring(working, resource, fact, node);
   applyResourceState(working, resource, fact, node);
-  const wanted = targetRoleLimitOf(resource.meta, resource.parent);
+  const wanted = roleForcedByTargetRole(resource.meta, resource.parent);
   if (wanted !== null) {
     if (resource.nextRole === "unknown" || roleRank(wanted) < roleRank(resource.nextRole)) {
       resource.nextRole = wanted;
@@ -82,7 +82,9 @@ function noteRecurring(
 ): void {
   if (!node.online) return;
   for (const { name: task, interval, underWay } of fact.recurring) {
-    if (!underWay) newAction(working, { resource, node, task, interval, optional: true });
+    if (!underWay) {
+      findOrCreateResourceAction(working, { resource, node, task, interval, optional: true });
+    }
   }
 }
 
@@ -180,7 +182,12 @@ function noteMigration(
   if (failed) resource.failed = resource.stopping = true;
   const stopping = named(stopOn);
   if (stopping !== undefined) {
-    newAction(working, { resource, node: stopping, task: "stop", optional: false });
+    findOrCreateResourceAction(working, {
+      resource,
+      node: stopping,
+      task: "stop",
+      optional: false,
+    });
   }
 }
 
@@ -267,7 +274,7 @@ function applyOnFail(
       return;
     case "demote":
       resource.failed = true;
-      newAction(working, { resource, node, task: "demote", optional: false });
+      findOrCreateResourceAction(working, { resource, node, task: "demote", optional: false });
       return;
     case "fence":
       return fenceNode(working, node, `${resource.id} failed there`);
@@ -290,13 +297,18 @@ function applyOnFail(
     case "restart-container": {
       resource.failed = resource.stopping = true;
       const container = working.byId.get(resource.input.container ?? "") ?? resource;
-      newAction(working, { resource: container, node, task: "stop", optional: false });
+      findOrCreateResourceAction(working, {
+        resource: container,
+        node,
+        task: "stop",
+        optional: false,
+      });
       return;
     }
     case "restart":
     case "recover":
       if (!active) return;
       resource.failed = resource.stopping = true;
-      newAction(working, { resource, node, task: "stop", optional: false });
+      findOrCreateResourceAction(working, { resource, node, task: "stop", optional: false });
   }
 }

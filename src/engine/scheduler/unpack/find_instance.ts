@@ -3,7 +3,7 @@ import {
   addNodeScore,
   type ChildResource,
   type Clone,
-  cloneOf,
+  enclosingCloneOf,
   needsFencing,
   type Primitive,
   primitivesOf,
@@ -24,7 +24,7 @@ export function findResourceByHistoryName(
 ): Primitive | null {
   const known = working.byId.get(recorded) ?? zeroth(working, recorded);
   if (known === undefined || known.kind !== "primitive") return null;
-  const clone = cloneOf(known);
+  const clone = enclosingCloneOf(known);
   if (clone === null || known.unique) return known;
   return instanceOn(working, clone, known.baseId, node);
 }

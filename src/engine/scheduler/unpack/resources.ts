@@ -5,7 +5,7 @@
 import {
   type ChildResource,
   type Clone,
-  cloneOf,
+  enclosingCloneOf,
   type Group,
   newNodeScores,
   type Primitive,
@@ -22,7 +22,11 @@ import type {
   ResourceInput,
   SchedulerInput,
 } from "../input.ts";
-import { type ResourceMeta, type Role, supportsUniqueClones } from "../../../model/mod.ts";
+import {
+  type ResourceMetaAttributes,
+  type Role,
+  supportsUniqueClones,
+} from "../../../model/mod.ts";
 
 type Parent = Group | Clone | null;
 
@@ -175,7 +179,7 @@ function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMetaAttribute
     restarting: false,
     reload: false,
     role: "stopped" as Role,
-    nextRole: targetRoleLimitOf(meta, parent) ?? "unknown" as Role,
+    nextRole: roleForcedByTargetRole(meta, parent) ?? "unknown" as Role,
     nextRoleBecause: null,
     runningOn: [],
     known: new Uint8Array(size),
@@ -192,7 +196,7 @@ function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMetaAttribute
 }
 
 /** The role to which `target-role` limits the resource, or null if there is no limit. */
-export function targetRoleLimitOf(meta: ResourceMeta, parent: Parent): Role | null {
+export function roleForcedByTargetRole(meta: ResourceMetaAttributes, parent: Parent): Role | null {
   switch (meta.targetRole) {
     case undefined:
     case "started":
@@ -205,8 +209,8 @@ export function targetRoleLimitOf(meta: ResourceMeta, parent: Parent): Role | nu
   }
 }
 
-function isPromotable(meta: ResourceMeta, parent: Parent): boolean {
-  const clone = parent === null ? null : cloneOf(parent);
+function isPromotable(meta: ResourceMetaAttributes, parent: Parent): boolean {
+  const clone = parent === null ? null : enclosingCloneOf(parent);
   return clone?.promotable ?? meta.promotable ?? false;
 }
 

@@ -7,9 +7,9 @@ import {
   type Role,
   type Score,
 } from "../../../model/mod.ts";
-import type { Element } from "../element.ts";
+import type { XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readScore } from "../value.ts";
+import { readCibScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 import {
   type ParsedResourceSet,
@@ -29,12 +29,12 @@ interface ColocationSettings {
 export function readColocation(
   reading: CibReadContext,
   names: ConstraintReferences,
-  element: Element,
+  element: XmlElement,
 ): readonly ColocationConstraint[] {
   const { id = "", score, influence, rsc } = element.attributes;
   const tie: ColocationSettings = {
     id,
-    score: readScore(score),
+    score: readCibScore(score),
     influence: readBoolean(influence),
   };
   const sets = readResourceSets(reading, names, element);

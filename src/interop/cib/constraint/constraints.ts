@@ -7,31 +7,33 @@ import type {
   TicketConstraint,
 } from "../../../model/mod.ts";
 import { evaluateRule, type SchedulerConstraints } from "../../../engine/scheduler/mod.ts";
-import { childOf, type Element } from "../element.ts";
-import { readRules } from "../rule_element.ts";
+import { firstChildElementNamed, type XmlElement } from "../element.ts";
+import { readCibRules } from "../rule_element.ts";
 import { readColocation } from "./colocation.ts";
-import { type ConstraintReadContext, readLocation } from "./location.ts";
-import { readOrder } from "./order.ts";
+import { type CibConstraintReadContext, readLocationConstraints } from "./location.ts";
+import { readOrderConstraint } from "./order.ts";
 import { readTicketConstraint } from "./ticket.ts";
 
-export function readConstraints(spec: ConstraintReadContext): SchedulerConstraints {
+export function readCibConstraints(spec: CibConstraintReadContext): SchedulerConstraints {
   const locations: LocationConstraint[] = [];
   const colocations: ColocationConstraint[] = [];
   const orders: OrderConstraint[] = [];
   const orderSets: OrderSetConstraint[] = [];
   const tickets: TicketConstraint[] = [];
   const { reading, names } = spec;
-  for (const element of childOf(reading.configuration, "constraints")?.children ?? []) {
+  for (
+    const element of firstChildElementNamed(reading.configuration, "constraints")?.children ?? []
+  ) {
     if (!isActiveConstraint(spec, element)) continue;
     switch (element.name) {
       case "rsc_location":
-        locations.push(...readLocation(spec, element));
+        locations.push(...readLocationConstraints(spec, element));
         break;
       case "rsc_colocation":
         colocations.push(...readColocation(reading, names, element));
         break;
       case "rsc_order": {
-        const read = readOrder(reading, names, element);
+        const read = readOrderConstraint(reading, names, element);
         if (read?.kind === "simple") orders.push(read.order);
         else if (read !== null) orderSets.push({ ...read.sets, ordersBefore: orders.length });
         break;
@@ -46,12 +48,12 @@ export function readConstraints(spec: ConstraintReadContext): SchedulerConstrain
   return { locations, colocations, colocationSets: [], orders, orderSets, tickets };
 }
 
-function isActiveConstraint({ reading }: ConstraintReadContext, element: Element): boolean {
+function isActiveConstraint({ reading }: CibConstraintReadContext, element: XmlElement): boolean {
   if (element.attributes["id"] === undefined) {
     reading.warn(element, "has no id and is ignored");
     return false;
   }
-  const lifetime = childOf(element, "lifetime");
-  const rule = lifetime === null ? null : readRules(reading, lifetime);
+  const lifetime = firstChildElementNamed(element, "lifetime");
+  const rule = lifetime === null ? null : readCibRules(reading, lifetime);
   return rule === null || evaluateRule(rule, { attributes: null, now: reading.now });
 }

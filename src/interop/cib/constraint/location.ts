@@ -2,10 +2,10 @@
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { LocationConstraint, Role } from "../../../model/mod.ts";
 import type { HealthScores } from "../../../engine/scheduler/mod.ts";
-import { childrenOf, type Element } from "../element.ts";
+import { childElementsNamed, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { expandSubmatches, type PatternSubmatches, readRule } from "../rule_element.ts";
-import { readKeyword, readRole, readScore } from "../value.ts";
+import { expandPatternSubmatches, type PatternSubmatches, readCibRule } from "../rule_element.ts";
+import { readCibKeyword, readCibRole, readCibScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 import {
   readResourceSets,
@@ -13,7 +13,7 @@ import {
   setsUpToFirstUnknownMember,
 } from "./resource_set.ts";
 
-export interface ConstraintReadContext {
+export interface CibConstraintReadContext {
   readonly reading: CibReadContext;
   readonly names: ConstraintReferences;
   readonly health: HealthScores;
@@ -21,9 +21,9 @@ export interface ConstraintReadContext {
   readonly nodes: ReadonlySet<string>;
 }
 
-export function readLocation(
-  spec: ConstraintReadContext,
-  element: Element,
+export function readLocationConstraints(
+  spec: CibConstraintReadContext,
+  element: XmlElement,
 ): readonly LocationConstraint[] {
   const { rsc, role } = element.attributes;
   const pattern = element.attributes["rsc-pattern"];
@@ -44,8 +44,8 @@ export function readLocation(
 }
 
 function forName(
-  spec: ConstraintReadContext,
-  element: Element,
+  spec: CibConstraintReadContext,
+  element: XmlElement,
   name: string,
 ): readonly LocationConstraint[] {
   const { role } = element.attributes;
@@ -69,8 +69,8 @@ function forName(
  * inverts the match.
  */
 function forPattern(
-  spec: ConstraintReadContext,
-  element: Element,
+  spec: CibConstraintReadContext,
+  element: XmlElement,
   pattern: string,
 ): readonly LocationConstraint[] {
   const { role } = element.attributes;
@@ -131,8 +131,8 @@ interface Details {
 }
 
 function forResource(
-  { reading, health, nodes, names }: ConstraintReadContext,
-  element: Element,
+  { reading, health, nodes, names }: CibConstraintReadContext,
+  element: XmlElement,
   name: string,
   { role, score: ofSet, matches }: Details,
 ): readonly LocationConstraint[] {
@@ -140,8 +140,9 @@ function forResource(
   if (resource === null) return [];
   const { id = "", node } = element.attributes;
   const score = ofSet ?? element.attributes["score"];
-  const discovery = readKeyword(element.attributes["resource-discovery"], ["never", "exclusive"]) ??
-    "always";
+  const discovery =
+    readCibKeyword(element.attributes["resource-discovery"], ["never", "exclusive"]) ??
+      "always";
   if (node !== undefined && score !== undefined) {
     const known = [...nodes].find((one) => one.toLowerCase() === node.toLowerCase());
     if (known === undefined) return [];
@@ -150,10 +151,10 @@ function forResource(
       reading.warn(element, `is ignored: ${role} is not a valid role`);
       return [];
     }
-    const where = { kind: "node", node: known, score: readScore(score, health) } as const;
+    const where = { kind: "node", node: known, score: readCibScore(score, health) } as const;
     return [{ id, resource, where, role: filter, discovery }];
   }
-  const rules = childrenOf(element, "rule");
+  const rules = childElementsNamed(element, "rule");
   if (rules.length === 0) reading.warn(element, "is ignored: it has neither score nor rules");
   return rules.flatMap((reference): readonly LocationConstraint[] => {
     const rule = reading.resolve(reference);
@@ -168,7 +169,7 @@ function forResource(
       resource,
       where: {
         kind: "rule",
-        rule: readRule(reading, rule, matches),
+        rule: readCibRule(reading, rule, matches),
         score: scoreOf(rule, health, matches),
       },
       role: filter,
@@ -177,11 +178,11 @@ function forResource(
   });
 }
 
-function scoreOf(rule: Element, health: HealthScores, matches: PatternSubmatches | null) {
+function scoreOf(rule: XmlElement, health: HealthScores, matches: PatternSubmatches | null) {
   const { score } = rule.attributes;
   const attribute = rule.attributes["score-attribute"];
-  if (score !== undefined || attribute === undefined) return readScore(score, health);
-  return { attribute: expandSubmatches(attribute, matches) };
+  if (score !== undefined || attribute === undefined) return readCibScore(score, health);
+  return { attribute: expandPatternSubmatches(attribute, matches) };
 }
 
 /**
@@ -190,7 +191,7 @@ function scoreOf(rule: Element, health: HealthScores, matches: PatternSubmatches
  */
 function roleOf(text: string | undefined, startedIsAll = true): Role | null | "wrong" {
   if (text === undefined) return null;
-  const role = readRole(text);
+  const role = readCibRole(text);
   if (role === null || role === "unknown") return "wrong";
   if (role === "unpromoted" || (startedIsAll && role === "started")) return null;
   return role;

@@ -3,7 +3,7 @@
  * several resources.
  */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
-import { childOf, childrenOf, type Element } from "../element.ts";
+import { childElementsNamed, firstChildElementNamed, type XmlElement } from "../element.ts";
 import type { ResourceInput } from "../../../engine/scheduler/mod.ts";
 import type { CibResources } from "../resource.ts";
 
@@ -19,7 +19,7 @@ export class ConstraintReferences {
    * @param recorded the resource ids that appear in the CIB's operation history.
    */
   constructor(
-    configuration: Element,
+    configuration: XmlElement,
     { inputs, primitives, derived }: CibResources,
     recorded: ReadonlySet<string>,
   ) {
@@ -37,8 +37,10 @@ export class ConstraintReferences {
         this.#known.set(id, id);
       }
     }
-    for (const tag of childrenOf(childOf(configuration, "tags"), "tag")) {
-      const ids = childrenOf(tag, "obj_ref").flatMap(({ attributes }) => attributes["id"] ?? []);
+    for (const tag of childElementsNamed(firstChildElementNamed(configuration, "tags"), "tag")) {
+      const ids = childElementsNamed(tag, "obj_ref").flatMap(({ attributes }) =>
+        attributes["id"] ?? []
+      );
       const { id } = tag.attributes;
       if (id !== undefined && ids.length > 0) {
         this.#expansions.set(id, [...new Set([...this.#expansions.get(id) ?? [], ...ids])]);

@@ -1,27 +1,27 @@
 /** Reads `rsc_order` constraints, between two resources or between resource sets. */
-import { isTrue, type OrderConstraint, type OrderSetConstraint } from "../../../model/mod.ts";
-import type { Element } from "../element.ts";
+import { isTrueText, type OrderConstraint, type OrderSetConstraint } from "../../../model/mod.ts";
+import type { XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readKeyword, readScore } from "../value.ts";
+import { readCibKeyword, readCibScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 import {
-  readOrderAction,
+  readOrderConstraintAction,
   readResourceSets,
   resolveConstraintReference,
   setsUpToFirstUnknownMember,
   toResourceSet,
 } from "./resource_set.ts";
 
-export type ParsedOrder =
+export type ParsedOrderConstraint =
   | { readonly kind: "simple"; readonly order: OrderConstraint }
   | { readonly kind: "sets"; readonly sets: OrderSetConstraint };
 
 /** Returns null, after recording a warning, if the constraint is ignored. */
-export function readOrder(
+export function readOrderConstraint(
   reading: CibReadContext,
   names: ConstraintReferences,
-  element: Element,
-): ParsedOrder | null {
+  element: XmlElement,
+): ParsedOrderConstraint | null {
   const { id = "", first, then } = element.attributes;
   const kind = readKind(reading, element);
   const symmetrical = readSymmetry(element, kind);
@@ -31,8 +31,8 @@ export function readOrder(
     const known = setsUpToFirstUnknownMember(sets).filter(({ complete }) => complete);
     return { kind: "sets", sets: { id, sets: known, kind, symmetrical } };
   }
-  const firstAction = readOrderAction(element.attributes["first-action"]);
-  const thenAction = readOrderAction(element.attributes["then-action"]);
+  const firstAction = readOrderConstraintAction(element.attributes["first-action"]);
+  const thenAction = readOrderConstraintAction(element.attributes["then-action"]);
   const former = resolveConstraintReference(names, first, { action: firstAction });
   const latter = resolveConstraintReference(names, then, { action: thenAction });
   if (former === null || latter === null) {
@@ -62,7 +62,7 @@ export function readOrder(
       thenAction: thenAction ?? firstAction ?? "start",
       kind,
       symmetrical,
-      requireAll: requireAll === undefined || isTrue(requireAll),
+      requireAll: requireAll === undefined || isTrueText(requireAll),
     },
   };
 }
@@ -71,17 +71,18 @@ export function readOrder(
  * Reads the `kind` of an order constraint. Legacy configurations have no `kind` and mark an order
  * as optional with a score of 0.
  */
-function readKind(reading: CibReadContext, element: Element): OrderConstraint["kind"] {
+function readKind(reading: CibReadContext, element: XmlElement): OrderConstraint["kind"] {
   const { kind, score } = element.attributes;
   if (kind === undefined) {
-    return score !== undefined && readScore(score) === 0 ? "optional" : "mandatory";
+    return score !== undefined && readCibScore(score) === 0 ? "optional" : "mandatory";
   }
-  const known = readKeyword(kind, ["mandatory", "optional", "serialize"]);
+  const known = readCibKeyword(kind, ["mandatory", "optional", "serialize"]);
   if (known !== null) return known;
   reading.warn(element, `has unknown kind ${kind}; assuming Mandatory`);
   return "mandatory";
 }
 
-const readSymmetry = (element: Element, kind: OrderConstraint["kind"]): boolean =>
+const readSymmetry = (element: XmlElement, kind: OrderConstraint["kind"]): boolean =>
   kind !== "serialize" &&
-  (element.attributes["symmetrical"] === undefined || isTrue(element.attributes["symmetrical"]));
+  (element.attributes["symmetrical"] === undefined ||
+    isTrueText(element.attributes["symmetrical"]));

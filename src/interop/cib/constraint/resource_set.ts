@@ -1,8 +1,8 @@
 /** Reads the resource sets of constraints, and expands templates and tags to their resources. */
-import { isTrue, type OrderedAction, type ResourceSet } from "../../../model/mod.ts";
-import { childrenOf, type Element } from "../element.ts";
+import { isTrueText, type OrderedAction, type ResourceSet } from "../../../model/mod.ts";
+import { childElementsNamed, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readKeyword, readRole, readScore } from "../value.ts";
+import { readCibKeyword, readCibRole, readCibScore } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 
 export interface ParsedResourceSet extends ResourceSet {
@@ -31,10 +31,10 @@ type Members = readonly (string | null)[];
 export function readResourceSets(
   reading: CibReadContext,
   names: ConstraintReferences,
-  constraint: Element,
+  constraint: XmlElement,
 ): readonly ParsedResourceSet[] | null {
-  const elements: Element[] = [];
-  for (const reference of childrenOf(constraint, "resource_set")) {
+  const elements: XmlElement[] = [];
+  for (const reference of childElementsNamed(constraint, "resource_set")) {
     const element = reading.resolve(reference);
     if (element === null) return null;
     elements.push(element);
@@ -60,15 +60,15 @@ export function readResourceSets(
   );
 }
 
-const namesIn = (set: Element): readonly string[] =>
-  childrenOf(set, "resource_ref").map(({ attributes }) => attributes["id"] ?? "");
+const namesIn = (set: XmlElement): readonly string[] =>
+  childElementsNamed(set, "resource_ref").map(({ attributes }) => attributes["id"] ?? "");
 
 function membersOf(names: ConstraintReferences, name: string): Members {
   const one = names.resource(name);
   return one !== null ? [one] : (names.expand(name) ?? []).map((id) => names.resource(id));
 }
 
-function readSet(element: Element, members: Members): ParsedResourceSet {
+function readSet(element: XmlElement, members: Members): ParsedResourceSet {
   const { id = "", sequential, score, action, role, ordering } = element.attributes;
   const requireAll = element.attributes["require-all"];
   const gap = members.indexOf(null);
@@ -77,12 +77,12 @@ function readSet(element: Element, members: Members): ParsedResourceSet {
     resources: members.slice(0, gap < 0 ? undefined : gap) as readonly string[],
     complete: gap < 0,
     last: members.at(-1) ?? null,
-    sequential: sequential === undefined || isTrue(sequential),
-    orderedByEnds: sequential !== undefined && isTrue(sequential),
-    requireAll: requireAll === undefined || isTrue(requireAll),
-    action: readOrderAction(action),
+    sequential: sequential === undefined || isTrueText(sequential),
+    orderedByEnds: sequential !== undefined && isTrueText(sequential),
+    requireAll: requireAll === undefined || isTrueText(requireAll),
+    action: readOrderConstraintAction(action),
     role: readRoleFilter(role),
-    score: score === undefined ? null : readScore(score),
+    score: score === undefined ? null : readCibScore(score),
     ordering: ordering?.toLowerCase() ?? "group",
   };
 }
@@ -144,14 +144,14 @@ const newSet = (
   ...settings,
 });
 
-export const readOrderAction = (text: string | undefined): OrderedAction | null =>
-  readKeyword(text, ["start", "stop", "promote", "demote"]);
+export const readOrderConstraintAction = (text: string | undefined): OrderedAction | null =>
+  readCibKeyword(text, ["start", "stop", "promote", "demote"]);
 
 /**
  * Parses the role to which a colocation or ticket constraint applies. Returns null if it applies to
  * any role. The role `Started` also gives null.
  */
 export function readRoleFilter(text: string | undefined) {
-  const role = readRole(text);
+  const role = readCibRole(text);
   return role === "started" || role === "unknown" ? null : role;
 }

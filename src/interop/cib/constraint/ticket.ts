@@ -1,11 +1,11 @@
 /**
  * Reads `rsc_ticket` elements, each as one constraint per resource, and the state of the tickets.
  */
-import { isTrue, type Role, type TicketConstraint } from "../../../model/mod.ts";
+import { isTrueText, type Role, type TicketConstraint } from "../../../model/mod.ts";
 import type { TicketInput } from "../../../engine/scheduler/mod.ts";
-import { childrenOf, type Element, elementAtPath } from "../element.ts";
+import { childElementsNamed, elementAtPath, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readKeyword } from "../value.ts";
+import { readCibKeyword } from "../value.ts";
 import type { ConstraintReferences } from "./names.ts";
 import {
   readResourceSets,
@@ -17,7 +17,7 @@ import {
 export function readTicketConstraint(
   reading: CibReadContext,
   names: ConstraintReferences,
-  element: Element,
+  element: XmlElement,
 ): readonly TicketConstraint[] {
   const { ticket, rsc } = element.attributes;
   if (ticket === undefined) {
@@ -48,13 +48,13 @@ export function readTicketConstraint(
 }
 
 function constraintOf(
-  element: Element,
+  element: XmlElement,
   id: string,
   ticket: string,
   resource: string,
   role: Role | null,
 ): TicketConstraint {
-  const policy = readKeyword(element.attributes["loss-policy"], [
+  const policy = readCibKeyword(element.attributes["loss-policy"], [
     "fence",
     "freeze",
     "demote",
@@ -64,9 +64,11 @@ function constraintOf(
   return { id, resource, role, ticket, lossPolicy };
 }
 
-export const readTickets = (cib: Element): readonly TicketInput[] =>
-  childrenOf(elementAtPath(cib, "status", "tickets"), "ticket_state").flatMap(({ attributes }) => {
-    const { id, granted, standby } = attributes;
-    if (id === undefined) return [];
-    return [{ id, granted: isTrue(granted), standby: isTrue(standby) }];
-  });
+export const readTicketStates = (cib: XmlElement): readonly TicketInput[] =>
+  childElementsNamed(elementAtPath(cib, "status", "tickets"), "ticket_state").flatMap(
+    ({ attributes }) => {
+      const { id, granted, standby } = attributes;
+      if (id === undefined) return [];
+      return [{ id, granted: isTrueText(granted), standby: isTrueText(standby) }];
+    },
+  );

@@ -9,17 +9,17 @@ import type { Millis } from "../../../model/mod.ts";
 import { elementAtPath } from "../element.ts";
 import type { CibNode } from "../node.ts";
 import { mergeNvSets, type NvPairs } from "../nvpairs.ts";
-import { effectiveOperationSettings, readTimeout } from "../operation.ts";
+import { effectiveOperationSettings, parseOperationTimeout } from "../operation.ts";
 import type { CibReadContext } from "../reading.ts";
 import { type CibPrimitive, effectiveResourceParams } from "../primitive.ts";
-import type { LrmOperation } from "./entry.ts";
+import type { OperationHistoryEntry } from "./entry.ts";
 
 /**
  * The result of comparing an operation's recorded parameter digests with the configuration.
  * `restart` means that the change requires a restart. `other` means that a reload can apply the
  * change, or that the history entry has no digest.
  */
-export type DigestComparison = "same" | "other" | "restart";
+export type ParamDigestComparisonResult = "same" | "other" | "restart";
 
 /** The parameters that an agent receives for an operation, and their digest. */
 interface DigestedParams {
@@ -58,10 +58,10 @@ export class OperationDigestComparer {
    */
   compare(
     primitive: CibPrimitive,
-    entry: LrmOperation,
+    entry: OperationHistoryEntry,
     node: CibNode,
     expired = false,
-  ): DigestComparison {
+  ): ParamDigestComparisonResult {
     if (entry.current) return "same";
     const { attributes } = entry.element;
     const all = attributes["op-digest"];
@@ -83,7 +83,10 @@ export class OperationDigestComparer {
     return sum === all ? "same" : "other";
   }
 
-  #operationOf(primitive: CibPrimitive, { task, interval }: LrmOperation): CachedOperation {
+  #operationOf(
+    primitive: CibPrimitive,
+    { task, interval }: OperationHistoryEntry,
+  ): CachedOperation {
     const all = getOrInsertComputed(this.#recorded, primitive, () => []);
     const known = all.find((one) => one.task === task && one.interval === interval);
     if (known !== undefined) return known;
@@ -96,7 +99,7 @@ export class OperationDigestComparer {
    * True if the recorded digest of the non-secret parameters (`op-secure-digest`) matches the
    * configuration. Pacemaker records that digest because crm_report masks secrets.
    */
-  onlySecretsDiffer(primitive: CibPrimitive, entry: LrmOperation, node: CibNode): boolean {
+  onlySecretsDiffer(primitive: CibPrimitive, entry: OperationHistoryEntry, node: CibNode): boolean {
     const { attributes } = entry.element;
     const digest = attributes["op-secure-digest"];
     if (digest === undefined) return false;
@@ -154,7 +157,7 @@ export class OperationDigestComparer {
     }
     if (interval > 0) {
       const settings = effectiveOperationSettings(reading, input.agent, operation, task, interval);
-      params.set("CRM_meta_timeout", String(readTimeout(settings.get("timeout"))));
+      params.set("CRM_meta_timeout", String(parseOperationTimeout(settings.get("timeout"))));
     }
     return params;
   }

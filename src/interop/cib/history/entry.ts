@@ -3,12 +3,12 @@
  * chronologically.
  */
 import type { Millis } from "../../../model/mod.ts";
-import { mergeSorted } from "../../../engine/scheduler/mod.ts";
-import type { Element } from "../element.ts";
-import { readInteger } from "../value.ts";
+import { glibMergeSort } from "../../../engine/scheduler/mod.ts";
+import type { XmlElement } from "../element.ts";
+import { readCibInteger } from "../value.ts";
 
 /** Pacemaker's execution status codes (`op-status`). */
-export const EXECUTION_STATUS = {
+export const OPERATION_EXECUTION_STATUS = {
   pending: -1,
   done: 0,
   cancelled: 1,
@@ -40,8 +40,8 @@ export const OCF_EXIT_STATUS = {
   degradedPromoted: 191,
 } as const;
 
-export interface LrmOperation {
-  readonly element: Element;
+export interface OperationHistoryEntry {
+  readonly element: XmlElement;
   readonly id: string;
   readonly task: string;
   readonly interval: Millis;
@@ -63,18 +63,18 @@ export interface LrmOperation {
   readonly current?: boolean;
 }
 
-export function readHistoryEntry(element: Element): LrmOperation {
+export function readHistoryEntry(element: XmlElement): OperationHistoryEntry {
   const { attributes } = element;
   return {
     element,
     id: attributes["id"] ?? "",
     task: attributes["operation"] ?? "",
-    interval: Math.max(0, readInteger(attributes["interval"]) ?? 0),
-    callId: readInteger(attributes["call-id"]) ?? -1,
-    execution: readInteger(attributes["op-status"]),
-    exit: readInteger(attributes["rc-code"]) ?? OCF_EXIT_STATUS.ok,
+    interval: Math.max(0, readCibInteger(attributes["interval"]) ?? 0),
+    callId: readCibInteger(attributes["call-id"]) ?? -1,
+    execution: readCibInteger(attributes["op-status"]),
+    exit: readCibInteger(attributes["rc-code"]) ?? OCF_EXIT_STATUS.ok,
     expected: expectedExit(attributes["transition-key"]),
-    changed: readInteger(attributes["last-rc-change"]),
+    changed: readCibInteger(attributes["last-rc-change"]),
     key: attributes["operation_key"] ?? attributes["id"] ?? "",
     onNode: attributes["on_node"]?.toLowerCase() ?? null,
   };
@@ -84,17 +84,17 @@ export function readHistoryEntry(element: Element): LrmOperation {
 const expectedExit = (key: string | undefined): number =>
   Number(/^-?\d+:-?\d+:(-?\d+):/.exec(key ?? "")?.[1] ?? -1);
 
-export const isProbe = ({ task, interval }: LrmOperation): boolean =>
+export const isProbe = ({ task, interval }: OperationHistoryEntry): boolean =>
   task === "monitor" && interval === 0;
 
 /**
  * True if a probe failed with "not installed" or "invalid parameter". Pacemaker treats that as "not
  * running".
  */
-export const isMaskedProbeFailure = (entry: LrmOperation): boolean =>
+export const isMaskedProbeFailure = (entry: OperationHistoryEntry): boolean =>
   isProbe(entry) &&
   (entry.exit === OCF_EXIT_STATUS.notInstalled || entry.exit === OCF_EXIT_STATUS.invalidParameter ||
-    entry.execution === EXECUTION_STATUS.notInstalled);
+    entry.execution === OPERATION_EXECUTION_STATUS.notInstalled);
 
 /**
  * Compares two operation history entries, and returns a negative number if `one` ran before
@@ -102,8 +102,8 @@ export const isMaskedProbeFailure = (entry: LrmOperation): boolean =>
  * time. A pending operation has no call id, so it is compared by transition number.
  */
 export function compareHistoryEntries(
-  one: LrmOperation,
-  other: LrmOperation,
+  one: OperationHistoryEntry,
+  other: OperationHistoryEntry,
   sameNode = true,
 ): number {
   const together = one.onNode === null || other.onNode === null
@@ -123,7 +123,7 @@ function compareTimes(one: number, other: number): number {
   return other >= 0 && one > other ? 1 : 0;
 }
 
-function compareTransitions(one: LrmOperation, other: LrmOperation): number {
+function compareTransitions(one: OperationHistoryEntry, other: OperationHistoryEntry): number {
   const [left, right] = [transitionOf(one), transitionOf(other)];
   if (left === null || right === null) return 0;
   if (left.uuid !== right.uuid || left.number === right.number) {
@@ -134,7 +134,7 @@ function compareTransitions(one: LrmOperation, other: LrmOperation): number {
   return (right.number >= 0 && left.number > right.number) || left.number === -1 ? 1 : 0;
 }
 
-function transitionOf({ element }: LrmOperation): { number: number; uuid: string } | null {
+function transitionOf({ element }: OperationHistoryEntry): { number: number; uuid: string } | null {
   const magic = element.attributes["transition-magic"] ?? "";
   const found = /^-?\d+:-?\d+;-?\d+:(-?\d+):-?\d+:(.*)$/.exec(magic);
   return found === null ? null : { number: Number(found[1]), uuid: (found[2] ?? "").toLowerCase() };
@@ -144,22 +144,25 @@ function transitionOf({ element }: LrmOperation): { number: number; uuid: string
  * Sorts entries chronologically with Pacemaker's merge sort. The comparison is not a total order,
  * so another algorithm could give another result.
  */
-export const sortHistoryEntries = (entries: readonly LrmOperation[]): readonly LrmOperation[] =>
-  mergeSorted(entries, compareHistoryEntries);
+export const sortHistoryEntries = (
+  entries: readonly OperationHistoryEntry[],
+): readonly OperationHistoryEntry[] => glibMergeSort(entries, compareHistoryEntries);
 
 /** The indexes of the last start and the last stop in a sorted history, or −1 if there is none. */
-export interface StartStopIndexes {
+export interface LastStartAndStopIndexes {
   readonly start: number;
   readonly stop: number;
 }
 
-export function findLastStartAndStop(entries: readonly LrmOperation[]): StartStopIndexes {
+export function findLastStartAndStop(
+  entries: readonly OperationHistoryEntry[],
+): LastStartAndStopIndexes {
   let start = -1;
   let stop = -1;
   let monitored = -1;
   let promoted = -1;
   entries.forEach(({ task, execution, exit }, index) => {
-    if (task === "stop" && execution === EXECUTION_STATUS.done) stop = index;
+    if (task === "stop" && execution === OPERATION_EXECUTION_STATUS.done) stop = index;
     else if (task === "start" || task === "migrate_from") start = index;
     else if (monitored <= stop && task === "monitor") {
       if (exit === OCF_EXIT_STATUS.ok || exit === OCF_EXIT_STATUS.promoted) monitored = index;

@@ -4,20 +4,25 @@
  */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
 import type { CibPrimitive } from "../primitive.ts";
-import { EXECUTION_STATUS, isProbe, type LrmOperation, OCF_EXIT_STATUS } from "./entry.ts";
+import {
+  isProbe,
+  OCF_EXIT_STATUS,
+  OPERATION_EXECUTION_STATUS,
+  type OperationHistoryEntry,
+} from "./entry.ts";
 import type { FailcountTotal } from "./failcount.ts";
 import type { LrmResource } from "./records.ts";
 
-export interface FailureExpiry {
+export interface FailureExpiryDecision {
   readonly expired: boolean;
   /** The reason to clear the fail counts, or null to keep them. */
   readonly clear: string | null;
 }
 
-const VALID: FailureExpiry = { expired: false, clear: null };
+const VALID: FailureExpiryDecision = { expired: false, clear: null };
 
 export interface FailureExpiryInput {
-  readonly entry: LrmOperation;
+  readonly entry: OperationHistoryEntry;
   /** The total fail count of the resource on the node where the operation ran. */
   readonly failures: FailcountTotal;
   /** The current time, in seconds since 1970. */
@@ -30,8 +35,8 @@ export interface FailureExpiryInput {
 
 export function checkFailureExpiry(
   { entry, failures, now, timeout, redefined }: FailureExpiryInput,
-): FailureExpiry {
-  if (entry.execution === EXECUTION_STATUS.notInstalled) return VALID;
+): FailureExpiryDecision {
+  if (entry.execution === OPERATION_EXECUTION_STATUS.notInstalled) return VALID;
   const { count, last } = failures;
   const timed = timeout > 0 && entry.changed !== null;
   const current = timed && !hasFailcountExpired(count, last, timeout, now) ? count : 0;
@@ -67,7 +72,7 @@ const PROBE_RESULTS: readonly number[] = [
  * True if the history entry is a probe that determined the resource's state. Such a result never
  * expires.
  */
-const isProbeResult = (entry: LrmOperation): boolean =>
+const isProbeResult = (entry: OperationHistoryEntry): boolean =>
   isProbe(entry) && PROBE_RESULTS.includes(entry.exit);
 
 /**
@@ -78,7 +83,7 @@ const isProbeResult = (entry: LrmOperation): boolean =>
 export function hasBlockingFailure(
   { blocking }: CibPrimitive,
   record: LrmResource,
-  entry: LrmOperation | null,
+  entry: OperationHistoryEntry | null,
 ): boolean {
   if (blocking.length === 0) return false;
   const name = stripInstanceSuffix(record.id);
@@ -90,6 +95,9 @@ export function hasBlockingFailure(
   );
 }
 
-const isFailureOf = (name: string, { id, task, interval, exit, expected }: LrmOperation): boolean =>
+const isFailureOf = (
+  name: string,
+  { id, task, interval, exit, expected }: OperationHistoryEntry,
+): boolean =>
   id === `${name}_last_failure_0` ||
   (id === `${name}_${task}_${interval}` && exit !== expected);

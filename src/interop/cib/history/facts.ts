@@ -2,32 +2,32 @@
  * Reduces the operation histories to one summary (`ResourceStateOnNode`) per resource and node, in
  * the order in which Pacemaker reads them.
  */
-import { instanceNumber, isTrue, stripInstanceSuffix } from "../../../model/mod.ts";
+import { instanceNumber, isTrueText, stripInstanceSuffix } from "../../../model/mod.ts";
 import {
   type ClusterOptions,
   type RecurringOperationState,
   type ResourceStateOnNode,
   roleRank,
 } from "../../../engine/scheduler/mod.ts";
-import type { Element } from "../element.ts";
+import type { XmlElement } from "../element.ts";
 import { type CibNode, findNodeForState, markUnclean } from "../node.ts";
 import { type CibPrimitive, readOrphanPrimitive } from "../primitive.ts";
-import { readInteger } from "../value.ts";
+import { readCibInteger } from "../value.ts";
 import {
-  EXECUTION_STATUS,
   findLastStartAndStop,
-  type LrmOperation,
+  type LastStartAndStopIndexes,
+  OPERATION_EXECUTION_STATUS,
+  type OperationHistoryEntry,
   sortHistoryEntries,
-  type StartStopIndexes,
 } from "./entry.ts";
-import type { DigestComparison } from "./digest.ts";
-import { applyHistoryEntry } from "./interpret.ts";
+import type { ParamDigestComparisonResult } from "./digest.ts";
+import { replayOperationHistoryEntry } from "./interpret.ts";
 import type { LrmResource } from "./records.ts";
-import { type HistoryContext, HistoryReplayState } from "./state.ts";
+import { HistoryReplayState, type OperationHistoryContext } from "./state.ts";
 
-export function readResourceFacts(
-  interpreter: HistoryContext,
-  states: readonly Element[],
+export function readResourceStatesFromHistory(
+  interpreter: OperationHistoryContext,
+  states: readonly XmlElement[],
   primitives: ReadonlyMap<string, CibPrimitive>,
 ): readonly ResourceStateOnNode[] {
   const { nodes, options, records } = interpreter;
@@ -49,7 +49,7 @@ export function readResourceFacts(
 }
 
 function readFact(
-  interpreter: HistoryContext,
+  interpreter: OperationHistoryContext,
   record: LrmResource,
   node: CibNode,
   primitives: ReadonlyMap<string, CibPrimitive>,
@@ -65,7 +65,7 @@ function readFact(
   const wasManaged = managed.get(record.id) ?? isManaged(primitive, options);
   const state = new HistoryReplayState(interpreter, record, primitive, node, wasManaged);
   const entries = sortHistoryEntries(record.entries.toReversed());
-  for (const entry of entries) applyHistoryEntry(state, entry);
+  for (const entry of entries) replayOperationHistoryEntry(state, entry);
   noteUnreachable(state);
   if (state.reaction === "fence") markUnclean(node, `${record.id} failed there`);
   if (state.reaction === "block" && node.unclean === null) state.managed = false;
@@ -98,8 +98,8 @@ function isManaged(primitive: CibPrimitive, options: ClusterOptions): boolean {
   if (primitive.orphan && !options.stopOrphanResources) return false;
   const { meta } = primitive;
   const managed = meta.get("is-managed");
-  if (options.maintenanceMode || isTrue(meta.get("maintenance"))) return false;
-  return managed === undefined || managed.toLowerCase() === "default" || isTrue(managed);
+  if (options.maintenanceMode || isTrueText(meta.get("maintenance"))) return false;
+  return managed === undefined || managed.toLowerCase() === "default" || isTrueText(managed);
 }
 
 /**
@@ -113,7 +113,10 @@ function noteUnreachable({ role, node, managed, record, interpreter }: HistoryRe
   }
 }
 
-function toFact(state: HistoryReplayState, entries: readonly LrmOperation[]): ResourceStateOnNode {
+function toFact(
+  state: HistoryReplayState,
+  entries: readonly OperationHistoryEntry[],
+): ResourceStateOnNode {
   const { record, role, reaction } = state;
   const { type = "", class: standard = "", provider } = record.element.attributes;
   const span = findLastStartAndStop(entries);
@@ -145,7 +148,7 @@ function toFact(state: HistoryReplayState, entries: readonly LrmOperation[]): Re
 function shutdownLockOf(
   { record, interpreter: { options: { shutdownLock }, reading } }: HistoryReplayState,
 ): Pick<ResourceStateOnNode, "shutdownLock"> {
-  const since = readInteger(record.element.attributes["shutdown-lock"]) ?? 0;
+  const since = readCibInteger(record.element.attributes["shutdown-lock"]) ?? 0;
   if (shutdownLock === null || since === 0) return {};
   const expired = shutdownLock > 0 && reading.now > since + Math.trunc(shutdownLock / 1000);
   return { shutdownLock: expired ? "expired" : "held" };
@@ -154,14 +157,14 @@ function shutdownLockOf(
 /** Returns the recurring operations recorded since the last start or stop. */
 function recurringOf(
   state: HistoryReplayState,
-  entries: readonly LrmOperation[],
-  { start, stop }: StartStopIndexes,
+  entries: readonly OperationHistoryEntry[],
+  { start, stop }: LastStartAndStopIndexes,
 ): readonly RecurringOperationState[] {
   const from = start < stop ? stop + 1 : Math.max(0, start);
   return entries.slice(from).flatMap((entry): readonly RecurringOperationState[] => {
     const { task: name, interval, expected, execution } = entry;
     if (interval === 0) return [];
-    const underWay = execution === EXECUTION_STATUS.pending;
+    const underWay = execution === OPERATION_EXECUTION_STATUS.pending;
     const found = compareWith(state, entry);
     const fact = { name, interval, same: found === "same", expects: Math.max(0, expected) };
     const again = found === "restart" ? { again: true } : {};
@@ -170,7 +173,10 @@ function recurringOf(
   });
 }
 
-function compareWith(state: HistoryReplayState, entry: LrmOperation): DigestComparison {
+function compareWith(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+): ParamDigestComparisonResult {
   const { primitive, node, stale, interpreter: { digests } } = state;
   if (primitive.orphan) return "same";
   const found = digests.compare(primitive, entry, node, stale.includes(entry));
@@ -186,8 +192,8 @@ const DEFINING: ReadonlySet<string> = new Set(["monitor", "start", "promote", "m
  */
 function definitionOf(
   { primitive, node, interpreter: { digests } }: HistoryReplayState,
-  entries: readonly LrmOperation[],
-  { start, stop }: StartStopIndexes,
+  entries: readonly OperationHistoryEntry[],
+  { start, stop }: LastStartAndStopIndexes,
 ): ResourceStateOnNode["definition"] {
   if (primitive.orphan || start < stop) return "same";
   let definition: ResourceStateOnNode["definition"] = "same";

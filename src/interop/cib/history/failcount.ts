@@ -4,7 +4,7 @@ import { addScores, type Millis, stripInstanceSuffix } from "../../../model/mod.
 import type { FailureInput } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
-import { readInteger, readScore } from "../value.ts";
+import { readCibInteger, readCibScore } from "../value.ts";
 
 /** The total fail count of a resource on a node. */
 export interface FailcountTotal {
@@ -15,7 +15,7 @@ export interface FailcountTotal {
 
 const NONE: FailcountTotal = { count: 0, last: 0 };
 
-export class Failcounts {
+export class FailcountTotals {
   readonly #counted: readonly FailureInput[];
   /** The total fail counts by node, then by resource. */
   readonly #sums = new Map<string, Map<string, FailcountTotal>>();
@@ -87,8 +87,8 @@ function countsOf(node: CibNode, byResource: boolean): readonly Counting[] {
     if (counting === undefined) {
       countings.set(found[2] as string, counting = { ...target, count: 0, last: null });
     }
-    if (found[1] === "fail-count") counting.count = readScore(value);
-    else counting.last = readInteger(value);
+    if (found[1] === "fail-count") counting.count = readCibScore(value);
+    else counting.last = readCibInteger(value);
   }
   return [...countings.values()];
 }

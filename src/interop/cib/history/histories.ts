@@ -4,31 +4,31 @@
  */
 import { INFINITY } from "../../../model/mod.ts";
 import type {
-  HistoryUpdate,
   OperationHistories,
+  OperationHistoryUpdate,
   ResourceStateOnNode,
 } from "../../../engine/scheduler/mod.ts";
-import type { Element } from "../element.ts";
+import type { XmlElement } from "../element.ts";
 import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
-import { EXECUTION_STATUS, type LrmOperation } from "./entry.ts";
-import { readResourceFacts } from "./facts.ts";
-import type { HistoryContext } from "./state.ts";
+import { OPERATION_EXECUTION_STATUS, type OperationHistoryEntry } from "./entry.ts";
+import { readResourceStatesFromHistory } from "./facts.ts";
+import type { OperationHistoryContext } from "./state.ts";
 
 /**
  * The parts of a CIB that are needed to interpret its operation histories. The node states come
  * only from the `node_state` elements. Interpreting a failed operation may later mark a node as
  * unclean.
  */
-export interface HistorySource extends HistoryContext {
-  readonly states: readonly Element[];
+export interface CibHistoryInput extends OperationHistoryContext {
+  readonly states: readonly XmlElement[];
   readonly primitives: ReadonlyMap<string, CibPrimitive>;
 }
 
 export class CibHistories implements OperationHistories {
   #facts: readonly ResourceStateOnNode[] | null = null;
 
-  constructor(private readonly source: HistorySource) {}
+  constructor(private readonly source: CibHistoryInput) {}
 
   facts(): readonly ResourceStateOnNode[] {
     return this.#facts ??= this.#readFacts();
@@ -38,10 +38,10 @@ export class CibHistories implements OperationHistories {
     const { source } = this;
     // Interpreting a history can mark a node as unclean, so work on copies.
     const nodes = source.nodes.map((node) => ({ ...node }));
-    return readResourceFacts({ ...source, nodes }, source.states, source.primitives);
+    return readResourceStatesFromHistory({ ...source, nodes }, source.states, source.primitives);
   }
 
-  after(steps: readonly HistoryUpdate[]): CibHistories {
+  after(steps: readonly OperationHistoryUpdate[]): CibHistories {
     if (steps.length === 0) return this;
     const { source } = this;
     const fenced = new Set<string>();
@@ -74,9 +74,9 @@ const switchedOff = (node: CibNode): CibNode => ({
 
 /** Creates the history entry of a simulated action that succeeded after all recorded operations. */
 function entryOf(
-  { names, task, interval, expects, migration }: HistoryUpdate & { kind: "done" },
-  known: readonly LrmOperation[],
-): LrmOperation {
+  { names, task, interval, expects, migration }: OperationHistoryUpdate & { kind: "done" },
+  known: readonly OperationHistoryEntry[],
+): OperationHistoryEntry {
   const callId = known.reduce((highest, one) => Math.max(highest, one.callId), 0) + 1;
   const [name = ""] = names.slice(-1);
   const key = `${name}_${task}_${interval}`;
@@ -92,7 +92,7 @@ function entryOf(
     task,
     interval,
     callId,
-    execution: EXECUTION_STATUS.done,
+    execution: OPERATION_EXECUTION_STATUS.done,
     exit: expects,
     expected: expects,
     changed: LATER,

@@ -3,31 +3,38 @@ import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import { type FailureReaction, roleRank } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
 import {
-  EXECUTION_STATUS,
   isMaskedProbeFailure,
   isProbe,
-  type LrmOperation,
   OCF_EXIT_STATUS,
+  OPERATION_EXECUTION_STATUS,
+  type OperationHistoryEntry,
 } from "./entry.ts";
 import { checkFailureExpiry, hasBlockingFailure } from "./expiry.ts";
-import { applyFailedMigrateFrom, applyFailedMigrateTo, applyMigrateTo } from "./migration.ts";
+import {
+  applyFailedMigrateFrom,
+  replayFailedMigrateTo,
+  replaySuccessfulMigrateTo,
+} from "./migration.ts";
 import { type OperationOutcome, remapOperationOutcome } from "./outcome.ts";
-import { isMoreSevereReaction, reactionToFailure } from "./reaction.ts";
+import { isMoreSevereReaction, onFailPolicyForFailedOperation } from "./reaction.ts";
 import type { HistoryReplayState } from "./state.ts";
 
 /** Actions whose results do not show whether the resource is running. */
 const IGNORED_ACTIONS: ReadonlySet<string> = new Set(["notify", "meta-data"]);
 
-export function applyHistoryEntry(state: HistoryReplayState, entry: LrmOperation): void {
+export function replayOperationHistoryEntry(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+): void {
   if (entry.task === "" || IGNORED_ACTIONS.has(entry.task)) return;
   const { execution } = entry;
   if (
-    execution === null || execution < EXECUTION_STATUS.pending ||
-    execution > EXECUTION_STATUS.noSecrets
+    execution === null || execution < OPERATION_EXECUTION_STATUS.pending ||
+    execution > OPERATION_EXECUTION_STATUS.noSecrets
   ) {
     return;
   }
-  if (execution === EXECUTION_STATUS.cancelled) return;
+  if (execution === OPERATION_EXECUTION_STATUS.cancelled) return;
   const expired = isExpired(state, entry);
   const outcome = remapOperationOutcome(state, entry);
   if (expired && dropExpired(state, entry, outcome)) return;
@@ -41,12 +48,12 @@ export function applyHistoryEntry(state: HistoryReplayState, entry: LrmOperation
     return;
   }
   switch (outcome.execution) {
-    case EXECUTION_STATUS.pending:
+    case OPERATION_EXECUTION_STATUS.pending:
       return applyPending(state, entry);
-    case EXECUTION_STATUS.done:
+    case OPERATION_EXECUTION_STATUS.done:
       return succeed(state, entry, outcome.exit);
-    case EXECUTION_STATUS.notInstalled:
-      if (reactionToFailure(state, entry) === "ignore") state.reaction = "ban";
+    case OPERATION_EXECUTION_STATUS.notInstalled:
+      if (onFailPolicyForFailedOperation(state, entry) === "ignore") state.reaction = "ban";
       state.ban(state.node.name, "hard-error");
       return fail(state, entry, outcome);
     default:
@@ -58,25 +65,27 @@ export function applyHistoryEntry(state: HistoryReplayState, entry: LrmOperation
  * True if the entry's `on_node` names this node. Entries from old Pacemaker versions lack that
  * attribute.
  */
-const ranOnNode = ({ onNode }: LrmOperation, { name }: CibNode): boolean =>
+const ranOnNode = ({ onNode }: OperationHistoryEntry, { name }: CibNode): boolean =>
   onNode === name.toLowerCase();
 
 function applyFailure(
   state: HistoryReplayState,
-  entry: LrmOperation,
+  entry: OperationHistoryEntry,
   outcome: OperationOutcome,
 ): void {
-  if (reactionToFailure(state, entry) === "ignore") {
+  if (onFailPolicyForFailedOperation(state, entry) === "ignore") {
     succeed(state, entry, entry.expected);
     state.failureIgnored = true;
     return;
   }
   fail(state, entry, outcome);
-  if (outcome.execution === EXECUTION_STATUS.hardError) state.ban(state.node.name, "hard-error");
-  if (outcome.execution === EXECUTION_STATUS.fatalError) state.ban(null, "fatal-error");
+  if (outcome.execution === OPERATION_EXECUTION_STATUS.hardError) {
+    state.ban(state.node.name, "hard-error");
+  }
+  if (outcome.execution === OPERATION_EXECUTION_STATUS.fatalError) state.ban(null, "fatal-error");
 }
 
-function isExpired(state: HistoryReplayState, entry: LrmOperation): boolean {
+function isExpired(state: HistoryReplayState, entry: OperationHistoryEntry): boolean {
   const { primitive, node, record, interpreter: { reading, failcounts, digests } } = state;
   const unique = primitive.clone === null || primitive.clone.unique;
   const name = unique ? record.id : stripInstanceSuffix(record.id);
@@ -97,7 +106,7 @@ function isExpired(state: HistoryReplayState, entry: LrmOperation): boolean {
 function timeoutOf(
   { primitive, record }: HistoryReplayState,
   failed: boolean,
-  entry: LrmOperation,
+  entry: OperationHistoryEntry,
 ): Millis {
   const timeout = primitive.input.meta.failureTimeout ?? primitive.input.defaults.failureTimeout ??
     0;
@@ -110,7 +119,7 @@ function timeoutOf(
  */
 function dropExpired(
   state: HistoryReplayState,
-  entry: LrmOperation,
+  entry: OperationHistoryEntry,
   outcome: OperationOutcome,
 ): boolean {
   if (isMaskedProbeFailure(entry) && entry.exit !== entry.expected) {
@@ -127,7 +136,7 @@ function dropExpired(
   return true;
 }
 
-function applyPending(state: HistoryReplayState, entry: LrmOperation): void {
+function applyPending(state: HistoryReplayState, entry: OperationHistoryEntry): void {
   const { task } = entry;
   if (task === "start") {
     state.startPending = true;
@@ -142,7 +151,7 @@ function applyPending(state: HistoryReplayState, entry: LrmOperation): void {
 }
 
 /** Applies an operation that succeeded or is treated as successful. */
-function succeed(state: HistoryReplayState, entry: LrmOperation, exit: number): void {
+function succeed(state: HistoryReplayState, entry: OperationHistoryEntry, exit: number): void {
   if (applySuccess(state, entry, exit)) cancelRecovery(state);
 }
 
@@ -150,7 +159,11 @@ function succeed(state: HistoryReplayState, entry: LrmOperation, exit: number): 
  * Updates the resource's role after a successful operation. Returns true if that operation also
  * clears earlier failures.
  */
-function applySuccess(state: HistoryReplayState, entry: LrmOperation, exit: number): boolean {
+function applySuccess(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+  exit: number,
+): boolean {
   if (exit === OCF_EXIT_STATUS.notInstalled || isMaskedProbeFailure(entry)) {
     state.role = "stopped";
     return false;
@@ -174,7 +187,7 @@ function applySuccess(state: HistoryReplayState, entry: LrmOperation, exit: numb
       state.role = "unpromoted";
       return state.reaction === "demote";
     case "migrate_to":
-      applyMigrateTo(state, entry);
+      replaySuccessfulMigrateTo(state, entry);
       return false;
     default:
       if (!state.active) state.setActive();
@@ -192,9 +205,13 @@ function cancelRecovery(state: HistoryReplayState): void {
   state.clearNextRole();
 }
 
-function fail(state: HistoryReplayState, entry: LrmOperation, { exit }: OperationOutcome): void {
+function fail(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+  { exit }: OperationOutcome,
+): void {
   const { task } = entry;
-  const reaction = reactionToFailure(state, entry);
+  const reaction = onFailPolicyForFailedOperation(state, entry);
   state.lastFailure = entry;
   if (isMoreSevereReaction(reaction, state.reaction)) state.reaction = reaction;
   switch (task) {
@@ -202,7 +219,7 @@ function fail(state: HistoryReplayState, entry: LrmOperation, { exit }: Operatio
       state.ban(state.node.name, "__stop_fail__", true);
       break;
     case "migrate_to":
-      applyFailedMigrateTo(state, entry);
+      replayFailedMigrateTo(state, entry);
       break;
     case "migrate_from":
       applyFailedMigrateFrom(state, entry);

@@ -4,7 +4,11 @@
  * not have run yet.
  */
 import type { CibNode } from "../node.ts";
-import { EXECUTION_STATUS, type LrmOperation, OCF_EXIT_STATUS } from "./entry.ts";
+import {
+  OCF_EXIT_STATUS,
+  OPERATION_EXECUTION_STATUS,
+  type OperationHistoryEntry,
+} from "./entry.ts";
 import type { HistoryReplayState } from "./state.ts";
 
 interface MigrationNodes {
@@ -16,7 +20,10 @@ interface MigrationNodes {
  * Updates the resource's state for a successful migrate_to in its operation history. The migration
  * as a whole may still be unfinished or may have failed.
  */
-export function applyMigrateTo(state: HistoryReplayState, entry: LrmOperation): void {
+export function replaySuccessfulMigrateTo(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+): void {
   const { records } = state.interpreter;
   const ends = migrationNodesOf(entry, state.node, null);
   if (ends === null) return;
@@ -38,7 +45,7 @@ export function applyMigrateTo(state: HistoryReplayState, entry: LrmOperation): 
   // that state.
   if (there !== null && records.isUnknown(id, target)) return;
   const onTarget = !targetMovedOn && there !== null;
-  if (arrival !== null && arrival.execution !== EXECUTION_STATUS.pending) {
+  if (arrival !== null && arrival.execution !== OPERATION_EXECUTION_STATUS.pending) {
     state.noteMigration(onTarget ? { alsoOn: there.name } : { failed: true });
     return;
   }
@@ -52,7 +59,10 @@ export function applyMigrateTo(state: HistoryReplayState, entry: LrmOperation): 
 }
 
 /** Applies a failed migrate_to, after which the resource may be active on both nodes. */
-export function applyFailedMigrateTo(state: HistoryReplayState, entry: LrmOperation): void {
+export function replayFailedMigrateTo(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+): void {
   const ends = migrationNodesOf(entry, state.node, null);
   if (ends === null) return;
   const { source, target } = ends;
@@ -68,7 +78,10 @@ export function applyFailedMigrateTo(state: HistoryReplayState, entry: LrmOperat
  * Updates the resource's state for a failed migrate_from in its operation history. The resource may
  * still be active on the source node.
  */
-export function applyFailedMigrateFrom(state: HistoryReplayState, entry: LrmOperation): void {
+export function applyFailedMigrateFrom(
+  state: HistoryReplayState,
+  entry: OperationHistoryEntry,
+): void {
   const ends = migrationNodesOf(entry, null, state.node);
   if (ends === null) return;
   const { source, target } = ends;
@@ -86,8 +99,8 @@ const mayBeAt = (
   state: HistoryReplayState,
   end: string,
   ends: MigrationNodes,
-  departure: LrmOperation | null,
-  arrival: LrmOperation | null,
+  departure: OperationHistoryEntry | null,
+  arrival: OperationHistoryEntry | null,
 ): boolean =>
   !state.interpreter.records.isUnknown(nameOf(state), end) &&
   !hasNewerState(state, end, ends, departure, arrival);
@@ -102,7 +115,7 @@ function findSuccessful(
   task: "migrate_to" | "migrate_from",
   node: string,
   other: string,
-): LrmOperation | null {
+): OperationHistoryEntry | null {
   const found = state.interpreter.records.find(nameOf(state), task, node, other);
   return found !== null && isSuccessful(found) ? found : null;
 }
@@ -117,15 +130,15 @@ const nameOf = ({ record, primitive }: HistoryReplayState): string =>
 
 const UNMATCHED_ID = "";
 
-const isSuccessful = ({ exit, execution }: LrmOperation): boolean =>
-  exit === OCF_EXIT_STATUS.ok && execution === EXECUTION_STATUS.done;
+const isSuccessful = ({ exit, execution }: OperationHistoryEntry): boolean =>
+  exit === OCF_EXIT_STATUS.ok && execution === OPERATION_EXECUTION_STATUS.done;
 
 /**
  * Returns the source and target of a migration. Null if the entry lacks them or they differ from
  * the given nodes.
  */
 function migrationNodesOf(
-  { element }: LrmOperation,
+  { element }: OperationHistoryEntry,
   isSource: CibNode | null,
   isTarget: CibNode | null,
 ): MigrationNodes | null {
@@ -150,8 +163,8 @@ function hasNewerState(
   state: HistoryReplayState,
   node: string,
   { source, target }: MigrationNodes,
-  departure: LrmOperation | null,
-  arrival: LrmOperation | null,
+  departure: OperationHistoryEntry | null,
+  arrival: OperationHistoryEntry | null,
 ): boolean {
   const isTarget = node.toLowerCase() === target.toLowerCase();
   const isSource = !isTarget && node.toLowerCase() === source.toLowerCase();

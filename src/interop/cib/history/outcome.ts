@@ -1,10 +1,10 @@
 /** Remaps an operation's execution status and exit status according to the expected result. */
 import {
-  EXECUTION_STATUS,
   isMaskedProbeFailure,
   isProbe,
-  type LrmOperation,
   OCF_EXIT_STATUS,
+  OPERATION_EXECUTION_STATUS,
+  type OperationHistoryEntry,
 } from "./entry.ts";
 import type { HistoryReplayState } from "./state.ts";
 
@@ -20,21 +20,28 @@ export interface OperationOutcome {
  */
 export function remapOperationOutcome(
   state: HistoryReplayState,
-  entry: LrmOperation,
+  entry: OperationHistoryEntry,
 ): OperationOutcome {
-  let execution = entry.execution ?? EXECUTION_STATUS.error;
+  let execution = entry.execution ?? OPERATION_EXECUTION_STATUS.error;
   let exit = entry.task === "monitor" ? healthy(entry.exit) : entry.exit;
   if (isMaskedProbeFailure(entry)) {
-    execution = EXECUTION_STATUS.done;
+    execution = OPERATION_EXECUTION_STATUS.done;
     exit = OCF_EXIT_STATUS.notRunning;
   }
-  if (execution === EXECUTION_STATUS.noFenceDevice || execution === EXECUTION_STATUS.noSecrets) {
-    return { execution: EXECUTION_STATUS.hardError, exit };
+  if (
+    execution === OPERATION_EXECUTION_STATUS.noFenceDevice ||
+    execution === OPERATION_EXECUTION_STATUS.noSecrets
+  ) {
+    return { execution: OPERATION_EXECUTION_STATUS.hardError, exit };
   }
-  if (execution !== EXECUTION_STATUS.done && execution !== EXECUTION_STATUS.error) {
+  if (
+    execution !== OPERATION_EXECUTION_STATUS.done && execution !== OPERATION_EXECUTION_STATUS.error
+  ) {
     return { execution, exit };
   }
-  execution = exit === entry.expected ? EXECUTION_STATUS.done : EXECUTION_STATUS.error;
+  execution = exit === entry.expected
+    ? OPERATION_EXECUTION_STATUS.done
+    : OPERATION_EXECUTION_STATUS.error;
   return { execution: refine(state, entry, exit, execution), exit };
 }
 
@@ -48,41 +55,45 @@ const healthy = (exit: number): number =>
 
 function refine(
   state: HistoryReplayState,
-  entry: LrmOperation,
+  entry: OperationHistoryEntry,
   exit: number,
   execution: number,
 ): number {
   switch (exit) {
     case OCF_EXIT_STATUS.ok:
       return isProbe(entry) && entry.expected === OCF_EXIT_STATUS.notRunning
-        ? EXECUTION_STATUS.done
+        ? OPERATION_EXECUTION_STATUS.done
         : execution;
     case OCF_EXIT_STATUS.notRunning:
       if (!isProbe(entry) && entry.expected !== exit && state.managed) return execution;
       state.role = "stopped";
       state.reaction = "ignore";
       state.clearNextRole();
-      return EXECUTION_STATUS.done;
+      return OPERATION_EXECUTION_STATUS.done;
     case OCF_EXIT_STATUS.promoted:
       state.role = "promoted";
-      return isProbe(entry) && exit !== entry.expected ? EXECUTION_STATUS.done : execution;
+      return isProbe(entry) && exit !== entry.expected
+        ? OPERATION_EXECUTION_STATUS.done
+        : execution;
     case OCF_EXIT_STATUS.degradedPromoted:
     case OCF_EXIT_STATUS.failedPromoted:
       state.role = "promoted";
-      return EXECUTION_STATUS.error;
+      return OPERATION_EXECUTION_STATUS.error;
     case OCF_EXIT_STATUS.notConfigured:
-      return EXECUTION_STATUS.fatalError;
+      return OPERATION_EXECUTION_STATUS.fatalError;
     case OCF_EXIT_STATUS.notImplemented:
-      if (entry.interval > 0) return EXECUTION_STATUS.notSupported;
+      if (entry.interval > 0) return OPERATION_EXECUTION_STATUS.notSupported;
       blockIfUnrecoverable(state, entry);
-      return EXECUTION_STATUS.hardError;
+      return OPERATION_EXECUTION_STATUS.hardError;
     case OCF_EXIT_STATUS.notInstalled:
     case OCF_EXIT_STATUS.invalidParameter:
     case OCF_EXIT_STATUS.notPrivileged:
       blockIfUnrecoverable(state, entry);
-      return EXECUTION_STATUS.hardError;
+      return OPERATION_EXECUTION_STATUS.hardError;
     default:
-      return execution === EXECUTION_STATUS.done ? EXECUTION_STATUS.error : execution;
+      return execution === OPERATION_EXECUTION_STATUS.done
+        ? OPERATION_EXECUTION_STATUS.error
+        : execution;
   }
 }
 
@@ -90,6 +101,6 @@ function refine(
  * Blocks the resource if a stop failed and the node cannot be fenced, because only fencing recovers
  * from a failed stop.
  */
-function blockIfUnrecoverable(state: HistoryReplayState, { task }: LrmOperation): void {
+function blockIfUnrecoverable(state: HistoryReplayState, { task }: OperationHistoryEntry): void {
   if (task === "stop" && !state.interpreter.canFence(state.node)) state.block();
 }

@@ -4,12 +4,12 @@
  */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
 import type { FailureReaction } from "../../../engine/scheduler/mod.ts";
-import { type CibOperation, effectiveOperationSettings, readOnFail } from "../operation.ts";
+import { type CibOperation, effectiveOperationSettings, parseOnFailKeyword } from "../operation.ts";
 import type { CibReadContext } from "../reading.ts";
 import type { CibPrimitive } from "../primitive.ts";
-import type { LrmOperation } from "./entry.ts";
+import type { OperationHistoryEntry } from "./entry.ts";
 import type { HistoryReplayState } from "./state.ts";
-import { readRole } from "../value.ts";
+import { readCibRole } from "../value.ts";
 
 const SEVERITY: readonly FailureReaction[] = [
   "ignore",
@@ -26,9 +26,9 @@ const SEVERITY: readonly FailureReaction[] = [
 export const isMoreSevereReaction = (one: FailureReaction, other: FailureReaction): boolean =>
   SEVERITY.indexOf(one) > SEVERITY.indexOf(other);
 
-export function reactionToFailure(
+export function onFailPolicyForFailedOperation(
   { interpreter: { reading, options: { fencingEnabled } }, primitive, record }: HistoryReplayState,
-  entry: LrmOperation,
+  entry: OperationHistoryEntry,
 ): FailureReaction {
   const { task } = entry;
   const asked = configuredReaction(
@@ -71,14 +71,14 @@ function configuredReaction(
   reading: CibReadContext,
   primitive: CibPrimitive,
   operation: CibOperation | null,
-  { task, interval }: LrmOperation,
+  { task, interval }: OperationHistoryEntry,
 ): FailureReaction | null {
   if (task === "delete") return "ignore";
   const agent = primitive.input.agent;
   const value = effectiveOperationSettings(reading, agent, operation, task, interval).get(
     "on-fail",
   );
-  const asked = readOnFail(value);
+  const asked = parseOnFailKeyword(value);
   if (task === "stop" && asked !== null && ["standby", "demote", "stop"].includes(asked)) {
     return null;
   }
@@ -94,7 +94,7 @@ function configuredReaction(
  */
 function promotedReaction(primitive: CibPrimitive): FailureReaction | null {
   for (const operation of primitive.operations) {
-    const asked = readOnFail(operation.element.attributes["on-fail"]);
+    const asked = parseOnFailKeyword(operation.element.attributes["on-fail"]);
     if (asked === null || asked === "demote" || !operation.enabled) continue;
     if (isPromotedMonitor(operation)) return asked;
   }
@@ -102,7 +102,7 @@ function promotedReaction(primitive: CibPrimitive): FailureReaction | null {
 }
 
 const isPromotedMonitor = ({ name, interval, element }: CibOperation): boolean =>
-  name === "monitor" && interval > 0 && readRole(element.attributes["role"]) === "promoted";
+  name === "monitor" && interval > 0 && readCibRole(element.attributes["role"]) === "promoted";
 
 const isOfPromoted = (operation: CibOperation | null): boolean =>
   operation !== null && (operation.name === "promote" || isPromotedMonitor(operation));

@@ -4,21 +4,21 @@
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName } from "../../../engine/scheduler/mod.ts";
-import { childrenOf, type Element, elementAtPath } from "../element.ts";
+import { childElementsNamed, elementAtPath, type XmlElement } from "../element.ts";
 import {
   compareHistoryEntries,
-  EXECUTION_STATUS,
-  type LrmOperation,
   OCF_EXIT_STATUS,
+  OPERATION_EXECUTION_STATUS,
+  type OperationHistoryEntry,
   readHistoryEntry,
 } from "./entry.ts";
 
 /** The operation history of one resource on one node (`lrm_resource`). */
 export interface LrmResource {
   readonly id: string;
-  readonly element: Element;
+  readonly element: XmlElement;
   /** The history entries, in document order. */
-  readonly entries: readonly LrmOperation[];
+  readonly entries: readonly OperationHistoryEntry[];
 }
 
 /**
@@ -59,22 +59,22 @@ export class OperationHistoryIndex {
     this.#byNode = byNode;
   }
 
-  static read(states: readonly Element[]): OperationHistoryIndex {
+  static read(states: readonly XmlElement[]): OperationHistoryIndex {
     const byNode = new Map<string, NodeRecords>();
     for (const state of states) {
       const records = getOrInsertComputed(byNode, nameOf(state), () => new NodeRecords());
       const resources = elementAtPath(state, "lrm", "lrm_resources");
-      for (const element of childrenOf(resources, "lrm_resource")) {
+      for (const element of childElementsNamed(resources, "lrm_resource")) {
         const { id } = element.attributes;
         if (id === undefined) continue;
-        const entries = childrenOf(element, "lrm_rsc_op").map(readHistoryEntry);
+        const entries = childElementsNamed(element, "lrm_rsc_op").map(readHistoryEntry);
         records.append({ id, element, entries });
       }
     }
     return new OperationHistoryIndex(byNode);
   }
 
-  of(state: Element): readonly LrmResource[] {
+  of(state: XmlElement): readonly LrmResource[] {
     return this.#byNode.get(nameOf(state))?.all ?? [];
   }
 
@@ -99,7 +99,7 @@ export class OperationHistoryIndex {
     node: string,
     names: readonly string[],
     agent: AgentName,
-    make: (known: readonly LrmOperation[]) => LrmOperation,
+    make: (known: readonly OperationHistoryEntry[]) => OperationHistoryEntry,
   ): void {
     const records = getOrInsertComputed(this.#byNode, node, () => new NodeRecords());
     const known = names.find((name) => records.get(name) !== undefined);
@@ -112,7 +112,7 @@ export class OperationHistoryIndex {
     records.put({ ...record, entries });
   }
 
-  #on(node: string, resource: string): readonly LrmOperation[] {
+  #on(node: string, resource: string): readonly OperationHistoryEntry[] {
     return this.#byNode.get(node)?.get(resource)?.entries ?? [];
   }
 
@@ -120,7 +120,12 @@ export class OperationHistoryIndex {
    * Returns the resource's first history entry for the action `task` on `node`. For a migration,
    * `peer` selects the node at the other end.
    */
-  find(resource: string, task: string, node: string, peer: string | null): LrmOperation | null {
+  find(
+    resource: string,
+    task: string,
+    node: string,
+    peer: string | null,
+  ): OperationHistoryEntry | null {
     const other = task === "migrate_to" ? "migrate_target" : "migrate_source";
     return this.#on(node, resource).find((entry) =>
       entry.task === task && (peer === null || entry.element.attributes[other] === peer)
@@ -136,7 +141,7 @@ export class OperationHistoryIndex {
   hasActionAfter(
     resource: string,
     node: string,
-    event: LrmOperation | null,
+    event: OperationHistoryEntry | null,
     sameNode: boolean,
   ): boolean {
     return event !== null &&
@@ -150,12 +155,12 @@ export class OperationHistoryIndex {
   isStoppedAfter(
     resource: string,
     node: string,
-    event: LrmOperation | null,
+    event: OperationHistoryEntry | null,
     sameNode: boolean,
   ): boolean {
     const monitor = this.find(resource, "monitor", node, null);
     return monitor !== null && event !== null && monitor.exit === OCF_EXIT_STATUS.notRunning &&
-      monitor.execution === EXECUTION_STATUS.done &&
+      monitor.execution === OPERATION_EXECUTION_STATUS.done &&
       compareHistoryEntries(monitor, event, sameNode) > 0;
   }
 }
@@ -165,7 +170,7 @@ const UNFINISHED = 193;
 
 const ACTIONS: ReadonlySet<string> = new Set(["start", "stop", "migrate_to", "migrate_from"]);
 
-const nameOf = ({ attributes }: Element): string => attributes["uname"] ?? "";
+const nameOf = ({ attributes }: XmlElement): string => attributes["uname"] ?? "";
 
 function newRecord(id: string, { class: standard, provider, type }: AgentName): LrmResource {
   const attributes = { id, type, class: standard, ...(provider === null ? {} : { provider }) };

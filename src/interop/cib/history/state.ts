@@ -11,17 +11,17 @@ import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
 import type { CibReadContext } from "../reading.ts";
 import type { OperationDigestComparer } from "./digest.ts";
-import type { LrmOperation } from "./entry.ts";
-import type { Failcounts } from "./failcount.ts";
+import type { OperationHistoryEntry } from "./entry.ts";
+import type { FailcountTotals } from "./failcount.ts";
 import type { LrmResource, OperationHistoryIndex } from "./records.ts";
 
 /** The cluster-wide data needed to interpret an operation history. */
-export interface HistoryContext {
+export interface OperationHistoryContext {
   readonly reading: CibReadContext;
   readonly options: ClusterOptions;
   readonly nodes: readonly CibNode[];
   readonly records: OperationHistoryIndex;
-  readonly failcounts: Failcounts;
+  readonly failcounts: FailcountTotals;
   readonly digests: OperationDigestComparer;
   /** Returns true if this partition can fence the node. */
   readonly canFence: (node: CibNode) => boolean;
@@ -30,7 +30,7 @@ export interface HistoryContext {
 export class HistoryReplayState {
   role: Role = "unknown";
   reaction: FailureReaction = "ignore";
-  lastFailure: LrmOperation | null = null;
+  lastFailure: OperationHistoryEntry | null = null;
   failureIgnored = false;
   /** The reason why a probe could not check the resource, or null. */
   probeFailure: string | null = null;
@@ -43,10 +43,10 @@ export class HistoryReplayState {
   readonly bans: AgentErrorBan[] = [];
   migrating: LiveMigrationState | null = null;
   /** Recurring operations whose failures have expired, and which must be rescheduled. */
-  readonly stale: LrmOperation[] = [];
+  readonly stale: OperationHistoryEntry[] = [];
 
   constructor(
-    readonly interpreter: HistoryContext,
+    readonly interpreter: OperationHistoryContext,
     readonly record: LrmResource,
     readonly primitive: CibPrimitive,
     readonly node: CibNode,

@@ -5,7 +5,7 @@
  * are edited. If hb cannot represent a setting, the whole list is rejected. A setting that has no
  * effect in hb, or a different one, produces a note. The caller validates the resulting file.
  */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import {
   addToGroup,
   type ConfigEdit,
@@ -18,7 +18,7 @@ import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { CRM_MEMBER_REF } from "../pacemaker/crm_commands.ts";
 import { isFenceDevice } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
-import { putConstraint } from "./constraints.ts";
+import { putConstraintInConfig } from "./constraints.ts";
 import {
   adaptToEnclosingClone,
   groupOrCloneToTomlKeys,
@@ -27,7 +27,7 @@ import {
 } from "./containers.ts";
 import { removeFenceDeviceBan } from "./device_bans.ts";
 import { asTomlStringList, EditedConfigFile } from "./edited_file.ts";
-import { putFenceDevice, updateFenceDevice } from "./fence_devices.ts";
+import { putFenceDeviceInConfig, updateFenceDevice } from "./fence_devices.ts";
 import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
 import {
   addPlaceholderFenceDevices,
@@ -153,7 +153,7 @@ const KINDS = {
   rsc_order: "order",
 } as const;
 
-function add(file: EditedConfigFile, element: Element, replace: boolean): void {
+function add(file: EditedConfigFile, element: XmlElement, replace: boolean): void {
   if (element.name === "fencing-level") return addFencingLevel(file, element);
   const { id, description } = element.attributes;
   const kind = isFenceDevice(element) ? "fence" : getOwnProperty(KINDS, element.name);
@@ -165,14 +165,14 @@ function add(file: EditedConfigFile, element: Element, replace: boolean): void {
   if (current !== undefined && (!replace || current.kind !== kind)) {
     throw new CibChangeError(`${current.kind} ${id} already exists`);
   }
-  if (kind === "fence") putFenceDevice(file, element);
+  if (kind === "fence") putFenceDeviceInConfig(file, element);
   else if (kind === "resource" || kind === "group" || kind === "clone") {
     const keys = kind === "resource"
       ? primitiveToTomlKeys(file, element)
       : groupOrCloneToTomlKeys(file, element, addMembers(file, element, replace));
     file.put(kind, { ...keys, ...nativeKeys(current?.table ?? {}) });
     adaptToEnclosingClone(file, String(keys["of"] ?? id));
-  } else putConstraint(file, kind, element);
+  } else putConstraintInConfig(file, kind, element);
   if (description !== undefined) file.describe(id, description);
 }
 
@@ -191,7 +191,11 @@ const nativeKeys = (table: TomlTable): TomlTable =>
  * Adds the members that a group or clone defines inline. Returns the ids of all members, including
  * referenced ones.
  */
-function addMembers(file: EditedConfigFile, parent: Element, replace: boolean): readonly string[] {
+function addMembers(
+  file: EditedConfigFile,
+  parent: XmlElement,
+  replace: boolean,
+): readonly string[] {
   return parent.children.flatMap((child) => {
     const { name, attributes: { id = "" }, children } = child;
     if (name === "primitive" || name === "group") add(file, child, replace);

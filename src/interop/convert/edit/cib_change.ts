@@ -2,10 +2,10 @@
  * A configuration change in Pacemaker's model. The `crm` and `pcs` commands parse their arguments
  * into such changes.
  */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 
 /** Values by their Pacemaker names. Null removes a value. */
-export type NvPairUpdates = ReadonlyMap<string, string | null>;
+export type NameValuePairUpdates = ReadonlyMap<string, string | null>;
 
 export type CibChange =
   /**
@@ -14,7 +14,7 @@ export type CibChange =
    * element, and an existing one is a `<resource_ref id>`. If the id is already in use, the change
    * fails unless `replace` is set.
    */
-  | { readonly kind: "add"; readonly element: Element; readonly replace?: boolean }
+  | { readonly kind: "add"; readonly element: XmlElement; readonly replace?: boolean }
   /**
    * Deletes a resource, fence device or constraint. Deleting a group or clone also deletes its
    * members.
@@ -33,12 +33,12 @@ export type CibChange =
   | {
     readonly kind: "params" | "meta" | "utilization";
     readonly id: string;
-    readonly values: NvPairUpdates;
+    readonly values: NameValuePairUpdates;
   }
   /** Adds an `<op>`. `op-set` replaces the operation with the same name, role and depth. */
-  | { readonly kind: "op-add" | "op-set"; readonly id: string; readonly op: Element }
+  | { readonly kind: "op-add" | "op-set"; readonly id: string; readonly op: XmlElement }
   /** Removes the operations that match every attribute of the `<op>`. */
-  | { readonly kind: "op-remove"; readonly id: string; readonly op: Element }
+  | { readonly kind: "op-remove"; readonly id: string; readonly op: XmlElement }
   /**
    * Adds members to a group, creating the group if necessary and removing them from other groups.
    */
@@ -63,4 +63,7 @@ export type CibChange =
     readonly target?: string;
     readonly devices?: readonly string[];
   }
-  | { readonly kind: "rsc_defaults" | "op_defaults" | "property"; readonly values: NvPairUpdates };
+  | {
+    readonly kind: "rsc_defaults" | "op_defaults" | "property";
+    readonly values: NameValuePairUpdates;
+  };

@@ -1,23 +1,28 @@
 /** Adds location, colocation and order constraints. */
-import { descendantsOf, type Element, matchResourcePattern, readScore } from "../../cib/mod.ts";
+import {
+  descendantsOf,
+  matchResourcePattern,
+  readCibScore,
+  type XmlElement,
+} from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
-import { ConvertedNames } from "../pacemaker/names.ts";
+import { CibIdToNameMap } from "../pacemaker/names.ts";
 import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
 import { banFenceDeviceFromNode } from "./device_bans.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { warnOfDisabledFailback } from "./settings.ts";
 import { convertCibFragment } from "./translate.ts";
 
-export function putConstraint(
+export function putConstraintInConfig(
   file: EditedConfigFile,
   kind: "location" | "colocation" | "order",
-  element: Element,
+  element: XmlElement,
 ): void {
   const { id = "", rsc = "", node, score, "rsc-pattern": pattern } = element.attributes;
   if (node !== undefined) file.node(node);
-  if (file.find(rsc)?.kind === "fence" && node !== undefined && readScore(score) <= -INFINITY) {
+  if (file.find(rsc)?.kind === "fence" && node !== undefined && readCibScore(score) <= -INFINITY) {
     return banFenceDeviceFromNode(file, rsc, file.node(node), id);
   }
   const elements = pattern === undefined ? [element] : expandPattern(file, pattern, element);
@@ -28,12 +33,12 @@ export function putConstraint(
   }
 }
 
-function convertOne(file: EditedConfigFile, element: Element): TomlTable {
+function convertOne(file: EditedConfigFile, element: XmlElement): TomlTable {
   const names = namesOf(file, element);
   return convertCibFragment(file, "constraints", element, (configuration, copy) => {
     const none = new Set<string>();
     const tying = { configuration, names, nodes: file.nodes, ids: none, fences: none };
-    convertConstraint({ ...tying, constraintNames: new ConvertedNames() }, copy);
+    convertConstraint({ ...tying, constraintNames: new CibIdToNameMap() }, copy);
   }, true);
 }
 
@@ -44,8 +49,8 @@ function convertOne(file: EditedConfigFile, element: Element): TomlTable {
 function expandPattern(
   file: EditedConfigFile,
   pattern: string,
-  element: Element,
-): readonly Element[] {
+  element: XmlElement,
+): readonly XmlElement[] {
   const values = [...descendantsOf(element)].flatMap(({ attributes }) => Object.values(attributes));
   if (values.some((value) => /%\d/.test(value))) {
     throw new CibChangeError(
@@ -81,8 +86,8 @@ const REFERENCES = [
  * Looks up the resources that a constraint refers to. A reference to a cloned resource resolves to
  * its clone.
  */
-function namesOf(file: EditedConfigFile, element: Element): ConvertedNames {
-  const names = new ConvertedNames();
+function namesOf(file: EditedConfigFile, element: XmlElement): CibIdToNameMap {
+  const names = new CibIdToNameMap();
   const parts = [element, ...descendantsOf(element)];
   const add = (id: string | undefined, qualifiers: readonly (string | undefined)[]): void => {
     if (id === undefined) return;

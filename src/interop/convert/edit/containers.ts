@@ -1,10 +1,10 @@
 /** Adds and dissolves groups and clones. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import {
   type ConfigEdit,
   moveConstraintsToClone,
   redirectConstraints as redirect,
-  removeClone,
+  removeCloneFromConfig,
   type TomlTable,
 } from "../../../config/mod.ts";
 import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
@@ -15,7 +15,7 @@ import { metaAttributesToTomlKeys } from "./settings.ts";
 /** Returns the TOML keys of a group or clone. `members` must already exist in the file. */
 export function groupOrCloneToTomlKeys(
   file: EditedConfigFile,
-  element: Element,
+  element: XmlElement,
   members: readonly string[],
 ): TomlTable {
   const { id: name = "" } = element.attributes;
@@ -78,7 +78,7 @@ export function uncloneResource(file: EditedConfigFile, id: string): void {
     asTomlTables(file.primitive(name).table["operation"]).length;
   const before = primitivesOf(file, String(clone.table["of"]))
     .map((name) => [name, countOperations(name)] as const);
-  file.apply(removeClone(clone.name, "remove"));
+  file.apply(removeCloneFromConfig(clone.name, "remove"));
   for (const [name, count] of before) {
     if (countOperations(name) === count) continue;
     file.note(`Removing the operations of ${name} that apply only to a promotable clone`);

@@ -1,9 +1,9 @@
 /** Parses `crm configure` commands into `CibChange`s, using the same crm parser as `hb convert`. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { parseCrmCommand } from "../pacemaker/crm_commands.ts";
 import { type CrmCommand, CrmSyntaxError, splitCrmCommands } from "../pacemaker/crm_tokens.ts";
-import type { CibChange, NvPairUpdates } from "./cib_change.ts";
+import type { CibChange, NameValuePairUpdates } from "./cib_change.ts";
 
 /**
  * The crm commands that define objects. `crm configure load update` applies them in this order, so
@@ -44,7 +44,7 @@ const EQUIVALENTS: Readonly<Record<string, string>> = {
 type Parsed = Result<readonly CibChange[], string>;
 
 /** Parses one command from arguments that the shell has already split and unquoted. */
-export const readCrmArguments = (args: readonly string[]): Parsed =>
+export const parseCrmConfigureArguments = (args: readonly string[]): Parsed =>
   attempt({ words: args.map((text) => ({ text, at: { line: 1, column: 1 } })), source: "" }, false);
 
 interface Script {
@@ -132,7 +132,7 @@ function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] 
   return name === "fencing_topology" ? [{ kind: "level-remove" }, ...changes] : changes;
 }
 
-function assignmentsIn(set: Element): NvPairUpdates {
+function assignmentsIn(set: XmlElement): NameValuePairUpdates {
   if (set.children.length === 0) {
     throw new CrmSyntaxError("incomplete command: expected NAME=VALUE");
   }

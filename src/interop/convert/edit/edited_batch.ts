@@ -3,28 +3,30 @@
  * `pcs cluster cib`.
  */
 import {
-  batchDigest,
-  type BatchFileBaseline,
-  childOf,
-  type Element,
+  firstChildElementNamed,
   parseXml,
+  type PcsBatchFileBaseline,
+  pcsBatchTextDigest,
   type XmlBatchFile,
+  type XmlElement,
 } from "../../cib/mod.ts";
 import { listConfigObjects } from "../../../config/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AppliedCibChanges, applyCibChanges } from "./apply_changes.ts";
-import { canonicalXml, diffCibConfigurations } from "./cib_difference.ts";
+import { diffCibConfigurations, serializeXmlForComparison } from "./cib_difference.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
-function configurationIn(xml: string): Result<Element, string> {
+function configurationIn(xml: string): Result<XmlElement, string> {
   const root = parseXml(xml);
-  return root.ok ? ok(childOf(root.value, "configuration") ?? root.value) : root;
+  return root.ok ? ok(firstChildElementNamed(root.value, "configuration") ?? root.value) : root;
 }
 
 /** Returns the digest of a CIB's `<configuration>`, or null if the XML is malformed. */
 export function cibConfigurationDigest(xml: string): string | null {
   const configuration = configurationIn(xml);
-  return configuration.ok ? batchDigest(canonicalXml(configuration.value)) : null;
+  return configuration.ok
+    ? pcsBatchTextDigest(serializeXmlForComparison(configuration.value))
+    : null;
 }
 
 /**
@@ -35,11 +37,11 @@ export function cibConfigurationDigest(xml: string): string | null {
  * whose batch files had no XML.
  */
 export function applyPcsBatchFileEdits(
-  batch: XmlBatchFile<BatchFileBaseline>,
+  batch: XmlBatchFile<PcsBatchFileBaseline>,
 ): Result<AppliedCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;
-  const applied = isXmlEdited && batchDigest(source) === stamp.source
+  const applied = isXmlEdited && pcsBatchTextDigest(source) === stamp.source
     ? applyXmlEdits(source, stamp.written, xml)
     : ok({
       text: source,

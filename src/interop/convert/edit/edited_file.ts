@@ -14,7 +14,7 @@ import {
   type TomlValue,
   unsetTomlValue,
 } from "../../../config/mod.ts";
-import { didYouMean } from "../../../base/mod.ts";
+import { formatSpellingSuggestion } from "../../../base/mod.ts";
 import { tomlCommentLines } from "../draft.ts";
 import type { PacemakerNode } from "../pacemaker/nodes.ts";
 import { CibChangeError } from "./cib_change_error.ts";
@@ -147,7 +147,7 @@ export class EditedConfigFile {
       this.find(id)?.kind === "fence"
         ? `${id} is a fence device, which is not a resource in hb`
         : `there is no resource, group or clone ${id}${
-          didYouMean(id, all.map(({ name }) => name))
+          formatSpellingSuggestion(id, all.map(({ name }) => name))
         }`,
     );
   }

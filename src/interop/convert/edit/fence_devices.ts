@@ -2,18 +2,18 @@
  * Adds and changes fence devices. A [[fence]] table has one level, so a device whose level differs
  * between nodes is stored as several tables.
  */
-import { childrenOf, type Element } from "../../cib/mod.ts";
+import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { findNodeMatchingPlugName } from "../../../model/mod.ts";
 import {
-  convertFences,
+  convertFenceDevices,
   fencePlugParamNames,
-  fixedPlugOf,
   hostListParamNames,
   nodesInHostList,
-  tomlKeyOfFenceParam,
+  plugSetByFenceParams,
+  tomlKeyForPacemakerFenceParam,
 } from "../pacemaker/fences.ts";
-import type { NvPairUpdates } from "./cib_change.ts";
+import type { NameValuePairUpdates } from "./cib_change.ts";
 import {
   asTomlStringList,
   asTomlTable,
@@ -24,7 +24,7 @@ import {
 } from "./edited_file.ts";
 import { removePlaceholderFenceDevices } from "./manual_fencing.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { convertCibFragment, nvpairSetElement, xmlElement } from "./translate.ts";
+import { buildNvPairSetElement, convertCibFragment, xmlElement } from "./translate.ts";
 
 export interface FenceDeviceEntry {
   readonly id: string;
@@ -112,8 +112,10 @@ function writeWithLevels(file: EditedConfigFile, device: FenceDeviceEntry): void
   writeFenceDevice(file, { ...device, levels });
 }
 
-function convertDevice(file: EditedConfigFile, element: Element): FenceDeviceEntry {
-  const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
+function convertDevice(file: EditedConfigFile, element: XmlElement): FenceDeviceEntry {
+  const pairs = childElementsNamed(element, "instance_attributes").flatMap(({ children }) =>
+    children
+  );
   const lists = hostListParamNames(element.attributes["type"] ?? "");
   // Validate node names first: the converter skips unknown nodes, and a device without any known
   // node would target every node.
@@ -130,14 +132,16 @@ function convertDevice(file: EditedConfigFile, element: Element): FenceDeviceEnt
     }
   }
   const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
-    for (const set of childrenOf(copy, "operations")) configuration.markImplied(set, "name");
+    for (const set of childElementsNamed(copy, "operations")) {
+      configuration.markImplied(set, "name");
+    }
     const { action = "reboot" } = asTomlTable(file.root["fencing"]);
-    convertFences(configuration, file.nodes, [], String(action));
+    convertFenceDevices(configuration, file.nodes, [], String(action));
   });
   return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }
 
-export function putFenceDevice(file: EditedConfigFile, element: Element): void {
+export function putFenceDeviceInConfig(file: EditedConfigFile, element: XmlElement): void {
   const device = convertDevice(file, element);
   const kept = Object.entries(file.find(device.id)?.table ?? {})
     .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
@@ -147,8 +151,8 @@ export function putFenceDevice(file: EditedConfigFile, element: Element): void {
 export function updateFenceDevice(
   file: EditedConfigFile,
   id: string,
-  values: NvPairUpdates,
-  operations: readonly Element[] = [],
+  values: NameValuePairUpdates,
+  operations: readonly XmlElement[] = [],
 ): void {
   const current = readFenceDevice(file, id);
   const { params } = current.keys;
@@ -156,7 +160,7 @@ export function updateFenceDevice(
   const changed = convertDevice(
     file,
     xmlElement("primitive", { id, class: "stonith", type: agent }, [
-      nvpairSetElement(
+      buildNvPairSetElement(
         "instance_attributes",
         new Map([...targetParams(file, current, values), ...values]),
       ),
@@ -171,7 +175,7 @@ export function updateFenceDevice(
   const keys = {
     ...omitKeys(current.keys, [
       "params",
-      ...names.flatMap((name) => tomlKeyOfFenceParam(name) ?? []),
+      ...names.flatMap((name) => tomlKeyForPacemakerFenceParam(name) ?? []),
     ]),
     ...omitKeys(changed.keys, ["agent"]),
     ...Object.keys(merged).length > 0 ? { params: merged } : {},
@@ -196,11 +200,11 @@ export function updateFenceDevice(
 function targetParams(
   file: EditedConfigFile,
   { keys, plugs, fencesAll }: FenceDeviceEntry,
-  values: NvPairUpdates,
-): NvPairUpdates {
+  values: NameValuePairUpdates,
+): NameValuePairUpdates {
   const agent = String(keys["agent"]);
   const owner = findNodeMatchingPlugName(
-    fixedPlugOf(agent, values) ?? "",
+    plugSetByFenceParams(agent, values) ?? "",
     file.nodes.map(({ name }) => name),
   );
   const isListed = [...hostListParamNames(agent), "pcmk_host_map"].some((name) => values.get(name));

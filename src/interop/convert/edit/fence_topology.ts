@@ -1,5 +1,5 @@
 /** Changes fencing levels. Unlike Pacemaker, hb gives every device of a node exactly one level. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";
 import type { EditedConfigFile } from "./edited_file.ts";
@@ -29,7 +29,7 @@ function noteTopology(file: EditedConfigFile, node: string): void {
   file.note(`Fencing levels of ${node}: ${levels.join("; ")}`);
 }
 
-export function addFencingLevel(file: EditedConfigFile, element: Element): void {
+export function addFencingLevel(file: EditedConfigFile, element: XmlElement): void {
   const { index = "", target } = element.attributes;
   if (!/^[1-9]$/.test(index)) {
     throw new CibChangeError(`invalid fencing level ${index}: expected 1 to 9`);

@@ -1,6 +1,6 @@
 /** Changes the operations of a resource. Its `monitor` key counts as an operation. */
-import { descendantsOf, type Element, readDurationMillis, readRole } from "../../cib/mod.ts";
-import { parseTime, type TomlTable } from "../../../config/mod.ts";
+import { descendantsOf, readCibRole, readDurationMillis, type XmlElement } from "../../cib/mod.ts";
+import { parseDurationMillis, type TomlTable } from "../../../config/mod.ts";
 import { ACTIONS_WITH_TIMEOUT } from "../../../model/mod.ts";
 import { OperationConverter } from "../pacemaker/operations.ts";
 import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
@@ -16,7 +16,7 @@ const OPTIONS = ("id name description interval timeout role on-fail start-delay 
 /**
  * Returns the options of an `<op>` element: its XML attributes and its nested `<nvpair>` elements.
  */
-const optionsOf = (op: Element): ReadonlyMap<string, string> =>
+const optionsOf = (op: XmlElement): ReadonlyMap<string, string> =>
   new Map([
     ...[...descendantsOf(op)].filter(({ name }) => name === "nvpair")
       .map(({ attributes: { name = "", value = "" } }) => [name, value] as const),
@@ -27,7 +27,7 @@ const optionsOf = (op: Element): ReadonlyMap<string, string> =>
  * Rejects unknown operations and options. The converter would skip them, which would hide a typing
  * error.
  */
-function checkNames(op: Element): void {
+function checkNames(op: XmlElement): void {
   const { name = "" } = op.attributes;
   if (![...ACTIONS_WITH_TIMEOUT, ...UNSCHEDULED].includes(name)) {
     throw new CibChangeError(
@@ -43,7 +43,7 @@ function checkNames(op: Element): void {
 /** Converts `<op>` elements to the keys `monitor` and `operation`. */
 export function operationsToTomlKeys(
   file: EditedConfigFile,
-  operations: readonly Element[],
+  operations: readonly XmlElement[],
 ): TomlTable {
   operations.forEach(checkNames);
   const all = xmlElement("operations", {}, operations);
@@ -75,9 +75,9 @@ export function withoutImplicitMonitor(file: EditedConfigFile, resource: TomlTab
 const identity = ({ name, depth = 0, role = "" }: TomlTable): string => `${name} ${depth} ${role}`;
 const BASIC_MONITOR = identity({ name: "monitor" });
 
-export function operationIdentity(op: Element): string {
+export function operationIdentity(op: XmlElement): string {
   const { name = "", role, OCF_CHECK_LEVEL: depth = 0 } = Object.fromEntries(optionsOf(op));
-  const word = readRole(role) ?? "started";
+  const word = readCibRole(role) ?? "started";
   return identity({ name, depth, role: word === "started" ? "" : word });
 }
 
@@ -104,7 +104,7 @@ function withoutOperation(resource: TomlTable, removed: string): TomlTable {
 export function setOperation(
   file: EditedConfigFile,
   id: string,
-  op: Element,
+  op: XmlElement,
   replace: boolean,
 ): void {
   const entry = file.primitive(id);
@@ -126,7 +126,7 @@ export function setOperation(
   file.update(entry, wanted === BASIC_MONITOR ? withoutImplicitMonitor(file, updated) : updated);
 }
 
-export function removeOperations(file: EditedConfigFile, id: string, op: Element): void {
+export function removeOperations(file: EditedConfigFile, id: string, op: XmlElement): void {
   const entry = file.primitive(id);
   const found = operationsIn(entry.table).filter((table) => matches(table, op));
   if (found.length === 0) {
@@ -137,13 +137,13 @@ export function removeOperations(file: EditedConfigFile, id: string, op: Element
   file.update(entry, wasBasic ? withoutImplicitMonitor(file, updated) : updated);
 }
 
-function matches(table: TomlTable, op: Element): boolean {
+function matches(table: TomlTable, op: XmlElement): boolean {
   return [...optionsOf(op)].every(([name, value]) => {
     const current = table[name.replaceAll("-", "_")];
     if (name === "OCF_CHECK_LEVEL") return Number(value) === (table["depth"] ?? 0);
-    if (name === "role") return readRole(value) === (current ?? "started");
+    if (name === "role") return readCibRole(value) === (current ?? "started");
     return ["interval", "timeout", "start-delay"].includes(name)
-      ? readDurationMillis(value) === parseTime(String(current ?? "0s"))
+      ? readDurationMillis(value) === parseDurationMillis(String(current ?? "0s"))
       : value === String(current);
   });
 }

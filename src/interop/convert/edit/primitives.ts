@@ -1,10 +1,14 @@
 /** Adds primitives and changes their parameters. */
-import { childrenOf, type Element } from "../../cib/mod.ts";
+import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import { type TomlTable, VIP_PARAMS } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import { toIpaddr2Params, writeAgentAndParams, writeResourceParams } from "../pacemaker/agent.ts";
-import { hasCheckLevel, setUtilization, unsupportedAgentReason } from "../pacemaker/resources.ts";
-import type { NvPairUpdates } from "./cib_change.ts";
+import {
+  setUtilization,
+  unsupportedAgentReason,
+  usesOcfCheckLevel,
+} from "../pacemaker/resources.ts";
+import type { NameValuePairUpdates } from "./cib_change.ts";
 import {
   asTomlTable,
   asTomlTables,
@@ -16,16 +20,16 @@ import { operationsToTomlKeys, withoutImplicitMonitor } from "./operations.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { metaAttributesToTomlKeys } from "./settings.ts";
 import {
+  buildNvPairSetElement,
   convertCibFragment,
-  nvpairSetElement,
-  removedNvPairNames,
+  nvPairNamesToRemove,
   xmlElement,
 } from "./translate.ts";
 
 const VIP = "hb:vip";
 const IPADDR = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
 
-export function primitiveToTomlKeys(file: EditedConfigFile, element: Element): TomlTable {
+export function primitiveToTomlKeys(file: EditedConfigFile, element: XmlElement): TomlTable {
   const { id = "", template, description: _, ...agent } = element.attributes;
   if (template !== undefined) {
     throw new CibChangeError(`hb does not support @${template} in commands; use hb config edit`);
@@ -36,14 +40,14 @@ export function primitiveToTomlKeys(file: EditedConfigFile, element: Element): T
   const sets = element.children.filter(({ name }) =>
     name !== "meta_attributes" && name !== "operations"
   );
-  const mayBeVip = current === VIP && !hasCheckLevel(element);
+  const mayBeVip = current === VIP && !usesOcfCheckLevel(element);
   return withoutImplicitMonitor(file, {
     name: id,
     ...agentKeys(file, xmlElement("primitive", { id, ...agent }, sets), mayBeVip),
     ...metaAttributesToTomlKeys(file, "resource", element),
     ...operationsToTomlKeys(
       file,
-      childrenOf(element, "operations").flatMap(({ children, attributes }) => {
+      childElementsNamed(element, "operations").flatMap(({ children, attributes }) => {
         if ("id-ref" in attributes) {
           throw new CibChangeError("hb does not support operations $id-ref");
         }
@@ -54,7 +58,7 @@ export function primitiveToTomlKeys(file: EditedConfigFile, element: Element): T
 }
 
 /** Converts the agent, if the element has one, the parameters and the utilization. */
-function agentKeys(file: EditedConfigFile, element: Element, mayBeVip: boolean): TomlTable {
+function agentKeys(file: EditedConfigFile, element: XmlElement, mayBeVip: boolean): TomlTable {
   const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
     const table = configuration.task.draft.table("[[resource]]");
     const params = configuration.pairsIn(copy, "instance_attributes");
@@ -77,7 +81,7 @@ export function updateParamsOrUtilization(
   file: EditedConfigFile,
   id: string,
   key: "params" | "utilization",
-  values: NvPairUpdates,
+  values: NameValuePairUpdates,
 ): void {
   const entry = file.primitive(id);
   const hasIpaddrName = [...values.keys()].some((name) =>
@@ -86,9 +90,9 @@ export function updateParamsOrUtilization(
   if (key === "params" && entry.table["agent"] === VIP && hasIpaddrName) {
     return updateVip(file, entry, values, true);
   }
-  const set = nvpairSetElement(key === "params" ? "instance_attributes" : key, values);
+  const set = buildNvPairSetElement(key === "params" ? "instance_attributes" : key, values);
   const merged = {
-    ...omitKeys(asTomlTable(entry.table[key]), removedNvPairNames(values)),
+    ...omitKeys(asTomlTable(entry.table[key]), nvPairNamesToRemove(values)),
     ...asTomlTable(agentKeys(file, xmlElement("primitive", {}, [set]), false)[key]),
   };
   const isEmpty = Object.keys(merged).length === 0;
@@ -108,13 +112,13 @@ export function makeVirtualIpCloneable(file: EditedConfigFile, id: string): void
 function updateVip(
   file: EditedConfigFile,
   entry: ConfigObjectEntry,
-  values: NvPairUpdates,
+  values: NameValuePairUpdates,
   mayBeVip: boolean,
 ): void {
   const current = asTomlTable(entry.table["params"]);
   const known = toIpaddr2Params(current);
   const native = omitKeys(current, ["address", "interface", "label"]);
-  const set = nvpairSetElement("instance_attributes", new Map([...known ?? [], ...values]));
+  const set = buildNvPairSetElement("instance_attributes", new Map([...known ?? [], ...values]));
   const keys = agentKeys(file, xmlElement("primitive", IPADDR, [set]), mayBeVip);
   const isVip = keys["agent"] === VIP;
   const isMixed = [...values.keys()].some((name) => getOwnProperty(VIP_PARAMS, name) !== undefined);

@@ -1,6 +1,6 @@
 /** Changes meta attributes, resource and operation defaults, and cluster properties. */
-import { isTrue } from "../../../model/mod.ts";
-import { childrenOf, type Element } from "../../cib/mod.ts";
+import { isTrueText } from "../../../model/mod.ts";
+import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
@@ -9,15 +9,15 @@ import {
   tomlKeyOfMetaAttribute,
   writeMetaAttributes,
 } from "../pacemaker/meta.ts";
-import { convertProperties, tomlPathOfProperty } from "../pacemaker/properties.ts";
+import { convertClusterProperties, tomlPathOfProperty } from "../pacemaker/properties.ts";
 import { dropInapplicableCloneLimits } from "../pacemaker/resources.ts";
-import type { NvPairUpdates } from "./cib_change.ts";
+import type { NameValuePairUpdates } from "./cib_change.ts";
 import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import {
+  buildNvPairSetElement,
   convertCibFragment,
-  nvpairSetElement,
-  removedNvPairNames,
+  nvPairNamesToRemove,
   xmlElement,
 } from "./translate.ts";
 
@@ -37,11 +37,11 @@ function checkMetaNames(names: Iterable<string>): void {
 export function metaAttributesToTomlKeys(
   file: EditedConfigFile,
   kind: "resource" | "group" | "clone",
-  element: Element,
+  element: XmlElement,
   current: TomlTable = {},
 ): TomlTable {
-  const sets = childrenOf(element, "meta_attributes");
-  const given = sets.flatMap((set) => childrenOf(set, "nvpair"));
+  const sets = childElementsNamed(element, "meta_attributes");
+  const given = sets.flatMap((set) => childElementsNamed(set, "nvpair"));
   checkMetaNames(given.flatMap(({ attributes }) => attributes["name"] ?? []));
   const tables = convertCibFragment(
     file,
@@ -50,7 +50,7 @@ export function metaAttributesToTomlKeys(
     (configuration, copy) => {
       const pairs = configuration.pairsIn(copy, "meta_attributes");
       const promotable = current["promotable"] === true ||
-        pairs.some(({ name, value }) => name === "promotable" && isTrue(value));
+        pairs.some(({ name, value }) => name === "promotable" && isTrueText(value));
       const fitting = kind === "clone" && current["unique"] !== true
         ? dropInapplicableCloneLimits(configuration, pairs, promotable)
         : pairs;
@@ -69,7 +69,7 @@ export function metaAttributesToTomlKeys(
 export function updateMetaAttributes(
   file: EditedConfigFile,
   id: string,
-  values: NvPairUpdates,
+  values: NameValuePairUpdates,
 ): void {
   const entry = file.resourceLike(id);
   checkMetaNames(values.keys());
@@ -77,7 +77,7 @@ export function updateMetaAttributes(
     entry.table,
     [...values.keys()].flatMap((name) => tomlKeyOfMetaAttribute(name) ?? []),
   );
-  const element = xmlElement(entry.kind, {}, [nvpairSetElement("meta_attributes", values)]);
+  const element = xmlElement(entry.kind, {}, [buildNvPairSetElement("meta_attributes", values)]);
   file.update(entry, { ...kept, ...metaAttributesToTomlKeys(file, entry.kind, element, kept) });
 }
 
@@ -101,32 +101,40 @@ const OPERATION_DEFAULTS: Readonly<Record<string, string>> = {
 export function updateDefaults(
   file: EditedConfigFile,
   section: "rsc_defaults" | "op_defaults",
-  values: NvPairUpdates,
+  values: NameValuePairUpdates,
 ): void {
   const isMeta = section === "rsc_defaults";
   if (isMeta) checkMetaNames(values.keys());
-  for (const name of removedNvPairNames(values)) {
+  for (const name of nvPairNamesToRemove(values)) {
     const key = isMeta ? tomlKeyOfMetaAttribute(name) : getOwnProperty(OPERATION_DEFAULTS, name);
     if (key === undefined) throw new CibChangeError(`hb does not support ${name} in ${section}`);
     file.unset(isMeta ? ["defaults", key] : ["defaults", "operation", key]);
   }
   merge(
     file,
-    convertCibFragment(file, section, nvpairSetElement("meta_attributes", values), convertDefaults),
+    convertCibFragment(
+      file,
+      section,
+      buildNvPairSetElement("meta_attributes", values),
+      convertDefaults,
+    ),
   );
 }
 
-export function updateClusterProperties(file: EditedConfigFile, values: NvPairUpdates): void {
-  for (const name of removedNvPairNames(values)) {
+export function updateClusterProperties(
+  file: EditedConfigFile,
+  values: NameValuePairUpdates,
+): void {
+  for (const name of nvPairNamesToRemove(values)) {
     const path = tomlPathOfProperty(name);
     if (path === null) {
       throw new CibChangeError(`hb has no setting to remove for the property ${name}`);
     }
     file.unset(path);
   }
-  const set = nvpairSetElement("cluster_property_set", values);
+  const set = buildNvPairSetElement("cluster_property_set", values);
   const tables = convertCibFragment(file, "crm_config", set, (configuration) => {
-    for (const { element } of convertProperties(configuration)) {
+    for (const { element } of convertClusterProperties(configuration)) {
       configuration.report("left", element, "add a [watchdog] table with hb config edit");
     }
     // Some legacy properties convert to resource or operation defaults.

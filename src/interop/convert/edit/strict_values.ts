@@ -3,7 +3,13 @@
  * it is as lenient as Pacemaker's scheduler. For example, it reads the typo `is-managed=ture` as
  * false.
  */
-import { type Element, readIsoTime, readOnFail, readOrderAction, readRole } from "../../cib/mod.ts";
+import {
+  parseIsoDateTime,
+  parseOnFailKeyword,
+  readCibRole,
+  readOrderConstraintAction,
+  type XmlElement,
+} from "../../cib/mod.ts";
 import { readBoolean, REDACTED } from "../../../model/mod.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
@@ -57,15 +63,15 @@ const FORMATS: readonly Format[] = [
   [
     "role target-role rsc-role with-rsc-role",
     "Started, Stopped, Promoted or Unpromoted",
-    (value) => (readRole(value) ?? "unknown") !== "unknown",
+    (value) => (readCibRole(value) ?? "unknown") !== "unknown",
   ],
   [
     "action first-action then-action",
     "start, stop, promote or demote",
-    (value) => readOrderAction(value) !== null,
+    (value) => readOrderConstraintAction(value) !== null,
   ],
-  ["start end", "an ISO 8601 date", (value) => readIsoTime(value) !== null],
-  ["on-fail", "a recovery such as restart", (value) => readOnFail(value) !== null],
+  ["start end", "an ISO 8601 date", (value) => parseIsoDateTime(value) !== null],
+  ["on-fail", "a recovery such as restart", (value) => parseOnFailKeyword(value) !== null],
   ["resource-discovery", "always, never or exclusive", matching(/^(always|never|exclusive)$/)],
   oneOf("kind", "mandatory", "optional", "serialize"),
   oneOf("requires", "nothing", "quorum", "fencing", "unfencing"),
@@ -79,7 +85,7 @@ function checkValue(name: string, value: string): void {
   throw new CibChangeError(`invalid value in ${name}=${value}: expected ${format[1]}`);
 }
 
-export function rejectInvalidCibValues(element: Element): void {
+export function rejectInvalidCibValues(element: XmlElement): void {
   for (const [name, value] of Object.entries(element.attributes)) checkValue(name, value);
   for (
     const [name, value] of element.name === "duration" ? Object.entries(element.attributes) : []

@@ -2,24 +2,24 @@
  * Runs the rules of `hb convert` on a fragment of a CIB, and rejects any setting that they cannot
  * convert.
  */
-import { childOf, type Element, upgradeCib } from "../../cib/mod.ts";
+import { firstChildElementNamed, upgradeLegacyCibSchema, type XmlElement } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { ConvertedConfigBuilder } from "../draft.ts";
 import { CibConversionTracker, redactParamValue } from "../pacemaker/configuration.ts";
-import { ConversionOutcomes, type ConversionRemark } from "../statement.ts";
-import type { NvPairUpdates } from "./cib_change.ts";
+import { type ConversionDiagnostic, ConversionOutcomes } from "../statement.ts";
+import type { NameValuePairUpdates } from "./cib_change.ts";
 import { type EditedConfigFile, parseTomlRoot } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { rejectInvalidCibValues } from "./strict_values.ts";
 
 export const xmlElement = (
   name: string,
-  attributes: Element["attributes"],
-  children: readonly Element[] = [],
-): Element => ({ name, attributes, children });
+  attributes: XmlElement["attributes"],
+  children: readonly XmlElement[] = [],
+): XmlElement => ({ name, attributes, children });
 
 /** Builds a set of `nvpair` elements from the values that are not null. */
-export const nvpairSetElement = (kind: string, values: NvPairUpdates): Element =>
+export const buildNvPairSetElement = (kind: string, values: NameValuePairUpdates): XmlElement =>
   xmlElement(
     kind,
     {},
@@ -29,7 +29,7 @@ export const nvpairSetElement = (kind: string, values: NvPairUpdates): Element =
   );
 
 /** Returns the names to remove, which are those with a null value. */
-export const removedNvPairNames = (values: NvPairUpdates): readonly string[] =>
+export const nvPairNamesToRemove = (values: NameValuePairUpdates): readonly string[] =>
   [...values].flatMap(([name, value]) => value === null ? [name] : []);
 
 /**
@@ -40,21 +40,21 @@ export const removedNvPairNames = (values: NvPairUpdates): readonly string[] =>
 export function convertCibFragment(
   file: EditedConfigFile,
   section: string,
-  element: Element,
-  rules: (configuration: CibConversionTracker, element: Element) => void,
+  element: XmlElement,
+  rules: (configuration: CibConversionTracker, element: XmlElement) => void,
   refuseNotes = false,
 ): TomlTable {
   rejectInvalidCibValues(element);
   const account = new ConversionOutcomes();
   const draft = new ConvertedConfigBuilder(account);
-  // Declaring an old schema version makes `upgradeCib` translate legacy names, as `hb convert` does
-  // for crm scripts.
+  // Declaring an old schema version makes `upgradeLegacyCibSchema` translate legacy names, as `hb
+  // convert` does for crm scripts.
   const cib = numbered(xmlElement("cib", { "validate-with": "pacemaker-1.2" }, [
     xmlElement("configuration", {}, [xmlElement(section, {}, [element])]),
   ]));
   const configuration = new CibConversionTracker(
     { draft, account },
-    childOf(upgradeCib(cib), "configuration") ?? cib,
+    firstChildElementNamed(upgradeLegacyCibSchema(cib), "configuration") ?? cib,
     [{ file: "command", cib, textOf: label }],
   );
   for (const copy of configuration.section(section)?.children ?? []) rules(configuration, copy);
@@ -71,9 +71,10 @@ export function convertCibFragment(
   return parseTomlRoot(draft.lines.join("\n"));
 }
 
-const describe = ({ statement, text }: ConversionRemark): string => `${statement.text}: ${text}`;
+const describe = ({ statement, text }: ConversionDiagnostic): string =>
+  `${statement.text}: ${text}`;
 
-function label({ name, attributes }: Element, attribute?: string): string {
+function label({ name, attributes }: XmlElement, attribute?: string): string {
   const { name: key = "", value = "", id = key } = attributes;
   if (name === "nvpair") return `${key}=${redactParamValue(key, value)}`;
   const owner = `${name} ${name === "op" ? key : id}`.trimEnd();
@@ -86,9 +87,9 @@ function label({ name, attributes }: Element, attribute?: string): string {
  * Gives each element a unique line number, because the converter identifies elements by position.
  * Drops the ids of `nvpair` elements, which the converter does not track.
  */
-function numbered(root: Element): Element {
+function numbered(root: XmlElement): XmlElement {
   let line = 0;
-  const copy = ({ name, attributes, children }: Element): Element => ({
+  const copy = ({ name, attributes, children }: XmlElement): XmlElement => ({
     name,
     attributes: Object.fromEntries(
       Object.entries(attributes).filter(([key]) => name !== "nvpair" || key !== "id"),

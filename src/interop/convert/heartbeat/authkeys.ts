@@ -2,7 +2,7 @@
  * Converts authkeys to comments in the new keys file. Secrets never appear in remarks or messages.
  * Sources: authkeys(5) and the behaviour of Heartbeat 3.0.6.
  */
-import { parseKeysFile, printKey } from "../../../config/mod.ts";
+import { formatClusterKeyLine, parseKeysFile } from "../../../config/mod.ts";
 import type { SourceStatement } from "../statement.ts";
 import { type ConversionTask, findInputFile } from "../task.ts";
 
@@ -91,6 +91,9 @@ function explainKey({ first, second: method, secret }: AuthkeysLine): string | n
  * short or too long.
  */
 function printOld({ first, secret }: AuthkeysLine): string | null {
-  const line = printKey({ id: `heartbeat-${first}`, secret: new TextEncoder().encode(secret) });
+  const line = formatClusterKeyLine({
+    id: `heartbeat-${first}`,
+    secret: new TextEncoder().encode(secret),
+  });
   return parseKeysFile(line, "keys").keys === null ? null : line;
 }

@@ -8,7 +8,7 @@ import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.
  * Writes a [[node]] table for each node in ha.cf. Returns the node names, each spelled as in its
  * first occurrence.
  */
-export function convertNodes(
+export function convertNodeDirectives(
   settings: HaCfSettings,
   draft: ConvertedConfigBuilder,
 ): readonly string[] {
@@ -35,16 +35,16 @@ export function convertClusterName(settings: HaCfSettings, draft: ConvertedConfi
 }
 
 /** The file that defines the resources of a Heartbeat cluster. */
-export type ResourceSource = "haresources" | "CIB" | "CIB that is not there";
+export type HeartbeatResourceFileKind = "haresources" | "CIB" | "CIB that is not there";
 
 /**
  * Converts `auto_failback`. With haresources, Heartbeat fails back by default. With Pacemaker,
  * stickiness controls failback instead.
  */
-export function convertFailback(
+export function convertAutoFailbackDirective(
   settings: HaCfSettings,
   draft: ConvertedConfigBuilder,
-  decider: ResourceSource,
+  decider: HeartbeatResourceFileKind,
 ): void {
   const { account } = settings;
   const cluster = draft.table("[cluster]");
@@ -69,7 +69,7 @@ export function convertFailback(
   }
 }
 
-export function convertLogs(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
+export function convertLogDirectives(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
   const { account } = settings;
   const log = draft.table("[log]");
   const path = (word: string) => word.startsWith("/") ? word : null;

@@ -2,13 +2,13 @@
  * Parses ha.cf as Heartbeat does: each line has a directive followed by its values. Sources:
  * ha.cf(5) of Heartbeat 3.0.6, and the daemon's messages for slightly malformed files.
  */
-import { didYouMean } from "../../../base/mod.ts";
+import { formatSpellingSuggestion } from "../../../base/mod.ts";
 import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
 import type { InputFile } from "../task.ts";
 
 export interface HaCfDirective {
   readonly statement: SourceStatement;
-  readonly name: DirectiveName;
+  readonly name: HaCfDirectiveName;
   /** The words after the directive's name. Never empty. */
   readonly values: readonly string[];
 }
@@ -28,7 +28,7 @@ export const HA_CF_DIRECTIVES = [
   ...["warntime", "watchdog"],
 ] as const;
 
-export type DirectiveName = typeof HA_CF_DIRECTIVES[number];
+export type HaCfDirectiveName = typeof HA_CF_DIRECTIVES[number];
 
 /**
  * Parses ha.cf into its known directives, omitting those without a value. Unlike Heartbeat, it
@@ -69,7 +69,9 @@ function nameOf(
   if (name === undefined) {
     account.refused(
       statement,
-      `Heartbeat has no directive ${before || written}${didYouMean(before, HA_CF_DIRECTIVES)}`,
+      `Heartbeat has no directive ${before || written}${
+        formatSpellingSuggestion(before, HA_CF_DIRECTIVES)
+      }`,
     );
     return null;
   }
@@ -98,11 +100,11 @@ export class HaCfSettings {
     readonly account: ConversionOutcomes,
   ) {}
 
-  all(...names: readonly DirectiveName[]): readonly HaCfDirective[] {
+  all(...names: readonly HaCfDirectiveName[]): readonly HaCfDirective[] {
     return this.directives.filter(({ name }) => names.includes(name));
   }
 
-  last(...names: readonly DirectiveName[]): HaCfDirective | null {
+  last(...names: readonly HaCfDirectiveName[]): HaCfDirective | null {
     const all = this.all(...names);
     const last = all.at(-1) ?? null;
     for (const { statement } of all.slice(0, -1)) {
@@ -121,7 +123,7 @@ export class HaCfSettings {
    * @param kind describes a valid value in error messages.
    */
   value<Value>(
-    name: DirectiveName,
+    name: HaCfDirectiveName,
     read: (word: string) => Value | null,
     kind: string,
   ): { readonly value: Value; readonly statement: SourceStatement } | null {

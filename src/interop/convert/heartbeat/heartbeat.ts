@@ -9,16 +9,16 @@ import { readBoolean } from "../../../model/mod.ts";
 import type { ConversionOutcomes } from "../statement.ts";
 import { type ConversionTask, findInputFile, type LocalHostFacts } from "../task.ts";
 import {
+  convertAutoFailbackDirective,
   convertClusterName,
-  convertFailback,
-  convertLogs,
-  convertNodes,
-  type ResourceSource,
+  convertLogDirectives,
+  convertNodeDirectives,
+  type HeartbeatResourceFileKind,
 } from "./cluster.ts";
 import { convertFencing } from "./fencing.ts";
 import { HaCfSettings, isSameNodeName, readHaCf } from "./ha_cf.ts";
 import { type HaresourcesLine, readHaresources } from "./haresources.ts";
-import { convertLinks } from "./links.ts";
+import { convertHeartbeatLinks } from "./links.ts";
 import type { IpaddrArgument } from "./ipaddr_argument.ts";
 import { convertRemainingDirectives } from "./remaining_directives.ts";
 import { convertPings } from "./pings.ts";
@@ -40,7 +40,7 @@ export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | nu
   if (config === null) return void convertAlone(lines, task);
   const settings = new HaCfSettings(readHaCf(config, account), account);
   const decider = resourceSourceOf(settings, task);
-  const nodes = convertNodes(settings, draft);
+  const nodes = convertNodeDirectives(settings, draft);
   const here = nodes.some((node) => isSameNodeName(node, host?.hostname ?? "")) ? host : null;
   const [nodeDirective] = settings.all("node");
   if (
@@ -53,12 +53,12 @@ export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | nu
   }
   convertClusterName(settings, draft);
   const times = convertHaCfTimeouts(settings, draft.table("[cluster]"));
-  convertFailback(settings, draft, decider);
+  convertAutoFailbackDirective(settings, draft, decider);
   const virtualIps = convertLines(lines, decider, { nodes, host: here, draft, account });
-  convertLinks(settings, draft, { nodes, virtualIps, host: here });
+  convertHeartbeatLinks(settings, draft, { nodes, virtualIps, host: here });
   convertPings(settings, draft, times);
   convertFencing(settings, nodes, draft);
-  convertLogs(settings, draft);
+  convertLogDirectives(settings, draft);
   convertRemainingDirectives(settings, draft);
 }
 
@@ -78,7 +78,7 @@ function convertAlone(lines: readonly HaresourcesLine[], { draft, account }: Con
 function resourceSourceOf(
   settings: HaCfSettings,
   { files, account }: ConversionTask,
-): ResourceSource {
+): HeartbeatResourceFileKind {
   const nodeDirective = settings.last("crm", "pacemaker");
   if (nodeDirective === null) return "haresources";
   const { statement, values } = nodeDirective;
@@ -109,7 +109,7 @@ function resourceSourceOf(
  */
 function convertLines(
   lines: readonly HaresourcesLine[],
-  decider: ResourceSource,
+  decider: HeartbeatResourceFileKind,
   place: HaresourcesContext,
 ): readonly IpaddrArgument[] {
   const { account } = place;

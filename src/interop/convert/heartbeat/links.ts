@@ -26,7 +26,7 @@ export interface LinkConversionContext {
 /** The address of each node on one link, by node name. */
 type Addresses = Readonly<Record<string, string>>;
 
-export function convertLinks(
+export function convertHeartbeatLinks(
   settings: HaCfSettings,
   draft: ConvertedConfigBuilder,
   around: LinkConversionContext,

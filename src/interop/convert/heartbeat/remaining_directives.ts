@@ -1,5 +1,5 @@
 /** Converts `respawn`, and explains each directive that has no key in cluster.toml. */
-import { type ConvertedConfigBuilder, sanitizeName } from "../draft.ts";
+import { type ConvertedConfigBuilder, toValidConfigObjectName } from "../draft.ts";
 import { omissionReasonsByKeyword } from "../reason.ts";
 import type { HaCfDirective, HaCfSettings } from "./ha_cf.ts";
 
@@ -101,6 +101,6 @@ function convertRespawn(
   const run = draft.table("[[run]]").set("user", user, statement)
     .set("command", [path, ...args], statement);
   if (number > 1) {
-    run.set("name", `${sanitizeName(program, 50)}-${number}`, "names must be unique");
+    run.set("name", `${toValidConfigObjectName(program, 50)}-${number}`, "names must be unique");
   }
 }

@@ -6,12 +6,12 @@ import {
   CLUSTER_TIME_RANGES,
   heartbeatTimesOf,
   MIN_KEEPALIVES_PER_DEADTIME,
-  parseTime,
+  parseDurationMillis,
 } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
-import type { DirectiveName, HaCfSettings } from "./ha_cf.ts";
+import type { HaCfDirectiveName, HaCfSettings } from "./ha_cf.ts";
 
 type TimeName = keyof typeof CLUSTER_TIME_RANGES;
 
@@ -92,7 +92,7 @@ function setTime(
  */
 export function readHaCfDuration(
   settings: HaCfSettings,
-  name: DirectiveName,
+  name: HaCfDirectiveName,
 ): { readonly value: Millis; readonly statement: SourceStatement } | null {
   const found = settings.value(name, readMillis, "a duration such as 10 or 1500ms");
   if (found === null) return null;
@@ -115,7 +115,7 @@ function readMillis(word: string): { readonly millis: Millis; unit: string | nul
   if (number === undefined) return null;
   if (/^(us|usec)$/i.test(unit)) return { millis: Number(number) / 1000, unit: null };
   const [, known] = /^(ms|s|m|h)[a-z]*$/i.exec(unit || "s") ?? [];
-  const millis = parseTime(`${Number(number)}${known?.toLowerCase()}`);
+  const millis = parseDurationMillis(`${Number(number)}${known?.toLowerCase()}`);
   if (millis === null || millis === 0 || !Number.isFinite(millis)) return null;
   return { millis, unit: /^(ms|msec|)$/i.test(unit) ? null : unit };
 }
@@ -125,7 +125,9 @@ function withinRange(
   { value, statement }: { readonly value: Millis; readonly statement: SourceStatement },
   account: ConversionOutcomes,
 ): Millis {
-  const [low = 0, high = 0] = CLUSTER_TIME_RANGES[name].map((limit) => parseTime(limit) ?? 0);
+  const [low = 0, high = 0] = CLUSTER_TIME_RANGES[name].map((limit) =>
+    parseDurationMillis(limit) ?? 0
+  );
   const nearest = Math.min(Math.max(Math.round(value), low), high);
   if (nearest !== Math.round(value)) {
     account.changed(

@@ -1,5 +1,5 @@
 /** Merges the hosts' definitions of one virtual IP into the parameters of `hb:vip`. */
-import { parseRoutes, type TomlValue, VIP_PARAMS } from "../../../config/mod.ts";
+import { parseVipRoutes, type TomlValue, VIP_PARAMS } from "../../../config/mod.ts";
 import { placeholderFor } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
@@ -77,7 +77,7 @@ function routesOf({ routes }: VrrpInstance, reporter: KeepalivedReporter): strin
     const text = [entry.keyword, ...entry.args].map((word) => word === "gw" ? "via" : word).join(
       " ",
     );
-    const parsed = parseRoutes(text);
+    const parsed = parseVipRoutes(text);
     if (parsed.ok) reporter.cite([entry]);
     else reporter.left(entry, `cannot convert this route: ${parsed.problem}`);
     return parsed.ok ? text : [];

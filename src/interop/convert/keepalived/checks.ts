@@ -7,10 +7,10 @@ import { type KeepalivedCheckDefinition, readKeepalivedCheckDefinition } from ".
 import type { KeepalivedEntry } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { priorityToScore, type VrrpPlacement } from "./placement.ts";
+import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import {
   addNamedLocationConstraint,
-  type CheckPlacementEffect,
+  type KeepalivedCheckLocationRule,
   reportUselessWeights,
   ruleMatchingHosts,
   writePriorityLimitRules,
@@ -50,7 +50,7 @@ export class TrackedCheckConverter {
   effectsOf(
     tracked: readonly VrrpTrackedCheck[],
     hosts: ReadonlySet<KeepalivedHost>,
-  ): readonly CheckPlacementEffect[] {
+  ): readonly KeepalivedCheckLocationRule[] {
     const onlyOn = (uses: Uses): readonly KeepalivedHost[] | null => {
       const own = [...hosts].filter((host) => uses.some(({ tracked }) => tracked.host === host));
       return own.length < hosts.size ? own : null;
@@ -59,7 +59,7 @@ export class TrackedCheckConverter {
     return grouped(uses, identityOf).flatMap((sameCheck) => {
       const check = this.#resourceFor(sameCheck, onlyOn(sameCheck));
       return grouped(sameCheck, ({ weight }) => weight).flatMap((same) =>
-        conditionsOf(check, same[0]).map((condition): CheckPlacementEffect => ({
+        conditionsOf(check, same[0]).map((condition): KeepalivedCheckLocationRule => ({
           ...condition,
           hosts: onlyOn(same),
           tracked: same.map(({ tracked }) => tracked),
@@ -73,8 +73,8 @@ export class TrackedCheckConverter {
 
   writeEffects(
     resource: string,
-    effects: readonly CheckPlacementEffect[],
-    place: VrrpPlacement,
+    effects: readonly KeepalivedCheckLocationRule[],
+    place: VrrpNodePreferences,
   ): void {
     const { reporter } = this;
     for (const { check, rule, score, hosts, tracked, weighedBy } of effects) {
@@ -185,16 +185,20 @@ const grouped = (uses: readonly Use[], keyOf: (use: Use) => unknown): readonly U
 function conditionsOf(
   check: string,
   { weight: { value, isReversed }, params }: Use,
-): readonly Pick<CheckPlacementEffect, "check" | "rule" | "otherwise" | "score">[] {
+): readonly Pick<KeepalivedCheckLocationRule, "check" | "rule" | "otherwise" | "score">[] {
   if ("weight" in params) {
     return [
       { check, rule: `defined ${check}`, score: "attribute" },
-      { check, rule: `not_defined ${check} or ${check} lt ${priorityToScore(-253)}`, score: null },
+      {
+        check,
+        rule: `not_defined ${check} or ${check} lt ${vrrpPriorityToScore(-253)}`,
+        score: null,
+      },
     ];
   }
   const wanted = isReversed ? 0 : 1;
   const [good, bad] = [`${check} eq ${wanted}`, `${check} ne ${wanted}`];
-  const score = priorityToScore(isReversed ? -value : value);
+  const score = vrrpPriorityToScore(isReversed ? -value : value);
   if (value === 0) return [{ check, rule: bad, score: null }];
   return [{
     check,

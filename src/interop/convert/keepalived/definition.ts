@@ -5,7 +5,7 @@ import { quoteShellArgument } from "../../../base/mod.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { processCheckCommand } from "./process_check.ts";
+import { buildPgrepCheckCommand } from "./process_check.ts";
 import {
   readNumberDirective,
   readVrrpCheckWeight,
@@ -172,7 +172,7 @@ function scriptParams(directives: Directives, reporter: KeepalivedReporter): Par
  * of N seconds becomes a `fall` or `rise` count of N + 1.
  */
 function processParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
-  const command = processCheckCommand(directives, reporter);
+  const command = buildPgrepCheckCommand(directives, reporter);
   const delay = (param: string, word: string): Params => {
     const seconds = readNumberDirective(directives, directives.has(word) ? word : "delay", [
       0,

@@ -3,7 +3,7 @@
  * `@host` lines.
  */
 import { isPrototypeKey } from "../../../base/mod.ts";
-import { sanitizeName } from "../draft.ts";
+import { toValidConfigObjectName } from "../draft.ts";
 import type { ConversionOutcomes } from "../statement.ts";
 import type { InputFile, LocalHostFacts as HostFacts } from "../task.ts";
 import { type KeepalivedEntry, KeepalivedParser } from "./entry.ts";
@@ -123,6 +123,6 @@ export const placeholderFor = (what: string): string => `<${what}>`;
  * names are in `config/schema/cluster_values.ts`.
  */
 export function toNodeName(text: string): string | null {
-  const plain = sanitizeName(text, 64);
+  const plain = toValidConfigObjectName(text, 64);
   return plain === "" || isPrototypeKey(plain) ? null : plain;
 }

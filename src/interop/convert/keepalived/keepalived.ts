@@ -21,7 +21,7 @@ import { writeFailbackDelay } from "./preempt_delay.ts";
 import { writeVrrpUnit } from "./services.ts";
 import { readVrrpUnits } from "./unit.ts";
 import { GLOBAL_DEFS_OMISSION_REASONS, TOP_LEVEL_OMISSION_REASONS } from "./omissions.ts";
-import { writeVirtualServers } from "./virtual_servers.ts";
+import { convertLvsVirtualServers } from "./virtual_servers.ts";
 
 /**
  * Converts the keepalived files among the input. Does nothing if there are none.
@@ -60,7 +60,7 @@ export function convertKeepalived(
     writeFailback(placed.map(({ place }) => place), tables, reporter);
     writeFailbackDelay(placed, reporter);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
-    writeVirtualServers(hosts, names, reporter);
+    convertLvsVirtualServers(hosts, names, reporter);
   }
   for (const host of hosts) reportRemainingEntries(host, account, reporter);
 }

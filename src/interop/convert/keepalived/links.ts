@@ -2,7 +2,7 @@
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, placeholderFor, placeholderHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import type { VirtualRouter } from "./unit.ts";
+import type { VrrpVirtualRouter } from "./unit.ts";
 
 /**
  * Writes the [[node]] and [[link]] tables. Returns all hosts, including placeholders for peers
@@ -10,7 +10,7 @@ import type { VirtualRouter } from "./unit.ts";
  */
 export function writeNodesAndLinks(
   hosts: readonly KeepalivedHost[],
-  routers: readonly VirtualRouter[],
+  routers: readonly VrrpVirtualRouter[],
   reporter: KeepalivedReporter,
 ): readonly KeepalivedHost[] {
   const unicasts = routers.map(unicastOf);
@@ -46,7 +46,7 @@ interface Unicast {
 }
 
 /** Returns a virtual router's unicast addresses, or null if it uses multicast. */
-function unicastOf(router: VirtualRouter): Unicast | null {
+function unicastOf(router: VrrpVirtualRouter): Unicast | null {
   const peers = router.flatMap((instance) => instance.peers);
   if (peers.length === 0) return null;
   const sources = router.flatMap(({ directives }) => directives.get("unicast_src_ip") ?? []);
@@ -70,7 +70,7 @@ function unicastOf(router: VirtualRouter): Unicast | null {
 }
 
 function writeLink(
-  router: VirtualRouter,
+  router: VrrpVirtualRouter,
   unicast: Unicast | null,
   hosts: readonly KeepalivedHost[],
   linked: Set<string>,

@@ -16,9 +16,9 @@ const DEFAULT_PRIORITY = 100;
  */
 const SCALE = 10;
 
-export const priorityToScore = (priority: number): number => priority * SCALE;
+export const vrrpPriorityToScore = (priority: number): number => priority * SCALE;
 
-export interface VrrpPlacement {
+export interface VrrpNodePreferences {
   /**
    * The hosts by descending VRRP priority. Hosts whose keepalived.conf is not among the input are
    * omitted.
@@ -36,7 +36,10 @@ interface Rank {
   readonly priority: number;
 }
 
-export function readVrrpPlacement(unit: VrrpUnit, reporter: KeepalivedReporter): VrrpPlacement {
+export function readVrrpPlacement(
+  unit: VrrpUnit,
+  reporter: KeepalivedReporter,
+): VrrpNodePreferences {
   const instances = unit.routers.flat();
   const hosts = new Set(instances.map(({ host }) => host));
   const ranks = [...hosts].flatMap((host): readonly Rank[] => {
@@ -52,7 +55,7 @@ export function readVrrpPlacement(unit: VrrpUnit, reporter: KeepalivedReporter):
   for (const { directives } of instances) {
     const nopreempt = directives.get("nopreempt");
     if (nopreempt === undefined) continue;
-    if (initialStateOf(directives) === "MASTER") {
+    if (initialVrrpStateOf(directives) === "MASTER") {
       reporter.refused(
         nopreempt,
         "keepalived ignores nopreempt with state MASTER, so the virtual IP returns to the " +
@@ -67,13 +70,13 @@ export function readVrrpPlacement(unit: VrrpUnit, reporter: KeepalivedReporter):
   }
   reportUnusedPriorities(unit, ranks, reporter);
   const stays = staying !== undefined && best !== undefined &&
-    initialStateOf(best.directives) !== "MASTER";
+    initialVrrpStateOf(best.directives) !== "MASTER";
   return { ranks, nopreemptLine: stays ? staying : null };
 }
 
 const STATES = /^(MASTER|BACKUP)$/;
 
-export const initialStateOf = (directives: VrrpInstance["directives"]): string =>
+export const initialVrrpStateOf = (directives: VrrpInstance["directives"]): string =>
   directives.get("state")?.args[0] ?? "BACKUP";
 
 /**
@@ -83,7 +86,7 @@ export const initialStateOf = (directives: VrrpInstance["directives"]): string =
  * instead of a `prefer` list.
  */
 export function writeNodePreferences(
-  { ranks }: VrrpPlacement,
+  { ranks }: VrrpNodePreferences,
   unit: DraftTable,
   hosts: readonly KeepalivedHost[],
   isWeighted: boolean,
@@ -135,7 +138,7 @@ function writeScores(
   const resource = unit.get("name") ?? "";
   const scores = ranks.map(({ instance: { host, directives }, priority }) => ({
     host,
-    score: priorityToScore(priority),
+    score: vrrpPriorityToScore(priority),
     origin: directives.get("priority")?.statement ??
       `keepalived's default priority: ${DEFAULT_PRIORITY}`,
   }));
@@ -191,7 +194,7 @@ function writeByState(
   if (first === undefined) return;
   const { host, directives } = first.instance;
   const lines = ["state", "priority"].flatMap((word) => directives.get(word) ?? []);
-  const best = initialStateOf(directives) === "MASTER" ? host : absent[0];
+  const best = initialVrrpStateOf(directives) === "MASTER" ? host : absent[0];
   const isKnown = STATES.test(directives.get("state")?.args[0] ?? "") &&
     (best === host || (absent.length === 1 && !directives.has("nopreempt")));
   if (isKnown && best !== undefined) {
@@ -214,7 +217,7 @@ function writeByState(
  * @param tables the [[resource]] or [[group]] table for each element of `places`.
  */
 export function writeFailback(
-  places: readonly VrrpPlacement[],
+  places: readonly VrrpNodePreferences[],
   tables: readonly (DraftTable | null)[],
   reporter: KeepalivedReporter,
 ): void {

@@ -2,7 +2,7 @@
 import type { KeepalivedEntry } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { initialStateOf, type VrrpPlacement } from "./placement.ts";
+import { initialVrrpStateOf, type VrrpNodePreferences } from "./placement.ts";
 import { readNumberDirective } from "./tracked.ts";
 import type { VrrpUnit } from "./unit.ts";
 
@@ -12,7 +12,7 @@ interface Delay {
 }
 
 export function writeFailbackDelay(
-  units: readonly { readonly unit: VrrpUnit; readonly place: VrrpPlacement }[],
+  units: readonly { readonly unit: VrrpUnit; readonly place: VrrpNodePreferences }[],
   reporter: KeepalivedReporter,
 ): void {
   const byUnit = units.map(({ unit, place }) => ({
@@ -40,7 +40,7 @@ export function writeFailbackDelay(
 /** Returns an instance's `preempt_delay`, or null if keepalived applies none. */
 function delayOf(
   { directives }: VrrpInstance,
-  { nopreemptLine }: VrrpPlacement,
+  { nopreemptLine }: VrrpNodePreferences,
   reporter: KeepalivedReporter,
 ): Delay | null {
   const entry = directives.get("preempt_delay");
@@ -48,7 +48,7 @@ function delayOf(
   if (entry === undefined || seconds === null) return null;
   const ignored = seconds === 0
     ? "this setting is turned off"
-    : initialStateOf(directives) === "MASTER"
+    : initialVrrpStateOf(directives) === "MASTER"
     ? "keepalived ignores preempt_delay with state MASTER"
     : nopreemptLine !== null || directives.has("nopreempt")
     ? "keepalived ignores preempt_delay with nopreempt"

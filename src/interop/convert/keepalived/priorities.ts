@@ -3,14 +3,14 @@ import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
 import type { KeepalivedEntry } from "./entry.ts";
 import { type KeepalivedHost, toNodeName } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
-import { priorityToScore, type VrrpPlacement } from "./placement.ts";
+import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import type { VrrpTrackedCheck } from "./tracked.ts";
 
 /**
  * The effect of one keepalived check on the placement of a VRRP instance or sync group, as a
  * location rule and a score.
  */
-export interface CheckPlacementEffect {
+export interface KeepalivedCheckLocationRule {
   readonly check: string;
   readonly rule: string;
   /**
@@ -59,29 +59,29 @@ export function addNamedLocationConstraint(
 }
 
 const limited = (score: number): number =>
-  Math.min(Math.max(score, priorityToScore(1)), priorityToScore(254));
+  Math.min(Math.max(score, vrrpPriorityToScore(1)), vrrpPriorityToScore(254));
 
 interface Range {
   readonly host: KeepalivedHost;
   readonly base: number;
-  readonly weights: readonly CheckPlacementEffect[];
+  readonly weights: readonly KeepalivedCheckLocationRule[];
   readonly lowest: number;
   readonly highest: number;
 }
 
 function rangesOf(
-  effects: readonly CheckPlacementEffect[],
-  { ranks }: VrrpPlacement,
+  effects: readonly KeepalivedCheckLocationRule[],
+  { ranks }: VrrpNodePreferences,
 ): readonly Range[] {
   return ranks.map(({ instance: { host }, priority }) => {
-    const base = priorityToScore(priority);
+    const base = vrrpPriorityToScore(priority);
     const weights = effects.filter(({ score, hosts }) =>
       score !== null && (hosts?.includes(host) ?? true)
     );
     const extreme = (pick: (...scores: number[]) => number): number =>
       weights.reduce(
         (sum, { score }) =>
-          sum + (typeof score === "number" ? pick(score, 0) : priorityToScore(pick(-253, 253))),
+          sum + (typeof score === "number" ? pick(score, 0) : vrrpPriorityToScore(pick(-253, 253))),
         base,
       );
     return { host, base, weights, lowest: extreme(Math.min), highest: extreme(Math.max) };
@@ -103,8 +103,8 @@ const MAX_COMBINED = 4;
  */
 export function writePriorityLimitRules(
   resource: string,
-  effects: readonly CheckPlacementEffect[],
-  place: VrrpPlacement,
+  effects: readonly KeepalivedCheckLocationRule[],
+  place: VrrpNodePreferences,
   { draft }: KeepalivedReporter,
 ): void {
   const ranges = rangesOf(effects, place).filter(({ weights }) => weights.length > 0);
@@ -119,7 +119,7 @@ export function writePriorityLimitRules(
     weights.length <= MAX_COMBINED && weights.every(({ score }) => score !== "attribute")
   );
   if (!canEnumerate) {
-    const offset = priorityToScore(1) - Math.min(...ranges.map(({ lowest }) => lowest));
+    const offset = vrrpPriorityToScore(1) - Math.min(...ranges.map(({ lowest }) => lowest));
     if (offset > 0) write("score-offset", "defined #uname", offset, OFFSET);
     return;
   }
@@ -147,8 +147,8 @@ const OFFSET =
  * usually forces the failover by stopping keepalived, which has no effect on hb.
  */
 export function reportUselessWeights(
-  effects: readonly CheckPlacementEffect[],
-  place: VrrpPlacement,
+  effects: readonly KeepalivedCheckLocationRule[],
+  place: VrrpNodePreferences,
   reporter: KeepalivedReporter,
 ): void {
   const ranges = rangesOf(effects, place);

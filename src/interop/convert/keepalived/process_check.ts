@@ -10,7 +10,7 @@ type Directives = ReadonlyMap<string, KeepalivedEntry>;
 const COMM = 15;
 
 /** Returns the shell command that checks for the process, or null if the block names no process. */
-export function processCheckCommand(
+export function buildPgrepCheckCommand(
   directives: Directives,
   reporter: KeepalivedReporter,
 ): string | null {

@@ -2,7 +2,7 @@
  * Records what became of each line of keepalived.conf: a key in the generated cluster.toml, or a
  * remark for the administrator.
  */
-import { closestMatch } from "../../../base/mod.ts";
+import { findClosestSpelling } from "../../../base/mod.ts";
 import type { ConvertedConfigBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedEntry } from "./entry.ts";
@@ -63,7 +63,7 @@ export class KeepalivedReporter {
       return this.needless(entry, "this setting is turned off");
     }
     if (verdict !== undefined) return this[verdict.fate](entry, verdict.text);
-    const near = closestMatch(entry.keyword, [...table.keys(), ...known]);
+    const near = findClosestSpelling(entry.keyword, [...table.keys(), ...known]);
     const meant = near === null ? "" : `; did you mean ${near}?`;
     this.refused(
       entry,

@@ -15,9 +15,9 @@ import type { KeepalivedHost } from "./host.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { findNotifiedServices, type NotifiedService } from "./notified_services.ts";
 import { writeNotifyScripts } from "./notify_scripts.ts";
-import { type VrrpPlacement, writeNodePreferences } from "./placement.ts";
-import type { VirtualRouter, VrrpUnit } from "./unit.ts";
-import { checksTrackedBy, writeNoCarrierBanRule } from "./unit_tracking.ts";
+import { type VrrpNodePreferences, writeNodePreferences } from "./placement.ts";
+import type { VrrpUnit, VrrpVirtualRouter } from "./unit.ts";
+import { checksTrackedByVrrpUnit, writeNoCarrierBanRule } from "./unit_tracking.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
 export interface KeepalivedConversionContext {
@@ -36,7 +36,7 @@ export interface KeepalivedConversionContext {
  */
 export function writeVrrpUnit(
   unit: VrrpUnit,
-  place: VrrpPlacement,
+  place: VrrpNodePreferences,
   interfaceNames: ReadonlySet<string>,
   context: KeepalivedConversionContext,
 ): DraftTable | null {
@@ -59,7 +59,7 @@ export function writeVrrpUnit(
     ? writeAddress(name, first, context)
     : writeGroup(unit, name, addresses, services, context);
   const effects = checks.effectsOf(
-    checksTrackedBy(unit, interfaceNames),
+    checksTrackedByVrrpUnit(unit, interfaceNames),
     new Set(instances.map(({ host }) => host)),
   );
   const isWeighted = effects.some(({ score }) => score !== null);
@@ -100,7 +100,7 @@ interface MergedAddress {
 }
 
 function addressesOf(
-  router: VirtualRouter,
+  router: VrrpVirtualRouter,
   { taken, reporter }: KeepalivedConversionContext,
 ): readonly MergedAddress[] {
   const all = router.flatMap((instance) =>

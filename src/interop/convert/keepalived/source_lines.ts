@@ -14,7 +14,7 @@ export interface SourceLine {
   readonly columnOf: (index: number) => number;
 }
 
-export interface PreprocessedSource {
+export interface PreprocessedKeepalivedConf {
   readonly lines: readonly SourceLine[];
   /** The lines that an `@host` condition excludes for this host. */
   readonly elsewhere: readonly SourceLine[];
@@ -33,7 +33,10 @@ const MAX_LINE_LENGTH = 10_000;
  * @param host the host name to compare with `@name` conditions. If it is null, all `@name` lines
  * are excluded.
  */
-export function preprocessKeepalivedConf(text: string, host: string | null): PreprocessedSource {
+export function preprocessKeepalivedConf(
+  text: string,
+  host: string | null,
+): PreprocessedKeepalivedConf {
   const reader = new SourceReader(host);
   const physical = text.split(/\r?\n/);
   for (let at = 0; at < physical.length; at += 1) {
@@ -58,7 +61,7 @@ export function hostNamesInConditions(text: string): readonly string[] {
   return [...new Set(names)];
 }
 
-class SourceReader implements PreprocessedSource {
+class SourceReader implements PreprocessedKeepalivedConf {
   readonly lines: SourceLine[] = [];
   readonly elsewhere: SourceLine[] = [];
   readonly #host: string | null;

@@ -12,21 +12,21 @@ export interface VrrpUnit {
   /** The name of the instance or sync group in the first file. */
   readonly name: string;
   readonly statements: readonly SourceStatement[];
-  readonly routers: readonly VirtualRouter[];
+  readonly routers: readonly VrrpVirtualRouter[];
   /** The definition of the sync group on each host. Empty for a standalone instance. */
-  readonly groups: readonly SyncGroup[];
+  readonly groups: readonly VrrpSyncGroup[];
 }
 
-export interface SyncGroup {
+export interface VrrpSyncGroup {
   /** The sync group's own keepalived.conf directives, parsed like those of a `vrrp_instance`. */
   readonly shared: VrrpInstance;
   /** The lines of keepalived.conf that list the VRRP instances of this sync group. */
   readonly lines: readonly KeepalivedEntry[];
-  readonly members: readonly VirtualRouter[];
+  readonly members: readonly VrrpVirtualRouter[];
 }
 
 /** One virtual router: the matching instances on all hosts. Never empty. */
-export type VirtualRouter = readonly VrrpInstance[];
+export type VrrpVirtualRouter = readonly VrrpInstance[];
 
 export function readVrrpUnits(
   hosts: readonly KeepalivedHost[],
@@ -41,7 +41,7 @@ export function readVrrpUnits(
       readGroup(host, entry, routers, reporter)
     )
   );
-  const placed = new Set<VirtualRouter>();
+  const placed = new Set<VrrpVirtualRouter>();
   return routers.flatMap((router): readonly VrrpUnit[] => {
     if (placed.has(router)) return [];
     const around = groups.filter(({ members }) => members.includes(router));
@@ -58,7 +58,7 @@ export function readVrrpUnits(
 function routersOf(
   hosts: readonly (readonly VrrpInstance[])[],
   reporter: KeepalivedReporter,
-): readonly VirtualRouter[] {
+): readonly VrrpVirtualRouter[] {
   const routers: VrrpInstance[][] = [];
   for (const instances of hosts) {
     const free = new Set(routers);
@@ -88,9 +88,9 @@ const routerIdOf = ({ directives }: VrrpInstance): string =>
 function readGroup(
   host: KeepalivedHost,
   entry: KeepalivedEntry,
-  routers: readonly VirtualRouter[],
+  routers: readonly VrrpVirtualRouter[],
   reporter: KeepalivedReporter,
-): SyncGroup {
+): VrrpSyncGroup {
   const own = (entry.block ?? []).filter(({ keyword }) => keyword !== "group");
   const lists = (entry.block ?? []).filter(({ keyword }) => keyword === "group");
   lists.forEach((list) => reporter.checkUnnamedBlock(list));

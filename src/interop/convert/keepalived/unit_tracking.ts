@@ -6,14 +6,14 @@ import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedReporter } from "./reporter.ts";
 import { addNamedLocationConstraint } from "./priorities.ts";
 import type { VrrpTrackedCheck } from "./tracked.ts";
-import type { SyncGroup, VrrpUnit } from "./unit.ts";
+import type { VrrpSyncGroup, VrrpUnit } from "./unit.ts";
 
 /**
  * Returns all checks that a VRRP instance or sync group tracks. keepalived also tracks interfaces
  * implicitly. Those checks are included only if several interfaces are in use. With one interface,
  * a location rule that bans nodes without a carrier replaces them.
  */
-export function checksTrackedBy(
+export function checksTrackedByVrrpUnit(
   { routers, groups }: VrrpUnit,
   interfaces: ReadonlySet<string>,
 ): readonly VrrpTrackedCheck[] {
@@ -71,7 +71,7 @@ export function writeNoCarrierBanRule(
 
 function reasonWeightsAreIgnored(
   { host, directives }: VrrpInstance,
-  groups: readonly SyncGroup[],
+  groups: readonly VrrpSyncGroup[],
 ): VrrpTrackedCheck["weightsDisabledBy"] {
   const group = groups.find(({ shared }) => shared.host === host);
   const allowsWeights = group === undefined ||

@@ -38,7 +38,7 @@ const SHARED =
  *
  * @param units the names of the resources and groups that contain the virtual IPs.
  */
-export function writeVirtualServers(
+export function convertLvsVirtualServers(
   hosts: readonly KeepalivedHost[],
   units: readonly string[],
   reporter: KeepalivedReporter,

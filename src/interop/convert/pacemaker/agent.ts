@@ -1,5 +1,5 @@
 /** Converts the agent and parameters of a primitive. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import {
   corosyncAgentProblem,
   explainInvalidParamName,
@@ -8,7 +8,7 @@ import {
   VIP_PARAMS,
 } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { formatAgentRef, parseAgentRef, runsInProcess } from "../../../model/mod.ts";
+import { formatAgentRef, isInProcessAgent, parseAgentRef } from "../../../model/mod.ts";
 import { type DraftTable, prefixLengthOfNetmask } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 
@@ -16,13 +16,13 @@ import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
  * Formats a primitive's `class`, `provider` and `type` as an agent name. Null if the name is
  * invalid or denotes a built-in agent.
  */
-export function formatCibAgent({ attributes }: Element): string | null {
+export function formatCibAgent({ attributes }: XmlElement): string | null {
   const { class: standard = "", provider = "", type = "" } = attributes;
   const text = standard === "ocf"
     ? `ocf:${provider}:${type}`
     : `${standard === "service" ? "systemd" : standard}:${type}`;
   const parsed = parseAgentRef(text);
-  return parsed.ok && !runsInProcess(parsed.value) ? formatAgentRef(parsed.value) : null;
+  return parsed.ok && !isInProcessAgent(parsed.value) ? formatAgentRef(parsed.value) : null;
 }
 
 /** Maps the IPaddr2 parameters that hb:vip supports to their names in hb:vip. */
@@ -57,7 +57,7 @@ export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> 
 export function writeAgentAndParams(
   configuration: CibConversionTracker,
   table: DraftTable,
-  element: Element,
+  element: XmlElement,
   params: readonly EffectiveNvPair[],
   alone: boolean,
 ): void {

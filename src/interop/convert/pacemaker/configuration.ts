@@ -3,36 +3,36 @@
  * that no setting is dropped silently. Each attribute is tracked as one `SourceStatement`.
  */
 import {
-  childOf,
-  childrenOf,
+  childElementsNamed,
   CibReadContext,
   descendantsOf,
-  type Element,
+  firstChildElementNamed,
   nvpairElementsOf,
   sortedNvSets,
+  type XmlElement,
   type XmlPosition,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import { redact, secretsAmong } from "../../../model/mod.ts";
+import { findSecretsInParams, redact } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
-import type { ConversionRemark, SourceStatement } from "../statement.ts";
+import type { ConversionDiagnostic, SourceStatement } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 
 /** The `nvpair` that takes precedence among all sets that define its name. */
 export interface EffectiveNvPair {
   readonly name: string;
   readonly value: string;
-  readonly element: Element;
+  readonly element: XmlElement;
 }
 
 /** The text and source position of each attribute of one XML element, by attribute name. */
 type Attributes = ReadonlyMap<string, SourceStatement>;
 
 /** A CIB as read from a file, with a function that quotes an element as it is written there. */
-export interface CibSource {
+export interface CibSourceFile {
   readonly file: string;
-  readonly cib: Element;
-  readonly textOf: (element: Element, attribute?: string) => string;
+  readonly cib: XmlElement;
+  readonly textOf: (element: XmlElement, attribute?: string) => string;
 }
 
 export class CibConversionTracker {
@@ -56,12 +56,12 @@ export class CibConversionTracker {
    */
   constructor(
     readonly task: Pick<ConversionTask, "draft" | "account">,
-    readonly root: Element,
-    entries: readonly CibSource[],
+    readonly root: XmlElement,
+    entries: readonly CibSourceFile[],
   ) {
     const statements = new Map<XmlPosition, Attributes>();
     for (const entry of entries) {
-      const read = childOf(entry.cib, "configuration");
+      const read = firstChildElementNamed(entry.cib, "configuration");
       for (const element of read === null ? [] : descendantsOf(read)) {
         if (element.at === undefined) continue;
         const attributes = attributesOf(element, entry, element.at);
@@ -78,15 +78,15 @@ export class CibConversionTracker {
     this.reading = new CibReadContext(root, 0);
   }
 
-  section(name: string): Element | null {
-    return childOf(this.root, name);
+  section(name: string): XmlElement | null {
+    return firstChildElementNamed(this.root, name);
   }
 
   /**
    * Returns the text and source position of the named XML attributes of an element, or of all its
    * attributes if no name is given.
    */
-  of(element: Element, ...names: readonly string[]): readonly SourceStatement[] {
+  of(element: XmlElement, ...names: readonly string[]): readonly SourceStatement[] {
     const all: Attributes = (element.at && this.#statements.get(element.at)) ?? new Map();
     const named = names.length === 0
       ? [...all.values()]
@@ -102,7 +102,7 @@ export class CibConversionTracker {
     table: DraftTable,
     key: string,
     value: TomlValue,
-    element: Element,
+    element: XmlElement,
     ...names: readonly string[]
   ): void {
     this.setBy(table, key, value, this.of(element, ...names));
@@ -133,7 +133,7 @@ export class CibConversionTracker {
    * Marks the named attributes of an element and its descendants as converted, without writing any
    * key. Use it for settings whose effect the generated cluster.toml already has.
    */
-  markImplied(element: Element, ...names: readonly string[]): void {
+  markImplied(element: XmlElement, ...names: readonly string[]): void {
     for (const part of [element, ...descendantsOf(element)]) {
       const known = names.filter((name) => Object.hasOwn(part.attributes, name));
       if (known.length > 0) this.carried(part, ...known);
@@ -144,7 +144,7 @@ export class CibConversionTracker {
    * Adds a remark for the administrator about the XML attributes of an element and its descendants.
    * Attributes that are already converted or have a remark are skipped.
    */
-  report(fate: ConversionRemark["fate"], element: Element, text: string): void {
+  report(fate: ConversionDiagnostic["fate"], element: XmlElement, text: string): void {
     this.reportStatements(
       fate,
       [element, ...descendantsOf(element)].flatMap((one) => this.of(one)),
@@ -153,7 +153,7 @@ export class CibConversionTracker {
   }
 
   reportStatements(
-    fate: ConversionRemark["fate"],
+    fate: ConversionDiagnostic["fate"],
     statements: readonly SourceStatement[],
     text: string,
   ): void {
@@ -206,7 +206,7 @@ export class CibConversionTracker {
   /**
    * Follows an element's `id-ref`. Reports an error and returns null if the target does not exist.
    */
-  resolve(element: Element): Element | null {
+  resolve(element: XmlElement): XmlElement | null {
     const found = this.reading.resolve(element);
     if (found === null) this.report("refused", element, "the referenced element does not exist");
     else if (found !== element) this.carried(element);
@@ -214,7 +214,7 @@ export class CibConversionTracker {
   }
 
   /** Marks the named attributes as converted. */
-  carried(element: Element, ...names: readonly string[]): void {
+  carried(element: XmlElement, ...names: readonly string[]): void {
     for (const statement of this.of(element, ...names)) this.task.account.carried(statement);
   }
 
@@ -223,12 +223,12 @@ export class CibConversionTracker {
    * `meta_attributes`. Sets with rules are reported as not converted, because cluster.toml cannot
    * express a value that depends on the time or the node.
    */
-  pairsIn(element: Element | null, sets: string): readonly EffectiveNvPair[] {
-    for (const set of childrenOf(element, sets)) this.resolve(set);
+  pairsIn(element: XmlElement | null, sets: string): readonly EffectiveNvPair[] {
+    for (const set of childElementsNamed(element, sets)) this.resolve(set);
     const found = new Map<string, EffectiveNvPair>();
     const removed = new Set<string>();
     for (const set of sortedNvSets(this.reading, element, { sets })) {
-      if (childOf(set, "rule") !== null) {
+      if (firstChildElementNamed(set, "rule") !== null) {
         this.report("left", set, "hb does not support rule-based values; set a fixed value");
         continue;
       }
@@ -252,7 +252,7 @@ export class CibConversionTracker {
 /**
  * Orders elements by source position, which is more useful to readers than the order of precedence.
  */
-const inFile = ({ at: one }: Element, { at: other }: Element): number =>
+const inFile = ({ at: one }: XmlElement, { at: other }: XmlElement): number =>
   one === undefined || other === undefined ? 0 : one.line - other.line || one.column - other.column;
 
 /**
@@ -260,8 +260,8 @@ const inFile = ({ at: one }: Element, { at: other }: Element): number =>
  * attributes of an `nvpair` share one.
  */
 function attributesOf(
-  element: Element,
-  { file, textOf }: CibSource,
+  element: XmlElement,
+  { file, textOf }: CibSourceFile,
   place: XmlPosition,
 ): Attributes {
   const statement = (name?: string): SourceStatement => ({
@@ -275,4 +275,4 @@ function attributesOf(
 
 /** Redacts the secrets in a value, so that it can appear in comments and messages. */
 export const redactParamValue = (name: string, value: string): string =>
-  redact(value, secretsAmong({ [name]: value }));
+  redact(value, findSecretsInParams({ [name]: value }));

@@ -2,19 +2,19 @@
  * Helpers shared by the converters of all constraints: resolving resources and sets, and creating
  * the table.
  */
-import { childrenOf, type Element } from "../../cib/mod.ts";
+import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { CibConversionTracker } from "./configuration.ts";
-import type { ConvertedNames, ConvertedObject } from "./names.ts";
+import type { CibIdToNameMap, ConvertedCibObject } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
 import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 
 export interface ConstraintContext {
   readonly configuration: CibConversionTracker;
   /** The converted resources, groups, clones, templates and tags. */
-  readonly names: ConvertedNames;
+  readonly names: CibIdToNameMap;
   /** The names of constraints, which have a separate namespace. */
-  readonly constraintNames: ConvertedNames;
+  readonly constraintNames: CibIdToNameMap;
   readonly nodes: readonly PacemakerNode[];
   /** Ids of all resources, templates and tags of the CIB. */
   readonly ids: ReadonlySet<string>;
@@ -25,7 +25,7 @@ export interface ConstraintContext {
 export function newConstraintTable(
   { configuration, constraintNames }: ConstraintContext,
   header: "[[location]]" | "[[colocation]]" | "[[order]]",
-  element: Element,
+  element: XmlElement,
 ): DraftTable {
   const table = configuration.task.draft.table(header);
   const { id = element.name } = element.attributes;
@@ -37,7 +37,7 @@ export function newConstraintTable(
 export function resolveConstraintTarget(
   { names, ids, fences }: ConstraintContext,
   id = "",
-): ConvertedObject | OmissionReason {
+): ConvertedCibObject | OmissionReason {
   const found = names.find(id);
   if (found?.isUnused) return reasonNotNeeded(`no resource uses template ${id}`);
   if (found !== null) return found;
@@ -48,7 +48,7 @@ export function resolveConstraintTarget(
 }
 
 export const isOmissionReason = (
-  found: ConvertedObject | OmissionReason,
+  found: ConvertedCibObject | OmissionReason,
 ): found is OmissionReason => "fate" in found;
 
 /**
@@ -57,14 +57,14 @@ export const isOmissionReason = (
  */
 export function resolveResourceSets(
   context: ConstraintContext,
-  constraint: Element,
+  constraint: XmlElement,
 ): ResolvedResourceSets | OmissionReason | null {
   const { configuration } = context;
-  const elements = childrenOf(constraint, "resource_set")
+  const elements = childElementsNamed(constraint, "resource_set")
     .flatMap((reference) => configuration.resolve(reference) ?? []);
   if (elements.length === 0) return null;
   const found = elements.flatMap((element) =>
-    childrenOf(element, "resource_ref").filter(({ attributes: { id = "" } }) =>
+    childElementsNamed(element, "resource_ref").filter(({ attributes: { id = "" } }) =>
       context.names.find(id) !== null || !context.fences.has(id)
     ).map((reference) => ({
       element,
@@ -86,6 +86,6 @@ export function resolveResourceSets(
 }
 
 export type ResolvedResourceSets = readonly {
-  readonly element: Element;
-  readonly members: readonly ConvertedObject[];
+  readonly element: XmlElement;
+  readonly members: readonly ConvertedCibObject[];
 }[];

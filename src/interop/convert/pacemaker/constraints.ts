@@ -2,19 +2,19 @@
  * Converts constraints. `rsc_colocation` and `rsc_order` become [[colocation]] and [[order]]
  * tables.
  */
-import { isTrue, readBoolean } from "../../../model/mod.ts";
+import { isTrueText, readBoolean } from "../../../model/mod.ts";
 import {
-  childOf,
-  type Element,
-  readOrderAction,
+  firstChildElementNamed,
+  readCibScore,
+  readOrderConstraintAction,
   readRoleFilter,
-  readScore,
+  type XmlElement,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import { convertLocation } from "./locations.ts";
 import { toTomlScore } from "./toml_values.ts";
-import type { ConvertedObject } from "./names.ts";
+import type { ConvertedCibObject } from "./names.ts";
 import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import {
   type ConstraintContext,
@@ -25,13 +25,13 @@ import {
   resolveResourceSets,
 } from "./constraint_context.ts";
 
-export function convertConstraint(context: ConstraintContext, element: Element): void {
+export function convertConstraint(context: ConstraintContext, element: XmlElement): void {
   const reason = convertOne(context, element);
   if (reason !== null) context.configuration.report(reason.fate, element, reason.text);
 }
 
-function convertOne(context: ConstraintContext, element: Element): OmissionReason | null {
-  if (childOf(element, "lifetime") !== null) {
+function convertOne(context: ConstraintContext, element: XmlElement): OmissionReason | null {
+  if (firstChildElementNamed(element, "lifetime") !== null) {
     return reasonNotConverted(
       "hb does not support constraint lifetimes; use a date in the rule of a [[location]]",
     );
@@ -51,8 +51,8 @@ function convertOne(context: ConstraintContext, element: Element): OmissionReaso
 }
 
 interface Two {
-  readonly first: ConvertedObject;
-  readonly second: ConvertedObject;
+  readonly first: ConvertedCibObject;
+  readonly second: ConvertedCibObject;
 }
 
 /**
@@ -61,7 +61,7 @@ interface Two {
  */
 function pairOf(
   context: ConstraintContext,
-  element: Element,
+  element: XmlElement,
   one: string,
   other: string,
 ): Two | OmissionReason {
@@ -71,7 +71,7 @@ function pairOf(
   return isOmissionReason(second) ? second : { first, second };
 }
 
-function convertColocation(context: ConstraintContext, element: Element): OmissionReason | null {
+function convertColocation(context: ConstraintContext, element: XmlElement): OmissionReason | null {
   const { configuration } = context;
   const { score, influence, "node-attribute": attribute } = element.attributes;
   const sets = resolveResourceSets(context, element);
@@ -88,7 +88,7 @@ function convertColocation(context: ConstraintContext, element: Element): Omissi
       "hb does not support the ordering attribute with multiple sets; split the constraint",
     );
   }
-  if (sets === null && readScore(score) === 0) {
+  if (sets === null && readCibScore(score) === 0) {
     return reasonNotNeeded("a colocation with score 0 has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "rsc", "with-rsc") : null;
@@ -123,7 +123,7 @@ function convertColocation(context: ConstraintContext, element: Element): Omissi
   return null;
 }
 
-function convertOrder(context: ConstraintContext, element: Element): OmissionReason | null {
+function convertOrder(context: ConstraintContext, element: XmlElement): OmissionReason | null {
   const { configuration } = context;
   const { kind, score, symmetrical, "require-all": all } = element.attributes;
   const sets = resolveResourceSets(context, element);
@@ -152,17 +152,17 @@ function convertOrder(context: ConstraintContext, element: Element): OmissionRea
       }
     }
     if (all !== undefined) {
-      configuration.set(table, "require_all", isTrue(all), element, "require-all");
+      configuration.set(table, "require_all", isTrueText(all), element, "require-all");
     }
   }
   // Legacy configurations mark an order as optional with a score of 0.
-  const isOptional = score !== undefined && readScore(score) === 0;
+  const isOptional = score !== undefined && readCibScore(score) === 0;
   const word = kind?.toLowerCase() ?? (isOptional ? "optional" : null);
   if (word === "optional" || word === "serialize") {
     configuration.set(table, "kind", word, element, kind === undefined ? "score" : "kind");
   }
   if (symmetrical !== undefined && word !== "serialize") {
-    configuration.set(table, "symmetrical", isTrue(symmetrical), element, "symmetrical");
+    configuration.set(table, "symmetrical", isTrueText(symmetrical), element, "symmetrical");
   }
   const usual = ["kind", "score", "symmetrical", "first-action", "then-action"];
   configuration.markImplied(element, ...usual, ...SET_ATTRIBUTES);
@@ -178,13 +178,13 @@ const isAlone = (sets: ResolvedResourceSets): boolean =>
  * Returns the role for a constraint in cluster.toml, or null to omit it. Promoted and Unpromoted
  * are omitted unless the resource is promotable.
  */
-function roleOf(text: string | undefined, { promotable }: ConvertedObject): string | null {
+function roleOf(text: string | undefined, { promotable }: ConvertedCibObject): string | null {
   const role = readRoleFilter(text);
   return promotable || role === "stopped" ? role : null;
 }
 
-function actionOf(text: string | undefined, { promotable }: ConvertedObject): string | null {
-  const action = readOrderAction(text);
+function actionOf(text: string | undefined, { promotable }: ConvertedCibObject): string | null {
+  const action = readOrderConstraintAction(text);
   return promotable || action === "start" || action === "stop" ? action : null;
 }
 
@@ -192,9 +192,12 @@ function actionOf(text: string | undefined, { promotable }: ConvertedObject): st
  * Returns the resource that the order constraint tries to promote or demote but that is not
  * promotable. Returns null if there is none.
  */
-function findUnpromotable({ first, second }: Two, { attributes }: Element): ConvertedObject | null {
-  const firstAction = readOrderAction(attributes["first-action"]) ?? "start";
-  const thenAction = readOrderAction(attributes["then-action"]) ?? firstAction;
+function findUnpromotable(
+  { first, second }: Two,
+  { attributes }: XmlElement,
+): ConvertedCibObject | null {
+  const firstAction = readOrderConstraintAction(attributes["first-action"]) ?? "start";
+  const thenAction = readOrderConstraintAction(attributes["then-action"]) ?? firstAction;
   const isOfRoles = (action: string) => action === "promote" || action === "demote";
   if (isOfRoles(firstAction) && !first.promotable) return first;
   return isOfRoles(thenAction) && !second.promotable ? second : null;
@@ -216,14 +219,14 @@ function setSets(
     const { sequential, action, role, score, "require-all": all } = element.attributes;
     const names = members.map(({ name }) => name);
     const resources = isListed ? names.toReversed() : names;
-    const everyone: ConvertedObject = {
+    const everyone: ConvertedCibObject = {
       name: "",
       kind: "tag",
       promotable: members.every((one) => one.promotable),
     };
     const more: Record<string, TomlValue | null> = {
-      sequential: sequential !== undefined && !isTrue(sequential) ? false : null,
-      require_all: all !== undefined && !isTrue(all) ? false : null,
+      sequential: sequential !== undefined && !isTrueText(sequential) ? false : null,
+      require_all: all !== undefined && !isTrueText(all) ? false : null,
       role: roleOf(role, everyone),
       action: actionOf(action, everyone),
       score: score === undefined ? null : toTomlScore(score),

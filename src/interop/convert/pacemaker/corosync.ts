@@ -74,12 +74,12 @@ export const findCorosyncSetting = (
   findCorosyncSections(root, section).flatMap(({ values }) => values.get(key) ?? []).at(-1);
 
 /** All settings with their paths, such as `totem.interface.ttl`. */
-export function* corosyncSettingsIn(
+export function* walkCorosyncSettings(
   section: Section,
   prefix = "",
 ): Generator<readonly [string, CorosyncSetting]> {
   for (const [key, setting] of section.values) yield [prefix + key, setting];
-  for (const inner of section.inner) yield* corosyncSettingsIn(inner, `${prefix}${inner.name}.`);
+  for (const inner of section.inner) yield* walkCorosyncSettings(inner, `${prefix}${inner.name}.`);
 }
 
 /** Returns a node's entry in the nodelist. A matching name takes precedence over a matching ID. */

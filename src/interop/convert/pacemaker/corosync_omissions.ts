@@ -5,7 +5,7 @@
  */
 import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import type { ConversionTask } from "../task.ts";
-import { type CorosyncConf, corosyncSettingsIn } from "./corosync.ts";
+import { type CorosyncConf, walkCorosyncSettings } from "./corosync.ts";
 
 /**
  * Explains why some corosync.conf settings are omitted. `keys` holds space-separated patterns that
@@ -151,7 +151,7 @@ const matches = ([section, keys]: Rule, path: string, value: string): boolean =>
 };
 
 export function reportCorosyncOmissions({ account }: ConversionTask, { root }: CorosyncConf): void {
-  for (const [path, { value, statement }] of corosyncSettingsIn(root)) {
+  for (const [path, { value, statement }] of walkCorosyncSettings(root)) {
     if (account.outcomesOf(statement).size > 0) continue;
     const reason = RULES.find((rule) => matches(rule, path, value))?.[2];
     if (reason !== undefined) account[reason.fate](statement, reason.text);

@@ -2,29 +2,29 @@
  * Parses each `crm configure` command into the CIB elements that it creates. Source: crmsh 4.4,
  * crm(8).
  */
-import { type Element, parseXml } from "../../cib/mod.ts";
+import { parseXml, type XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
   normalizeCrmScore,
-  parseAttributeSet,
-  parseAttributeSets,
+  parseCrmAttributeSet,
+  parseCrmAttributeSets,
   parseCrmOptions,
+  parseCrmResourceSets,
   parseCrmRules,
-  parseResourceSets,
 } from "./crm_parts.ts";
 import {
   type CrmCommand,
   CrmSyntaxError,
   type CrmWord,
   CrmWordCursor,
-  positionedElement,
+  xmlElementAt,
 } from "./crm_tokens.ts";
 
 const SETTINGS = { params: "instance_attributes", meta: "meta_attributes" };
 const PRIMITIVE_SETS = { ...SETTINGS, utilization: "utilization" };
 
 /** Returns the CIB elements for a command, or null if the command is unknown. */
-export function parseCrmCommand({ words: all, source }: CrmCommand): readonly Element[] | null {
+export function parseCrmCommand({ words: all, source }: CrmCommand): readonly XmlElement[] | null {
   const words = new CrmWordCursor(all);
   const { at } = words;
   const name = words.take("a command").toLowerCase();
@@ -37,7 +37,7 @@ export function parseCrmCommand({ words: all, source }: CrmCommand): readonly El
     : [{ ...only, at }];
 }
 
-function readRest(name: string, words: CrmWordCursor): readonly Element[] | null {
+function readRest(name: string, words: CrmWordCursor): readonly XmlElement[] | null {
   if (/^fencing[-_]topology$/.test(name)) return levels(words);
   const whole = getOwnProperty(WHOLE, name)?.(words, name);
   if (whole !== undefined && !words.isEnd) {
@@ -47,7 +47,7 @@ function readRest(name: string, words: CrmWordCursor): readonly Element[] | null
   return read === undefined ? null : [read];
 }
 
-type Reader = (words: CrmWordCursor, name: string) => Element;
+type Reader = (words: CrmWordCursor, name: string) => XmlElement;
 
 /** Commands whose parser must consume all words. Leftover words are a syntax error. */
 const WHOLE: Readonly<Record<string, Reader>> = {
@@ -63,7 +63,7 @@ const WHOLE: Readonly<Record<string, Reader>> = {
 };
 
 const defaults: Reader = (words, name) =>
-  positionedElement(name, words.at, {}, [globalSet(words, "meta_attributes")]);
+  xmlElementAt(name, words.at, {}, [globalSet(words, "meta_attributes")]);
 
 const OTHERS: Readonly<Record<string, Reader>> = {
   colocation,
@@ -82,25 +82,25 @@ const OTHERS: Readonly<Record<string, Reader>> = {
   acl_group: other,
 };
 
-function node(words: CrmWordCursor): Element {
+function node(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const id = words.match(/^(?:\$id=(.*)|([^=]+):)$/);
   const [uname = "", type] = words.take("a node name").split(":");
   const description = describe(words);
   const names = { attributes: "instance_attributes", utilization: "utilization" };
-  const sets = parseAttributeSets(words, names, "instance_attributes");
-  return positionedElement("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
+  const sets = parseCrmAttributeSets(words, names, "instance_attributes");
+  return xmlElementAt("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
 }
 
 /**
  * Parses the pairs of `property` or of a defaults command. An id may precede them: `property
  * cib-bootstrap-options: …`.
  */
-function globalSet(words: CrmWordCursor, name: string): Element {
+function globalSet(words: CrmWordCursor, name: string): XmlElement {
   const { at } = words;
   const id = words.match(/^([^:=]+):$/)?.[1];
-  const set = parseAttributeSet(words, name, at, []);
-  return positionedElement(
+  const set = parseCrmAttributeSet(words, name, at, []);
+  return xmlElementAt(
     name,
     at,
     { ...set.attributes, id: id ?? set.attributes["id"] },
@@ -111,28 +111,28 @@ function globalSet(words: CrmWordCursor, name: string): Element {
 const describe = (words: CrmWordCursor): string | undefined =>
   words.match(/^description=(.*)$/s)?.[1];
 
-function primitive(words: CrmWordCursor, kind: string): Element {
+function primitive(words: CrmWordCursor, kind: string): XmlElement {
   const { at } = words;
   const id = words.take("a name");
   const [, template] = words.match(/^@(.+)$/) ?? [];
   const agent = template === undefined ? agentOf(words.take("an agent")) : {};
   const description = describe(words);
-  const [children, operations]: [Element[], Element[]] = [[], []];
+  const [children, operations]: [XmlElement[], XmlElement[]] = [[], []];
   while (!words.isEnd) {
     if (words.match(/^operations$/)) {
       const { at } = words;
       const [, key = "id", value] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
-      if (key === "id-ref") children.push(positionedElement("operations", at, { "id-ref": value }));
+      if (key === "id-ref") children.push(xmlElementAt("operations", at, { "id-ref": value }));
     } else if (words.peek() === "op") operations.push(operation(words));
     else {
       const first = children.length + operations.length === 0 ? "instance_attributes" : null;
-      const sets = parseAttributeSets(words, PRIMITIVE_SETS, first, ["op", "operations"]);
+      const sets = parseCrmAttributeSets(words, PRIMITIVE_SETS, first, ["op", "operations"]);
       if (sets.length === 0) throw new CrmSyntaxError(`syntax error: unexpected ${words.peek()}`);
       children.push(...sets);
     }
   }
-  if (operations.length > 0) children.push(positionedElement("operations", at, {}, operations));
-  return positionedElement(kind, at, { id, ...agent, template, description }, children);
+  if (operations.length > 0) children.push(xmlElementAt("operations", at, {}, operations));
+  return xmlElementAt(kind, at, { id, ...agent, template, description }, children);
 }
 
 /** Splits an agent name into class, provider and type. The default is `ocf:heartbeat`. */
@@ -148,19 +148,19 @@ function agentOf(text: string): Readonly<Record<string, string | undefined>> {
 const OP_ATTRIBUTES = ("id name description interval interval-origin start-delay timeout enabled " +
   "record-pending role on-fail requires").split(" ");
 
-function operation(words: CrmWordCursor): Element {
+function operation(words: CrmWordCursor): XmlElement {
   const { at } = words;
   words.take("op");
   const name = words.take("an operation name");
   const names = { op_params: "instance_attributes", op_meta: "meta_attributes" };
   const ends = ["params", "meta", "utilization", "operations", "op", ...Object.keys(names)];
-  const { children, attributes } = parseAttributeSet(words, "instance_attributes", at, ends);
-  const isOwn = ({ attributes: { name = "" } }: Element) => OP_ATTRIBUTES.includes(name);
+  const { children, attributes } = parseCrmAttributeSet(words, "instance_attributes", at, ends);
+  const isOwn = ({ attributes: { name = "" } }: XmlElement) => OP_ATTRIBUTES.includes(name);
   const own = children.filter(isOwn).map(({ attributes: { name = "", value } }) => [name, value]);
   const params = children.filter((pair) => !isOwn(pair));
-  return positionedElement("op", at, { ...attributes, ...Object.fromEntries(own), name }, [
-    ...(params.length > 0 ? [positionedElement("instance_attributes", at, {}, params)] : []),
-    ...parseAttributeSets(words, names, null, ends),
+  return xmlElementAt("op", at, { ...attributes, ...Object.fromEntries(own), name }, [
+    ...(params.length > 0 ? [xmlElementAt("instance_attributes", at, {}, params)] : []),
+    ...parseCrmAttributeSets(words, names, null, ends),
   ]);
 }
 
@@ -168,43 +168,43 @@ function operation(words: CrmWordCursor): Element {
  * Parses `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`, which adds an operation to a resource
  * defined elsewhere.
  */
-function monitor(words: CrmWordCursor): Element {
+function monitor(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const [rsc, role] = words.take("a resource").split(":");
   const [interval, timeout] = words.take("an interval").split(":");
-  return positionedElement("monitor", at, { rsc }, [
-    positionedElement("op", at, { name: "monitor", role, interval, timeout }),
+  return xmlElementAt("monitor", at, { rsc }, [
+    xmlElementAt("op", at, { name: "monitor", role, interval, timeout }),
   ]);
 }
 
 /** The name of the placeholder element for a member that a separate crm command defines. */
 export const CRM_MEMBER_REF = "crm-member";
 
-function collective(words: CrmWordCursor, kind: string): Element {
+function collective(words: CrmWordCursor, kind: string): XmlElement {
   const { at } = words;
   const id = words.take("a name");
-  const members: Element[] = [];
+  const members: XmlElement[] = [];
   while (!words.isEnd && !/=|^(params|meta)$/.test(words.peek())) {
     const { at } = words;
-    members.push(positionedElement(CRM_MEMBER_REF, at, { id: words.take("a resource") }));
+    members.push(xmlElementAt(CRM_MEMBER_REF, at, { id: words.take("a resource") }));
     if (kind !== "group") break;
   }
   const description = describe(words);
-  const sets = parseAttributeSets(words, SETTINGS, "instance_attributes");
-  return positionedElement(kind, at, { id, description }, [...sets, ...members]);
+  const sets = parseCrmAttributeSets(words, SETTINGS, "instance_attributes");
+  return xmlElementAt(kind, at, { id, description }, [...sets, ...members]);
 }
 
-function location(words: CrmWordCursor): Element {
+function location(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const id = words.take("a name");
   const [, pattern] = words.match(/^\/(.+)\/$/) ?? [];
-  const sets: Element[] = [];
+  const sets: XmlElement[] = [];
   let rsc: string | undefined;
   if (words.match(/^\{$/)) {
     const { rest } = words;
     const end = rest.findIndex(({ text }) => text === "}");
     if (end < 0) throw new CrmSyntaxError("syntax error: the resource set has no closing brace");
-    sets.push(...parseResourceSets(rest.slice(0, end), "role"));
+    sets.push(...parseCrmResourceSets(rest.slice(0, end), "role"));
     for (let count = 0; count <= end; count++) words.take("}");
   } else if (pattern === undefined) rsc = words.take("a resource");
   const before = parseCrmOptions(words);
@@ -212,7 +212,7 @@ function location(words: CrmWordCursor): Element {
   const node = score === undefined ? undefined : words.take("a node");
   const given = { ...before, ...parseCrmOptions(words) };
   const rules = parseCrmRules(words);
-  return positionedElement("rsc_location", at, {
+  return xmlElementAt("rsc_location", at, {
     id,
     rsc,
     "rsc-pattern": pattern,
@@ -225,7 +225,7 @@ function location(words: CrmWordCursor): Element {
   ]);
 }
 
-function colocation(before: CrmWordCursor): Element {
+function colocation(before: CrmWordCursor): XmlElement {
   const { at } = before;
   const id = before.take("a name");
   const score = normalizeCrmScore(before.match(/^([^\s:]+):$/)?.[1]);
@@ -233,10 +233,10 @@ function colocation(before: CrmWordCursor): Element {
   const { rest } = words;
   const attributes = { id, score, "node-attribute": found?.[1] };
   if (areSets(rest)) {
-    return positionedElement("rsc_colocation", at, attributes, parseResourceSets(rest, "role"));
+    return xmlElementAt("rsc_colocation", at, attributes, parseCrmResourceSets(rest, "role"));
   }
   const [[rsc, role], [other, otherRole]] = [namesAt(words), namesAt(words)];
-  return positionedElement("rsc_colocation", at, {
+  return xmlElementAt("rsc_colocation", at, {
     ...attributes,
     rsc,
     "rsc-role": role,
@@ -255,7 +255,7 @@ const areSets = (rest: readonly CrmWord[]): boolean =>
 const namesAt = (words: CrmWordCursor): readonly (string | undefined)[] =>
   words.take("a resource").split(":");
 
-function order(before: CrmWordCursor): Element {
+function order(before: CrmWordCursor): XmlElement {
   const { at } = before;
   const id = before.take("a name");
   const kindOrScore = before.match(/^([^\s:]+):$/)?.[1];
@@ -268,10 +268,10 @@ function order(before: CrmWordCursor): Element {
     symmetrical: found?.[1],
   };
   if (areSets(rest)) {
-    return positionedElement("rsc_order", at, attributes, parseResourceSets(rest, "action"));
+    return xmlElementAt("rsc_order", at, attributes, parseCrmResourceSets(rest, "action"));
   }
   const [[first, action], [then, thenAction]] = [namesAt(words), namesAt(words)];
-  return positionedElement("rsc_order", at, {
+  return xmlElementAt("rsc_order", at, {
     ...attributes,
     first,
     "first-action": action,
@@ -280,23 +280,21 @@ function order(before: CrmWordCursor): Element {
   });
 }
 
-function ticket(words: CrmWordCursor): Element {
+function ticket(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const [id, of] = [words.take("a name"), words.take("a ticket").replace(/:$/, "")];
-  const members = words.rest.map(({ text, at }) =>
-    positionedElement("resource_ref", at, { id: text })
-  );
-  return positionedElement("rsc_ticket", at, { id, ticket: of }, members);
+  const members = words.rest.map(({ text, at }) => xmlElementAt("resource_ref", at, { id: text }));
+  return xmlElementAt("rsc_ticket", at, { id, ticket: of }, members);
 }
 
-function tag(words: CrmWordCursor): Element {
+function tag(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const id = words.take("a name").replace(/:$/, "");
-  return positionedElement(
+  return xmlElementAt(
     "tag",
     at,
     { id },
-    words.rest.map(({ text, at }) => positionedElement("obj_ref", at, { id: text })),
+    words.rest.map(({ text, at }) => xmlElementAt("obj_ref", at, { id: text })),
   );
 }
 
@@ -304,8 +302,8 @@ function tag(words: CrmWordCursor): Element {
  * Parses `[NODE:] DEVICE[,DEVICE] …`. Each word is one fencing level, and commas separate the
  * devices of a level.
  */
-function levels(words: CrmWordCursor): readonly Element[] {
-  const found: Element[] = [];
+function levels(words: CrmWordCursor): readonly XmlElement[] {
+  const found: XmlElement[] = [];
   let target: Readonly<Record<string, string | undefined>> = { "target-pattern": "." };
   let index = 0;
   while (!words.isEnd) {
@@ -319,7 +317,7 @@ function levels(words: CrmWordCursor): readonly Element[] {
     else {
       const devices = words.take("a device");
       found.push(
-        positionedElement("fencing-level", at, { ...target, index: String(++index), devices }),
+        xmlElementAt("fencing-level", at, { ...target, index: String(++index), devices }),
       );
       continue;
     }
@@ -332,26 +330,26 @@ function levels(words: CrmWordCursor): readonly Element[] {
  * Parses the `xml` command, which can define any element. Leading newlines keep the line numbers of
  * the file.
  */
-function xml(source: string, line: number): Element {
+function xml(source: string, line: number): XmlElement {
   const read = parseXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));
   if (!read.ok) throw new CrmSyntaxError(read.problem);
   return read.value;
 }
 
 /** Loosely parses a command that hb does not support, just enough to report it. */
-function other(words: CrmWordCursor, name: string): Element {
+function other(words: CrmWordCursor, name: string): XmlElement {
   const { at } = words;
   const id = words.take("a name");
   const parts = words.rest.map(({ text, at }, index, all) => {
     // In a `bundle` command, the word after `primitive` only refers to a resource that another
     // command defines.
     if (name === "bundle" && all[index - 1]?.text === "primitive") {
-      return positionedElement(CRM_MEMBER_REF, at, { id: text });
+      return xmlElementAt(CRM_MEMBER_REF, at, { id: text });
     }
     const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
     return key === undefined
-      ? positionedElement("word", at, { word: text })
-      : positionedElement("nvpair", at, { name: key, value });
+      ? xmlElementAt("word", at, { word: text })
+      : xmlElementAt("nvpair", at, { name: key, value });
   });
-  return positionedElement(name, at, { id }, parts);
+  return xmlElementAt(name, at, { id }, parts);
 }

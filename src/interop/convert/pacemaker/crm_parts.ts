@@ -1,21 +1,21 @@
 /** Parses the parts that crmsh commands share: attribute sets, rules and resource sets. */
-import type { Element, XmlPosition } from "../../cib/mod.ts";
-import { CrmSyntaxError, type CrmWord, CrmWordCursor, positionedElement } from "./crm_tokens.ts";
+import type { XmlElement, XmlPosition } from "../../cib/mod.ts";
+import { CrmSyntaxError, type CrmWord, CrmWordCursor, xmlElementAt } from "./crm_tokens.ts";
 
 /** Maps the keyword that starts an attribute set, such as `params`, to its CIB element name. */
-export type CrmSetKeywords = Readonly<Record<string, string>>;
+export type CrmAttributeSetKeywords = Readonly<Record<string, string>>;
 
 /**
  * Parses `[params] name=value … meta …`. If `first` gives an element name, the first set may omit
  * its keyword.
  */
-export function parseAttributeSets(
+export function parseCrmAttributeSets(
   words: CrmWordCursor,
-  names: CrmSetKeywords,
+  names: CrmAttributeSetKeywords,
   first: string | null,
   others: readonly string[] = [],
-): readonly Element[] {
-  const sets: Element[] = [];
+): readonly XmlElement[] {
+  const sets: XmlElement[] = [];
   const ends = [...Object.keys(names), ...others];
   while (!words.isEnd) {
     const { at } = words;
@@ -23,7 +23,7 @@ export function parseAttributeSets(
     if (name === null && (first === null || sets.length > 0 || others.includes(words.peek()))) {
       break;
     }
-    const set = parseAttributeSet(words, name ?? first ?? "", at, ends);
+    const set = parseCrmAttributeSet(words, name ?? first ?? "", at, ends);
     if (name === null && set.children.length + Object.keys(set.attributes).length === 0) break;
     sets.push(set);
   }
@@ -31,37 +31,37 @@ export function parseAttributeSets(
 }
 
 /** Parses one attribute set: `[$id=… | $id-ref=…] [SCORE:] [rule …] name=value …`. */
-export function parseAttributeSet(
+export function parseCrmAttributeSet(
   words: CrmWordCursor,
   name: string,
   at: XmlPosition,
   ends: readonly string[],
-): Element {
+): XmlElement {
   const [, key, id] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
   const score = words.match(/^([^:=]+):$/)?.[1];
   const rules = parseCrmRules(words);
-  const pairs: Element[] = [];
+  const pairs: XmlElement[] = [];
   while (!words.isEnd && !ends.includes(words.peek())) pairs.push(pair(words));
   const attributes = {
     ...(key === undefined ? {} : { [key]: id }),
     score: normalizeCrmScore(score),
   };
-  return positionedElement(name, at, attributes, [...rules, ...pairs]);
+  return xmlElementAt(name, at, attributes, [...rules, ...pairs]);
 }
 
 /**
  * Parses `name=value` or `$id:name=value`, or a reference to a pair defined elsewhere: `@id` or
  * `@id:name`.
  */
-function pair(words: CrmWordCursor): Element {
+function pair(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const text = words.take("NAME=VALUE");
   const [, reference, as] = /^@([^:=]+)(?::(.+))?$/.exec(text) ?? [];
   if (reference !== undefined) {
-    return positionedElement("nvpair", at, { "id-ref": reference, name: as });
+    return xmlElementAt("nvpair", at, { "id-ref": reference, name: as });
   }
   const [, id, name = text, value] = /^(?:\$([^:=]+):)?([^=]+)=(.*)$/s.exec(text) ?? [];
-  return positionedElement("nvpair", at, { id, name, value });
+  return xmlElementAt("nvpair", at, { id, name, value });
 }
 
 export const normalizeCrmScore = (score: string | undefined): string | undefined =>
@@ -81,15 +81,15 @@ const SETTING = /^\$?([\w-]+)=(.*)$/s;
 const COMPARISON = /^(?:(string|version|number|integer):)?(lt|gt|lte|gte|eq|ne)$/i;
 
 /** Parses any number of `rule [$id=…] [$role=…] [SCORE:] EXPRESSION { and|or EXPRESSION }`. */
-export function parseCrmRules(words: CrmWordCursor): readonly Element[] {
-  const rules: Element[] = [];
+export function parseCrmRules(words: CrmWordCursor): readonly XmlElement[] {
+  const rules: XmlElement[] = [];
   while (words.peek() === "rule") {
     const { at } = words;
     words.take("");
     const [, key, id] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
     const role = words.match(/^\$?role=(.*)$/)?.[1];
     if (key === "id-ref") {
-      rules.push(positionedElement("rule", at, { "id-ref": id, role }));
+      rules.push(xmlElementAt("rule", at, { "id-ref": id, role }));
       continue;
     }
     const score = normalizeCrmScore(words.match(/^([^\s:]+):$/)?.[1]) ?? "INFINITY";
@@ -104,17 +104,17 @@ export function parseCrmRules(words: CrmWordCursor): readonly Element[] {
       parts.push(expression(words));
     }
     const scored = isScore ? { score } : { "score-attribute": score };
-    rules.push(positionedElement("rule", at, { id, role, "boolean-op": joint, ...scored }, parts));
+    rules.push(xmlElementAt("rule", at, { id, role, "boolean-op": joint, ...scored }, parts));
   }
   return rules;
 }
 
-function expression(words: CrmWordCursor): Element {
+function expression(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const first = words.take("an expression");
   if (/^(not_)?defined$/i.test(first)) {
     const attribute = words.take("an attribute name");
-    return positionedElement("expression", at, { operation: first.toLowerCase(), attribute });
+    return xmlElementAt("expression", at, { operation: first.toLowerCase(), attribute });
   }
   if (first === "date") return dateExpression(words, at);
   const [, type, operation] = words.match(COMPARISON) ?? [];
@@ -122,47 +122,45 @@ function expression(words: CrmWordCursor): Element {
     throw new CrmSyntaxError(`syntax error: expected a comparison operator after ${first}`);
   }
   const value = words.take("a value");
-  return positionedElement("expression", at, { attribute: first, type, operation, value });
+  return xmlElementAt("expression", at, { attribute: first, type, operation, value });
 }
 
-function dateExpression(words: CrmWordCursor, at: XmlPosition): Element {
+function dateExpression(words: CrmWordCursor, at: XmlPosition): XmlElement {
   const operation = words.take("lt, gt, in or spec").toLowerCase();
   if (operation === "lt" || operation === "gt") {
     const end = words.take("a date");
-    return positionedElement("date_expression", at, {
+    return xmlElementAt("date_expression", at, {
       operation,
       [operation === "lt" ? "end" : "start"]: end,
     });
   }
   const given = parseCrmOptions(words);
   if (operation.endsWith("spec")) {
-    return positionedElement("date_expression", at, { operation: "date_spec" }, [
-      positionedElement("date_spec", at, given),
+    return xmlElementAt("date_expression", at, { operation: "date_spec" }, [
+      xmlElementAt("date_spec", at, given),
     ]);
   }
   const { start, end, ...duration } = given;
-  const children = Object.keys(duration).length > 0
-    ? [positionedElement("duration", at, duration)]
-    : [];
-  return positionedElement("date_expression", at, { operation: "in_range", start, end }, children);
+  const children = Object.keys(duration).length > 0 ? [xmlElementAt("duration", at, duration)] : [];
+  return xmlElementAt("date_expression", at, { operation: "in_range", start, end }, children);
 }
 
 /**
  * Parses resource sets such as `a b ( c d ) [ e f ] g:Master`. `kind` is the attribute that a
  * suffix after `:` sets.
  */
-export function parseResourceSets(
+export function parseCrmResourceSets(
   rest: readonly CrmWord[],
   kind: "role" | "action",
-): readonly Element[] {
-  const sets: Element[] = [];
-  let members: Element[] = [];
+): readonly XmlElement[] {
+  const sets: XmlElement[] = [];
+  let members: XmlElement[] = [];
   let [word, at] = ["", rest[0]?.at ?? { line: 1, column: 1 }];
   let given: Record<string, string | undefined> = {};
   const close = () => {
     if (members.length > 0) {
       sets.push(
-        positionedElement("resource_set", at, { ...given, [kind]: word || undefined }, members),
+        xmlElementAt("resource_set", at, { ...given, [kind]: word || undefined }, members),
       );
     }
     members = [];
@@ -186,7 +184,7 @@ export function parseResourceSets(
       if (of !== word) close();
       if (members.length === 0) at = part.at;
       word = of;
-      members.push(positionedElement("resource_ref", part.at, { id }));
+      members.push(xmlElementAt("resource_ref", part.at, { id }));
     }
   }
   close();

@@ -1,12 +1,12 @@
 /** Builds a CIB from the output of `crm configure show` or from typed crm commands. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
 import { CRM_MEMBER_REF, parseCrmCommand } from "./crm_commands.ts";
 import { redactParamValue } from "./configuration.ts";
 import {
-  commandOffsetIn,
   type CrmCommand,
+  crmCommandOffsetIn,
   CrmSyntaxError,
   splitCrmCommands,
 } from "./crm_tokens.ts";
@@ -20,9 +20,12 @@ const CRM_COMMAND =
 
 /** True if the file contains crm commands. */
 export const isCrmText = ({ text }: InputFile): boolean =>
-  text.split("\n").some((line) => CRM_COMMAND.test(line.slice(commandOffsetIn(line))));
+  text.split("\n").some((line) => CRM_COMMAND.test(line.slice(crmCommandOffsetIn(line))));
 
-export function readCrmText({ account }: ConversionTask, { name: file, text }: InputFile): Element {
+export function readCrmText(
+  { account }: ConversionTask,
+  { name: file, text }: InputFile,
+): XmlElement {
   const elements = splitCrmCommands(text).flatMap((command) => {
     const [read, problem] = attempt(command);
     if (read !== null) return read;
@@ -48,7 +51,7 @@ const MAX_QUOTE_LENGTH = 120;
  * Returns a function that quotes an element: `name=value` for a pair, otherwise the rest of its
  * source line.
  */
-export function crmSourceQuoter({ text }: InputFile): (element: Element) => string {
+export function crmSourceQuoter({ text }: InputFile): (element: XmlElement) => string {
   const lines = text.split(/\r?\n/);
   return ({ name, attributes, at }) => {
     const { name: key = "", value } = attributes;
@@ -62,7 +65,7 @@ export function crmSourceQuoter({ text }: InputFile): (element: Element) => stri
 /** Interactive commands that do not change the configuration. */
 const SESSION = new Set(["commit", "verify", "show", "quit", "exit", "bye", "end", "up", "crm"]);
 
-function attempt(command: CrmCommand): readonly [readonly Element[] | null, string] {
+function attempt(command: CrmCommand): readonly [readonly XmlElement[] | null, string] {
   try {
     const read = parseCrmCommand(command);
     return [read, `unknown crm configure command: ${command.words[0]?.text}`];
@@ -86,13 +89,13 @@ const SECTIONS: Readonly<Record<string, string>> = {
   role: "acls",
 };
 
-function sectionOf({ name }: Element): string {
+function sectionOf({ name }: XmlElement): string {
   if (name.startsWith("acl_")) return "acls";
   return getOwnProperty(SECTIONS, name) ?? (name.startsWith("rsc_") ? "constraints" : "resources");
 }
 
-function cibOf(elements: readonly Element[]): Element {
-  const isSection = ({ name }: Element) => ["rsc_defaults", "op_defaults"].includes(name);
+function cibOf(elements: readonly XmlElement[]): XmlElement {
+  const isSection = ({ name }: XmlElement) => ["rsc_defaults", "op_defaults"].includes(name);
   const others = elements.filter((one) => !isSection(one));
   const sections = [...Map.groupBy(others, sectionOf)].map(([name, children]) => ({
     name,
@@ -103,7 +106,7 @@ function cibOf(elements: readonly Element[]): Element {
   return {
     name: "cib",
     // crm accepts setting names from every schema version. Declaring an old version makes
-    // `upgradeCib` translate the legacy names.
+    // `upgradeLegacyCibSchema` translate the legacy names.
     attributes: { "validate-with": "pacemaker-1.2" },
     children: [{ name: "configuration", attributes: {}, children }],
   };
@@ -113,9 +116,9 @@ function cibOf(elements: readonly Element[]): Element {
  * Nests members in their groups, clones and bundles, and attaches `monitor` commands to their
  * resources.
  */
-function assembled(elements: readonly Element[]): readonly Element[] {
+function assembled(elements: readonly XmlElement[]): readonly XmlElement[] {
   const byId = new Map(elements.map((element) => [element.attributes["id"], element]));
-  const parents = new Map<Element, Element>();
+  const parents = new Map<XmlElement, XmlElement>();
   for (const parent of elements) {
     for (const { name, attributes } of parent.children) {
       const meant = name === CRM_MEMBER_REF ? byId.get(attributes["id"]) : undefined;
@@ -125,7 +128,7 @@ function assembled(elements: readonly Element[]): readonly Element[] {
     }
   }
   const monitors = elements.filter(({ name }) => name === "monitor");
-  const whole = (element: Element): Element => ({
+  const whole = (element: XmlElement): XmlElement => ({
     ...element,
     children: [
       ...element.children.map((child) => {
@@ -141,7 +144,7 @@ function assembled(elements: readonly Element[]): readonly Element[] {
   ).map(whole);
 }
 
-function canHold({ name }: Element, member: Element): boolean {
+function canHold({ name }: XmlElement, member: XmlElement): boolean {
   const isLone = member.name === "primitive";
   return name === "group" || name === "bundle" ? isLone : isLone || member.name === "group";
 }

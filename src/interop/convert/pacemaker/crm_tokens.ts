@@ -1,5 +1,5 @@
 /** Tokenizes crmsh input into commands, one per line. Each word keeps its source position. */
-import type { Element, XmlPosition } from "../../cib/mod.ts";
+import type { XmlElement, XmlPosition } from "../../cib/mod.ts";
 
 export interface CrmWord {
   readonly text: string;
@@ -18,7 +18,7 @@ export interface CrmCommand {
 const PROMPT = /^\s*(?:[#$]\s+)?(?:crm(?:\([^)]*\)\S*#)?\s+)?(?:configure\s+)?/;
 
 /** Returns the offset of the command in a line, or the line's length for a comment. */
-export const commandOffsetIn = (line: string): number =>
+export const crmCommandOffsetIn = (line: string): number =>
   /^\s*#/.test(line) && !/^\s*#\s+crm\s/.test(line)
     ? line.length
     : PROMPT.exec(line)?.[0].length ?? 0;
@@ -35,7 +35,7 @@ export function splitCrmCommands(text: string): readonly CrmCommand[] {
     while (source.endsWith("\\") && index + 1 < lines.length) {
       source = `${source.slice(0, -1)} \n${lines[++index] ?? ""}`;
     }
-    const words = splitWords(source, commandOffsetIn(source), first + 1);
+    const words = splitWords(source, crmCommandOffsetIn(source), first + 1);
     if (words.length > 0) commands.push({ words, source });
   }
   return commands;
@@ -125,12 +125,12 @@ export class CrmWordCursor {
 export class CrmSyntaxError extends Error {}
 
 /** Creates an element with a source position, omitting undefined attributes. */
-export const positionedElement = (
+export const xmlElementAt = (
   name: string,
   at: XmlPosition,
   attributes: Readonly<Record<string, string | undefined>>,
-  children: readonly Element[] = [],
-): Element => ({
+  children: readonly XmlElement[] = [],
+): XmlElement => ({
   name,
   // Give each element its own position object. The converter uses that object's identity to tell
   // elements apart.

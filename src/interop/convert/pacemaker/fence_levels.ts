@@ -1,5 +1,10 @@
 /** Computes the fencing levels: the order in which devices are tried for each node. */
-import { childrenOf, type Element, matchResourcePattern, readInteger } from "../../cib/mod.ts";
+import {
+  childElementsNamed,
+  matchResourcePattern,
+  readCibInteger,
+  type XmlElement,
+} from "../../cib/mod.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import type { PacemakerNode } from "./nodes.ts";
@@ -31,7 +36,7 @@ interface LevelAssignment {
   readonly node: string;
   readonly device: string;
   readonly level: number;
-  readonly element: Element | null;
+  readonly element: XmlElement | null;
 }
 
 /**
@@ -44,7 +49,7 @@ export function assignFencingLevels(
   devices: readonly FenceDeviceTargets[],
   nodes: readonly PacemakerNode[],
 ): FencingLevelMap {
-  const written = childrenOf(configuration.section("fencing-topology"), "fencing-level")
+  const written = childElementsNamed(configuration.section("fencing-topology"), "fencing-level")
     .flatMap((element) => expandFencingLevel(element, nodes));
   const places = nodes.flatMap(({ name }): readonly LevelAssignment[] => {
     const its = written.filter(({ node }) => node === name);
@@ -68,18 +73,21 @@ export function assignFencingLevels(
 }
 
 export function expandFencingLevel(
-  element: Element,
+  element: XmlElement,
   nodes: readonly PacemakerNode[],
 ): readonly LevelAssignment[] {
   const { index, devices = "" } = element.attributes;
-  const level = readInteger(index) ?? 1;
+  const level = readCibInteger(index) ?? 1;
   return nodes.filter((node) => targetsNode(element, node)).flatMap(({ name }) =>
     devices.split(/[\s,]+/).filter((device) => device !== "")
       .map((device) => ({ node: name, device, level, element }))
   );
 }
 
-function targetsNode({ attributes }: Element, { name, attributes: its }: PacemakerNode): boolean {
+function targetsNode(
+  { attributes }: XmlElement,
+  { name, attributes: its }: PacemakerNode,
+): boolean {
   const { target, "target-pattern": pattern, "target-attribute": attribute } = attributes;
   if (target !== undefined) return target.toLowerCase() === name.toLowerCase();
   if (pattern !== undefined) return matchResourcePattern(pattern, [name])?.has(name) ?? false;
@@ -87,4 +95,4 @@ function targetsNode({ attributes }: Element, { name, attributes: its }: Pacemak
 }
 
 const priorityOf = ({ pairs }: FenceDeviceTargets): number =>
-  readInteger(pairs.find(({ name }) => name === "priority")?.value) ?? 0;
+  readCibInteger(pairs.find(({ name }) => name === "priority")?.value) ?? 0;

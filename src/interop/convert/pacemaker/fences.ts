@@ -1,16 +1,16 @@
 /** Converts primitives of class stonith and the fencing topology to [[fence]] tables. */
 import {
-  childrenOf,
+  childElementsNamed,
   descendantsOf,
-  type Element,
   expandTemplate,
+  readCibInteger,
+  readCibScore,
   readDurationMillis,
-  readInteger,
-  readScore,
+  type XmlElement,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { findNodeMatchingPlugName, INFINITY, isSbdAgent, isTrue } from "../../../model/mod.ts";
+import { findNodeMatchingPlugName, INFINITY, isSbdAgent, isTrueText } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import { writeResourceParams } from "./agent.ts";
@@ -20,14 +20,14 @@ import {
   type FenceDeviceTargets,
   type FencingLevelMap,
 } from "./fence_levels.ts";
-import { ConvertedNames } from "./names.ts";
+import { CibIdToNameMap } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
 import { isFenceDevice } from "./resources.ts";
 import { convertLocationRule } from "./rules.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
 interface Device extends FenceDeviceTargets {
-  readonly element: Element;
+  readonly element: XmlElement;
   /** The nodes that may use the device, or null if no constraint restricts it. */
   readonly users: Users | null;
 }
@@ -44,7 +44,7 @@ interface Users {
  *
  * @param action the cluster's fencing action.
  */
-export function convertFences(
+export function convertFenceDevices(
   configuration: CibConversionTracker,
   nodes: readonly PacemakerNode[],
   properties: readonly EffectiveNvPair[],
@@ -54,7 +54,7 @@ export function convertFences(
 ): ReadonlySet<string> {
   const devices = devicesIn(configuration, nodes);
   const levels = assignFencingLevels(configuration, devices, nodes);
-  const names = new ConvertedNames();
+  const names = new CibIdToNameMap();
   for (const device of devices) {
     const { users } = device;
     for (const [level, targets] of levels.of(device)) {
@@ -69,7 +69,9 @@ export function convertFences(
     }
     reportRemainingSettings(configuration, device);
   }
-  for (const element of childrenOf(configuration.section("fencing-topology"), "fencing-level")) {
+  for (
+    const element of childElementsNamed(configuration.section("fencing-topology"), "fencing-level")
+  ) {
     // Mark every `fencing-level` element as converted. Level 1 is hb's default, so its elements
     // write no key and would otherwise remain unmarked.
     configuration.carried(element);
@@ -93,7 +95,7 @@ export function convertFences(
 function reportFencingDisabled(configuration: CibConversionTracker): void {
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
-    if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrue(value)) continue;
+    if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrueText(value)) continue;
     for (const statement of configuration.of(element)) {
       configuration.task.account.changed(
         statement,
@@ -161,7 +163,7 @@ function reportRemainingSettings(configuration: CibConversionTracker, { element 
  */
 function parentIdsOf(
   { root }: CibConversionTracker,
-  { attributes: { id } }: Element,
+  { attributes: { id } }: XmlElement,
 ): readonly string[] {
   return [...descendantsOf(root)].flatMap(({ name, attributes, children }) =>
     ["group", "clone", "master"].includes(name) &&
@@ -199,7 +201,7 @@ export const nodesInHostList = (param: string, list: string): readonly string[] 
  * Returns the plug that a fence device's `port`, `plug` or `nodename` parameter sets, if any.
  * Pacemaker passes that plug for every node, even if `pcmk_host_map` names another.
  */
-export const fixedPlugOf = (
+export const plugSetByFenceParams = (
   agent: string,
   values: ReadonlyMap<string, string | null>,
 ): string | undefined =>
@@ -215,7 +217,7 @@ function plugsOf(
   values: ReadonlyMap<string, string>,
   nodes: readonly PacemakerNode[],
 ): ReadonlyMap<string, string> {
-  const plug = fixedPlugOf(agent, values);
+  const plug = plugSetByFenceParams(agent, values);
   const map = new Map(
     // A backslash escapes a separator in the plug's name.
     [...(values.get("pcmk_host_map") ?? "").matchAll(/([^;\s:=]+)[:=]((?:\\.|[^;\s:=])+)/gs)]
@@ -232,7 +234,7 @@ function plugsOf(
 }
 
 /** Returns the name of a fence agent in cluster.toml. */
-function fenceAgentOf({ attributes: { type = "" } }: Element): string {
+function fenceAgentOf({ attributes: { type = "" } }: XmlElement): string {
   if (type === "meatware") return "manual";
   return type.startsWith("fence_") || type.startsWith("external/") ? type : `stonith:${type}`;
 }
@@ -245,12 +247,12 @@ const KEYS: Readonly<
   pcmk_delay_max: ["random_delay", toTomlDuration],
   pcmk_reboot_timeout: ["timeout", toTomlDuration],
   pcmk_off_timeout: ["timeout", toTomlDuration],
-  pcmk_reboot_retries: ["retries", readInteger],
-  pcmk_off_retries: ["retries", readInteger],
+  pcmk_reboot_retries: ["retries", readCibInteger],
+  pcmk_off_retries: ["retries", readCibInteger],
   pcmk_reboot_action: ["action", actionOf],
 };
 
-export const tomlKeyOfFenceParam = (param: string): string | undefined =>
+export const tomlKeyForPacemakerFenceParam = (param: string): string | undefined =>
   getOwnProperty(KEYS, param)?.[0];
 
 /** Parses `pcmk_delay_base`: one delay for all nodes, or a list such as `node1:5s;node2:0`. */
@@ -286,7 +288,9 @@ function writeDevice(
 ): void {
   const agent = fenceAgentOf(element);
   configuration.set(table, "agent", agent, element, "class", "provider", "type");
-  const monitor = childrenOf(element, "operations").flatMap((set) => childrenOf(set, "op"))
+  const monitor = childElementsNamed(element, "operations").flatMap((set) =>
+    childElementsNamed(set, "op")
+  )
     .find(({ attributes: { name } }) => name === "monitor");
   const interval = toTomlDuration(monitor?.attributes["interval"]);
   if (monitor !== undefined && interval !== null) {
@@ -368,15 +372,15 @@ function usersOf(
   id: string,
   nodes: readonly PacemakerNode[],
 ): Users | null {
-  const constraints = childrenOf(configuration.section("constraints"), "rsc_location");
+  const constraints = childElementsNamed(configuration.section("constraints"), "rsc_location");
   const bans = constraints.filter(({ attributes }) => attributes["rsc"] === id)
     .flatMap((element) => {
-      const rule = childrenOf(element, "rule")[0];
+      const rule = childElementsNamed(element, "rule")[0];
       const where = rule === undefined
         ? null
         : convertLocationRule(configuration.reading, rule, nodes);
       const node = where?.kind === "node" ? where.node : element.attributes["node"];
-      const score = readScore((rule ?? element).attributes["score"]);
+      const score = readCibScore((rule ?? element).attributes["score"]);
       return node !== undefined && score <= -INFINITY ? [{ node, element }] : [];
     });
   const names = nodes.map(({ name }) => name)
@@ -390,7 +394,7 @@ function usersOf(
 
 function convertWatchdog(
   configuration: CibConversionTracker,
-  names: ConvertedNames,
+  names: CibIdToNameMap,
   properties: readonly EffectiveNvPair[],
   { nodes, levels, hasSbd }: {
     readonly nodes: readonly PacemakerNode[];

@@ -1,7 +1,12 @@
 /** Converts `rsc_location` to one [[location]] per resource and rule. */
-import { childrenOf, type Element, matchResourcePattern, readRole } from "../../cib/mod.ts";
+import {
+  childElementsNamed,
+  matchResourcePattern,
+  readCibRole,
+  type XmlElement,
+} from "../../cib/mod.ts";
 import { toTomlScore } from "./toml_values.ts";
-import type { ConvertedObject } from "./names.ts";
+import type { ConvertedCibObject } from "./names.ts";
 import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import { convertLocationRule, type LocationCondition } from "./rules.ts";
 import {
@@ -17,13 +22,13 @@ import {
  * resource's role and score. That is either the constraint itself or a resource set in it.
  */
 interface Target {
-  readonly named: ConvertedObject;
-  readonly by: Element;
+  readonly named: ConvertedCibObject;
+  readonly by: XmlElement;
 }
 
 export function convertLocation(
   context: ConstraintContext,
-  element: Element,
+  element: XmlElement,
 ): OmissionReason | null {
   const { configuration } = context;
   const targets = targetsOf(context, element);
@@ -35,7 +40,9 @@ export function convertLocation(
     for (const target of targets) write(context, element, target, place, null);
     return null;
   }
-  const rules = childrenOf(element, "rule").flatMap((one) => configuration.resolve(one) ?? []);
+  const rules = childElementsNamed(element, "rule").flatMap((one) =>
+    configuration.resolve(one) ?? []
+  );
   if (rules.length === 0) return reasonNotNeeded("this constraint has neither a score nor a rule");
   const reasons = rules.map((rule) => {
     const where = convertLocationRule(configuration.reading, rule, context.nodes);
@@ -62,7 +69,7 @@ const MOVED = "a resource move created this constraint; remove it unless it shou
 
 function targetsOf(
   context: ConstraintContext,
-  element: Element,
+  element: XmlElement,
 ): readonly Target[] | OmissionReason {
   const { rsc, "rsc-pattern": pattern } = element.attributes;
   const sets = resolveResourceSets(context, element);
@@ -80,7 +87,7 @@ function targetsOf(
   const found = [...matchResourcePattern(pattern, ids ?? [])?.keys() ?? []]
     .flatMap((id) => context.names.find(id) ?? []);
   // Rules can refer to submatches of the pattern, which hb does not support.
-  if (childrenOf(element, "rule").length > 0 && pattern.includes("(")) {
+  if (childElementsNamed(element, "rule").length > 0 && pattern.includes("(")) {
     return reasonNotConverted(UNCONVERTIBLE_RULE);
   }
   return found.length === 0
@@ -100,10 +107,10 @@ function resolveNode(
 
 function write(
   context: ConstraintContext,
-  element: Element,
+  element: XmlElement,
   { named, by }: Target,
   place: LocationCondition,
-  rule: Element | null,
+  rule: XmlElement | null,
 ): void {
   const { configuration } = context;
   const table = newConstraintTable(context, "[[location]]", element);
@@ -130,7 +137,7 @@ function write(
   const ruled = rule ?? (by.attributes["role"] === undefined ? element : by);
   // Set `role` only for Promoted. A location for Unpromoted applies to all instances, because each
   // instance runs unpromoted first.
-  if (named.promotable && readRole(ruled.attributes["role"]) === "promoted") {
+  if (named.promotable && readCibRole(ruled.attributes["role"]) === "promoted") {
     configuration.set(table, "role", "promoted", ruled, "role");
   }
   if (discovery === "never" || discovery === "exclusive") {
@@ -148,7 +155,7 @@ const RULE_OPTIONS: ReadonlySet<string> = new Set([
   "boolean-op",
 ]);
 
-const withParts = (element: Element): readonly Element[] => [
+const withParts = (element: XmlElement): readonly XmlElement[] => [
   element,
   ...element.children.flatMap(withParts),
 ];

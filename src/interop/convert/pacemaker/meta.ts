@@ -1,8 +1,8 @@
 /** Converts meta attributes to keys of resources, groups, clones and [defaults]. */
-import { readOnFail, readResourceMeta } from "../../cib/mod.ts";
-import { encodeMetaAttributes, hasCloneOnlyMeta } from "../../../config/mod.ts";
+import { parseOnFailKeyword, readResourceMeta } from "../../cib/mod.ts";
+import { encodeMetaAttributes, hasCloneOnlyMetaAttribute } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
+import { INFINITY, type ResourceMetaAttributes } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
@@ -29,7 +29,7 @@ export function convertDefaults(configuration: CibConversionTracker): void {
   const operations = configuration.section("op_defaults");
   for (const { name, value, element } of configuration.pairsIn(operations, "meta_attributes")) {
     const timeout = toTomlDuration(value);
-    const onFail = readOnFail(value);
+    const onFail = parseOnFailKeyword(value);
     if (name === "timeout" && timeout !== null) {
       configuration.set(table, "operation.timeout", timeout, element);
     } else if (name === "on-fail" && onFail !== null && onFail !== "ban") {
@@ -58,7 +58,7 @@ export function writeMetaAttributes(
       continue;
     }
     // `clone-max=0` is equivalent to stopping the clone.
-    const converted: ResourceMeta = meta.cloneMax === 0
+    const converted: ResourceMetaAttributes = meta.cloneMax === 0
       ? { targetRole: "stopped" }
       : meta.migrationThreshold === 0
       ? { migrationThreshold: INFINITY }
@@ -75,7 +75,7 @@ export function writeMetaAttributes(
  * Parses one meta attribute. Also accepts underscores, as in `target_role`, which CIBs from
  * Heartbeat's own CRM may contain.
  */
-function readOne(name: string, value: string): ResourceMeta {
+function readOne(name: string, value: string): ResourceMetaAttributes {
   const meta = readResourceMeta(new Map([[name, value]]), NO_HEALTH);
   return Object.keys(meta).length > 0
     ? meta
@@ -83,10 +83,11 @@ function readOne(name: string, value: string): ResourceMeta {
 }
 
 /**
- * Parses the meta attribute `name` with a few sample values, to find out which `ResourceMeta` field
- * it sets. Every known meta attribute accepts at least one of the samples.
+ * Parses the meta attribute `name` with a few sample values, to find out which
+ * `ResourceMetaAttributes` field it sets. Every known meta attribute accepts at least one of the
+ * samples.
  */
-const readSample = (name: string): ResourceMeta =>
+const readSample = (name: string): ResourceMetaAttributes =>
   Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));
 
 export const isMetaAttribute = (name: string): boolean =>
@@ -103,7 +104,7 @@ const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
  */
 function explain(
   name: string,
-  meta: ResourceMeta,
+  meta: ResourceMetaAttributes,
   { kind, promotable }: MetaAttributeOwner,
 ): OmissionReason | null {
   const [field] = Object.keys(meta);
@@ -137,7 +138,7 @@ function explain(
   if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
     return reasonNotNeeded("the resource is not promotable, so this role means started");
   }
-  if (kind === "clone" || !hasCloneOnlyMeta(meta)) return null;
+  if (kind === "clone" || !hasCloneOnlyMetaAttribute(meta)) return null;
   return kind === "defaults"
     ? reasonNotConverted("hb does not support this setting as a default; set it in each [[clone]]")
     : reasonNotNeeded("this setting applies only to clones");

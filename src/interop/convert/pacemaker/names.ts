@@ -1,11 +1,11 @@
 /** Maps the ids in a CIB to names in cluster.toml. */
 import { isPrototypeKey } from "../../../base/mod.ts";
-import { sanitizeName } from "../draft.ts";
+import { toValidConfigObjectName } from "../draft.ts";
 
 /** The kinds of object that a constraint can refer to. */
 export type ConvertedObjectKind = "resource" | "group" | "clone" | "template" | "tag";
 
-export interface ConvertedObject {
+export interface ConvertedCibObject {
   readonly name: string;
   readonly kind: ConvertedObjectKind;
   /** True for a promotable clone, or a resource inside one. */
@@ -14,13 +14,13 @@ export interface ConvertedObject {
   readonly isUnused?: boolean;
 }
 
-export class ConvertedNames {
-  readonly #named = new Map<string, ConvertedObject>();
+export class CibIdToNameMap {
+  readonly #named = new Map<string, ConvertedCibObject>();
   readonly #taken = new Set<string>();
 
   /** Returns a valid, unused cluster.toml name for a CIB id, and reserves that name. */
   make(id: string, maxLength = 64): string {
-    const plain = sanitizeName(id, maxLength);
+    const plain = toValidConfigObjectName(id, maxLength);
     const usable = plain === "" || isPrototypeKey(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
     for (let count = 1;; count++) {
       const end = count === 1 ? "" : `-${count}`;
@@ -35,12 +35,12 @@ export class ConvertedNames {
    * Records which object of cluster.toml a CIB id became. The ids of resources inside a clone map
    * to the clone.
    */
-  add(id: string, named: ConvertedObject): void {
+  add(id: string, named: ConvertedCibObject): void {
     this.#named.set(id, named);
   }
 
   /** Returns the cluster.toml object that a CIB id became, or null if it was not converted. */
-  find(id: string | undefined): ConvertedObject | null {
+  find(id: string | undefined): ConvertedCibObject | null {
     return id === undefined ? null : this.#named.get(id) ?? null;
   }
 }

@@ -1,8 +1,8 @@
 /** Converts nodes, with their attributes and utilization, to [[node]] tables. */
-import { childrenOf, type Element } from "../../cib/mod.ts";
+import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import { explainInvalidAttributeName, tomlKey } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { compareNames, isTrue } from "../../../model/mod.ts";
+import { compareNames, isTrueText } from "../../../model/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import type { CibConversionTracker } from "./configuration.ts";
 import { setUtilization } from "./resources.ts";
@@ -10,13 +10,15 @@ import { setUtilization } from "./resources.ts";
 export interface PacemakerNode {
   readonly id: string;
   readonly name: string;
-  readonly element: Element;
+  readonly element: XmlElement;
   readonly attributes: ReadonlyMap<string, string>;
 }
 
 /** Writes the nodes sorted by name, because Pacemaker breaks ties in that order. */
-export function convertNodes(configuration: CibConversionTracker): readonly PacemakerNode[] {
-  const elements = childrenOf(configuration.section("nodes"), "node");
+export function convertPacemakerNodes(
+  configuration: CibConversionTracker,
+): readonly PacemakerNode[] {
+  const elements = childElementsNamed(configuration.section("nodes"), "node");
   const nodes = elements.flatMap((element): readonly PacemakerNode[] => {
     const { id = "", uname = id, type } = element.attributes;
     if (type === "remote" || type === "ping") {
@@ -36,7 +38,7 @@ export function convertNodes(configuration: CibConversionTracker): readonly Pace
   return sorted;
 }
 
-const isNamed = ({ attributes: { id, uname = id } }: Element, name: string): boolean =>
+const isNamed = ({ attributes: { id, uname = id } }: XmlElement, name: string): boolean =>
   uname?.toLowerCase() === name.toLowerCase();
 
 const LEFT = {
@@ -59,15 +61,16 @@ function convertNode(
   // Recognize a witness in a CIB that hb exported. hb writes it as a standby node with the
   // description "witness".
   const isWitness = element.attributes["description"] === "witness" &&
-    isTrue(attributes.get("standby"));
+    isTrueText(attributes.get("standby"));
   if (isWitness) configuration.set(table, "witness", true, element, "description");
   for (const pair of configuration.pairsIn(element, "instance_attributes")) {
     const state = getOwnProperty(STATES, pair.name);
     const reason = explainInvalidAttributeName(pair.name);
     if (state !== undefined) {
       const isImplied = isWitness && pair.name === "standby";
-      if (isTrue(pair.value) && !isImplied) configuration.report("left", pair.element, state(name));
-      else configuration.carried(pair.element);
+      if (isTrueText(pair.value) && !isImplied) {
+        configuration.report("left", pair.element, state(name));
+      } else configuration.carried(pair.element);
     } else if (reason === null) {
       configuration.set(table, `attributes.${tomlKey(pair.name)}`, pair.value, pair.element);
     } else configuration.report("left", pair.element, reason);

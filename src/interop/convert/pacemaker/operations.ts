@@ -1,13 +1,13 @@
 /** Converts `op` elements to the `monitor` key and `[[resource.operation]]` tables. */
 import {
-  childrenOf,
-  type Element,
+  childElementsNamed,
+  parseOnFailKeyword,
+  readCibInteger,
+  readCibRole,
   readDurationMillis,
-  readInteger,
-  readOnFail,
-  readRole,
+  type XmlElement,
 } from "../../cib/mod.ts";
-import { allowsOnFail, type TomlValue } from "../../../config/mod.ts";
+import { isOnFailValidForAction, type TomlValue } from "../../../config/mod.ts";
 import {
   ACTIONS_WITH_TIMEOUT,
   type ActionWithTimeout,
@@ -31,7 +31,7 @@ interface Setting {
 }
 
 interface Operation {
-  readonly element: Element;
+  readonly element: XmlElement;
   readonly name: string;
   readonly interval: Millis;
   readonly settings: ReadonlyMap<string, Setting>;
@@ -54,10 +54,10 @@ export class OperationConverter {
    * @returns true if the resource has an ordinary monitor: recurring, with depth 0, and not for the
    * Promoted or Stopped role.
    */
-  convert(sets: readonly Element[]): boolean {
+  convert(sets: readonly XmlElement[]): boolean {
     const { configuration } = this;
     const all = sets.flatMap((set) => configuration.resolve(set) ?? [])
-      .flatMap((set) => childrenOf(set, "op"))
+      .flatMap((set) => childElementsNamed(set, "op"))
       .flatMap((op) => configuration.resolve(op) ?? [])
       .map((element) => readOperation(configuration, element));
     // Write the recurring operations first, and then those without an interval. A monitor without
@@ -69,7 +69,7 @@ export class OperationConverter {
     }
     return recurring.some(({ name, settings }) =>
       name === "monitor" && depthOf(settings) === 0 &&
-      !["promoted", "stopped"].includes(readRole(settings.get("role")?.value) ?? "")
+      !["promoted", "stopped"].includes(readCibRole(settings.get("role")?.value) ?? "")
     );
   }
 
@@ -79,7 +79,7 @@ export class OperationConverter {
       return reasonNotNeeded(`hb does not schedule the ${name} operation`);
     }
     const isMonitor = name === "monitor";
-    const role = readRole(settings.get("role")?.value);
+    const role = readCibRole(settings.get("role")?.value);
     if (isMonitor && role === "stopped") {
       return reasonNotConverted(
         "hb does not monitor stopped resources; it probes them when a node joins",
@@ -131,7 +131,7 @@ export class OperationConverter {
       if (key === "id") continue;
       if (isDefaultSetting(key, value)) {
         for (const one of statements) configuration.task.account.carried(one);
-      } else if (key === "on-fail" && readOnFail(value) !== "ban") {
+      } else if (key === "on-fail" && parseOnFailKeyword(value) !== "ban") {
         configuration.reportStatements(
           "needless",
           statements,
@@ -167,9 +167,9 @@ export class OperationConverter {
     if (depth > 0) add(DEPTH, "depth", depth);
     if (role !== null) add("role", "role", role);
     add("timeout", "timeout", toTomlDuration(settings.get("timeout")?.value));
-    const onFail = readOnFail(settings.get("on-fail")?.value);
+    const onFail = parseOnFailKeyword(settings.get("on-fail")?.value);
     const isAllowed = onFail !== null && onFail !== "ban" && onFail !== "restart-container" &&
-      allowsOnFail(action as ActionWithTimeout, role, onFail);
+      isOnFailValidForAction(action as ActionWithTimeout, role, onFail);
     add("on-fail", "on_fail", isAllowed ? onFail : null);
     if (!isMonitor) return keys;
     add("start-delay", "start_delay", toTomlDuration(settings.get("start-delay")?.value));
@@ -206,7 +206,7 @@ function isDefaultSetting(key: string, value: string): boolean {
     case "OCF_CHECK_LEVEL":
       return (readDurationMillis(value) ?? 1) === 0;
     case "role":
-      return readRole(value) !== "stopped";
+      return readCibRole(value) !== "stopped";
     case "enabled":
       return readBoolean(value) === true;
     default:
@@ -216,7 +216,7 @@ function isDefaultSetting(key: string, value: string): boolean {
 
 const DEPTH = "OCF_CHECK_LEVEL";
 
-function readOperation(configuration: CibConversionTracker, element: Element): Operation {
+function readOperation(configuration: CibConversionTracker, element: XmlElement): Operation {
   const settings = new Map<string, Setting>();
   for (const sets of ["instance_attributes", "meta_attributes"]) {
     for (const { name, value, element: pair } of configuration.pairsIn(element, sets)) {
@@ -235,4 +235,4 @@ function readOperation(configuration: CibConversionTracker, element: Element): O
 }
 
 const depthOf = (settings: Operation["settings"]): number =>
-  Math.max(0, readInteger(settings.get(DEPTH)?.value) ?? 0);
+  Math.max(0, readCibInteger(settings.get(DEPTH)?.value) ?? 0);

@@ -6,12 +6,18 @@
  *
  * Both inputs produce the same elements, so they share one set of rules.
  */
-import { childOf, descendantsOf, type Element, parseXml, upgradeCib } from "../../cib/mod.ts";
+import {
+  descendantsOf,
+  firstChildElementNamed,
+  parseXml,
+  upgradeLegacyCibSchema,
+  type XmlElement,
+} from "../../cib/mod.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
-import { CibConversionTracker, type CibSource, redactParamValue } from "./configuration.ts";
+import { CibConversionTracker, type CibSourceFile, redactParamValue } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
 import { convertDefaults } from "./meta.ts";
-import { convertFences } from "./fences.ts";
+import { convertFenceDevices } from "./fences.ts";
 import {
   type CorosyncConf,
   findCorosyncSetting,
@@ -22,9 +28,9 @@ import { reportCorosyncOmissions } from "./corosync_omissions.ts";
 import { convertCorosyncSettings } from "./corosync_settings.ts";
 import { crmSourceQuoter, isCrmText, readCrmText } from "./crm_text.ts";
 import { convertCorosyncLinks, convertCorosyncNodes } from "./links.ts";
-import { ConvertedNames } from "./names.ts";
-import { convertNodes } from "./nodes.ts";
-import { convertProperties } from "./properties.ts";
+import { CibIdToNameMap } from "./names.ts";
+import { convertPacemakerNodes } from "./nodes.ts";
+import { convertClusterProperties } from "./properties.ts";
 import { ResourceConverter } from "./resources.ts";
 
 export function convertPacemaker(task: ConversionTask): void {
@@ -34,16 +40,16 @@ export function convertPacemaker(task: ConversionTask): void {
   if (read.length === 0 && corosync === null) return;
   const root = mergeConfigurations(read);
   const configuration = new CibConversionTracker(task, root, read);
-  const names = new ConvertedNames();
+  const names = new CibIdToNameMap();
   nameCluster(task, corosync);
-  const ofDevices = convertProperties(configuration);
-  const ofCib = convertNodes(configuration);
+  const ofDevices = convertClusterProperties(configuration);
+  const ofCib = convertPacemakerNodes(configuration);
   const nodes = ofCib.length === 0 && corosync !== null
     ? convertCorosyncNodes(task, corosync)
     : ofCib;
   convertDefaults(configuration);
   new ResourceConverter(configuration, names).convert();
-  const fences = convertFences(configuration, nodes, ofDevices);
+  const fences = convertFenceDevices(configuration, nodes, ofDevices);
   const ids = new Set(
     [...descendantsOf(root)].flatMap(({ name, attributes: { id } }) =>
       id !== undefined && RESOURCES.has(name) ? id : []
@@ -52,7 +58,7 @@ export function convertPacemaker(task: ConversionTask): void {
   const context = {
     configuration,
     names,
-    constraintNames: new ConvertedNames(),
+    constraintNames: new CibIdToNameMap(),
     nodes,
     ids,
     fences,
@@ -86,7 +92,7 @@ const RESOURCES: ReadonlySet<string> = new Set([
 function nameCluster({ draft }: ConversionTask, corosync: CorosyncConf | null): void {
   const cluster = draft.table("[cluster]");
   const written = corosync && findCorosyncSetting(corosync, "totem", "cluster_name");
-  if (written) cluster.set("name", new ConvertedNames().make(written.value), written.statement);
+  if (written) cluster.set("name", new CibIdToNameMap().make(written.value), written.statement);
   cluster.set(
     "auto_failback",
     true,
@@ -131,7 +137,7 @@ function isCib({ text }: InputFile): boolean {
  */
 const MAX_HEAD = 10_000;
 
-function readFile(task: ConversionTask, file: InputFile): CibSource | null {
+function readFile(task: ConversionTask, file: InputFile): CibSourceFile | null {
   const { name, text } = file;
   const { account } = task;
   if (OTHERS.test(name) || isCorosyncConf(file)) return null;
@@ -153,7 +159,7 @@ function readFile(task: ConversionTask, file: InputFile): CibSource | null {
 }
 
 /** Quotes an element: `name="value"` for a pair, otherwise its start tag. */
-function xmlTextOf({ name, attributes }: Element): string {
+function xmlTextOf({ name, attributes }: XmlElement): string {
   const { name: key = "", value } = attributes;
   if (name === "nvpair" && value !== undefined) return `${key}="${redactParamValue(key, value)}"`;
   const written = Object.entries(attributes).map(([key, value]) => ` ${key}="${value}"`);
@@ -161,11 +167,13 @@ function xmlTextOf({ name, attributes }: Element): string {
 }
 
 /** Upgrades the CIBs of all files and merges them into one configuration. */
-function mergeConfigurations(entries: readonly CibSource[]): Element {
+function mergeConfigurations(entries: readonly CibSourceFile[]): XmlElement {
   const sections = entries.flatMap(({ cib }) =>
-    childOf(upgradeCib(cib), "configuration")?.children ?? []
+    firstChildElementNamed(upgradeLegacyCibSchema(cib), "configuration")?.children ?? []
   );
-  const children = [...Map.groupBy(sections, ({ name }) => name)].map(([name, all]): Element => ({
+  const children = [...Map.groupBy(sections, ({ name }) => name)].map((
+    [name, all],
+  ): XmlElement => ({
     name,
     attributes: {},
     children: all.flatMap((section) => section.children),

@@ -2,13 +2,13 @@
  * Converts cluster properties to [cluster] and [fencing]. Names and defaults cover Pacemaker 1.0 to
  * 3.0.
  */
-import { isTrue, readBoolean } from "../../../model/mod.ts";
-import { readInteger } from "../../cib/mod.ts";
+import { isTrueText, readBoolean } from "../../../model/mod.ts";
+import { readCibInteger } from "../../cib/mod.ts";
 import { equivalentKeyOf, readTomlValue, type TomlValue } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { toTomlDuration, toTomlScore } from "./toml_values.ts";
-import { ConvertedNames } from "./names.ts";
+import { CibIdToNameMap } from "./names.ts";
 
 /** Parses the value of a property. Returns null if it is invalid. */
 type Reader = (value: string) => TomlValue | null;
@@ -20,7 +20,7 @@ const same = (...words: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(words.map((each) => [each, each]));
 
 const count = (value: string): number | null => {
-  const number = readInteger(value);
+  const number = readCibInteger(value);
   return number === null || number < 0 ? null : number;
 };
 
@@ -147,7 +147,9 @@ const WATCHDOG_PROPERTIES: ReadonlySet<string> = new Set([
  * Converts the cluster properties. Returns the watchdog properties, which are converted with the
  * fence devices.
  */
-export function convertProperties(configuration: CibConversionTracker): readonly EffectiveNvPair[] {
+export function convertClusterProperties(
+  configuration: CibConversionTracker,
+): readonly EffectiveNvPair[] {
   const { task: { draft } } = configuration;
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
@@ -157,7 +159,7 @@ export function convertProperties(configuration: CibConversionTracker): readonly
       configuration.set(
         draft.table("[cluster]"),
         "name",
-        new ConvertedNames().make(value),
+        new CibIdToNameMap().make(value),
         element,
       );
     } else if (reader !== undefined) {
@@ -167,7 +169,7 @@ export function convertProperties(configuration: CibConversionTracker): readonly
       else configuration.set(draft.table(header), key, read, element);
     } else if (fixed !== undefined) {
       const [usual, text] = fixed;
-      configuration.report(isTrue(value) === usual ? "needless" : "left", element, text);
+      configuration.report(isTrueText(value) === usual ? "needless" : "left", element, text);
     } else if (NEEDLESS.has(name)) {
       configuration.report(
         "needless",

@@ -1,22 +1,22 @@
 /** Converts primitives, groups, clones, templates and tags to the corresponding tables. */
-import { isTrue } from "../../../model/mod.ts";
+import { isTrueText } from "../../../model/mod.ts";
 import {
-  childrenOf,
+  childElementsNamed,
   descendantsOf,
-  type Element,
   expandTemplate,
-  readInteger,
+  readCibInteger,
+  type XmlElement,
 } from "../../cib/mod.ts";
 import { explainInvalidCapacityName, tomlKey } from "../../../config/mod.ts";
 import type { DraftTable } from "../draft.ts";
 import { formatCibAgent, writeAgentAndParams, writeResourceParams } from "./agent.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { type MetaAttributeOwner, writeMetaAttributes } from "./meta.ts";
-import type { ConvertedNames, ConvertedObjectKind } from "./names.ts";
+import type { CibIdToNameMap, ConvertedObjectKind } from "./names.ts";
 import { OperationConverter } from "./operations.ts";
 
 export class ResourceConverter {
-  readonly #all: Element | null;
+  readonly #all: XmlElement | null;
   /**
    * Templates whose operations are copied into each resource, because some resource overrides one
    * of them.
@@ -26,13 +26,13 @@ export class ResourceConverter {
   readonly #monitoredTemplates = new Set<string>();
   #isAllMonitored = true;
 
-  constructor(readonly configuration: CibConversionTracker, readonly names: ConvertedNames) {
+  constructor(readonly configuration: CibConversionTracker, readonly names: CibIdToNameMap) {
     this.#all = configuration.section("resources");
   }
 
   convert(): void {
     const resources = this.#all?.children ?? [];
-    for (const element of childrenOf(this.#all, "template")) this.#template(element);
+    for (const element of childElementsNamed(this.#all, "template")) this.#template(element);
     for (const element of resources) {
       switch (element.name) {
         case "template":
@@ -54,7 +54,7 @@ export class ResourceConverter {
           this.#leave(element, `hb does not support ${element.name}`);
       }
     }
-    for (const tag of childrenOf(this.configuration.section("tags"), "tag")) this.#tag(tag);
+    for (const tag of childElementsNamed(this.configuration.section("tags"), "tag")) this.#tag(tag);
     if (!this.#isAllMonitored) {
       this.configuration.task.draft.table("[defaults]")
         .set(
@@ -66,12 +66,12 @@ export class ResourceConverter {
     }
   }
 
-  #leave(element: Element, text: string): null {
+  #leave(element: XmlElement, text: string): null {
     this.configuration.report("left", element, text);
     return null;
   }
 
-  #template(element: Element): void {
+  #template(element: XmlElement): void {
     if (isFenceDevice(element)) return;
     const { id = "" } = element.attributes;
     if (formatCibAgent(element) === null) return void this.#leave(element, noAgent(element));
@@ -90,7 +90,7 @@ export class ResourceConverter {
     if (!opened && this.#operations(table, element, true)) this.#monitoredTemplates.add(id);
   }
 
-  #table(kind: ConvertedObjectKind, element: Element, promotable: boolean): DraftTable {
+  #table(kind: ConvertedObjectKind, element: XmlElement, promotable: boolean): DraftTable {
     const { id = "" } = element.attributes;
     const name = this.names.make(id);
     this.names.add(id, { name, kind, promotable });
@@ -108,7 +108,7 @@ export class ResourceConverter {
    * Converts a primitive. Returns its name in cluster.toml, or null if it does not become a
    * resource.
    */
-  #primitive(original: Element, around: readonly Element[]): string | null {
+  #primitive(original: XmlElement, around: readonly XmlElement[]): string | null {
     const element = expandTemplate(this.configuration.reading, original, this.#all);
     if (element === null) {
       return this.#leave(original, "the template of this resource does not exist");
@@ -125,7 +125,7 @@ export class ResourceConverter {
       around.flatMap((one) => this.configuration.pairsIn(one, "instance_attributes")),
     );
     if (template === null) {
-      const isPlain = !around.some(isClone) && !hasCheckLevel(element);
+      const isPlain = !around.some(isClone) && !usesOcfCheckLevel(element);
       writeAgentAndParams(this.configuration, table, element, params, isPlain);
     } else {
       this.configuration.set(table, "template", template.name, original, "template");
@@ -140,7 +140,7 @@ export class ResourceConverter {
     return this.names.find(original.attributes["id"])?.name ?? null;
   }
 
-  #settings(table: DraftTable, element: Element, spec: MetaAttributeOwner): void {
+  #settings(table: DraftTable, element: XmlElement, spec: MetaAttributeOwner): void {
     writeMetaAttributes(
       this.configuration,
       table,
@@ -150,13 +150,13 @@ export class ResourceConverter {
     setUtilization(this.configuration, table, element);
   }
 
-  #operations(table: DraftTable, element: Element, promotable: boolean): boolean {
+  #operations(table: DraftTable, element: XmlElement, promotable: boolean): boolean {
     return new OperationConverter(this.configuration, table, promotable)
-      .convert(childrenOf(element, "operations"));
+      .convert(childElementsNamed(element, "operations"));
   }
 
-  #group(element: Element, around: readonly Element[]): string | null {
-    const members = childrenOf(element, "primitive")
+  #group(element: XmlElement, around: readonly XmlElement[]): string | null {
+    const members = childElementsNamed(element, "primitive")
       .flatMap((member) => this.#primitive(member, [element, ...around]) ?? []);
     if (members.length === 0) return this.#leaveEmpty(element);
     const promotable = around.some((one) => this.#isPromotable(one));
@@ -166,7 +166,7 @@ export class ResourceConverter {
     return this.names.find(element.attributes["id"])?.name ?? null;
   }
 
-  #clone(element: Element): void {
+  #clone(element: XmlElement): void {
     const child = element.children.find(({ name }) => name === "primitive" || name === "group");
     if (child === undefined) return void this.#leave(element, "the clone contains no resource");
     const promotable = this.#isPromotable(element);
@@ -190,11 +190,11 @@ export class ResourceConverter {
     }
   }
 
-  #isPromotable(element: Element): boolean {
+  #isPromotable(element: XmlElement): boolean {
     return element.name === "master" ||
       (isClone(element) &&
         this.configuration.pairsIn(element, "meta_attributes")
-          .some(({ name, value }) => name === "promotable" && isTrue(value)));
+          .some(({ name, value }) => name === "promotable" && isTrueText(value)));
   }
 
   /**
@@ -202,7 +202,7 @@ export class ResourceConverter {
    * If it contained fence devices, it is reported as not needed. Otherwise it is reported as not
    * convertible.
    */
-  #leaveEmpty(element: Element): null {
+  #leaveEmpty(element: XmlElement): null {
     const isOfFences = [...descendantsOf(element)].some(isFenceDevice);
     if (!isOfFences) {
       return this.#leave(element, "none of the contained resources could be converted");
@@ -213,8 +213,8 @@ export class ResourceConverter {
     return null;
   }
 
-  #tag(element: Element): void {
-    const references = childrenOf(element, "obj_ref");
+  #tag(element: XmlElement): void {
+    const references = childElementsNamed(element, "obj_ref");
     const known = references.flatMap((reference) => {
       const meant = this.names.find(reference.attributes["id"]);
       const isMeant = meant !== null && meant.kind !== "tag" && meant.kind !== "template";
@@ -232,22 +232,22 @@ const BUNDLE = "hb does not support bundles; use a [[clone]] of ocf:heartbeat:po
   "for the container and hb:vip for its address";
 const REMOTE = "hb does not support remote nodes; install hb on that host and add a [[node]]";
 
-const noAgent = ({ attributes: { class: standard, type } }: Element): string =>
+const noAgent = ({ attributes: { class: standard, type } }: XmlElement): string =>
   `hb does not support the agent class ${standard}; use an ` +
   `ocf, systemd or lsb agent for ${type}`;
 
 /** Returns null if hb can run the agent of this primitive. */
-export function unsupportedAgentReason(element: Element): string | null {
+export function unsupportedAgentReason(element: XmlElement): string | null {
   const { type, provider } = element.attributes;
   if (provider === "pacemaker" && type === "remote") return REMOTE;
   return formatCibAgent(element) === null ? noAgent(element) : null;
 }
 
 /** True for a primitive of class stonith, which becomes a fence device instead of a resource. */
-export const isFenceDevice = ({ attributes }: Element): boolean =>
+export const isFenceDevice = ({ attributes }: XmlElement): boolean =>
   attributes["class"] === "stonith";
 
-const isClone = ({ name }: Element): boolean => name === "clone" || name === "master";
+const isClone = ({ name }: XmlElement): boolean => name === "clone" || name === "master";
 
 /**
  * Drops the instance limits that cannot apply to a clone, which Pacemaker silently caps or ignores.
@@ -258,15 +258,15 @@ export function dropInapplicableCloneLimits(
   promotable: boolean,
 ): readonly EffectiveNvPair[] {
   const values = new Map(pairs.map(({ name, value }) => [name, value]));
-  const unique = isTrue(values.get("globally-unique"));
-  const cloneMax = readInteger(values.get("clone-max")) || Infinity;
+  const unique = isTrueText(values.get("globally-unique"));
+  const cloneMax = readCibInteger(values.get("clone-max")) || Infinity;
   return pairs.filter(({ name, value, element }) => {
     const ofPromoted = /^(promoted|master)-(node-)?max$/.test(name);
     const reason = ofPromoted && !promotable
       ? "the resource is not promotable"
       : /-node-max$/.test(name) && !unique
       ? "an anonymous clone runs at most one instance per node"
-      : ofPromoted && (readInteger(value) ?? 1) > cloneMax
+      : ofPromoted && (readCibInteger(value) ?? 1) > cloneMax
       ? "the value exceeds the number of clone instances"
       : null;
     if (reason !== null) configuration.report("needless", element, reason);
@@ -274,12 +274,12 @@ export function dropInapplicableCloneLimits(
   });
 }
 
-const operationNames = (element: Element): readonly string[] =>
-  childrenOf(element, "operations").flatMap(({ children }) =>
+const operationNames = (element: XmlElement): readonly string[] =>
+  childElementsNamed(element, "operations").flatMap(({ children }) =>
     children.flatMap(({ attributes }) => attributes["name"] ?? [])
   );
 
-export const hasCheckLevel = (element: Element): boolean =>
+export const usesOcfCheckLevel = (element: XmlElement): boolean =>
   [...descendantsOf(element)].some(({ attributes }) => attributes["name"] === "OCF_CHECK_LEVEL");
 
 function withInherited(
@@ -294,7 +294,7 @@ function withInherited(
 export function setUtilization(
   configuration: CibConversionTracker,
   table: DraftTable,
-  element: Element,
+  element: XmlElement,
 ): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "utilization")) {
     const amount = Number.parseInt(value, 10);

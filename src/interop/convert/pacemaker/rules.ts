@@ -1,5 +1,5 @@
 /** Converts `rule` elements to the rule syntax of cluster.toml. */
-import { type CibReadContext, type Element, readRule } from "../../cib/mod.ts";
+import { type CibReadContext, readCibRule, type XmlElement } from "../../cib/mod.ts";
 import { parseRule, printRule } from "../../../config/mod.ts";
 import type { Rule } from "../../../model/mod.ts";
 import type { PacemakerNode } from "./nodes.ts";
@@ -14,10 +14,10 @@ export type LocationCondition =
  */
 export function convertLocationRule(
   reading: CibReadContext,
-  element: Element,
+  element: XmlElement,
   nodes: readonly PacemakerNode[],
 ): LocationCondition | null {
-  const rule = simplify(readRule(reading, element, null), nodes);
+  const rule = simplify(readCibRule(reading, element, null), nodes);
   if (rule === null) return null;
   if (
     rule.kind === "attribute" && rule.attribute === "#uname" && rule.operation === "eq" &&

@@ -1,6 +1,6 @@
 /** Converts CIB values to their cluster.toml format. */
-import { readDurationMillis, readScore } from "../../cib/mod.ts";
-import { encodeScore } from "../../../config/mod.ts";
+import { readCibScore, readDurationMillis } from "../../cib/mod.ts";
+import { encodeScoreAsToml } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 
 /**
@@ -13,4 +13,4 @@ export function toTomlDuration(text: string | undefined, min: Millis = 1): strin
 }
 
 export const toTomlScore = (text: string | undefined): string | number =>
-  encodeScore(readScore(text));
+  encodeScoreAsToml(readCibScore(text));

@@ -31,7 +31,7 @@ export function parsePcsCommandLine(args: readonly string[]): PcsCommandLine {
   const rest = [...args];
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     if (arg === "--") words.push(...rest.splice(0));
-    else if (!/^-./.test(arg) || isScore(arg)) words.push(arg);
+    else if (!/^-./.test(arg) || isPcsScore(arg)) words.push(arg);
     else {
       const [, name = arg, attached] = /^(--[^=]*)=(.*)$/s.exec(arg) ?? /^(-\w)(.+)$/s.exec(arg) ??
         [];
@@ -46,7 +46,7 @@ export function parsePcsCommandLine(args: readonly string[]): PcsCommandLine {
   return { words, options };
 }
 
-export const isScore = (word: string): boolean => /^[+-]?(?:\d+|INFINITY)$/.test(word);
+export const isPcsScore = (word: string): boolean => /^[+-]?(?:\d+|INFINITY)$/.test(word);
 
 export interface PcsSyntax {
   /** The operands and options. A command accepts only the options that appear here. */
@@ -144,8 +144,10 @@ export function splitPcsClauses(
   return clauses;
 }
 
-export const wordsOfClause = (clauses: readonly PcsClause[], keyword: string): readonly string[] =>
-  clauses.flatMap((clause) => clause.keyword === keyword ? clause.words : []);
+export const wordsOfPcsClause = (
+  clauses: readonly PcsClause[],
+  keyword: string,
+): readonly string[] => clauses.flatMap((clause) => clause.keyword === keyword ? clause.words : []);
 
 const ROLES: Readonly<Record<string, string>> = {
   master: "Promoted",

@@ -2,38 +2,38 @@
  * Parses the `pcs constraint` commands that change the configuration. Generated ids match those of
  * pcs 0.11.
  */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import { banAndMoveConstraintIds, type ClusterConfig } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import {
   formatPcsUsage,
-  isScore,
+  isPcsScore,
   parseNameValueWords,
   parsePcsRole,
   type PcsCommandLine,
   splitPcsClauses,
   throwPcsError,
-  wordsOfClause,
+  wordsOfPcsClause,
 } from "./command_line.ts";
 import {
+  allConstraintIdsOf,
+  buildCibElement,
   cibChangeToAdd,
   cibChangeToDelete,
-  cibElement,
-  constraintIds,
   type PcsCommandReader,
-  requireValidId,
-  sanitizeId,
+  requireValidCibId,
+  sanitizeCibId,
   uniqueCibId,
 } from "./context.ts";
 import { readRuleExpression } from "./rule.ts";
 
-type Attributes = Element["attributes"];
+type Attributes = XmlElement["attributes"];
 
 const ACTIONS = ["start", "stop", "promote", "demote"];
 
 const validScore = (word: string): string =>
-  isScore(word)
+  isPcsScore(word)
     ? word
     : throwPcsError(`invalid score '${word}'; use an integer, INFINITY or -INFINITY`);
 
@@ -44,8 +44,8 @@ const oneOf = (...values: readonly string[]) => (word: string): string =>
 const boolean = oneOf("true", "false");
 
 const VALUES: Readonly<Record<string, (word: string) => string>> = {
-  id: requireValidId,
-  "constraint-id": requireValidId,
+  id: requireValidCibId,
+  "constraint-id": requireValidCibId,
   score: validScore,
   role: parsePcsRole,
   "rsc-role": parsePcsRole,
@@ -96,7 +96,7 @@ function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): rea
   const replace = locations.some((old) => old.id === id);
   return [...replaced.map(({ id }) => cibChangeToDelete(id)), {
     kind: "add",
-    element: cibElement("rsc_location", attributes),
+    element: buildCibElement("rsc_location", attributes),
     replace,
   }];
 }
@@ -107,7 +107,7 @@ export const readLocationAddCommand: PcsCommandReader = (
 ) => {
   const options = readOptions(namingScore(rest), "score resource-discovery role");
   return nodeLocation({
-    id: requireValidId(id),
+    id: requireValidCibId(id),
     ...readSubject(subject)[1],
     node,
     score: "INFINITY",
@@ -126,7 +126,7 @@ export const readLocationCommand: PcsCommandReader = (command, { config }) => {
   return [...scores].flatMap(([node, given]) => {
     validScore(given);
     const score = verb === "prefers" ? given : `-${given}`.replace("--", "").replace("+", "");
-    const id = sanitizeId(`location-${name}-${node}-${score}`);
+    const id = sanitizeCibId(`location-${name}-${node}-${score}`);
     return nodeLocation({ id, ...attributes, node, score }, config);
   });
 };
@@ -149,12 +149,12 @@ function ruleLocation(subject: string, words: readonly string[], config: Cluster
   const score: Attributes = "score-attribute" in options ? {} : { score: "INFINITY" };
   const rule = readRuleExpression(words.slice(start));
   return cibChangeToAdd(
-    cibElement("rsc_location", {
+    buildCibElement("rsc_location", {
       id,
       ...attributes,
       ...discovery ? { "resource-discovery": discovery } : {},
     }, [
-      cibElement("rule", { ...rule.attributes, ...score, ...options }, rule.children),
+      buildCibElement("rule", { ...rule.attributes, ...score, ...options }, rule.children),
     ]),
   );
 }
@@ -172,7 +172,7 @@ export const readColocationAddCommand: PcsCommandReader = (command, { config }) 
   const roles = rest[1] === "with" ? [] : [`rsc-role=${rest.shift()}`];
   const [rsc = "", keyword] = rest.splice(0, 2);
   const next = rest[1] ?? "=";
-  if (!isScore(next) && !next.includes("=")) roles.push(`with-rsc-role=${rest.shift()}`);
+  if (!isPcsScore(next) && !next.includes("=")) roles.push(`with-rsc-role=${rest.shift()}`);
   const other = rest.shift();
   if (keyword !== "with" || other === undefined) throwPcsError(formatPcsUsage(command));
   const { score = "INFINITY", ...options } = readOptions(
@@ -191,7 +191,7 @@ export const readColocationAddCommand: PcsCommandReader = (command, { config }) 
   const id = uniqueCibId(`colocation-${rsc}-${other}-${score}`, config);
   return [
     cibChangeToAdd(
-      cibElement("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }),
+      buildCibElement("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }),
     ),
   ];
 };
@@ -223,10 +223,12 @@ export const readOrderAddCommand: PcsCommandReader = (command, { config }) => {
     config,
   );
   const actions = { "first-action": firstAction, "then-action": thenAction };
-  return [cibChangeToAdd(cibElement("rsc_order", { id, first, then, ...actions, ...options }))];
+  return [
+    cibChangeToAdd(buildCibElement("rsc_order", { id, first, then, ...actions, ...options })),
+  ];
 };
 
-export const setConstraintCommandReader =
+export const resourceSetConstraintReader =
   (type: "order" | "colocation"): PcsCommandReader => ({ words }, { config }) => {
     const clauses = splitPcsClauses(words, (word) => word === "set" || word === "setoptions");
     const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
@@ -236,21 +238,21 @@ export const setConstraintCommandReader =
         words.filter((word) => word.includes("=")),
         "sequential require-all action role",
       );
-      return cibElement(
+      return buildCibElement(
         "resource_set",
         options,
-        ids.map((id) => cibElement("resource_ref", { id })),
+        ids.map((id) => buildCibElement("resource_ref", { id })),
       );
     });
     const initials = sets.flatMap(({ children }) => children).slice(0, 3)
       .map(({ attributes: { id = "" } }) => `${id.at(0)}${id.at(-1)}`).join("");
-    const given = wordsOfClause(clauses, "setoptions");
+    const given = wordsOfPcsClause(clauses, "setoptions");
     const options = type === "order"
       ? readOptions(given, ORDER_OPTIONS)
       : { score: "INFINITY", ...readOptions(given, "id score influence") };
     return [
       cibChangeToAdd(
-        cibElement(
+        buildCibElement(
           `rsc_${type}`,
           { id: uniqueCibId(`${type}_set_${initials}`, config), ...options },
           sets,
@@ -261,7 +263,7 @@ export const setConstraintCommandReader =
 
 export const readConstraintRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
   words.map((id) =>
-    constraintIds(config).includes(id)
+    allConstraintIdsOf(config).includes(id)
       ? cibChangeToDelete(id)
       : throwPcsError(`constraint '${id}' does not exist; see pcs constraint --full`)
   );
@@ -307,7 +309,7 @@ export const readBanOrMoveCommand: PcsCommandReader = (
     score,
     ...options.has("--promoted") ? { role: "Promoted" } : {},
   };
-  return [{ kind: "add", element: cibElement("rsc_location", attributes), replace: true }];
+  return [{ kind: "add", element: buildCibElement("rsc_location", attributes), replace: true }];
 };
 
 export const readResourceClearCommand: PcsCommandReader = (

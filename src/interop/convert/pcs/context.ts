@@ -1,36 +1,36 @@
 /** The context in which a pcs command is parsed, and helpers that build its CIB elements. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import { type ClusterConfig, fenceDeviceBans } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import type { PcsAgentsByName } from "./agents.ts";
 import { type PcsSubcommand, type PcsSyntax, throwPcsError } from "./command_line.ts";
 
-export interface PcsContext {
+export interface PcsParseContext {
   readonly config: ClusterConfig;
   readonly agents: PcsAgentsByName;
 }
 
 export type PcsCommandReader = (
   command: PcsSubcommand<PcsSyntax>,
-  context: PcsContext,
+  context: PcsParseContext,
 ) => readonly CibChange[];
 
-export const cibElement = (
+export const buildCibElement = (
   name: string,
   attributes: Readonly<Record<string, string>>,
-  children: readonly Element[] = [],
-): Element => ({ name, attributes, children });
+  children: readonly XmlElement[] = [],
+): XmlElement => ({ name, attributes, children });
 
-export const cibChangeToAdd = (element: Element): CibChange => ({ kind: "add", element });
+export const cibChangeToAdd = (element: XmlElement): CibChange => ({ kind: "add", element });
 
 export const cibChangeToDelete = (id: string): CibChange => ({ kind: "delete", id });
 
-export const resourceIds = (config: ClusterConfig): readonly string[] => [
+export const allResourceIdsOf = (config: ClusterConfig): readonly string[] => [
   ...config.resources.map(({ id }) => id),
   ...[...config.groups, ...config.clones, ...config.fencing.devices].map(({ name }) => name),
 ];
 
-export const constraintIds = (config: ClusterConfig): readonly string[] =>
+export const allConstraintIdsOf = (config: ClusterConfig): readonly string[] =>
   [
     config.locations,
     fenceDeviceBans(config),
@@ -45,16 +45,16 @@ export const constraintIds = (config: ClusterConfig): readonly string[] =>
  * Makes an id as pcs does: it drops invalid characters, and appends a number if the id is in use.
  */
 export function uniqueCibId(wanted: string, config: ClusterConfig): string {
-  const used = new Set([...resourceIds(config), ...constraintIds(config)]);
-  const base = sanitizeId(wanted);
+  const used = new Set([...allResourceIdsOf(config), ...allConstraintIdsOf(config)]);
+  const base = sanitizeCibId(wanted);
   let id = base;
   for (let count = 1; used.has(id); count++) id = `${base}-${count}`;
   return id;
 }
 
-export const sanitizeId = (id: string): string => id.replaceAll(/[^\w.-]/g, "");
+export const sanitizeCibId = (id: string): string => id.replaceAll(/[^\w.-]/g, "");
 
-export const requireValidId = (id: string): string =>
+export const requireValidCibId = (id: string): string =>
   /^[A-Za-z_][\w.-]*$/.test(id) ? id : throwPcsError(
     `invalid id '${id}'; start with a letter, and use only letters, digits and . _ -`,
   );

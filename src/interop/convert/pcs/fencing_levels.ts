@@ -1,11 +1,11 @@
 /** Reads `pcs stonith level`. */
-import { splitPcsClauses, throwPcsError, wordsOfClause } from "./command_line.ts";
+import { splitPcsClauses, throwPcsError, wordsOfPcsClause } from "./command_line.ts";
 import {
+  buildCibElement,
   cibChangeToAdd,
-  cibElement,
   type PcsCommandReader,
-  type PcsContext,
-  sanitizeId,
+  type PcsParseContext,
+  sanitizeCibId,
 } from "./context.ts";
 
 const readIndex = (word: string): number =>
@@ -22,8 +22,8 @@ function targetAttributes(target: string): Readonly<Record<string, string>> {
 export const readFencingLevelAddCommand: PcsCommandReader = (
   { words: [level = "", target = "", ...devices] },
 ) => [
-  cibChangeToAdd(cibElement("fencing-level", {
-    id: sanitizeId(`fl-${nodeOf(target)}-${level}`),
+  cibChangeToAdd(buildCibElement("fencing-level", {
+    id: sanitizeCibId(`fl-${nodeOf(target)}-${level}`),
     index: String(readIndex(level)),
     devices: devices.join(","),
     ...targetAttributes(target),
@@ -33,17 +33,17 @@ export const readFencingLevelAddCommand: PcsCommandReader = (
 /** Reads `[target NODE] [stonith DEVICE…]`, or the older form without keywords. */
 function readSelection(
   words: readonly string[],
-  { config }: PcsContext,
+  { config }: PcsParseContext,
 ): { target?: string; devices?: readonly string[] } {
   const clauses = splitPcsClauses(words, (word) => word === "target" || word === "stonith");
-  const bare = wordsOfClause(clauses, "");
+  const bare = wordsOfPcsClause(clauses, "");
   const count = config.nodes.some(({ name }) => name === nodeOf(bare[0] ?? "")) ? 1 : 0;
-  const [target, second] = [...bare.slice(0, count), ...wordsOfClause(clauses, "target")];
+  const [target, second] = [...bare.slice(0, count), ...wordsOfPcsClause(clauses, "target")];
   const isIncomplete = clauses.slice(1).some(({ words }) => words.length === 0);
   if (second !== undefined || isIncomplete) {
     throwPcsError("expected [target NODE] [stonith DEVICE…]");
   }
-  const devices = [...bare.slice(count), ...wordsOfClause(clauses, "stonith")]
+  const devices = [...bare.slice(count), ...wordsOfPcsClause(clauses, "stonith")]
     .flatMap((word) => word.split(","));
   return {
     ...target === undefined ? {} : { target: nodeOf(target) },

@@ -37,7 +37,7 @@ const complete = composeTomlEdits([
  *
  * @param file the file's name. If given, error messages include this name and the position.
  */
-export function readUnfinishedConfig(text: string, file?: string): UnfinishedConfig {
+export function parseIncompleteClusterConfig(text: string, file?: string): UnfinishedConfig {
   const parsed = parseConfig(text, file ?? "");
   if (parsed.config !== null) return { config: parsed.config, incomplete: null };
   const errors = parsed.problems.filter(({ severity }) => severity === "error")

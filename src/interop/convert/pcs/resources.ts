@@ -1,7 +1,7 @@
 /** Reads the `pcs resource` and `pcs stonith` commands that change the configuration. */
-import { type Element, readDurationMillis } from "../../cib/mod.ts";
+import { readDurationMillis, type XmlElement } from "../../cib/mod.ts";
 import { ACTIONS_WITH_TIMEOUT, type ClusterConfig, formatAgentRef } from "../../../model/mod.ts";
-import type { CibChange, NvPairUpdates } from "../edit/cib_change.ts";
+import type { CibChange, NameValuePairUpdates } from "../edit/cib_change.ts";
 import {
   checkAgentParameterNames,
   checkRequiredParameters,
@@ -18,28 +18,28 @@ import {
   type PcsSubcommand,
   splitPcsClauses,
   throwPcsError,
-  wordsOfClause,
+  wordsOfPcsClause,
 } from "./command_line.ts";
 import {
+  allResourceIdsOf,
+  buildCibElement,
   cibChangeToAdd,
   cibChangeToDelete,
-  cibElement,
   type PcsCommandReader,
-  type PcsContext,
-  requireValidId,
-  resourceIds,
+  type PcsParseContext,
+  requireValidCibId,
   uniqueCibId,
 } from "./context.ts";
 
 /** Parses NAME=VALUE words. An empty value (`NAME=`) removes the setting. */
-export const parseNameValueUpdates = (words: readonly string[]): NvPairUpdates =>
+export const parseNameValueUpdates = (words: readonly string[]): NameValuePairUpdates =>
   new Map([...parseNameValueWords(words)].map(([name, value]) => [name, value || null]));
 
-function attributeSet(name: string, values: NvPairUpdates): readonly Element[] {
+function attributeSet(name: string, values: NameValuePairUpdates): readonly XmlElement[] {
   const pairs = [...values].flatMap(([name, value]) =>
-    value === null ? [] : cibElement("nvpair", { name, value })
+    value === null ? [] : buildCibElement("nvpair", { name, value })
   );
-  return pairs.length === 0 ? [] : [cibElement(name, {}, pairs)];
+  return pairs.length === 0 ? [] : [buildCibElement(name, {}, pairs)];
 }
 
 const OPERATION_OPTIONS = ("id interval timeout on-fail role enabled start-delay interval-origin " +
@@ -63,14 +63,16 @@ const readOperations = (clauses: readonly PcsClause[]): readonly PcsOperation[] 
         : throwPcsError(`op ${keyword} requires an option, such as timeout=20s`)
     );
 
-const operationElement = ({ OCF_CHECK_LEVEL = "", role, ...attributes }: PcsOperation): Element =>
-  cibElement(
+const operationElement = (
+  { OCF_CHECK_LEVEL = "", role, ...attributes }: PcsOperation,
+): XmlElement =>
+  buildCibElement(
     "op",
     { ...attributes, ...role ? { role: parsePcsRole(role) } : {} },
     attributeSet("instance_attributes", new Map([["OCF_CHECK_LEVEL", OCF_CHECK_LEVEL || null]])),
   );
 
-const newOperation = (operation: PcsOperation): Element =>
+const newOperation = (operation: PcsOperation): XmlElement =>
   operationElement({ interval: operation["name"] === "monitor" ? "60s" : "0s", ...operation });
 
 /** The agent that a `create` command names, or the agent of the resource that is changed. */
@@ -114,8 +116,8 @@ export const readResourceCreateCommand: PcsCommandReader = (command, { config, a
   // follows `clone`.
   const end = isCloned && options.has("--future") ? clauses.indexOf(parent) : clauses.length;
   const disabled = options.has("--disabled") ? ["target-role=Stopped"] : [];
-  const meta = [...wordsOfClause(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];
-  const params = parseNameValueUpdates(wordsOfClause(clauses, ""));
+  const meta = [...wordsOfPcsClause(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];
+  const params = parseNameValueUpdates(wordsOfPcsClause(clauses, ""));
   if (!force) {
     checkAgentParameterNames(agent, [...params.keys()]);
     checkRequiredParameters(agent, [...params.keys()]);
@@ -128,21 +130,21 @@ export const readResourceCreateCommand: PcsCommandReader = (command, { config, a
     wanted.includes(name) && (name !== "notify" || notifies(rest)) &&
     given.every((operation) => operation["name"] !== name)
   );
-  const primitive = cibElement("primitive", {
-    id: requireValidId(id),
+  const primitive = buildCibElement("primitive", {
+    id: requireValidCibId(id),
     ...agentAttributes(agent.name),
   }, [
     ...attributeSet("instance_attributes", params),
     ...attributeSet("meta_attributes", parseNameValueUpdates(meta)),
-    cibElement("operations", {}, [...given, ...defaults].map(newOperation)),
+    buildCibElement("operations", {}, [...given, ...defaults].map(newOperation)),
   ]);
   const grouping = groupOfNewResource(id, options, isCloned ? undefined : parent);
   if (!isCloned) return [cibChangeToAdd(primitive), ...grouping];
-  const words = [...parent.words, ...wordsOfClause(clauses.slice(end), "meta"), ...disabled];
+  const words = [...parent.words, ...wordsOfPcsClause(clauses.slice(end), "meta"), ...disabled];
   return [cibChangeToAdd(cloneElement(primitive, { ...parent, words }, config))];
 };
 
-function agentAttributes(name: string): Element["attributes"] {
+function agentAttributes(name: string): XmlElement["attributes"] {
   const [standard = "", ...rest] = name.split(":");
   const provider = standard === "ocf" ? rest.shift() : undefined;
   return { class: standard, ...provider ? { provider } : {}, type: rest.join(":") };
@@ -160,14 +162,18 @@ function groupOfNewResource(
   const [group = options.get("--group"), side, neighbor = ""] = clause?.words ?? [];
   if (group !== undefined) {
     return [
-      groupAddChange(group, [id], side ? new Map([...options, [`--${side}`, neighbor]]) : options),
+      cibChangeToAddGroupMembers(
+        group,
+        [id],
+        side ? new Map([...options, [`--${side}`, neighbor]]) : options,
+      ),
     ];
   }
   const isPlaced = options.has("--before") || options.has("--after");
   return isPlaced ? throwPcsError("--before and --after require --group") : [];
 }
 
-export function groupAddChange(
+export function cibChangeToAddGroupMembers(
   id: string,
   members: readonly string[],
   options: PcsCommandLine["options"],
@@ -176,32 +182,32 @@ export function groupAddChange(
   if (before && after) throwPcsError("specify only one of --before and --after");
   return {
     kind: "group-add",
-    id: requireValidId(id),
+    id: requireValidCibId(id),
     members,
     ...before ? { before } : after ? { after } : {},
   };
 }
 
 function cloneElement(
-  child: Element,
+  child: XmlElement,
   { keyword, words }: PcsClause,
   config: ClusterConfig,
-): Element {
+): XmlElement {
   const [first = "meta"] = words;
   const isNamed = first !== "meta" && !first.includes("=");
   const id = isNamed
-    ? requireValidId(first)
+    ? requireValidCibId(first)
     : uniqueCibId(`${child.attributes["id"]}-clone`, config);
   const meta = parseNameValueUpdates([
     ...keyword === "promotable" ? ["promotable=true"] : [],
     ...words.slice(isNamed ? 1 : 0).filter((word) => word !== "meta"),
   ]);
-  return cibElement("clone", { id }, [child, ...attributeSet("meta_attributes", meta)]);
+  return buildCibElement("clone", { id }, [child, ...attributeSet("meta_attributes", meta)]);
 }
 
 function currentAgent(
   command: PcsSubcommand<unknown>,
-  { config, agents }: PcsContext,
+  { config, agents }: PcsParseContext,
 ): PcsAgent | undefined {
   const name = agentOfPcsCommand(command, config);
   return [...agents.values()].flat().find((agent) => agent.name === name);
@@ -228,7 +234,7 @@ export const readResourceCloneCommand: PcsCommandReader = (command, context) => 
     !(name in timeouts || name in onFail)
   );
   return [
-    cibChangeToAdd(cloneElement(cibElement("resource_ref", { id }), clause, config)),
+    cibChangeToAdd(cloneElement(buildCibElement("resource_ref", { id }), clause, config)),
     ...missing.map((op): CibChange => ({ kind: "op-set", id, op: newOperation(op) })),
   ];
 };
@@ -236,13 +242,13 @@ export const readResourceCloneCommand: PcsCommandReader = (command, context) => 
 export const readResourceUpdateCommand: PcsCommandReader = (command, context) => {
   const [id = "", ...rest] = command.words;
   const clauses = splitPcsClauses(rest, (word) => word === "op" || word === "meta");
-  const params = parseNameValueUpdates(wordsOfClause(clauses, ""));
-  const meta = parseNameValueUpdates(wordsOfClause(clauses, "meta"));
+  const params = parseNameValueUpdates(wordsOfPcsClause(clauses, ""));
+  const meta = parseNameValueUpdates(wordsOfPcsClause(clauses, "meta"));
   const agent = currentAgent(command, context);
   if (agent !== undefined && !command.options.has("--force")) {
     checkAgentParameterNames(agent, [...params.keys()].filter((key) => params.get(key) !== null));
   }
-  const assign = (kind: "params" | "meta", values: NvPairUpdates): readonly CibChange[] =>
+  const assign = (kind: "params" | "meta", values: NameValuePairUpdates): readonly CibChange[] =>
     values.size === 0 ? [] : [{ kind, id, values }];
   return [
     ...assign(context.config.clones.some(({ name }) => name === id) ? "meta" : "params", params),
@@ -259,7 +265,7 @@ export const readResourceDeleteCommand: PcsCommandReader = ({ name, words }, { c
   const isDevice = name.startsWith("stonith");
   const known = isDevice
     ? config.fencing.devices.map(({ name }): string => name)
-    : resourceIds(config);
+    : allResourceIdsOf(config);
   return words.map((id) =>
     known.includes(id)
       ? cibChangeToDelete(id)
@@ -275,7 +281,7 @@ export const readOperationAddCommand: PcsCommandReader = (
 
 const OPERATION_ID = new RegExp(`^(.+)-(${ACTIONS_WITH_TIMEOUT.join("|")})-interval-(\\w+)$`);
 
-export const readOperationRemoveCommand: PcsCommandReader = (
+export const readPcsOpRemoveCommand: PcsCommandReader = (
   { words: [first = "", action, ...rest] },
 ) => {
   if (action !== undefined) {
@@ -285,14 +291,14 @@ export const readOperationRemoveCommand: PcsCommandReader = (
   if (readDurationMillis(interval) === null) {
     throwPcsError(`operation '${first}' does not exist; see pcs resource config`);
   }
-  return [{ kind: "op-remove", id, op: cibElement("op", { name, interval }) }];
+  return [{ kind: "op-remove", id, op: buildCibElement("op", { name, interval }) }];
 };
 
 /**
  * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
  * removed from group members.
  */
-export const clearMetaCommandReader =
+export const pcsReaderClearingMetaAttribute =
   (attribute: string): PcsCommandReader => ({ words }, { config }) =>
     words.flatMap((id) => {
       const clone = config.clones.find(({ name, of }) => name === id || of === id);

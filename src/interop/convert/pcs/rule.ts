@@ -1,12 +1,12 @@
 /** Reads pcs's rule expressions. As in pcs, `and` and `or` have equal precedence. */
-import type { Element } from "../../cib/mod.ts";
+import type { XmlElement } from "../../cib/mod.ts";
 import { parseNameValueWords, throwPcsError } from "./command_line.ts";
-import { cibElement } from "./context.ts";
+import { buildCibElement } from "./context.ts";
 
 const MAX_TOKENS = 400;
 
 /** @param words one word per token, or the whole expression in one word. */
-export function readRuleExpression(words: readonly string[]): Element {
+export function readRuleExpression(words: readonly string[]): XmlElement {
   const tokens = words.length === 1
     ? [...words.join("").matchAll(/"([^"]*)"|'([^']*)'|[()]|[^\s()]+/g)]
       .map(([token, double, single]) => double ?? single ?? token)
@@ -14,7 +14,7 @@ export function readRuleExpression(words: readonly string[]): Element {
   if (tokens.length > MAX_TOKENS) throwPcsError(`the rule has more than ${MAX_TOKENS} words`);
   const rule = expression(tokens);
   if (tokens.length > 0) throwPcsError(`invalid rule: unexpected '${tokens[0]}'`);
-  return rule.name === "rule" ? rule : cibElement("rule", {}, [rule]);
+  return rule.name === "rule" ? rule : buildCibElement("rule", {}, [rule]);
 }
 
 function take(tokens: string[], expected: string, pattern: RegExp = /^[^()]/): string {
@@ -24,16 +24,16 @@ function take(tokens: string[], expected: string, pattern: RegExp = /^[^()]/): s
 const accept = (tokens: string[], pattern: RegExp): string | undefined =>
   pattern.test(tokens[0] ?? "") ? tokens.shift() : undefined;
 
-function expression(tokens: string[]): Element {
+function expression(tokens: string[]): XmlElement {
   let left = term(tokens);
   for (let operator; (operator = accept(tokens, /^(?:and|or)$/));) {
     const before = left.attributes["boolean-op"] === operator ? left.children : [left];
-    left = cibElement("rule", { "boolean-op": operator }, [...before, term(tokens)]);
+    left = buildCibElement("rule", { "boolean-op": operator }, [...before, term(tokens)]);
   }
   return left;
 }
 
-function term(tokens: string[]): Element {
+function term(tokens: string[]): XmlElement {
   if (accept(tokens, /^\($/)) {
     const inner = expression(tokens);
     take(tokens, "')'", /^\)$/);
@@ -41,10 +41,13 @@ function term(tokens: string[]): Element {
   }
   const first = take(tokens, "an expression");
   if (first === "defined" || first === "not_defined") {
-    return cibElement("expression", { operation: first, attribute: take(tokens, "an attribute") });
+    return buildCibElement("expression", {
+      operation: first,
+      attribute: take(tokens, "an attribute"),
+    });
   }
   if (first === "date-spec") {
-    return cibElement("date_expression", { operation: "date_spec" }, [
+    return buildCibElement("date_expression", { operation: "date_spec" }, [
       dateParts("date_spec", tokens),
     ]);
   }
@@ -52,14 +55,19 @@ function term(tokens: string[]): Element {
   const operation = take(tokens, `a comparison after '${first}'`, /^(?:lte?|gte?|eq|ne)$/);
   const type = accept(tokens, /^(?:string|integer|number|version)$/);
   const value = take(tokens, "a value");
-  return cibElement("expression", { attribute: first, operation, ...type ? { type } : {}, value });
+  return buildCibElement("expression", {
+    attribute: first,
+    operation,
+    ...type ? { type } : {},
+    value,
+  });
 }
 
-function dateExpression(tokens: string[]): Element {
+function dateExpression(tokens: string[]): XmlElement {
   const date = (): string => take(tokens, "a date", /^\d{4}/);
   const operation = take(tokens, "gt, lt or in_range", /^(?:gt|lt|in_range)$/);
   if (operation !== "in_range") {
-    return cibElement("date_expression", {
+    return buildCibElement("date_expression", {
       operation,
       [operation === "gt" ? "start" : "end"]: date(),
     });
@@ -67,15 +75,15 @@ function dateExpression(tokens: string[]): Element {
   const range = { operation, ...tokens[0] === "to" ? {} : { start: date() } };
   take(tokens, "'to'", /^to$/);
   return accept(tokens, /^duration$/)
-    ? cibElement("date_expression", range, [dateParts("duration", tokens)])
-    : cibElement("date_expression", { ...range, end: date() });
+    ? buildCibElement("date_expression", range, [dateParts("duration", tokens)])
+    : buildCibElement("date_expression", { ...range, end: date() });
 }
 
 const DATE_PARTS =
   "seconds minutes hours days monthdays weekdays yeardays months weeks years weekyears".split(" ");
 
-function dateParts(name: string, tokens: string[]): Element {
+function dateParts(name: string, tokens: string[]): XmlElement {
   const words = [take(tokens, "a value such as hours=9-16", /=/)];
   for (let word; (word = accept(tokens, /=/));) words.push(word);
-  return cibElement(name, Object.fromEntries(parseNameValueWords(words, DATE_PARTS)));
+  return buildCibElement(name, Object.fromEntries(parseNameValueWords(words, DATE_PARTS)));
 }

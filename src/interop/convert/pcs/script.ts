@@ -14,8 +14,8 @@ import {
   throwPcsError,
 } from "./command_line.ts";
 import { agentOfPcsCommand } from "./resources.ts";
-import { convertClusterSetup, guessNodeNames } from "./setup.ts";
-import { hasPcsCommands, parseShellCommands, ShellError } from "./shell.ts";
+import { convertClusterSetup, guessNodeNamesFromPcsCommands } from "./setup.ts";
+import { containsPcsCommands, parseShellCommands, ShellError } from "./shell.ts";
 import {
   applyPcsCommand,
   findPcsListingSubcommand,
@@ -28,7 +28,7 @@ import {
 const OTHER_FILES = /(?:^|\/)(?:ha\.cf|haresources|authkeys)$|\.(?:conf|xml|crm)$/;
 
 export const isPcsScript = ({ name, text }: InputFile): boolean =>
-  !OTHER_FILES.test(name) && hasPcsCommands(text);
+  !OTHER_FILES.test(name) && containsPcsCommands(text);
 
 /** True if the file is the output of `pcs config` or `pcs resource config`. */
 export const isPcsListing = ({ text }: InputFile): boolean =>
@@ -76,7 +76,7 @@ export function summarizePcsCommand(words: readonly string[]): string {
 }
 
 /** The agents whose meta-data the conversion of these files needs. */
-export const agentsInScripts = (files: readonly InputFile[]): readonly string[] =>
+export const agentNamesInPcsScripts = (files: readonly InputFile[]): readonly string[] =>
   files.filter(isPcsScript).flatMap((file) => readSteps(file, () => {})).flatMap((step) => {
     const command = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, step);
     return (command && agentOfPcsCommand(command, null)) ?? [];
@@ -109,7 +109,7 @@ export function convertPcsScripts(
         convertClusterSetup(task, { words: words.slice(2), options }, statement));}
   }
   if (!hasNodes()) {
-    const nodes = guessNodeNames(steps);
+    const nodes = guessNodeNamesFromPcsCommands(steps);
     reporting(
       account,
       first.statement,

@@ -3,7 +3,7 @@ import { compareNames } from "../../../model/mod.ts";
 import type { CorosyncConf } from "../pacemaker/corosync.ts";
 import { convertCorosyncSettings } from "../pacemaker/corosync_settings.ts";
 import { convertCorosyncLinks, convertCorosyncNodes } from "../pacemaker/links.ts";
-import { ConvertedNames } from "../pacemaker/names.ts";
+import { CibIdToNameMap } from "../pacemaker/names.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 import {
@@ -13,7 +13,7 @@ import {
   type PcsCommandLine,
   splitPcsClauses,
   throwPcsError,
-  wordsOfClause,
+  wordsOfPcsClause,
 } from "./command_line.ts";
 
 export const PCS_CLUSTER_SETUP_USAGE =
@@ -47,7 +47,7 @@ interface Setup {
 }
 
 /** @param line the command line after "cluster setup". */
-export function readClusterSetup(line: PcsCommandLine): Setup {
+export function parsePcsClusterSetup(line: PcsCommandLine): Setup {
   const words = [line.options.get("--name") ?? [], line.words].flat();
   checkPcsUsage({
     ...line,
@@ -56,7 +56,7 @@ export function readClusterSetup(line: PcsCommandLine): Setup {
     entry: { usage: PCS_CLUSTER_SETUP_USAGE },
   });
   const clauses = splitPcsClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
-  const [name = "", ...members] = wordsOfClause(clauses, "");
+  const [name = "", ...members] = wordsOfPcsClause(clauses, "");
   const nodes = readPcsNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
   return { name, nodes, clauses: clauses.slice(1) };
 }
@@ -67,7 +67,7 @@ export function convertClusterSetup(
   line: PcsCommandLine,
   statement: SourceStatement,
 ): void {
-  const { name, nodes, clauses } = readClusterSetup(line);
+  const { name, nodes, clauses } = parsePcsClusterSetup(line);
   const section = (
     name: string,
     values: Iterable<readonly [string, string]>,
@@ -83,11 +83,11 @@ export function convertClusterSetup(
       ...addresses.map((address, ring) => [`ring${ring}_addr`, address] as const),
     ])
   );
-  const quorum = parseNameValueWords(wordsOfClause(clauses, "quorum"));
+  const quorum = parseNameValueWords(wordsOfPcsClause(clauses, "quorum"));
   const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
   const corosync = { root };
   task.draft.table("[cluster]")
-    .set("name", new ConvertedNames().make(name), statement)
+    .set("name", new CibIdToNameMap().make(name), statement)
     .set("auto_failback", true, "as in Pacemaker, only scores such as stickiness control failback");
   const converted = convertCorosyncNodes(task, corosync);
   convertCorosyncLinks(task, corosync, converted, undefined);
@@ -106,7 +106,7 @@ export function convertClusterSetup(
 }
 
 /** The nodes that a script without `pcs cluster setup` mentions, or placeholders for two nodes. */
-export function guessNodeNames(lines: readonly PcsCommandLine[]): readonly string[] {
+export function guessNodeNamesFromPcsCommands(lines: readonly PcsCommandLine[]): readonly string[] {
   const names = new Set(lines.flatMap(({ words }) => {
     if (words[1] === "auth") return words.slice(2).filter((word) => !word.includes("="));
     if (/^(?:prefers|avoids)$/.test(words[3] ?? "")) {

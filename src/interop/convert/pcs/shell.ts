@@ -25,7 +25,7 @@ const PCS = String.raw`(?:sudo[ \t]+(?:-\w+[ \t]+)*)?(?:/[\w/]*/)?pcs[ \t]`;
 const hasPcsAfter = (prefix: string, text: string): boolean =>
   new RegExp(String.raw`^\uFEFF?[ \t]*${prefix}${PCS}`, "m").test(text);
 
-export const hasPcsCommands = (text: string): boolean =>
+export const containsPcsCommands = (text: string): boolean =>
   hasPcsAfter(`(?:${PROMPT}|# |.*(?:;|&&|\\bdo|\\bthen) )?`, text);
 
 /**

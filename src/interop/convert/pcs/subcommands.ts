@@ -20,7 +20,7 @@ import {
   readOrderAddCommand,
   readOrderRemoveCommand,
   readResourceClearCommand,
-  setConstraintCommandReader,
+  resourceSetConstraintReader,
 } from "./constraints.ts";
 import type { PcsCommandReader } from "./context.ts";
 import {
@@ -28,13 +28,13 @@ import {
   readFencingLevelClearCommand,
   readFencingLevelRemoveCommand,
 } from "./fencing_levels.ts";
-import { readUnfinishedConfig, type UnfinishedConfig } from "./intermediate.ts";
+import { parseIncompleteClusterConfig, type UnfinishedConfig } from "./intermediate.ts";
 import {
-  clearMetaCommandReader,
-  groupAddChange,
+  cibChangeToAddGroupMembers,
   parseNameValueUpdates,
+  pcsReaderClearingMetaAttribute,
   readOperationAddCommand,
-  readOperationRemoveCommand,
+  readPcsOpRemoveCommand,
   readResourceCloneCommand,
   readResourceCreateCommand,
   readResourceDeleteCommand,
@@ -82,7 +82,7 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   ),
   "resource|stonith delete|remove": edit("ID…", readResourceDeleteCommand),
   "resource|stonith op add": edit("ID ACTION [NAME=VALUE…]", readOperationAddCommand),
-  "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", readOperationRemoveCommand),
+  "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", readPcsOpRemoveCommand),
   "resource utilization": edit(
     "ID NAME=VALUE…",
     (
@@ -95,15 +95,17 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   "resource op defaults update": settings("op_defaults"),
   "resource group add": edit(
     `GROUP RESOURCE… ${POSITION}`,
-    ({ words: [id = "", ...members], options }) => [groupAddChange(id, members, options)],
+    (
+      { words: [id = "", ...members], options },
+    ) => [cibChangeToAddGroupMembers(id, members, options)],
   ),
   "resource group delete|remove": groupRemove,
   "resource ungroup": groupRemove,
   "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", readResourceCloneCommand),
   "resource unclone": edit("RESOURCE", ({ words: [id = ""] }) => [{ kind: "unclone", id }]),
-  "resource enable": edit("RESOURCE…", clearMetaCommandReader("target-role")),
+  "resource enable": edit("RESOURCE…", pcsReaderClearingMetaAttribute("target-role")),
   "resource disable": setMeta("target-role", "Stopped"),
-  "resource manage": edit("RESOURCE…", clearMetaCommandReader("is-managed")),
+  "resource manage": edit("RESOURCE…", pcsReaderClearingMetaAttribute("is-managed")),
   "resource unmanage": setMeta("is-managed", "false"),
   "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", readBanOrMoveCommand),
   "resource clear": edit("RESOURCE [NODE] [--promoted]", readResourceClearCommand),
@@ -117,13 +119,13 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
     "[ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE…] [--force]",
     readColocationAddCommand,
   ),
-  "constraint colocation set": edit(SETS, setConstraintCommandReader("colocation")),
+  "constraint colocation set": edit(SETS, resourceSetConstraintReader("colocation")),
   "constraint colocation delete|remove": edit("RESOURCE RESOURCE", readColocationRemoveCommand),
   "constraint order": edit(
     "[ACTION] RESOURCE then [ACTION] RESOURCE [NAME=VALUE…] [--force]",
     readOrderAddCommand,
   ),
-  "constraint order set": edit(SETS, setConstraintCommandReader("order")),
+  "constraint order set": edit(SETS, resourceSetConstraintReader("order")),
   "constraint order delete|remove": edit("RESOURCE…", readOrderRemoveCommand),
   "constraint delete|remove": edit("ID…", readConstraintRemoveCommand),
   "stonith level add": edit("LEVEL NODE DEVICE…", readFencingLevelAddCommand),
@@ -185,10 +187,13 @@ export const applyPcsCommand = (
   isLive = false,
 ): Result<Applied, string> =>
   catchPcsError(() => {
-    const { config } = readUnfinishedConfig(text);
+    const { config } = parseIncompleteClusterConfig(text);
     const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), isLive);
     if (!applied.ok) throwPcsError(applied.problem);
-    return { ...applied.value, incomplete: readUnfinishedConfig(applied.value.text).incomplete };
+    return {
+      ...applied.value,
+      incomplete: parseIncompleteClusterConfig(applied.value.text).incomplete,
+    };
   });
 
 const ALTERNATIVES: Readonly<Record<string, string>> = {

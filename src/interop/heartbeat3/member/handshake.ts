@@ -11,7 +11,7 @@
  *     giver ◄─ taker   ask_resources done    the groups have started
  *     giver ◄─ taker   resource              advertises what the taker now owns
  */
-import { messageFieldValue, type ReceivedMessage } from "../protocol/mod.ts";
+import { messageFieldValue, type ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import { earliest, type Instant, later, type Millis, NEVER } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import {
@@ -65,7 +65,7 @@ type Handover =
   }
   | { readonly role: "taker"; step: "waits" | "starts"; what: GroupOwnership; until: Instant };
 
-export class HandshakeTakeover implements TakeoverProtocol {
+export class HandshakeTakeoverProtocol implements TakeoverProtocol {
   #stage: Stage = "waiting";
   #held: GroupOwnership = NO_GROUPS;
   #theirs: GroupOwnership = NO_GROUPS;
@@ -120,7 +120,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
     this.#hold(this.#held);
   }
 
-  hear(received: ReceivedMessage, now: Instant): void {
+  hear(received: ReceivedHeartbeatMessage, now: Instant): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
     switch (received.type) {
       case "starting":
@@ -234,7 +234,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
     return isCalm ? null : "a resource transition is in progress; try again in a few seconds";
   }
 
-  #receiveHoldings({ message, generation, seq }: ReceivedMessage, now: Instant): void {
+  #receiveHoldings({ message, generation, seq }: ReceivedHeartbeatMessage, now: Instant): void {
     const held = parseGroupOwnership(messageFieldValue(message, "rsc_hold"));
     const { generation: lastGeneration, seq: last } = this.#latest;
     if (held === null || (generation === lastGeneration && seq < last)) return;
@@ -270,7 +270,7 @@ export class HandshakeTakeover implements TakeoverProtocol {
     this.#sendHoldings();
   }
 
-  #receiveHandoverMessage({ message }: ReceivedMessage, now: Instant): void {
+  #receiveHandoverMessage({ message }: ReceivedHeartbeatMessage, now: Instant): void {
     const what = parseGroupOwnership(messageFieldValue(message, "rsc_hold")) ?? ALL_GROUPS;
     const info = messageFieldValue(message, "info");
     const handover = this.#handover;

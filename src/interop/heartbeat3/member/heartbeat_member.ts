@@ -12,8 +12,8 @@ import {
   type AuthKeys,
   buildHeartbeatMessage,
   type HeartbeatMessage,
-  type ReceivedMessage,
-  ReliableChannel,
+  HeartbeatReliableChannel,
+  type ReceivedHeartbeatMessage,
 } from "../protocol/mod.ts";
 import { assert } from "../../../base/mod.ts";
 import {
@@ -36,23 +36,23 @@ import {
 import {
   ComponentDeadlines,
   type Effect,
+  type EngineInput,
   handleHostEvent,
-  type Input,
   LocalLinkStates,
   RejectedDatagramLog,
   type Snapshot,
 } from "../../../engine/node/mod.ts";
 import { executeOperatorRequest } from "./answer_request.ts";
 import { GroupRunner } from "./group_runner.ts";
-import { HandshakeTakeover } from "./handshake.ts";
+import { HandshakeTakeoverProtocol } from "./handshake.ts";
 import { LegacyTakeover } from "./legacy.ts";
 import { type HaresourcesLine, haresourcesLinesOf } from "./haresources_lines.ts";
 import { heartbeatMemberSnapshot, type HeartbeatMemberState } from "./member_view.ts";
 import { HeartbeatPeer, UPGRADE_FLAG_FIELD } from "./partner.ts";
 import type { TakeoverProtocol } from "./takeover.ts";
-import { activeConfigEffect, ProtocolUpgrade } from "./upgrade.ts";
+import { effectToActivateConfig, ProtocolUpgrade } from "./upgrade.ts";
 
-export interface HeartbeatMemberInit {
+export interface HeartbeatMemberOptions {
   readonly config: ClusterConfig;
   readonly self: NodeName;
   /**
@@ -90,11 +90,11 @@ const RETRANSMISSION_WAIT: Millis = 1000;
 const SPLIT_BRAIN_DURATION: Millis = 10_000;
 
 export class HeartbeatMember {
-  readonly #init: HeartbeatMemberInit;
+  readonly #init: HeartbeatMemberOptions;
   #config: ClusterConfig;
   #lines: readonly HaresourcesLine[];
   #agents: AgentTraitsMap | null = null;
-  readonly #exchange: ReliableChannel;
+  readonly #exchange: HeartbeatReliableChannel;
   readonly #partner: HeartbeatPeer;
   readonly #executor: Executor;
   readonly #groups: GroupRunner;
@@ -116,7 +116,7 @@ export class HeartbeatMember {
   readonly #out = new EffectQueue<Effect>();
   readonly #deadlines: ComponentDeadlines;
 
-  constructor(init: HeartbeatMemberInit) {
+  constructor(init: HeartbeatMemberOptions) {
     const { config, self, now } = init;
     this.#init = init;
     this.#config = config;
@@ -125,14 +125,21 @@ export class HeartbeatMember {
     this.#lines = haresourcesLinesOf(config, heartbeatOf(config), self);
     const [partner] = config.nodes.filter(({ name }) => name !== self).map(({ name }) => name);
     assert(partner !== undefined, "a Heartbeat cluster has two nodes");
-    this.#exchange = new ReliableChannel(self, [partner], init.heartbeatGeneration, init.authkeys);
+    this.#exchange = new HeartbeatReliableChannel(
+      self,
+      [partner],
+      init.heartbeatGeneration,
+      init.authkeys,
+    );
     this.#partner = new HeartbeatPeer(partner, config, now);
     this.#executor = new Executor(deriveExecutorSettings(config, null, self), {}, () => "");
     this.#groups = new GroupRunner(self, init.generation, this.#executor, this.#lines);
     this.#links = new LocalLinkStates(self, config.links);
     this.#upgrade = new ProtocolUpgrade(this.#partner, config, init.keys);
     this.#askNodesAt = this.#nextHeartbeatAt = now;
-    const TakeoverClass = heartbeatOf(config).legacyFailback ? LegacyTakeover : HandshakeTakeover;
+    const TakeoverClass = heartbeatOf(config).legacyFailback
+      ? LegacyTakeover
+      : HandshakeTakeoverProtocol;
     const host = {
       partner,
       say: (fields: Readonly<Record<string, string | null>>) =>
@@ -158,7 +165,7 @@ export class HeartbeatMember {
     this.#emit({ kind: "started", generation: init.heartbeatGeneration });
   }
 
-  step(input: Input, now: Instant): readonly Effect[] {
+  step(input: EngineInput, now: Instant): readonly Effect[] {
     this.#now = now;
     if (this.#isLate(now)) this.#resumedAt = now;
     if (!this.#isOver) {
@@ -218,7 +225,7 @@ export class HeartbeatMember {
     };
   }
 
-  #handleInput(input: Input, now: Instant): void {
+  #handleInput(input: EngineInput, now: Instant): void {
     switch (input.kind) {
       case "wake":
         return input.queued?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
@@ -267,7 +274,10 @@ export class HeartbeatMember {
     }
   }
 
-  #reconfigure({ config, keys, agents }: Input & { kind: "reconfigure" }, now: Instant): void {
+  #reconfigure(
+    { config, keys, agents }: EngineInput & { kind: "reconfigure" },
+    now: Instant,
+  ): void {
     this.#agents = agents;
     this.#upgrade.read(config, keys);
     if (config.heartbeat === null) {
@@ -280,7 +290,7 @@ export class HeartbeatMember {
       return this.#emit({ kind: "configRefused", why });
     }
     this.#configure(config, now);
-    this.#out.push(activeConfigEffect(config));
+    this.#out.push(effectToActivateConfig(config));
     this.#emit({ kind: "reconfigured" });
   }
 
@@ -308,7 +318,7 @@ export class HeartbeatMember {
     if (heard !== null) this.#handleMessage(heard, now);
   }
 
-  #handleMessage(heard: ReceivedMessage, now: Instant): void {
+  #handleMessage(heard: ReceivedHeartbeatMessage, now: Instant): void {
     const silent = this.#partner.silentFor(now);
     const before = this.#partner.state;
     if (before === "silent" && heard.type !== "status") return;

@@ -5,7 +5,7 @@
  *     starting node ─► peer   ip-request        names the group by its first resource
  *     starting node ◄─ peer   ip-request-resp   the group has stopped
  */
-import { messageFieldValue, type ReceivedMessage } from "../protocol/mod.ts";
+import { messageFieldValue, type ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
 import {
@@ -73,7 +73,7 @@ export class LegacyTakeover implements TakeoverProtocol {
     this.#askAt = now;
   }
 
-  hear({ type, message }: ReceivedMessage): void {
+  hear({ type, message }: ReceivedHeartbeatMessage): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
     const key = messageFieldValue(message, "ipaddr");
     const unit = key === null ? null : findGroupByFirstResource(this.lines(), key);

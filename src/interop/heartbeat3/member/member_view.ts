@@ -2,7 +2,7 @@
 import {
   type ClusterConfig,
   type Instant,
-  NO_OVERRIDES,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
   type Release,
   type ResourceReport,
@@ -12,7 +12,7 @@ import {
 import {
   buildUnitViews,
   type LocalLinkStates,
-  type NodePhase,
+  type NodeLifecyclePhase,
   type NodeView,
   type Snapshot,
 } from "../../../engine/node/mod.ts";
@@ -40,7 +40,7 @@ export interface HeartbeatMemberState {
   readonly executor: Executor;
   readonly takeover: TakeoverProtocol;
   readonly links: LocalLinkStates;
-  readonly phase: NodePhase;
+  readonly phase: NodeLifecyclePhase;
   /**
    * The warning to show while the switch from the Heartbeat 3 protocol to hb's own protocol is
    * pending. Null if there is none.
@@ -84,14 +84,14 @@ export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Inst
     units: buildUnitViews({
       config,
       units: lines.map(({ unit }) => unit),
-      overrides: NO_OVERRIDES,
+      overrides: NO_RUNTIME_RESOURCE_OVERRIDES,
       resources: new Map([[self, groups.reports], [partner.name, theirs]]),
       left: new Map(),
       blocked: blocked.map((one) => ({ ...one, unsureOf: null })),
       placements: [],
     }),
     maintenance: false,
-    wishes: NO_OVERRIDES,
+    wishes: NO_RUNTIME_RESOURCE_OVERRIDES,
     limited: [],
     links: sources.links.all(),
     pace: { worstLateness: 0, agentsAtOnce: 0 },

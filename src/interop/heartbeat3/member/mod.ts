@@ -1,8 +1,8 @@
 /**
  * Runs this node as a member of a Heartbeat 3 cluster that uses haresources.
  *
- *     datagram ─► ReliableChannel ─┬─► HeartbeatPeer (alive, dead, left)
- *                                  └─► HandshakeTakeover or LegacyTakeover ─► GroupRunner ─► Executor
+ *     datagram ─► HeartbeatReliableChannel ─┬─► HeartbeatPeer (alive, dead, left)
+ *                                           └─► takeover protocol ─► GroupRunner ─► Executor
  *
  * `HeartbeatMember` replaces hb's native engine. It has the same inputs, effects and snapshot, so
  * the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only Heartbeat's
@@ -15,4 +15,4 @@
  * - A failed stop is retried until it succeeds. Only then is the peer notified.
  * - A node announces its shutdown only after its resources have stopped.
  */
-export { HeartbeatMember, type HeartbeatMemberInit } from "./heartbeat_member.ts";
+export { HeartbeatMember, type HeartbeatMemberOptions } from "./heartbeat_member.ts";

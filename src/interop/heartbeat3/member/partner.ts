@@ -1,5 +1,9 @@
 /** Tracks the liveness of the other node in a two-node Heartbeat 3 cluster. */
-import { messageFieldValue, parseHexField, type ReceivedMessage } from "../protocol/mod.ts";
+import {
+  messageFieldValue,
+  parseHexField,
+  type ReceivedHeartbeatMessage,
+} from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
 /**
@@ -14,7 +18,7 @@ export type HeartbeatPeerState = "unseen" | "alive" | "silent" | "left";
  * - `newLife`: the peer has started a new generation.
  * - `returned`: the peer was declared dead, but had only been unreachable.
  */
-export type LivenessChange = "none" | "newLife" | "returned";
+export type PeerLivenessChange = "none" | "newLife" | "returned";
 
 export interface HeartbeatPeerTimeouts {
   readonly deadtime: Millis;
@@ -32,7 +36,7 @@ export const UPGRADE_FLAG_FIELD = "hb";
  * - `member`: the node stays in Heartbeat 3 mode.
  * - `leaves`: the node is ready to switch to hb's own protocol.
  */
-export type UpgradeFlag = "member" | "leaves";
+export type ProtocolUpgradeFlag = "member" | "leaves";
 
 /**
  * The upper limit for the deadtime that the peer advertises. A restarting Heartbeat node advertises
@@ -47,7 +51,7 @@ export class HeartbeatPeer {
   #generation = 0;
   /** The deadtime that the peer advertises. Heartbeat also honours this value. */
   #advertisedDeadtime: Millis = 0;
-  #hb: UpgradeFlag | null = null;
+  #hb: ProtocolUpgradeFlag | null = null;
   #isActive = false;
   #isLate = false;
 
@@ -72,7 +76,7 @@ export class HeartbeatPeer {
    * to its latest `status` message. Null if the peer runs Heartbeat instead of hb, or has sent no
    * status yet.
    */
-  get hb(): UpgradeFlag | null {
+  get hb(): ProtocolUpgradeFlag | null {
     return this.#hb;
   }
 
@@ -94,7 +98,10 @@ export class HeartbeatPeer {
     return this.#isLate;
   }
 
-  receive({ type, generation, message }: ReceivedMessage, now: Instant): LivenessChange {
+  receive(
+    { type, generation, message }: ReceivedHeartbeatMessage,
+    now: Instant,
+  ): PeerLivenessChange {
     const isNew = generation > this.#generation;
     if (this.#state === "left" && !isNew) return "none";
     const wasDead = this.#state === "silent";

@@ -2,14 +2,14 @@
  * The protocol by which two Heartbeat nodes agree on the owner of each group. `handshake.ts`
  * implements `auto_failback on` and `off`, and `legacy.ts` implements `auto_failback legacy`.
  */
-import type { ReceivedMessage } from "../protocol/mod.ts";
+import type { ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { GroupOwnership } from "./group_ownership.ts";
 
 export interface TakeoverProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */
   begin(now: Instant): void;
-  hear(heard: ReceivedMessage, now: Instant): void;
+  hear(heard: ReceivedHeartbeatMessage, now: Instant): void;
   /** Takes over the peer's groups after it was declared dead or has shut down. */
   partnerGone(how: "silent" | "left"): void;
   /**

@@ -20,7 +20,7 @@ import {
 } from "../../../model/mod.ts";
 import type { Effect } from "../../../engine/node/mod.ts";
 import { openEnvelope } from "../../../engine/wire/mod.ts";
-import type { HeartbeatPeer, UpgradeFlag } from "./partner.ts";
+import type { HeartbeatPeer, ProtocolUpgradeFlag } from "./partner.ts";
 
 /**
  * The length of a node's lease after it switches to hb's native protocol, as a fraction of
@@ -74,7 +74,7 @@ export class ProtocolUpgrade {
    * Returns the flag for this node's Heartbeat `status` messages, which tells the peer whether this
    * node is ready to switch to hb's native protocol. `isAtRest` is true if no group is moving.
    */
-  flag(isAtRest: boolean): UpgradeFlag {
+  flag(isAtRest: boolean): ProtocolUpgradeFlag {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
@@ -133,7 +133,7 @@ export class ProtocolUpgrade {
       heard: {},
     };
     return [
-      activeConfigEffect(next),
+      effectToActivateConfig(next),
       { kind: "lease", left },
       { kind: "exit", code: "again" },
     ];
@@ -144,7 +144,7 @@ export class ProtocolUpgrade {
  * Returns the engine effect that makes `config` the daemon's active configuration. The
  * configuration gets the sequence number 0, which means that no node has had quorum under it yet.
  */
-export const activeConfigEffect = (config: ClusterConfig): Effect => ({
+export const effectToActivateConfig = (config: ClusterConfig): Effect => ({
   kind: "config",
   serial: 0,
   working: config,

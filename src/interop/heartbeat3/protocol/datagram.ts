@@ -17,18 +17,18 @@ import {
   verifyWithAuthkeys,
 } from "./authentication.ts";
 import {
-  FIELD_TYPES,
-  type FieldType,
+  HEARTBEAT_FIELD_TYPE_CODES,
+  type HeartbeatFieldTypeCode,
   type HeartbeatMessage,
-  type MessageField,
+  type HeartbeatMessageField,
 } from "./message.ts";
-import { MAX_FIELDS } from "./message.ts";
+import { MAX_HEARTBEAT_MESSAGE_FIELDS } from "./message.ts";
 
-export type DatagramFormat = "netstring" | "classic" | "text";
+export type Heartbeat3DatagramFormat = "netstring" | "classic" | "text";
 
 export interface DecodedMessage {
   readonly message: HeartbeatMessage;
-  readonly form: DatagramFormat;
+  readonly form: Heartbeat3DatagramFormat;
 }
 
 /** The reason for rejecting a datagram. Rejected datagrams are counted under this name. */
@@ -38,13 +38,13 @@ const AUTH = "auth";
 
 export function writeDatagram(
   message: HeartbeatMessage,
-  form: DatagramFormat,
+  form: Heartbeat3DatagramFormat,
   keys: AuthKeys,
 ): Uint8Array {
   const lines = message.map(lineOf).join("");
-  const auth: MessageField = {
+  const auth: HeartbeatMessageField = {
     name: AUTH,
-    type: FIELD_TYPES.string,
+    type: HEARTBEAT_FIELD_TYPE_CODES.string,
     value: signWithAuthkeys(lines, keys),
   };
   if (form === "text") return bytesOf(`>>>\n${lines}${lineOf(auth)}<<<\n`);
@@ -67,12 +67,12 @@ function readNetstrings(
   keys: AuthKeys,
 ): Result<DecodedMessage, DatagramRejectReason> {
   if (!text.startsWith("###\n")) return refuse("malformed");
-  const fields: MessageField[] = [];
+  const fields: HeartbeatMessageField[] = [];
   let at = 4;
   while (!text.startsWith("%%%\n", at)) {
     const read = netstringAt(text, at);
     const field = read === null ? null : fieldOf(read.content);
-    if (read === null || field === null || fields.length === MAX_FIELDS) {
+    if (read === null || field === null || fields.length === MAX_HEARTBEAT_MESSAGE_FIELDS) {
       return refuse("malformed");
     }
     fields.push(field);
@@ -99,7 +99,7 @@ function readText(text: string, keys: AuthKeys): Result<DecodedMessage, Datagram
   const authenticity = verifyWithAuthkeys(lines, signature, keys);
   if (authenticity !== "good") return refuse(authenticity);
   const written = lines.slice(0, -1).split("\n");
-  const fields = written.length > MAX_FIELDS
+  const fields = written.length > MAX_HEARTBEAT_MESSAGE_FIELDS
     ? []
     : written.flatMap((line) => parseFieldLine(line) ?? []);
   return fields.length === written.length
@@ -121,25 +121,27 @@ function netstringAt(text: string, at: number): { content: string; end: number }
 
 const netstring = (content: string): string => `${content.length}:${content},`;
 
-const netstringField = ({ name, type, value }: MessageField): string =>
+const netstringField = ({ name, type, value }: HeartbeatMessageField): string =>
   netstring(`(${type})${name}=${value}`);
 
-function fieldOf(content: string): MessageField | null {
+function fieldOf(content: string): HeartbeatMessageField | null {
   const [head, type, name] = /^\(([0-5])\)([^=]+)=/.exec(content) ?? [];
   return head === undefined || name === undefined
     ? null
-    : { name, type: Number(type) as FieldType, value: content.slice(head.length) };
+    : { name, type: Number(type) as HeartbeatFieldTypeCode, value: content.slice(head.length) };
 }
 
 /** Formats a field as a line of the text format. Non-string values get a type prefix and base64. */
-const lineOf = ({ name, type, value }: MessageField): string =>
-  type === FIELD_TYPES.string ? `${name}=${value}\n` : `(${type})${name}=${btoa(value)}\n`;
+const lineOf = ({ name, type, value }: HeartbeatMessageField): string =>
+  type === HEARTBEAT_FIELD_TYPE_CODES.string
+    ? `${name}=${value}\n`
+    : `(${type})${name}=${btoa(value)}\n`;
 
-function parseFieldLine(line: string): MessageField | null {
+function parseFieldLine(line: string): HeartbeatMessageField | null {
   const [, type = "0", name, value] = /^(?:\(([0-5])\))?([^=(]+)=(.*)$/.exec(line) ?? [];
   if (name === undefined || value === undefined) return null;
-  const known = Number(type) as FieldType;
-  if (known === FIELD_TYPES.string) return { name, type: known, value };
+  const known = Number(type) as HeartbeatFieldTypeCode;
+  if (known === HEARTBEAT_FIELD_TYPE_CODES.string) return { name, type: known, value };
   return /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(value)
     ? { name, type: known, value: atob(value) }
     : null;

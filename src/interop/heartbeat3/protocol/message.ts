@@ -4,7 +4,7 @@
  * The type codes of a message field's value (source: cluster-glue, cl_msg.h). Heartbeat itself
  * sends only `string` and `binary` to other nodes; hb does not decode the other types.
  */
-export const FIELD_TYPES = {
+export const HEARTBEAT_FIELD_TYPE_CODES = {
   string: 0,
   binary: 1,
   struct: 2,
@@ -13,19 +13,20 @@ export const FIELD_TYPES = {
   uncompressed: 5,
 } as const;
 
-export type FieldType = typeof FIELD_TYPES[keyof typeof FIELD_TYPES];
+export type HeartbeatFieldTypeCode =
+  typeof HEARTBEAT_FIELD_TYPE_CODES[keyof typeof HEARTBEAT_FIELD_TYPE_CODES];
 
-export interface MessageField {
+export interface HeartbeatMessageField {
   readonly name: string;
-  readonly type: FieldType;
+  readonly type: HeartbeatFieldTypeCode;
   /** Latin-1, one character per byte, because a value may be binary. */
   readonly value: string;
 }
 
-export type HeartbeatMessage = readonly MessageField[];
+export type HeartbeatMessage = readonly HeartbeatMessageField[];
 
 /** The maximum number of fields in a received message. No real Heartbeat message has this many. */
-export const MAX_FIELDS = 100;
+export const MAX_HEARTBEAT_MESSAGE_FIELDS = 100;
 
 /** Returns the value of a field, or null if the message has no such field. */
 export const messageFieldValue = (message: HeartbeatMessage, name: string): string | null =>
@@ -54,5 +55,5 @@ export const buildHeartbeatMessage = (
   values: Readonly<Record<string, string | null>>,
 ): HeartbeatMessage =>
   Object.entries(values).flatMap(([name, value]) =>
-    value === null ? [] : [{ name, type: FIELD_TYPES.string, value }]
+    value === null ? [] : [{ name, type: HEARTBEAT_FIELD_TYPE_CODES.string, value }]
   );

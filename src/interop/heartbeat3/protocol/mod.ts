@@ -1,8 +1,8 @@
 /**
  * The wire protocol of Heartbeat 3.0.6 on UDP port 694. hb's own protocol is in `wire`.
  *
- *     bytes ─► readDatagram (framing, signature) ─► ReliableChannel (duplicates) ─► ReceivedMessage
- *     fields ─► ReliableChannel.write (sequence number, generation, signature) ─► bytes
+ *     bytes ─► readDatagram (framing, signature) ─► HeartbeatReliableChannel (duplicates) ─► ReceivedHeartbeatMessage
+ *     fields ─► HeartbeatReliableChannel.write (sequence number, generation, signature) ─► bytes
  *
  * Invariants
  * - The module is pure: no clock, no I/O.
@@ -18,7 +18,7 @@ export { parseAuthkeys } from "./authkeys_file.ts";
 export * from "./datagram.ts";
 export {
   type DatagramReceiveResult,
-  type ReceivedMessage,
-  ReliableChannel,
+  HeartbeatReliableChannel,
+  type ReceivedHeartbeatMessage,
 } from "./reliable_channel.ts";
 export * from "./message.ts";

@@ -28,7 +28,7 @@ const ACKNOWLEDGE_EVERY = 10;
  * The classification of a received message: `again` is a duplicate, and `replay` is from an earlier
  * generation of the sender.
  */
-export type MessageFreshness = "new" | "again" | "replay";
+export type ReceivedMessageKind = "new" | "again" | "replay";
 
 export class ReceiveWindow {
   #generation = 0;
@@ -46,7 +46,7 @@ export class ReceiveWindow {
    * Records a received message and classifies it as new, duplicate or replayed. A message without a
    * `generation` counts as part of the sender's current generation.
    */
-  note(generation: number | null, seq: number, now: Instant): MessageFreshness {
+  note(generation: number | null, seq: number, now: Instant): ReceivedMessageKind {
     if (generation !== null && generation < this.#generation) return "replay";
     const isNewGeneration = generation !== null && generation > this.#generation;
     if (isNewGeneration || this.#last === 0 || seq > this.#last + MAX_MISSING) {

@@ -10,7 +10,11 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
-import { type DatagramFormat, type DatagramRejectReason, readDatagram } from "./datagram.ts";
+import {
+  type DatagramRejectReason,
+  type Heartbeat3DatagramFormat,
+  readDatagram,
+} from "./datagram.ts";
 import { ReceiveWindow } from "./receive_window.ts";
 import {
   buildHeartbeatMessage,
@@ -19,12 +23,12 @@ import {
   parseDecimalField,
   parseHexField,
 } from "./message.ts";
-import { SendBuffer } from "./send_buffer.ts";
+import { RetransmissionBuffer } from "./send_buffer.ts";
 
 /**
  * A Heartbeat message that is addressed to this node, with a valid signature and not a duplicate.
  */
-export interface ReceivedMessage {
+export interface ReceivedHeartbeatMessage {
   readonly from: NodeName;
   readonly type: string;
   readonly generation: number;
@@ -37,7 +41,7 @@ export interface ReceivedMessage {
 }
 
 export interface DatagramReceiveResult {
-  readonly heard: ReceivedMessage | null;
+  readonly heard: ReceivedHeartbeatMessage | null;
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
   /**
@@ -52,8 +56,8 @@ const NOTHING: DatagramReceiveResult = { heard: null, answers: [], junk: null };
 /** The maximum number of messages retransmitted for one request. */
 const MAX_RETRANSMISSIONS = 50;
 
-export class ReliableChannel {
-  readonly #outgoing: SendBuffer;
+export class HeartbeatReliableChannel {
+  readonly #outgoing: RetransmissionBuffer;
   readonly #incoming: ReadonlyMap<NodeName, ReceiveWindow>;
 
   constructor(
@@ -61,9 +65,9 @@ export class ReliableChannel {
     others: readonly NodeName[],
     generation: number,
     private readonly keys: AuthKeys,
-    form: DatagramFormat = "classic",
+    form: Heartbeat3DatagramFormat = "classic",
   ) {
-    this.#outgoing = new SendBuffer(self, generation, keys, form);
+    this.#outgoing = new RetransmissionBuffer(self, generation, keys, form);
     this.#incoming = new Map(others.map((name) => [name, new ReceiveWindow()]));
   }
 

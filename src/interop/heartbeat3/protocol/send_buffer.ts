@@ -7,7 +7,7 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
-import { type DatagramFormat, writeDatagram } from "./datagram.ts";
+import { type Heartbeat3DatagramFormat, writeDatagram } from "./datagram.ts";
 import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 
 /**
@@ -25,7 +25,7 @@ const MIN_RETRANSMIT_INTERVAL: Millis = 240;
 /** The `ttl` of a message: the number of nodes plus one (ha.cf: hopfudge). */
 const HOPS = "3";
 
-export class SendBuffer {
+export class RetransmissionBuffer {
   #seq = 0;
   readonly #kept = new Map<number, { readonly datagram: Uint8Array; nextAt: Instant | null }>();
 
@@ -33,7 +33,7 @@ export class SendBuffer {
     private readonly self: NodeName,
     private readonly generation: number,
     private readonly keys: AuthKeys,
-    private readonly form: DatagramFormat,
+    private readonly form: Heartbeat3DatagramFormat,
   ) {}
 
   /** Encodes a message with a sequence number, and keeps it for retransmission. */

@@ -1,12 +1,12 @@
 /** The cibadmin commands that change one location constraint, in the cluster or in $CIB_file. */
 import { ok } from "../../../base/mod.ts";
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 import { bansInCib } from "../ban_xml.ts";
-import { hasOption, type Options, optionValue } from "../options.ts";
+import { hasToolOption, type Options, toolOptionValue } from "../options.ts";
 import {
   failTool,
-  failUnsupported,
   failWithNoSuchObject,
+  failWithUnsupportedFeature,
   rerunOutsideDaemon,
   type ToolCall,
   ToolExitStatus,
@@ -24,32 +24,32 @@ import {
 } from "./cib_file.ts";
 import { readConstraintPatch } from "./patch.ts";
 import { readBanConstraint } from "./read_ban.ts";
-import { liftBan, storeBan } from "./store_ban.ts";
+import { removeBanForCibadmin, storeBan } from "./store_ban.ts";
 
 type Command = "create" | "modify" | "replace" | "delete" | "patch";
 
 interface Change {
   readonly command: Command;
   readonly options: Options;
-  readonly constraint: Element;
+  readonly constraint: XmlElement;
   /** The constraint that a patch expects to replace. */
-  readonly original: Element | null;
+  readonly original: XmlElement | null;
 }
 
-export async function changeCib(
+export async function changeCibLocationConstraint(
   command: Command,
   options: Options,
   call: ToolCall,
 ): Promise<ToolOutcome> {
   const unsupported = (): number =>
-    failUnsupported(
+    failWithUnsupportedFeature(
       call,
       "CIB changes other than to one <rsc_location> that is given as XML",
       "hb apply",
     );
   const source = sourceOf(options);
-  const section = optionValue(options, "section") ?? "constraints";
-  if (source === null || section !== "constraints" || hasOption(options, "xpath")) {
+  const section = toolOptionValue(options, "section") ?? "constraints";
+  if (source === null || section !== "constraints" || hasToolOption(options, "xpath")) {
     return unsupported();
   }
   return await withParsedXml(source, call, (input) => {
@@ -65,15 +65,19 @@ export async function changeCib(
       ({ locations }) =>
         locations.some(({ id }) => id === elementIdOf(change.constraint))
           ? checkExistence(true, change, call) ??
-            failUnsupported(call, "changing a constraint of cluster.toml with cibadmin", "hb apply")
+            failWithUnsupportedFeature(
+              call,
+              "changing a constraint of cluster.toml with cibadmin",
+              "hb apply",
+            )
           : changeCluster(change, call),
     );
   });
 }
 
 function sourceOf(options: Options): XmlSource | null {
-  const text = optionValue(options, "text");
-  const file = hasOption(options, "pipe") ? "/dev/stdin" : optionValue(options, "file");
+  const text = toolOptionValue(options, "text");
+  const file = hasToolOption(options, "pipe") ? "/dev/stdin" : toolOptionValue(options, "file");
   return text !== undefined ? { text } : file !== undefined ? { file } : null;
 }
 
@@ -92,20 +96,20 @@ function checkExistence(
       : null;
   }
   const mustExist = command === "replace" ||
-    (command === "modify" && !hasOption(options, "may create"));
+    (command === "modify" && !hasToolOption(options, "may create"));
   return mustExist ? failWithNoSuchObject(call) : null;
 }
 
 async function changeFile(
   file: string,
-  cib: Element,
+  cib: XmlElement,
   change: Change,
   call: ToolCall,
 ): Promise<ToolOutcome> {
   const { command, constraint } = change;
   if (call.host === undefined) return rerunOutsideDaemon(call);
   if (command === "patch") {
-    return failUnsupported(call, "--patch with CIB_file", "cibadmin --replace");
+    return failWithUnsupportedFeature(call, "--patch with CIB_file", "cibadmin --replace");
   }
   const all = constraintsSectionOf(cib)?.children;
   if (all === undefined) {
@@ -139,7 +143,9 @@ function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
       );
     }
     if (command === "delete") {
-      return current === null ? ToolExitStatus.ok : await liftBan(current, options, call);
+      return current === null
+        ? ToolExitStatus.ok
+        : await removeBanForCibadmin(current, options, call);
     }
     const ban = readBanConstraint(constraint);
     if (!ban.ok) return failTool(call, ToolExitStatus.unimplemented, ban.problem);

@@ -1,6 +1,6 @@
 /** Reads XML input, and accesses the constraints of a CIB that is saved in a file. */
 import { ok, type Result } from "../../../base/mod.ts";
-import { childOf, type Element, parseXml } from "../../../base/xml/mod.ts";
+import { firstChildElementNamed, parseXml, type XmlElement } from "../../../base/xml/mod.ts";
 import {
   failTool,
   rerunOutsideDaemon,
@@ -18,7 +18,7 @@ export type XmlSource = { readonly file: string } | { readonly text: string };
 export async function withParsedXml(
   source: XmlSource,
   call: ToolCall,
-  next: (root: Element) => ToolOutcome | Promise<ToolOutcome>,
+  next: (root: XmlElement) => ToolOutcome | Promise<ToolOutcome>,
 ): Promise<ToolOutcome> {
   if (call.host === undefined) return rerunOutsideDaemon(call);
   const name = "file" in source ? source.file : "the XML text";
@@ -31,14 +31,17 @@ export async function withParsedXml(
     : failTool(call, ToolExitStatus.badInput, `Cannot read ${name}: ${root.problem}`);
 }
 
-export const constraintsSectionOf = (cib: Element): Element | null =>
-  childOf(childOf(cib, "configuration"), "constraints");
+export const constraintsSectionOf = (cib: XmlElement): XmlElement | null =>
+  firstChildElementNamed(firstChildElementNamed(cib, "configuration"), "constraints");
 
-export const elementIdOf = ({ attributes }: Element): string => attributes["id"] ?? "";
+export const elementIdOf = ({ attributes }: XmlElement): string => attributes["id"] ?? "";
 
-export function replaceCibConstraints(cib: Element, children: readonly Element[]): Element {
+export function replaceCibConstraints(
+  cib: XmlElement,
+  children: readonly XmlElement[],
+): XmlElement {
   const section = constraintsSectionOf(cib);
-  const copy = (one: Element): Element => ({
+  const copy = (one: XmlElement): XmlElement => ({
     ...one,
     children: one === section ? children : one.children.map(copy),
   });

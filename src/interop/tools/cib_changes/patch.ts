@@ -5,9 +5,9 @@
  * patch that deletes a constraint includes a copy of that constraint. hb applies the patch only if
  * the current constraint still matches the copy.
  */
-import { childrenOf, type Element } from "../../../base/xml/mod.ts";
-import { type OptionSpellings, optionValue, toolWithOptions } from "../options.ts";
-import { failTool, failUnsupported, type ToolCall, ToolExitStatus } from "../tool.ts";
+import { childElementsNamed, type XmlElement } from "../../../base/xml/mod.ts";
+import { defineToolWithOptions, type OptionSpellings, toolOptionValue } from "../options.ts";
+import { failTool, failWithUnsupportedFeature, type ToolCall, ToolExitStatus } from "../tool.ts";
 import { element, printXml } from "../xml.ts";
 import {
   constraintsSectionOf,
@@ -20,8 +20,8 @@ const SPELLINGS: OptionSpellings = { "old=": "o original", "new=": "n new", verb
 const SECTION = "/cib/configuration/constraints";
 const DIFFERENT = 1;
 
-export const crmDiff = toolWithOptions(SPELLINGS, (options, call) => {
-  const [from, to] = [optionValue(options, "old"), optionValue(options, "new")];
+export const crmDiffTool = defineToolWithOptions(SPELLINGS, (options, call) => {
+  const [from, to] = [toolOptionValue(options, "old"), toolOptionValue(options, "new")];
   if (from === undefined || to === undefined) {
     return failTool(call, ToolExitStatus.usage, "Specify --original FILE and --new FILE");
   }
@@ -32,16 +32,20 @@ export const crmDiff = toolWithOptions(SPELLINGS, (options, call) => {
   );
 });
 
-const textOf = (xml: Element): string => printXml(xml).join();
+const textOf = (xml: XmlElement): string => printXml(xml).join();
 
-function constraintsOnlyIn(cib: Element, other: Element): readonly Element[] {
+function constraintsOnlyIn(cib: XmlElement, other: XmlElement): readonly XmlElement[] {
   const common = new Set(constraintsSectionOf(other)?.children.map(textOf));
   return constraintsSectionOf(cib)?.children.filter((one) => !common.has(textOf(one))) ?? [];
 }
 
-function printPatch(before: Element, after: Element, call: ToolCall): number {
+function printPatch(before: XmlElement, after: XmlElement, call: ToolCall): number {
   if (textOf(replaceCibConstraints(before, [])) !== textOf(replaceCibConstraints(after, []))) {
-    return failUnsupported(call, "differences outside <constraints>", "hb check --against");
+    return failWithUnsupportedFeature(
+      call,
+      "differences outside <constraints>",
+      "hb check --against",
+    );
   }
   const changes = [
     ...constraintsOnlyIn(before, after).map((one) => {
@@ -59,16 +63,16 @@ function printPatch(before: Element, after: Element, call: ToolCall): number {
 
 export interface ConstraintPatch {
   /** The constraint before the patch. Null if the patch creates the constraint. */
-  readonly before: Element | null;
-  readonly after: Element;
+  readonly before: XmlElement | null;
+  readonly after: XmlElement;
 }
 
 /**
  * Extracts the old and new constraint from a crm_diff patch. Returns null unless the patch creates
  * or replaces exactly one constraint.
  */
-export function readConstraintPatch(diff: Element): ConstraintPatch | null {
-  const changes = childrenOf(diff, "change");
+export function readConstraintPatch(diff: XmlElement): ConstraintPatch | null {
+  const changes = childElementsNamed(diff, "change");
   const contents = changes.flatMap(({ attributes: { path }, children }) =>
     path?.startsWith(SECTION) && children.length === 1 ? children : []
   );

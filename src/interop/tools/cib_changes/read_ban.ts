@@ -1,7 +1,7 @@
 /** Converts a CIB `<rsc_location>` element with the score -INFINITY to an hb resource ban. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { nodeName, type ResourceBan } from "../../../model/mod.ts";
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 
 const ROLES: readonly string[] = ["Started", "Promoted", "Master"];
 const ATTRIBUTES = {
@@ -13,10 +13,10 @@ const ATTRIBUTES = {
 
 type Selection = Pick<ResourceBan, "nodes" | "except">;
 
-const hasOnly = ({ attributes }: Element, names: readonly string[]): boolean =>
+const hasOnly = ({ attributes }: XmlElement, names: readonly string[]): boolean =>
   Object.keys(attributes).every((name) => names.includes(name));
 
-export function readBanConstraint(location: Element): Result<ResourceBan, string> {
+export function readBanConstraint(location: XmlElement): Result<ResourceBan, string> {
   const { id, rsc: resource } = location.attributes;
   const { score, role = "Started" } = {
     ...location.attributes,
@@ -39,7 +39,7 @@ export function readBanConstraint(location: Element): Result<ResourceBan, string
   });
 }
 
-function selectionOf(location: Element): Selection | null {
+function selectionOf(location: XmlElement): Selection | null {
   const { attributes: { node }, children: [rule, ...others] } = location;
   if (rule !== undefined) {
     return others.length === 0 && hasOnly(location, ATTRIBUTES.location) ? readRule(rule) : null;
@@ -53,7 +53,7 @@ function selectionOf(location: Element): Selection | null {
  * Reads the nodes that a location rule selects. Accepts only `#uname ne A and #uname ne B`, or
  * `#uname eq A or #uname eq B`.
  */
-function readRule(rule: Element): Selection | null {
+function readRule(rule: XmlElement): Selection | null {
   const { name, attributes: { "boolean-op": operator = "and" }, children } = rule;
   if (name !== "rule" || !hasOnly(rule, ATTRIBUTES.rule) || children.length === 0) return null;
   const except = children[0]?.attributes["operation"] === "ne";

@@ -13,7 +13,7 @@ import type { Options } from "../options.ts";
 import { retryUntilTimeout } from "../retry.ts";
 import { failTool, type ToolCall, ToolExitStatus, type ToolOutcome } from "../tool.ts";
 
-export interface BanChange {
+export interface BanChangeRequest {
   readonly ban: ResourceBan;
   /** The existing ban that this change replaces. Null if no ban with this ID may exist yet. */
   readonly before: BanScope | null;
@@ -22,7 +22,7 @@ export interface BanChange {
 }
 
 export async function storeBan(
-  { ban, before, conflict }: BanChange,
+  { ban, before, conflict }: BanChangeRequest,
   options: Options,
   call: ToolCall,
 ): Promise<ToolOutcome> {
@@ -46,7 +46,11 @@ export async function storeBan(
  */
 const LIFT_TIMEOUT: Millis = 5000;
 
-export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Promise<ToolOutcome> {
+export function removeBanForCibadmin(
+  ban: ResourceBan,
+  options: Options,
+  call: ToolCall,
+): Promise<ToolOutcome> {
   const { resource, id } = ban;
   const clear = (stage?: "announce" | "commit"): Promise<string | null> =>
     call.ask("/control/clear", { resource, id, stage });

@@ -1,22 +1,22 @@
 /** Converts the configured constraints and their rules to CIB elements. */
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 import {
   type ClusterConfig,
   type ColocationConstraint,
   formatScore,
   type LocationConstraint,
   type OrderConstraint,
-  preferencesOf,
+  preferredNodeScoresOf,
   type ResourceSet,
   type Role,
   type Rule,
 } from "../../../model/mod.ts";
 import { capitalizeFirst } from "../pacemaker_format.ts";
 import { element, type XmlAttributeValues } from "../xml.ts";
-import { definedXmlAttributes, nullIfDefault } from "./elements.ts";
+import { nullIfDefault, xmlAttributesOmittingUnset } from "./elements.ts";
 
-export const constraintElements = (config: ClusterConfig): readonly Element[] => [
-  ...preferencesOf(config).map(({ owner, resource: rsc, node, score }) =>
+export const constraintElements = (config: ClusterConfig): readonly XmlElement[] => [
+  ...preferredNodeScoresOf(config).map(({ owner, resource: rsc, node, score }) =>
     element("rsc_location", { id: `prefer-${owner}-${node}`, rsc, node, score })
   ),
   ...config.locations.map(locationElement),
@@ -24,7 +24,7 @@ export const constraintElements = (config: ClusterConfig): readonly Element[] =>
   ...config.colocationSets.map(({ id, score, influence, sets }) =>
     element(
       "rsc_colocation",
-      definedXmlAttributes({ id, score: formatScore(score), influence }),
+      xmlAttributesOmittingUnset({ id, score: formatScore(score), influence }),
       sets.map(set),
     )
   ),
@@ -36,7 +36,7 @@ export const constraintElements = (config: ClusterConfig): readonly Element[] =>
 
 const roleName = (role: Role | null): string | null => role && capitalizeFirst(role);
 
-export function locationElement(constraint: LocationConstraint): Element {
+export function locationElement(constraint: LocationConstraint): XmlElement {
   const { id, resource: rsc, where } = constraint;
   const role = roleName(constraint.role);
   const common = { id, rsc, "resource-discovery": nullIfDefault("always", constraint.discovery) };
@@ -44,13 +44,16 @@ export function locationElement(constraint: LocationConstraint): Element {
     ? { score: formatScore(where.score) }
     : { "score-attribute": where.score.attribute };
   return where.kind === "node"
-    ? element("rsc_location", definedXmlAttributes({ ...common, role, node: where.node, ...score }))
-    : element("rsc_location", definedXmlAttributes(common), [
-      rule(`${id}-rule`, where.rule, definedXmlAttributes({ role, ...score })),
+    ? element(
+      "rsc_location",
+      xmlAttributesOmittingUnset({ ...common, role, node: where.node, ...score }),
+    )
+    : element("rsc_location", xmlAttributesOmittingUnset(common), [
+      rule(`${id}-rule`, where.rule, xmlAttributesOmittingUnset({ role, ...score })),
     ]);
 }
 
-function rule(id: string, condition: Rule, attributes: XmlAttributeValues): Element {
+function rule(id: string, condition: Rule, attributes: XmlAttributeValues): XmlElement {
   const parts = "of" in condition ? condition.of : [condition];
   return element(
     "rule",
@@ -59,18 +62,18 @@ function rule(id: string, condition: Rule, attributes: XmlAttributeValues): Elem
   );
 }
 
-function expression(id: string, condition: Rule): Element {
+function expression(id: string, condition: Rule): XmlElement {
   if (condition.kind === "attribute") {
     const { attribute, operation, value, type, valueSource: source } = condition;
     const attributes = { id, attribute, operation, value, type, "value-source": source };
-    return element("expression", definedXmlAttributes(attributes));
+    return element("expression", xmlAttributesOmittingUnset(attributes));
   }
   // The CIB schema requires a score on a nested rule, although Pacemaker ignores that score.
   if (condition.kind !== "date") return rule(id, condition, { score: 0 });
   const { operation, start, end, spec } = condition;
   return element(
     "date_expression",
-    definedXmlAttributes({ id, operation, start: isoTime(start), end: isoTime(end) }),
+    xmlAttributesOmittingUnset({ id, operation, start: isoTime(start), end: isoTime(end) }),
     spec === undefined ? [] : [element("date_spec", { id: `${id}-datespec`, ...spec })],
   );
 }
@@ -78,10 +81,10 @@ function expression(id: string, condition: Rule): Element {
 const isoTime = (seconds: number | undefined): string | null =>
   seconds === undefined ? null : new Date(seconds * 1000).toISOString().replace(".000", "");
 
-const colocation = (constraint: ColocationConstraint): Element =>
+const colocation = (constraint: ColocationConstraint): XmlElement =>
   element(
     "rsc_colocation",
-    definedXmlAttributes({
+    xmlAttributesOmittingUnset({
       id: constraint.id,
       rsc: constraint.resource,
       "rsc-role": roleName(constraint.resourceRole),
@@ -93,10 +96,10 @@ const colocation = (constraint: ColocationConstraint): Element =>
     }),
   );
 
-const order = (constraint: OrderConstraint): Element =>
+const order = (constraint: OrderConstraint): XmlElement =>
   element(
     "rsc_order",
-    definedXmlAttributes({
+    xmlAttributesOmittingUnset({
       id: constraint.id,
       first: constraint.first,
       "first-action": constraint.firstAction,
@@ -110,15 +113,15 @@ const order = (constraint: OrderConstraint): Element =>
 const orderOptions = (
   { kind, symmetrical }: Pick<OrderConstraint, "kind" | "symmetrical">,
 ): XmlAttributeValues =>
-  definedXmlAttributes({
+  xmlAttributesOmittingUnset({
     kind: nullIfDefault("Mandatory", capitalizeFirst(kind)),
     symmetrical: nullIfDefault(kind !== "serialize", symmetrical),
   });
 
-const set = (members: ResourceSet): Element =>
+const set = (members: ResourceSet): XmlElement =>
   element(
     "resource_set",
-    definedXmlAttributes({
+    xmlAttributesOmittingUnset({
       id: members.id,
       sequential: nullIfDefault(true, members.sequential),
       "require-all": nullIfDefault(true, members.requireAll),

@@ -2,12 +2,12 @@
  * Exports fence devices to the CIB as stonith resources, with their location constraints and
  * fencing levels.
  */
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, fenceDeviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
 import { formatPacemakerTime } from "../pacemaker_format.ts";
 import { element, elementIfHasChildren } from "../xml.ts";
 import { locationElement } from "./constraints.ts";
-import { nullIfDefault, nvpairSet, toNameValuePairs } from "./elements.ts";
+import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
 
 /**
  * The agent name exported for a fence device that runs a custom command. No such agent exists, so
@@ -39,7 +39,7 @@ function deviceId(name: string, { resources, groups, clones }: ClusterConfig): s
   return isTaken ? `${name}.fence` : name;
 }
 
-export const stonithElements = (config: ClusterConfig): readonly Element[] =>
+export const stonithElements = (config: ClusterConfig): readonly XmlElement[] =>
   [...Map.groupBy(stonithDevices(config), deviceName)].map(([name, tables]) =>
     stonith(deviceId(name, config), tables.reduce(merged), config)
   );
@@ -52,7 +52,7 @@ const merged = (first: FenceDeviceConfig, next: FenceDeviceConfig): FenceDeviceC
 
 const escaped = (plug: string): string => plug.replace(/[\s;:=\\]/g, "\\$&");
 
-function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): Element {
+function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): XmlElement {
   const { agent, monitor } = device;
   const type = "name" in agent
     ? agent.name
@@ -87,8 +87,8 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
   const interval = formatPacemakerTime(monitor);
   const op = element("op", { id: `${id}-monitor-interval-${interval}`, name: "monitor", interval });
   return element("primitive", { id, class: "stonith", type }, [
-    ...nvpairSet("instance_attributes", id, params),
-    ...nvpairSet("meta_attributes", id, meta),
+    ...buildNvpairSetElement("instance_attributes", id, params),
+    ...buildNvpairSetElement("meta_attributes", id, meta),
     ...elementIfHasChildren("operations", {}, monitor === 0 ? [] : [op]),
   ]);
 }
@@ -97,7 +97,7 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
  * Returns the location constraints of the fence devices. In an opt-in cluster, a device also needs
  * a constraint for each node that may use it.
  */
-export function stonithLocationElements(config: ClusterConfig): readonly Element[] {
+export function stonithLocationElements(config: ClusterConfig): readonly XmlElement[] {
   const devices = stonithDevices(config).filter((device) => device.name === deviceName(device));
   const bans = fenceDeviceBans({ ...config, fencing: { ...config.fencing, devices } });
   return [
@@ -111,7 +111,7 @@ export function stonithLocationElements(config: ClusterConfig): readonly Element
   ];
 }
 
-export const fencingLevelElements = (config: ClusterConfig): readonly Element[] =>
+export const fencingLevelElements = (config: ClusterConfig): readonly XmlElement[] =>
   config.nodes.flatMap(({ name: target }) => {
     const usable = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, target))
       .toSorted((one, other) => one.level - other.level);

@@ -1,8 +1,8 @@
 /** Builds the `<node_state>` elements of the CIB's status section. */
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { isPartitionMember } from "../../../views/status/mod.ts";
-import { element, nvpairs } from "../xml.ts";
+import { buildNvpairElements, element } from "../xml.ts";
 
 /**
  * Returns true if the node is known to have stopped, which the CIB shows as `expected="down"`.
@@ -13,7 +13,7 @@ const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boo
   state === "offline" &&
   (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
 
-export function nodeStateElement(node: NodeView, index: number): Element {
+export function nodeStateElement(node: NodeView, index: number): XmlElement {
   const here = isPartitionMember(node);
   const attributes = {
     id: index + 1,
@@ -34,5 +34,5 @@ export function nodeStateElement(node: NodeView, index: number): Element {
   ]);
 }
 
-export const transientAttributeElements = ({ name, attributes }: NodeView): readonly Element[] =>
-  nvpairs(`status-${name}`, Object.entries(attributes.transient));
+export const transientAttributeElements = ({ name, attributes }: NodeView): readonly XmlElement[] =>
+  buildNvpairElements(`status-${name}`, Object.entries(attributes.transient));

@@ -1,5 +1,5 @@
 /** Warns about settings that a CIB cannot express, or that Pacemaker interprets differently. */
-import { printable } from "../../../base/mod.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
   compareNames,
@@ -10,7 +10,7 @@ import {
   isVirtualIp,
   type ResourceConfig,
 } from "../../../model/mod.ts";
-import { isAgentCall } from "../shown_config.ts";
+import { isCalledByAgentOrDrbdHandler } from "../shown_config.ts";
 import type { ToolCall } from "../tool.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "./fencing.ts";
 import { toValidXmlName } from "./unique_ids.ts";
@@ -25,7 +25,7 @@ const when = (condition: unknown, text: string): Lines => condition ? [text] : [
  * agents get no warnings, because DRBD's handlers poll the CIB and would log them each time.
  */
 export function warnOfCibOmissions(config: ClusterConfig, call: ToolCall): void {
-  if (isAgentCall(call)) return;
+  if (isCalledByAgentOrDrbdHandler(call)) return;
   call.printError(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
 }
 
@@ -124,7 +124,7 @@ const paramOmissions = (params: Readonly<Record<string, string>>): Lines =>
   Object.entries(params).flatMap(([key, value]) => {
     const text = value.replace(/[\t\n\r]/g, "");
     return when(
-      printable(text) !== text,
+      escapeUnprintable(text) !== text,
       `params.${key} has control characters, which are escaped`,
     );
   });

@@ -1,25 +1,25 @@
 /** Converts resources, groups and clones to CIB elements. */
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 import {
   applyOverrides,
   type ClusterConfig,
   INFINITY,
-  NO_OVERRIDES,
-  type Overrides,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   type ResourceConfig,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
+  type RuntimeResourceOverrides,
 } from "../../../model/mod.ts";
 import {
-  agentXmlAttributes,
   formatPacemakerTime,
-  metaPairs,
+  pacemakerAgentXmlAttributes,
+  pacemakerMetaAttributePairs,
   pacemakerOperationsOf,
-  type ResourceTree,
   resourceTreesOf,
-  utilizationPairs,
+  type TopLevelResourceTree,
+  utilizationAttributePairs,
 } from "../pacemaker_format.ts";
 import { element, elementIfHasChildren } from "../xml.ts";
-import { nullIfDefault, nvpairSet } from "./elements.ts";
+import { buildNvpairSetElement, nullIfDefault } from "./elements.ts";
 import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 
 /**
@@ -33,16 +33,18 @@ interface Context {
    * Pacemaker's default, which counts all nodes.
    */
   readonly cloneMax: number | null;
-  readonly overrides: Overrides;
+  readonly overrides: RuntimeResourceOverrides;
   readonly ancestors: readonly string[];
-  readonly inherited: ResourceMeta;
+  readonly inherited: ResourceMetaAttributes;
 }
 
 /**
  * Returns the meta attributes for the CIB's `rsc_defaults`. The stickiness mirrors hb's scheduler:
  * at least 1, or INFINITY without `auto_failback`.
  */
-export const defaultResourceMeta = ({ defaults, autoFailback }: ClusterConfig): ResourceMeta => ({
+export const cibResourceDefaultsOf = (
+  { defaults, autoFailback }: ClusterConfig,
+): ResourceMetaAttributes => ({
   ...defaults,
   stickiness: autoFailback ? 1 : INFINITY,
 });
@@ -53,8 +55,8 @@ export const defaultResourceMeta = ({ defaults, autoFailback }: ClusterConfig): 
  */
 export function resourceElements(
   config: ClusterConfig,
-  wishes: Overrides = NO_OVERRIDES,
-): readonly Element[] {
+  wishes: RuntimeResourceOverrides = NO_RUNTIME_RESOURCE_OVERRIDES,
+): readonly XmlElement[] {
   const context: Context = {
     autoFailback: config.autoFailback,
     cloneMax: nullIfDefault(
@@ -63,7 +65,11 @@ export function resourceElements(
     ),
     overrides: { ...wishes, restarting: [] },
     ancestors: [],
-    inherited: { migrationThreshold: INFINITY, failureTimeout: 0, ...defaultResourceMeta(config) },
+    inherited: {
+      migrationThreshold: INFINITY,
+      failureTimeout: 0,
+      ...cibResourceDefaultsOf(config),
+    },
   };
   const trees = resourceTreesOf(config);
   return ["group", "resource", "clone"].flatMap((kind) => trees.filter((one) => one.kind === kind))
@@ -71,10 +77,10 @@ export function resourceElements(
 }
 
 /** Returns the CIB element of the named resource, group or clone, or null if there is none. */
-export const findResourceElement = (name: string, config: ClusterConfig): Element | null =>
+export const findResourceElement = (name: string, config: ClusterConfig): XmlElement | null =>
   findElement(name, resourceElements(replaceVipsWithIpaddr2(config)));
 
-function findElement(id: string, elements: readonly Element[]): Element | null {
+function findElement(id: string, elements: readonly XmlElement[]): XmlElement | null {
   for (const one of elements) {
     const found = one.attributes["id"] === id ? one : findElement(id, one.children);
     if (found !== null) return found;
@@ -82,7 +88,7 @@ function findElement(id: string, elements: readonly Element[]): Element | null {
   return null;
 }
 
-function elementOf(tree: ResourceTree, context: Context): Element {
+function elementOf(tree: TopLevelResourceTree, context: Context): XmlElement {
   if (tree.kind === "resource") return primitive(tree.resource, context);
   const { name: id, meta: configured } = tree.kind === "group" ? tree.group : tree.clone;
   const { stickiness, cloneMin, ...rest } = configured;
@@ -110,14 +116,20 @@ function elementOf(tree: ResourceTree, context: Context): Element {
   return element(tree.kind, { id }, [...metaSet(id, meta, context), ...children]);
 }
 
-const metaSet = (id: string, meta: ResourceMeta, context: Context): readonly Element[] =>
-  nvpairSet(
+const metaSet = (
+  id: string,
+  meta: ResourceMetaAttributes,
+  context: Context,
+): readonly XmlElement[] =>
+  buildNvpairSetElement(
     "meta_attributes",
     id,
-    metaPairs(applyOverrides(meta, [id, ...context.ancestors], context.overrides)),
+    pacemakerMetaAttributePairs(
+      applyOverrides(meta, [id, ...context.ancestors], context.overrides),
+    ),
   );
 
-function primitive(resource: ResourceConfig, context: Context): Element {
+function primitive(resource: ResourceConfig, context: Context): XmlElement {
   const { id, agent, params, utilization, migrationThreshold, failureTimeout } = resource;
   const { inherited, autoFailback } = context;
   const stickiness = autoFailback ? resource.stickiness || 1 : INFINITY;
@@ -128,18 +140,18 @@ function primitive(resource: ResourceConfig, context: Context): Element {
     ...stickiness === inherited.stickiness ? {} : { stickiness },
   };
   const args = agent.class === "heartbeat" ? agent.args : [];
-  return element("primitive", { id, ...agentXmlAttributes(agent) }, [
-    ...nvpairSet("instance_attributes", id, [
+  return element("primitive", { id, ...pacemakerAgentXmlAttributes(agent) }, [
+    ...buildNvpairSetElement("instance_attributes", id, [
       ...args.map((value, index) => [String(index + 1), value] as const),
       ...Object.entries(params),
     ]),
     ...metaSet(id, meta, context),
-    ...nvpairSet("utilization", id, utilizationPairs(utilization)),
+    ...buildNvpairSetElement("utilization", id, utilizationAttributePairs(utilization)),
     ...elementIfHasChildren("operations", {}, operations(resource)),
   ]);
 }
 
-function operations(resource: ResourceConfig): readonly Element[] {
+function operations(resource: ResourceConfig): readonly XmlElement[] {
   const { id: owner, monitors, timeouts: { monitor: timeout } } = resource;
   const probes = timeout === undefined || monitors.some(({ depth, role }) => !depth && !role)
     ? []
@@ -153,7 +165,7 @@ function operations(resource: ResourceConfig): readonly Element[] {
     ({ name, interval, options, params }) => {
       const id = `${owner}-${name}-interval-${interval}`;
       const attributes = { id, name, interval, ...Object.fromEntries(options) };
-      return element("op", attributes, nvpairSet("instance_attributes", id, params));
+      return element("op", attributes, buildNvpairSetElement("instance_attributes", id, params));
     },
   );
 }

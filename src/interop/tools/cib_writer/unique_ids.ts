@@ -4,7 +4,7 @@
  * Converts a name to a valid XML name. A name in cluster.toml may begin with a digit, and an
  * attribute's name may contain `#` or `:`.
  */
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 export const toValidXmlName = (name: string): string =>
   name.replace(/[^\w.-]/g, ".").replace(/^(?![A-Za-z_])/, "_");
 
@@ -12,7 +12,7 @@ const RESOURCES = /^(?:primitive|group|clone)$/;
 const CONSTRAINTS = /^rsc_(?:location|colocation|order)$/;
 const REFERENCES: readonly string[] = ["rsc", "with-rsc", "first", "then", "devices"];
 
-const descendants = (root: Element): readonly Element[] => [
+const descendants = (root: XmlElement): readonly XmlElement[] => [
   root,
   ...root.children.flatMap(descendants),
 ];
@@ -22,11 +22,11 @@ const descendants = (root: Element): readonly Element[] => [
  * collide, the element of higher rank keeps its id. Resources rank highest, then constraints, then
  * all other elements.
  */
-export function withUniqueIds(configuration: Element): Element {
+export function withUniqueIds(configuration: XmlElement): XmlElement {
   const owners = descendants(configuration).filter(({ name, attributes }) =>
     "id" in attributes && name !== "node" && name !== "resource_ref"
   );
-  const ids = new Map<Element, string>();
+  const ids = new Map<XmlElement, string>();
   const taken = new Set<string>();
   const resources = new Map<string, string>();
   for (const kind of [RESOURCES, CONSTRAINTS, /./]) {
@@ -40,7 +40,7 @@ export function withUniqueIds(configuration: Element): Element {
       if (kind === RESOURCES) resources.set(name, id);
     }
   }
-  const copy = (original: Element): Element => {
+  const copy = (original: XmlElement): XmlElement => {
     const attributes = { ...original.attributes };
     for (const key of original.name === "resource_ref" ? ["id"] : REFERENCES) {
       if (!(key in attributes)) continue;

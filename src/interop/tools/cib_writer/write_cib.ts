@@ -2,29 +2,29 @@
  * Exports a configuration as a CIB that Pacemaker 2.1 accepts, and from which it computes the same
  * plan as hb. Parameters are written unchanged, so the caller must redact the configuration first.
  */
-import type { Element } from "../../../base/xml/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
 import {
   type AlertConfig,
   type ClusterConfig,
-  DEFAULT_OPTIONS,
   formatScore,
   isFencingEnabled,
   type NodeConfig,
+  PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
 } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { banConstraintElement, bansInCib } from "../ban_xml.ts";
 import {
   formatPacemakerTime,
-  metaPairs,
-  type NameValuePairs,
-  utilizationPairs,
+  pacemakerMetaAttributePairs,
+  type PacemakerNameValuePairs,
+  utilizationAttributePairs,
 } from "../pacemaker_format.ts";
-import { element, elementIfHasChildren, nvpairs } from "../xml.ts";
+import { buildNvpairElements, element, elementIfHasChildren } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
-import { nullIfDefault, nvpairSet, toNameValuePairs } from "./elements.ts";
+import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
 import { fencingLevelElements, stonithElements, stonithLocationElements } from "./fencing.ts";
 import { nodeStateElement } from "./node_state.ts";
-import { defaultResourceMeta, resourceElements } from "./resources.ts";
+import { cibResourceDefaultsOf, resourceElements } from "./resources.ts";
 import { withUniqueIds } from "./unique_ids.ts";
 import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 
@@ -35,10 +35,13 @@ const SCHEMA = "pacemaker-3.7";
  * Builds the CIB's XML tree from a configuration.
  * @param snapshot supplies the runtime settings and the status section. If null, both are omitted.
  */
-export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): Element {
+export function buildCibFromConfig(
+  configured: ClusterConfig,
+  snapshot: Snapshot | null,
+): XmlElement {
   const config = replaceVipsWithIpaddr2(configured);
   const options = "cib-bootstrap-options";
-  const properties = nvpairs(options, propertiesOf(config, snapshot));
+  const properties = buildNvpairElements(options, propertiesOf(config, snapshot));
   const configuration = element("configuration", {}, [
     element("crm_config", {}, [element("cluster_property_set", { id: options }, properties)]),
     element("nodes", {}, config.nodes.map((one, index) => node(one, index + 1, snapshot))),
@@ -55,7 +58,11 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
     element(
       "rsc_defaults",
       {},
-      nvpairSet("meta_attributes", "rsc_defaults", metaPairs(defaultResourceMeta(config))),
+      buildNvpairSetElement(
+        "meta_attributes",
+        "rsc_defaults",
+        pacemakerMetaAttributePairs(cibResourceDefaultsOf(config)),
+      ),
     ),
     ...elementIfHasChildren("alerts", {}, config.alerts.flatMap(alert)),
   ]);
@@ -73,17 +80,17 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
 }
 
 /** Returns the named section of the CIB, or null if there is none. */
-export const cibSectionOf = (cib: Element, name: string): Element | null =>
+export const cibSectionOf = (cib: XmlElement, name: string): XmlElement | null =>
   [cib, ...cib.children].flatMap((part) => [part, ...part.children])
     .find((section) => section.name === name) ?? null;
 
-function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): NameValuePairs {
+function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): PacemakerNameValuePairs {
   const { options, fencing, watchdog, noQuorum } = config;
   const { nodeHealth: health } = options;
   const isFencing = isFencingEnabled(fencing);
   const usesWatchdog = fencing.devices.some(({ agent }) => agent.kind === "watchdog");
   const scores = (["base", "red", "yellow", "green"] as const)
-    .filter((name) => health[name] !== DEFAULT_OPTIONS.nodeHealth[name])
+    .filter((name) => health[name] !== PACEMAKER_DEFAULT_CLUSTER_OPTIONS.nodeHealth[name])
     .map((name) => [`node-health-${name}`, formatScore(health[name])]);
   const configured = toNameValuePairs({
     "cluster-name": config.name,
@@ -114,7 +121,7 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): NameVal
   return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
 }
 
-function node(config: NodeConfig, id: number, snapshot: Snapshot | null): Element {
+function node(config: NodeConfig, id: number, snapshot: Snapshot | null): XmlElement {
   const view = snapshot?.nodes.find(({ name }) => name === config.name);
   const attributes = {
     ...view?.attributes.permanent ?? config.attributes,
@@ -123,15 +130,19 @@ function node(config: NodeConfig, id: number, snapshot: Snapshot | null): Elemen
   };
   const capacity = view
     ? Object.entries(view.attributes.utilization)
-    : utilizationPairs(config.utilization);
+    : utilizationAttributePairs(config.utilization);
   const set = `nodes-${config.name}`;
   return element("node", {
     id,
     uname: config.name,
     ...config.witness ? { description: "witness" } : {},
   }, [
-    element("instance_attributes", { id: set }, nvpairs(set, Object.entries(attributes))),
-    ...nvpairSet("utilization", set, capacity),
+    element(
+      "instance_attributes",
+      { id: set },
+      buildNvpairElements(set, Object.entries(attributes)),
+    ),
+    ...buildNvpairSetElement("utilization", set, capacity),
   ]);
 }
 
@@ -143,10 +154,10 @@ const ALERT_SELECTORS = {
 
 const alert = (
   { name: id, command, recipients, on, timeout }: AlertConfig,
-): readonly Element[] =>
+): readonly XmlElement[] =>
   command === null ? [] : [
     element("alert", { id, path: command }, [
-      ...nvpairSet("meta_attributes", id, [["timeout", formatPacemakerTime(timeout)]]),
+      ...buildNvpairSetElement("meta_attributes", id, [["timeout", formatPacemakerTime(timeout)]]),
       element("select", {}, [...new Set(on)].map((kind) => element(ALERT_SELECTORS[kind]))),
       ...recipients.map((value) => element("recipient", { id: `${id}-recipient`, value })),
     ]),

@@ -1,6 +1,6 @@
 /** The sections of crm_mon's output, and the options that select them. */
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
-import { hasOption, type Options, optionValue } from "../options.ts";
+import { hasToolOption, type Options, toolOptionValue } from "../options.ts";
 
 const SUMMARY = ["stack", "dc", "times", "counts", "maint-mode"] as const;
 const FENCING = ["fencing-failed", "fencing-pending", "fencing-succeeded"] as const;
@@ -35,15 +35,15 @@ export function selectMonSections(
   isXml: boolean,
 ): Result<ReadonlySet<MonSection>, string> {
   const defaults = isXml ? ALL : DEFAULT_MON_SECTIONS;
-  let shown = new Set([...defaults, ...ALL.filter((name) => hasOption(options, name))]);
+  let shown = new Set([...defaults, ...ALL.filter((name) => hasToolOption(options, name))]);
   const change = (names: readonly MonSection[], include: boolean): void =>
     names.forEach((name) => include ? shown.add(name) : shown.delete(name));
-  if (hasOption(options, "timing")) shown.add("operations");
-  if (hasOption(options, "no headers")) change([...SUMMARY, "options"], false);
-  if (hasOption(options, "fence history")) {
+  if (hasToolOption(options, "timing")) shown.add("operations");
+  if (hasToolOption(options, "no headers")) change([...SUMMARY, "options"], false);
+  if (hasToolOption(options, "fence history")) {
     // The levels of --fence-history, from crm_mon(8): 0 is off, 1 shows failed and pending actions,
     // 2 and 3 show all.
-    const level = Number(optionValue(options, "fence history") ?? 2);
+    const level = Number(toolOptionValue(options, "fence history") ?? 2);
     change(FENCING, level > 0);
     change(["fencing-succeeded"], level > 1);
   }

@@ -1,16 +1,16 @@
 /** crm_mon's text output, as Pacemaker 2.1.5 prints it. The lines contain tabs. */
 import {
-  bulletLine,
   type CrmMonLayout,
+  type CrmMonUnitRow,
+  formatBulletLine,
+  formatGroupOrCloneTitle,
+  formatNodeLines,
   formatParenthesizedList,
+  formatResourceLines,
   MAINTENANCE_BANNER,
-  nodeLines,
   nodeStateLabel,
-  resourceLines,
   type ResourceRow,
   resourceRowsIn,
-  type UnitRow,
-  unitTitle,
 } from "../../../views/crm_mon/mod.ts";
 import { getOwnProperty, withoutColour } from "../../../base/mod.ts";
 import { type FenceAttempt, type HistoryEntry, INFINITY, type Millis } from "../../../model/mod.ts";
@@ -21,19 +21,19 @@ import {
   type ReportedResource,
   unresolvedFenceFailures,
 } from "../../../views/status/mod.ts";
-import { operationKey } from "../operation_lines.ts";
+import { formatPacemakerOperationKey } from "../operation_lines.ts";
 import type { MonSection } from "./sections.ts";
 import {
   type CrmMonNode,
   type CrmMonView,
   FENCING_CLIENT_NAME,
   formatCtime,
-  isoTime,
+  formatUtcTimestamp,
   lastConfigChangeOf,
-  nodeId,
-  operationResultOf,
   PACEMAKER_FEATURE_SET,
   PACEMAKER_VERSION,
+  pacemakerNodeIdOf,
+  pacemakerResultOf,
   PLACEHOLDER_OPERATION_CALL_ID,
   withStoppedInstances,
 } from "./view.ts";
@@ -84,7 +84,9 @@ export function formatCrmMonText(view: CrmMonView, options: MonTextOptions): rea
     ),
   ];
   return [
-    `Status of pacemakerd: 'Pacemaker is running' (last updated ${isoTime(view.madeAt)})`,
+    `Status of pacemakerd: 'Pacemaker is running' (last updated ${
+      formatUtcTimestamp(view.madeAt)
+    })`,
     ...blocks.filter((block) => block.length > 0)
       .flatMap((block, index) => index === 0 ? block : ["", ...block]),
   ];
@@ -101,7 +103,7 @@ function summary({ snapshot, madeAt, counts }: CrmMonView, options: MonTextOptio
   const dc = coordinator === null
     ? "NONE"
     : `${
-      nodeLabel(coordinator, nodeId(coordinator, snapshot), options)
+      nodeLabel(coordinator, pacemakerNodeIdOf(coordinator, snapshot), options)
     } (version ${PACEMAKER_VERSION}) - ` +
       `${hasMixedVersions(snapshot) ? "MIXED-VERSION " : ""}partition ${
         quorum.held ? "with" : "WITHOUT"
@@ -121,7 +123,9 @@ function summary({ snapshot, madeAt, counts }: CrmMonView, options: MonTextOptio
   ];
   return titled(
     "Cluster Summary",
-    lines.flatMap(([section, text]) => options.sections.has(section) ? bulletLine(1, text) : []),
+    lines.flatMap(([section, text]) =>
+      options.sections.has(section) ? formatBulletLine(1, text) : []
+    ),
   );
 }
 
@@ -133,7 +137,7 @@ const layout = (depth: number, inactive = true): CrmMonLayout => ({
 });
 
 function nodeList(nodes: readonly CrmMonNode[], options: MonTextOptions): Block {
-  if (!options.byNode && !options.detail) return nodeLines(nodes, layout(1));
+  if (!options.byNode && !options.detail) return formatNodeLines(nodes, layout(1));
   return nodes.flatMap((node) => {
     const features = options.detail && node.online ? `, feature set ${PACEMAKER_FEATURE_SET}` : "";
     const line = `Node ${nodeLabel(node.name, node.id, options)}: ${
@@ -141,8 +145,12 @@ function nodeList(nodes: readonly CrmMonNode[], options: MonTextOptions): Block 
     }${features}`;
     const rows = node.resources.map(withoutNodes);
     return options.byNode
-      ? [bulletLine(1, `${line}:`), bulletLine(2, "Resources:"), ...resourceLines(rows, layout(3))]
-      : [bulletLine(1, line)];
+      ? [
+        formatBulletLine(1, `${line}:`),
+        formatBulletLine(2, "Resources:"),
+        ...formatResourceLines(rows, layout(3)),
+      ]
+      : [formatBulletLine(1, line)];
   });
 }
 
@@ -158,11 +166,13 @@ function resources(view: CrmMonView, options: MonTextOptions): Block {
     byNode ? { ...view, units: unitsWithInactiveMembers(view) } : view,
     options,
   );
-  return titled(title, lines.length > 0 ? lines : [bulletLine(1, none)]);
+  return titled(title, lines.length > 0 ? lines : [formatBulletLine(1, none)]);
 }
 
 /** Returns the resources, groups and clones that have at least one inactive member or instance. */
-export const unitsWithInactiveMembers = ({ units, snapshot }: CrmMonView): readonly UnitRow[] =>
+export const unitsWithInactiveMembers = (
+  { units, snapshot }: CrmMonView,
+): readonly CrmMonUnitRow[] =>
   units.filter((unit) =>
     (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
       .flatMap(resourceRowsIn).some(({ active }) => !active)
@@ -173,22 +183,22 @@ export const formatCrmMonResources = (
   { inactive = false, detail }: Pick<MonTextOptions, "inactive" | "detail">,
 ): Block =>
   units.flatMap((unit) => {
-    if (unit.kind !== "clone" || !detail) return resourceLines([unit], layout(1, inactive));
+    if (unit.kind !== "clone" || !detail) return formatResourceLines([unit], layout(1, inactive));
     if (!inactive && unit.instances.length === 0) return [];
-    const lines = resourceLines(withStoppedInstances(unit, snapshot), layout(2));
-    return titled(bulletLine(1, unitTitle(unit)), lines);
+    const lines = formatResourceLines(withStoppedInstances(unit, snapshot), layout(2));
+    return titled(formatBulletLine(1, formatGroupOrCloneTitle(unit)), lines);
   });
 
 /** Formats the output of `crm_resource --list`, which shows node names only for clones. */
 export function formatCrmResourceList(view: CrmMonView): Block {
-  const units = view.units.map((unit): UnitRow => {
+  const units = view.units.map((unit): CrmMonUnitRow => {
     if (unit.kind === "clone") return unit;
     return unit.kind === "group"
       ? { ...unit, members: unit.members.map(withoutNodes) }
       : withoutNodes(unit);
   });
   if (units.length === 0) return ["NO resources configured"];
-  return ["Full List of Resources:", ...resourceLines(units, layout(1))];
+  return ["Full List of Resources:", ...formatResourceLines(units, layout(1))];
 }
 
 const withoutNodes = (row: ResourceRow): ResourceRow => ({ ...row, nodes: [] });
@@ -199,15 +209,17 @@ const perNode = (
   linesOf: (node: CrmMonNode) => Block,
 ): Block =>
   nodes.flatMap((node) =>
-    titled(bulletLine(1, `Node: ${nodeLabel(node.name, node.id, options)}`), linesOf(node))
+    titled(formatBulletLine(1, `Node: ${nodeLabel(node.name, node.id, options)}`), linesOf(node))
   );
 
 const attributeLines = ({ attributes }: CrmMonNode): Block =>
-  attributes.map(([name, value]) => bulletLine(2, `${name.padEnd(32)}\t: ${value.padEnd(10)}`));
+  attributes.map(([name, value]) =>
+    formatBulletLine(2, `${name.padEnd(32)}\t: ${value.padEnd(10)}`)
+  );
 
 const failcounts = ({ places }: CrmMonNode): Block =>
   places.filter(({ here }) => here.failcount > 0).map((place) =>
-    bulletLine(2, historyTitle(place))
+    formatBulletLine(2, historyTitle(place))
   );
 
 function historyTitle({ resource, here: { failcount, lastFailure } }: ReportedResource): string {
@@ -220,16 +232,16 @@ function historyTitle({ resource, here: { failcount, lastFailure } }: ReportedRe
 
 const operationLines = ({ places }: CrmMonNode, { timing }: MonTextOptions): Block =>
   places.flatMap((place) => [
-    bulletLine(2, `${historyTitle(place)}:`),
+    formatBulletLine(2, `${historyTitle(place)}:`),
     ...place.here.history.map((entry) => {
-      const { code, text } = operationResultOf(entry);
+      const { code, text } = pacemakerResultOf(entry);
       const times = `last-rc-change="${formatCtime(entry.wall)}" ` +
         `exec-time="${Math.round(entry.took)}ms" queue-time="0ms" rc=${code} (${text})`;
       const details = [
         ...entry.interval > 0 ? [`interval="${entry.interval}ms"`] : [],
         ...timing ? [times] : [],
       ].join(" ");
-      return bulletLine(
+      return formatBulletLine(
         3,
         `(${PLACEHOLDER_OPERATION_CALL_ID}) ${entry.action}${details && `: ${details}`}`,
       );
@@ -240,12 +252,12 @@ const failureLines = (nodes: readonly CrmMonNode[], { detail }: MonTextOptions):
   nodes.flatMap(({ places }) => places).flatMap(({ resource, here: { node, lastFailure } }) =>
     lastFailure === null
       ? []
-      : bulletLine(1, (detail ? detailedFailure : failure)(resource.id, node, lastFailure))
+      : formatBulletLine(1, (detail ? detailedFailure : failure)(resource.id, node, lastFailure))
   );
 
 function failure(id: string, node: string, entry: HistoryEntry): string {
   const { action, interval, status, reason, wall } = entry;
-  const { text, execution } = operationResultOf(entry);
+  const { text, execution } = pacemakerResultOf(entry);
   const task = interval > 0 ? `${duration(interval)}-interval ${action}` : action;
   const result = status === null
     ? `could not be executed (${execution}${reason && `: ${reason}`})`
@@ -255,9 +267,9 @@ function failure(id: string, node: string, entry: HistoryEntry): string {
 }
 
 function detailedFailure(id: string, node: string, entry: HistoryEntry): string {
-  const { code, text, execution } = operationResultOf(entry);
+  const { code, text, execution } = pacemakerResultOf(entry);
   return `${
-    operationKey(id, entry)
+    formatPacemakerOperationKey(id, entry)
   } on ${node} '${text}' (${code}): call=${PLACEHOLDER_OPERATION_CALL_ID}, ` +
     `status='${execution}', ${entry.reason && `exitreason='${entry.reason}', `}` +
     `last-rc-change='${formatCtime(entry.wall)}', queued=0ms, exec=${Math.round(entry.took)}ms`;
@@ -283,12 +295,15 @@ function fenceLine(attempt: FenceAttempt, { sections, detail }: MonTextOptions):
     ? `client=${FENCING_CLIENT_NAME}, origin=${by}`
     : `for ${FENCING_CLIENT_NAME}@${by}`;
   if (state === "underWay") {
-    return bulletLine(1, detail ? `${subject} pending: ${client}` : `${subject} ${client} pending`);
+    return formatBulletLine(
+      1,
+      detail ? `${subject} pending: ${client}` : `${subject} ${client} pending`,
+    );
   }
   const result = state === "done" ? "successful" : `failed${why && ` (${why})`}`;
-  const time = isoTime(wall + took);
+  const time = formatUtcTimestamp(wall + took);
   const isLast = !sections.has("fencing-succeeded");
-  return bulletLine(
+  return formatBulletLine(
     1,
     detail
       ? `${subject} ${result}: delegate=${by}, ${client}, ` +
@@ -300,7 +315,7 @@ function fenceLine(attempt: FenceAttempt, { sections, detail }: MonTextOptions):
 const banLines = ({ snapshot, nodes }: CrmMonView, options: MonTextOptions): Block =>
   bansByNode(snapshot).flatMap(({ id, resource, promoted, node: name }) =>
     nodes.filter((node) => node.name === name).map((node) =>
-      bulletLine(
+      formatBulletLine(
         1,
         `${id}\tprevents ${resource} from running ${promoted ? "as Promoted " : ""}on ` +
           nodeLabel(name, node.id, options),

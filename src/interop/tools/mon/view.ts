@@ -5,11 +5,11 @@
  */
 import {
   type CloneRow,
-  type InstanceCounts,
+  type CrmMonUnitRow,
   type NodeRow,
+  type ResourceInstanceCounts,
   type ResourceRow,
   resourceRowsIn,
-  type UnitRow,
 } from "../../../views/crm_mon/mod.ts";
 import {
   type FenceAttempt,
@@ -20,7 +20,7 @@ import {
 import type { FenceDeviceView, NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import {
   clusterRowsOf,
-  countInstances,
+  countResourceInstances,
   formatWallTime,
   isPartitionMember,
   type ReportedResource,
@@ -59,8 +59,8 @@ export interface CrmMonView {
    * The resources, groups and clones to show. Anonymous clones contain only their active instances;
    * `withStoppedInstances` adds the rest.
    */
-  readonly units: readonly UnitRow[];
-  readonly counts: InstanceCounts;
+  readonly units: readonly CrmMonUnitRow[];
+  readonly counts: ResourceInstanceCounts;
   /** The fencing attempts, newest first. */
   readonly fenceHistory: readonly FenceAttempt[];
 }
@@ -97,14 +97,14 @@ export function buildCrmMonView(
       ...row,
       witness: false,
       remarks: [],
-      id: nodeId(node.name, snapshot),
+      id: pacemakerNodeIdOf(node.name, snapshot),
       expectedUp: node.because !== "left",
       resources: resources.filter(isSelected),
       attributes: attributesOf(node),
       places: histories.find((history) => history.node === node.name)?.places ?? [],
     }];
   });
-  const counts = countInstances(snapshot);
+  const counts = countResourceInstances(snapshot);
   return {
     madeAt,
     snapshot,
@@ -118,7 +118,7 @@ export function buildCrmMonView(
 }
 
 /** Returns the node's ID: its position in the configuration, counting from 1. */
-export const nodeId = (name: string, { nodes }: Snapshot): number =>
+export const pacemakerNodeIdOf = (name: string, { nodes }: Snapshot): number =>
   nodes.findIndex((node) => node.name === name) + 1;
 
 const isSelectedNode = (name: string, { node = name }: CrmMonFilter): boolean => name === node;
@@ -173,7 +173,7 @@ const translatedInstance = (unit: Instance): Instance =>
     }
     : translatedResource(unit);
 
-function translated(unit: UnitRow): UnitRow {
+function translated(unit: CrmMonUnitRow): CrmMonUnitRow {
   if (unit.kind !== "clone") return translatedInstance(unit);
   return {
     ...unit,
@@ -218,7 +218,7 @@ export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): reado
  * Returns the parts of a resource, group or clone that match --node and --resource. As in
  * Pacemaker, --node does not hide inactive resources.
  */
-function selected<Unit extends UnitRow>(unit: Unit, filter: CrmMonFilter): readonly Unit[] {
+function selected<Unit extends CrmMonUnitRow>(unit: Unit, filter: CrmMonFilter): readonly Unit[] {
   const names = [unit.id, stripInstanceSuffix(unit.id), unit.kind === "clone" ? unit.of : unit.id];
   const isNamed = filter.resource === undefined || names.includes(filter.resource);
   const inner = isNamed ? { node: filter.node } : filter;
@@ -255,14 +255,14 @@ export function lastConfigChangeOf(
 export const formatCtime = (wall: WallTime): string =>
   formatWallTime(wall).replace(/ 0(\d) /, "  $1 ");
 
-export const isoTime = (wall: WallTime): string =>
+export const formatUtcTimestamp = (wall: WallTime): string =>
   new Date(wall).toISOString().replace("T", " ").replace(/\.\d+/, "");
 
 /**
  * Returns an operation's result in Pacemaker's terms. If the agent returned no exit status, the
  * result is the generic error 1.
  */
-export const operationResultOf = (
+export const pacemakerResultOf = (
   { status, meaning }: HistoryEntry,
 ): { readonly code: number; readonly text: string; readonly execution: string } =>
   status === null
@@ -270,7 +270,7 @@ export const operationResultOf = (
     : { code: status, text: meaning, execution: "complete" };
 
 /** Returns Pacemaker's name for the operation. Pacemaker reports a probe as a monitor. */
-export const operationTaskOf = ({ action }: HistoryEntry): string =>
+export const pacemakerTaskNameOf = ({ action }: HistoryEntry): string =>
   action === "probe" ? "monitor" : action;
 
 /** The call ID printed for every operation, because hb does not number operations. */

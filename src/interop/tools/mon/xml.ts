@@ -2,14 +2,14 @@
  * crm_mon's XML output, which agents parse with grep and xmllint. Elements and attributes are in
  * the order of Pacemaker 2.1.5.
  */
-import type { Element } from "../../../base/xml/mod.ts";
-import { pendingTaskLabel, ROLE_LABELS, type UnitRow } from "../../../views/crm_mon/mod.ts";
+import type { XmlElement } from "../../../base/xml/mod.ts";
+import { type CrmMonUnitRow, pendingTaskLabel, ROLE_LABELS } from "../../../views/crm_mon/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { hasMixedVersions, type ReportedResource } from "../../../views/status/mod.ts";
 import { crmMonBanElements } from "../ban_xml.ts";
-import { operationKey } from "../operation_lines.ts";
+import { formatPacemakerOperationKey } from "../operation_lines.ts";
 import { element, elementIfHasChildren } from "../xml.ts";
 import type { MonSection } from "./sections.ts";
 import { unitsWithInactiveMembers } from "./text.ts";
@@ -18,13 +18,13 @@ import {
   type CrmMonView,
   FENCING_CLIENT_NAME,
   formatCtime,
-  isoTime,
+  formatUtcTimestamp,
   lastConfigChangeOf,
-  nodeId,
-  operationResultOf,
-  operationTaskOf,
   PACEMAKER_FEATURE_SET,
   PACEMAKER_VERSION,
+  pacemakerNodeIdOf,
+  pacemakerResultOf,
+  pacemakerTaskNameOf,
   PLACEHOLDER_OPERATION_CALL_ID,
   withStoppedInstances,
 } from "./view.ts";
@@ -37,11 +37,13 @@ export function buildCrmMonXml(
   view: CrmMonView,
   sections: ReadonlySet<MonSection>,
   byNode: boolean,
-): readonly Element[] {
+): readonly XmlElement[] {
   const { snapshot, nodes, madeAt } = view;
-  const when = (section: MonSection, ...elements: readonly Element[]): readonly Element[] =>
+  const when = (section: MonSection, ...elements: readonly XmlElement[]): readonly XmlElement[] =>
     sections.has(section) ? elements : [];
-  const perNode = (childrenOf: (node: CrmMonNode) => readonly Element[]): readonly Element[] =>
+  const perNode = (
+    childrenOf: (node: CrmMonNode) => readonly XmlElement[],
+  ): readonly XmlElement[] =>
     nodes.flatMap((node) => elementIfHasChildren("node", { name: node.name }, childrenOf(node)));
   const units = (byNode ? unitsWithInactiveMembers(view) : view.units).map((unit) =>
     unitXml(unit, snapshot)
@@ -59,7 +61,7 @@ export function buildCrmMonXml(
     element("pacemakerd", {
       sys_from: "pacemakerd",
       state: "running",
-      last_updated: isoTime(madeAt),
+      last_updated: formatUtcTimestamp(madeAt),
     }),
     ...elementIfHasChildren("summary", {}, [
       ...when("stack", element("stack", { type: "corosync" })),
@@ -83,7 +85,7 @@ export function buildCrmMonXml(
   ];
 }
 
-function currentDc(snapshot: Snapshot): Element {
+function currentDc(snapshot: Snapshot): XmlElement {
   const { coordinator: name, quorum } = snapshot;
   return element(
     "current_dc",
@@ -91,7 +93,7 @@ function currentDc(snapshot: Snapshot): Element {
       present: true,
       version: PACEMAKER_VERSION,
       name,
-      id: nodeId(name, snapshot),
+      id: pacemakerNodeIdOf(name, snapshot),
       with_quorum: quorum.held,
       mixed_version: hasMixedVersions(snapshot),
     },
@@ -102,7 +104,7 @@ function currentDc(snapshot: Snapshot): Element {
  * Builds `<cluster_options>`. Its fencing times are fixed at Pacemaker's defaults, because hb sets
  * the fencing timeout for each device.
  */
-const clusterOptions = ({ properties }: Snapshot): Element =>
+const clusterOptions = ({ properties }: Snapshot): XmlElement =>
   element("cluster_options", {
     ...Object.fromEntries(
       OPTIONS.map((name) => [name, getOwnProperty(properties, name) ?? "false"]),
@@ -119,7 +121,7 @@ const OPTIONS = [
   "stop-all-resources",
 ] as const;
 
-const nodeXml = (node: CrmMonNode, snapshot: Snapshot, byNode: boolean): Element =>
+const nodeXml = (node: CrmMonNode, snapshot: Snapshot, byNode: boolean): XmlElement =>
   element("node", {
     name: node.name,
     id: node.id,
@@ -138,7 +140,7 @@ const nodeXml = (node: CrmMonNode, snapshot: Snapshot, byNode: boolean): Element
     type: "member",
   }, byNode ? node.resources.map((row) => unitXml(row, snapshot)) : []);
 
-function unitXml(unit: UnitRow, snapshot: Snapshot): Element {
+function unitXml(unit: CrmMonUnitRow, snapshot: Snapshot): XmlElement {
   const { id, kind } = unit;
   const managed = unit.unmanaged === null;
   switch (kind) {
@@ -175,7 +177,7 @@ function unitXml(unit: UnitRow, snapshot: Snapshot): Element {
         ...pending === undefined ? {} : { pending },
       };
       const places = nodes.map((name) =>
-        element("node", { name, id: nodeId(name, snapshot), cached: true })
+        element("node", { name, id: pacemakerNodeIdOf(name, snapshot), cached: true })
       );
       return element(kind, attributes, places);
     }
@@ -188,7 +190,7 @@ const FENCE_STATES = {
   failed: { status: "failed", section: "fencing-failed" },
 } as const;
 
-const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt): Element =>
+const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt): XmlElement =>
   element("fence_event", {
     action,
     target,
@@ -196,10 +198,10 @@ const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt
     origin: by,
     status: FENCE_STATES[state].status,
     ...state === "failed" ? { "exit-reason": why } : {},
-    ...state === "underWay" ? {} : { delegate: by, completed: isoTime(wall + took) },
+    ...state === "underWay" ? {} : { delegate: by, completed: formatUtcTimestamp(wall + took) },
   });
 
-function resourceHistory({ resource, here }: ReportedResource): Element {
+function resourceHistory({ resource, here }: ReportedResource): XmlElement {
   const { failcount, lastFailure, history } = here;
   const attributes = {
     id: resource.id,
@@ -211,9 +213,9 @@ function resourceHistory({ resource, here }: ReportedResource): Element {
   const operations = history.map((entry) =>
     element("operation_history", {
       call: PLACEHOLDER_OPERATION_CALL_ID,
-      task: operationTaskOf(entry),
-      rc: operationResultOf(entry).code,
-      rc_text: operationResultOf(entry).text,
+      task: pacemakerTaskNameOf(entry),
+      rc: pacemakerResultOf(entry).code,
+      rc_text: pacemakerResultOf(entry).text,
       ...entry.interval === 0 ? {} : { interval: `${entry.interval}ms` },
       "last-rc-change": formatCtime(entry.wall),
       "exec-time": `${Math.round(entry.took)}ms`,
@@ -225,21 +227,21 @@ function resourceHistory({ resource, here }: ReportedResource): Element {
 
 function failure(
   { resource, here: { node, lastFailure: entry } }: ReportedResource,
-): readonly Element[] {
+): readonly XmlElement[] {
   if (entry === null) return [];
-  const { code, text, execution } = operationResultOf(entry);
+  const { code, text, execution } = pacemakerResultOf(entry);
   return [element("failure", {
-    op_key: operationKey(resource.id, entry),
+    op_key: formatPacemakerOperationKey(resource.id, entry),
     node,
     exitstatus: text,
     exitreason: entry.reason,
     exitcode: code,
     call: PLACEHOLDER_OPERATION_CALL_ID,
     status: execution,
-    "last-rc-change": isoTime(entry.wall),
+    "last-rc-change": formatUtcTimestamp(entry.wall),
     queued: 0,
     exec: Math.round(entry.took),
     interval: entry.interval,
-    task: operationTaskOf(entry),
+    task: pacemakerTaskNameOf(entry),
   })];
 }

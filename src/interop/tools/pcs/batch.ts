@@ -7,32 +7,32 @@
  */
 import {
   type BatchConfigDigests,
-  batchDigest,
-  type BatchFileBaseline,
   formatBatchFile,
-  formatTomlBatch,
+  formatLegacyPcsBatchFile,
   parseBatchFile,
   type PcsBatchFile,
+  type PcsBatchFileBaseline,
+  pcsBatchTextDigest,
   type XmlBatchFile,
 } from "../../cib/mod.ts";
 import {
   applyPcsBatchFileEdits,
   cibConfigurationDigest,
+  parseIncompleteClusterConfig,
   parseNameValueWords,
   type PcsCommandLine,
-  readUnfinishedConfig,
   throwPcsError,
 } from "../../convert/mod.ts";
-import { ok, printable, refuse } from "../../../base/mod.ts";
+import { escapeUnprintable, ok, refuse } from "../../../base/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
-import { cibSectionOf, writeCib } from "../cib_writer/write_cib.ts";
+import { buildCibFromConfig, cibSectionOf } from "../cib_writer/write_cib.ts";
 import { configForDisplay } from "../shown_config.ts";
 import { type ToolCall, ToolExitStatus, type ToolOutcome, withActiveConfig } from "../tool.ts";
 import { printXml } from "../xml.ts";
 import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
 
-const digestOfShown = (shown: ClusterConfig): string => batchDigest(JSON.stringify(shown));
+const digestOfShown = (shown: ClusterConfig): string => pcsBatchTextDigest(JSON.stringify(shown));
 
 const outdated = (file: string): string =>
   `the configuration has changed since ${file} was saved, and the push would undo that change ` +
@@ -68,20 +68,22 @@ async function withActiveSource(
   { stamp, xml, source, appended }: XmlBatchFile<BatchConfigDigests>,
   file: string,
   call: ToolCall,
-): Promise<XmlBatchFile<BatchFileBaseline>> {
+): Promise<XmlBatchFile<PcsBatchFileBaseline>> {
   const active = await call.config?.();
   if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
   const shown = await configForDisplay(
     call,
-    readUnfinishedConfig(active.value).config,
+    parseIncompleteClusterConfig(active.value).config,
     stamp.hasSecrets,
   );
   if (digestOfShown(shown) !== stamp.shown) throwPcsError(outdated(file));
   const written = cibConfigurationDigest(xml) === stamp.view
     ? xml.trimEnd()
-    : printXml(writeCib(shown, unwrapOrThrowPcsError(await call.status()).snapshot)).join("\n");
+    : printXml(buildCibFromConfig(shown, unwrapOrThrowPcsError(await call.status()).snapshot)).join(
+      "\n",
+    );
   if (cibConfigurationDigest(written) !== stamp.view) throwPcsError(outdated(file));
-  const base = batchDigest(active.value);
+  const base = pcsBatchTextDigest(active.value);
   return {
     stamp: { base, source: base, written },
     xml,
@@ -91,12 +93,13 @@ async function withActiveSource(
 }
 
 export const batchConfigOf = (batch: PcsBatchFile, file: string): ClusterConfig =>
-  readUnfinishedConfig(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
+  parseIncompleteClusterConfig(batch.isToml ? formatLegacyPcsBatchFile(batch) : batch.text, file)
+    .config;
 
 const contentOf = (batch: PcsBatchFile, file: string): string =>
   batch.isToml
-    ? formatTomlBatch(batch)
-    : `${formatBatchFile(printXml(writeCib(batchConfigOf(batch, file), null)), batch)}\n`;
+    ? formatLegacyPcsBatchFile(batch)
+    : `${formatBatchFile(printXml(buildCibFromConfig(batchConfigOf(batch, file), null)), batch)}\n`;
 
 export const writeBatchFile = (file: string, batch: PcsBatchFile, call: ToolCall): Promise<void> =>
   writeFile(file, contentOf(batch, file), call);
@@ -132,15 +135,15 @@ export function runPcsClusterCib(
   const hasSecrets = file !== undefined || options.has("--show-secrets");
   return withActiveConfig(call, async (active, text) => {
     const config = await configForDisplay(call, active, hasSecrets);
-    const cib = writeCib(config, unwrapOrThrowPcsError(await call.status()).snapshot);
+    const cib = buildCibFromConfig(config, unwrapOrThrowPcsError(await call.status()).snapshot);
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
     );
     // cluster.toml can be embedded in standard output only if it has no control characters, such as
     // tabs. Printing would escape them and so alter the text.
-    const isPrintable = text.split("\n").every((line) => printable(line) === line);
+    const isPrintable = text.split("\n").every((line) => escapeUnprintable(line) === line);
     const batch = file !== undefined || (hasSecrets && isPrintable)
-      ? { base: batchDigest(text), text }
+      ? { base: pcsBatchTextDigest(text), text }
       : {
         shown: digestOfShown(config),
         view: cibConfigurationDigest(xml.join("\n")) ?? "",
@@ -160,14 +163,14 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
     readOperands(words, ["scope", "diff-against"]);
   if (scope !== "configuration") throwPcsError("hb supports only scope=configuration");
   const batch = await readBatchFile(file, call);
-  const digest = batchDigest(batch.text);
+  const digest = pcsBatchTextDigest(batch.text);
   const expected = original === undefined
     ? batch.base
-    : batchDigest((await readBatchFile(original, call)).text);
+    : pcsBatchTextDigest((await readBatchFile(original, call)).text);
   const status = await requirePcsHost(call).run({
     what: `push ${file}`,
     edit: (active) =>
-      [expected, digest].includes(batchDigest(active))
+      [expected, digest].includes(pcsBatchTextDigest(active))
         ? ok(batch.text)
         : refuse(outdated(original ?? file)),
   });

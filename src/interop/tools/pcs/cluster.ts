@@ -1,9 +1,9 @@
 /** The pcs commands that create, start, stop and resize a cluster. hb uses SSH in place of pcsd. */
 import {
   parseNameValueWords,
+  parsePcsClusterSetup,
   PCS_CLUSTER_SETUP_USAGE,
   type PcsCommandLine,
-  readClusterSetup,
   readPcsNodes,
   throwPcsError,
 } from "../../convert/mod.ts";
@@ -52,7 +52,7 @@ function authenticate({ words, options }: PcsCommandLine, call: ToolCall): Promi
 }
 
 function setupRequest(line: PcsCommandLine): Omit<ClusterSetupRequest, "timeout"> {
-  const { name, nodes, clauses } = readClusterSetup(line);
+  const { name, nodes, clauses } = parsePcsClusterSetup(line);
   nodes.forEach((node) => validHost(node.name));
   if (new Set(nodes.map(({ addresses }) => addresses.length || 1)).size > 1) {
     throwPcsError("all nodes must have the same number of addresses");
@@ -87,7 +87,7 @@ const SYNC: PcsRuntimeCommand = {
   },
 };
 
-export const CLUSTER_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
+export const PCS_CLUSTER_SUBCOMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
   "host|cluster auth": { usage: "[NODE…] [-u USER] [-p PASSWORD]", run: authenticate },
   "cluster setup": {
     usage: PCS_CLUSTER_SETUP_USAGE,

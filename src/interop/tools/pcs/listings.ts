@@ -13,16 +13,16 @@ import {
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { bansByNode } from "../../../views/status/mod.ts";
 import {
-  agentXmlAttributes,
   capitalizeFirst,
-  metaPairs,
-  type NameValuePairs,
+  effectiveMetaAttributePairs,
+  pacemakerAgentXmlAttributes,
   pacemakerMetaAttributeName,
+  pacemakerMetaAttributePairs,
+  type PacemakerNameValuePairs,
   pacemakerOperationsOf,
-  resourceMetaPairs,
-  type ResourceTree,
   resourceTreesOf,
-  utilizationPairs,
+  type TopLevelResourceTree,
+  utilizationAttributePairs,
 } from "../pacemaker_format.ts";
 
 interface Source {
@@ -38,11 +38,11 @@ type Listing = (source: Source, names: readonly string[]) => Lines;
 const indent = (lines: Lines): Lines => lines.map((line) => `  ${line}`);
 const section = (title: string, lines: Lines): Lines => [`${title}:`, ...indent(lines)];
 
-const inLine = (pairs: NameValuePairs): string =>
+const inLine = (pairs: PacemakerNameValuePairs): string =>
   pairs.map(([name, value]) => `${name}=${/[\s"]/.test(value) ? JSON.stringify(value) : value}`)
     .join(" ");
 
-const labeled = (label: string, pairs: NameValuePairs): Lines =>
+const labeled = (label: string, pairs: PacemakerNameValuePairs): Lines =>
   pairs.length === 0 ? [] : [`${label}: ${inLine(pairs)}`];
 
 /** Formats `(name:value)` for each value that is set. */
@@ -60,14 +60,14 @@ function select<Item>(
   );
 }
 
-const idOf = (tree: ResourceTree): string =>
+const idOf = (tree: TopLevelResourceTree): string =>
   tree.kind === "resource"
     ? tree.resource.id
     : tree.kind === "group"
     ? tree.group.name
     : tree.clone.name;
 
-function childrenOf(tree: ResourceTree): readonly ResourceTree[] {
+function childrenOf(tree: TopLevelResourceTree): readonly TopLevelResourceTree[] {
   if (tree.kind === "group") {
     return tree.members.map((resource) => ({ kind: "resource", resource }));
   }
@@ -75,10 +75,10 @@ function childrenOf(tree: ResourceTree): readonly ResourceTree[] {
 }
 
 const withDescendants = (
-  tree: ResourceTree,
-): readonly ResourceTree[] => [tree, ...childrenOf(tree).flatMap(withDescendants)];
+  tree: TopLevelResourceTree,
+): readonly TopLevelResourceTree[] => [tree, ...childrenOf(tree).flatMap(withDescendants)];
 
-function treeLines(tree: ResourceTree, snapshot: Snapshot | null): Lines {
+function treeLines(tree: TopLevelResourceTree, snapshot: Snapshot | null): Lines {
   const { meta: configured } = tree.kind === "resource"
     ? tree.resource
     : tree.kind === "group"
@@ -91,7 +91,7 @@ function treeLines(tree: ResourceTree, snapshot: Snapshot | null): Lines {
   const members = childrenOf(tree).flatMap((child) => treeLines(child, snapshot));
   return [
     `${capitalizeFirst(tree.kind)}: ${idOf(tree)}`,
-    ...indent([...labeled("Meta Attrs", metaPairs(meta)), ...members]),
+    ...indent([...labeled("Meta Attrs", pacemakerMetaAttributePairs(meta)), ...members]),
   ];
 }
 
@@ -103,11 +103,11 @@ function resourceLines(resource: ResourceConfig): Lines {
     } (${id}-${name}-interval-${interval})`
   );
   return [
-    `Resource: ${id} (${inLine(Object.entries(agentXmlAttributes(agent)))})`,
+    `Resource: ${id} (${inLine(Object.entries(pacemakerAgentXmlAttributes(agent)))})`,
     ...indent([
       ...labeled("Attributes", Object.entries(params)),
-      ...labeled("Meta Attrs", resourceMetaPairs(resource)),
-      ...labeled("Utilization", utilizationPairs(utilization)),
+      ...labeled("Meta Attrs", effectiveMetaAttributePairs(resource)),
+      ...labeled("Utilization", utilizationAttributePairs(utilization)),
       ...section("Operations", operations),
     ]),
   ];

@@ -1,5 +1,5 @@
 /** The `pcs` tool: chooses between a listing, a runtime command and a configuration change. */
-import { parseTime } from "../../../config/mod.ts";
+import { parseDurationMillis } from "../../../config/mod.ts";
 import {
   checkPcsUsage,
   findPcsListingSubcommand,
@@ -29,14 +29,14 @@ import {
   withClusterStatus,
 } from "../tool.ts";
 import { batchConfigOf, readBatchFile } from "./batch.ts";
-import { CLUSTER_COMMANDS } from "./cluster.ts";
+import { PCS_CLUSTER_SUBCOMMANDS } from "./cluster.ts";
 import { applyPcsEditToBatchFile, applyPcsEditToCluster, splitOffRuntimeSettings } from "./edit.ts";
 import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
 import { PCS_LISTING_FORMATTERS } from "./listings.ts";
-import { PCS_QUERIES } from "./queries.ts";
+import { PCS_QUERY_COMMANDS } from "./queries.ts";
 import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
 
-const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...PCS_QUERIES };
+const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...PCS_CLUSTER_SUBCOMMANDS, ...PCS_QUERY_COMMANDS };
 
 /** Runs a pcs command. As in the real pcs, the exit status of every failure is 1. */
 export async function pcs(call: ToolCall): Promise<ToolOutcome> {
@@ -176,7 +176,7 @@ async function change(
 function waitTimeOf({ options }: PcsCommandLine): Millis | null {
   const given = options.get("--wait");
   if (given === undefined) return null;
-  return parseTime((given || "60m").replace(/^\d+$/, "$&s").replace(/min$/, "m")) ||
+  return parseDurationMillis((given || "60m").replace(/^\d+$/, "$&s").replace(/min$/, "m")) ||
     throwPcsError(`invalid --wait time '${given}'; use a number of seconds`);
 }
 

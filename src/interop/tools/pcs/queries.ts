@@ -4,7 +4,7 @@ import type { ClusterConfig } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import {
   AGENT_STANDARDS,
-  describeAgent,
+  formatPcsAgentDescription,
   listAgentsWithSummaries,
   listAgentTypes,
   listOcfProviders,
@@ -36,7 +36,8 @@ const agentList = (kind: "resource" | "stonith"): PcsRuntimeCommand =>
 const description = (prefix: string): PcsRuntimeCommand =>
   query(
     "AGENT [--full]",
-    ({ words: [name], options }, call) => describeAgent(call, prefix + name, options.has("--full")),
+    ({ words: [name], options }, call) =>
+      formatPcsAgentDescription(call, prefix + name, options.has("--full")),
   );
 
 const snapshotQuery = (lines: (snapshot: Snapshot) => Lines): PcsRuntimeCommand =>
@@ -114,7 +115,7 @@ const clusterConfig = ({ name, nodes, links, deadtime }: ClusterConfig): Lines =
   `  token: ${deadtime}`,
 ];
 
-export const PCS_QUERIES: Readonly<Record<string, PcsRuntimeCommand>> = {
+export const PCS_QUERY_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
   "resource standards": query("", () => AGENT_STANDARDS),
   "resource providers": query("", (_, call) => listOcfProviders(call)),
   "resource agents": query(

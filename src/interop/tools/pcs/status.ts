@@ -5,8 +5,8 @@ import {
   type PcsSyntax,
   throwPcsError,
 } from "../../convert/mod.ts";
-import { printableData } from "../../../base/mod.ts";
-import { CLUSTER_NOT_RUNNING_MESSAGE, crmMon, formatConnectionErrors } from "../crm_mon.ts";
+import { escapeUnprintableInData } from "../../../base/mod.ts";
+import { CLUSTER_NOT_RUNNING_MESSAGE, crmMonTool, formatConnectionErrors } from "../crm_mon.ts";
 import { DEFAULT_MON_SECTIONS, type MonSection } from "../mon/sections.ts";
 import { formatCrmMonResources, formatCrmMonText } from "../mon/text.ts";
 import {
@@ -39,7 +39,7 @@ async function viewOf(
   filter: CrmMonFilter = {},
 ): Promise<CrmMonView | null> {
   const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
-  if (document.ok) return buildCrmMonView(printableData(document.value), filter);
+  if (document.ok) return buildCrmMonView(escapeUnprintableInData(document.value), filter);
   call.printError(failure(formatConnectionErrors(document.problem)));
   return null;
 }
@@ -167,7 +167,7 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
  */
 async function xmlStatus(_: Command, call: ToolCall): Promise<ToolOutcome> {
   const args = ["--one-shot", "--inactive", "--output-as", "xml"];
-  return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.printError });
+  return await crmMonTool({ ...call, name: "/usr/sbin/crm_mon", args, print: call.printError });
 }
 
 export const STATUS_COMMANDS: Readonly<Record<string, StatusCommand>> = {

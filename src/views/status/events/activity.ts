@@ -6,11 +6,11 @@
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
-import { unknownStateText } from "../text/rows.ts";
+import { explainUnknownResourceState } from "../text/rows.ts";
 import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 
 /** The retention period of the activity history. */
-export const ACTIVITY_RETENTION: Millis = 86_400_000;
+export const RESOURCE_ACTIVITY_RETENTION: Millis = 86_400_000;
 
 /**
  * The maximum number of time spans kept for each resource, group or clone. One that moves more
@@ -39,20 +39,20 @@ export const ACTIVITY_HISTORY_SCHEMA = v.pipe(
   v.maxLength(MAX_UNITS),
 );
 
-export type ActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY_HISTORY_SCHEMA>>;
-export type ActivitySpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
+export type ResourceActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY_HISTORY_SCHEMA>>;
+export type ResourceActivitySpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
 
 /**
  * Returns the history of where resources were active, updated with the current cluster status
  * `snapshot`.
  * @param maxGap the longest time between two snapshots that still counts as continuous observation.
  */
-export const recordActivity = (
-  before: ActivityHistory,
+export const extendActivityHistory = (
+  before: ResourceActivityHistory,
   snapshot: Snapshot,
   now: WallTime,
   maxGap: Millis,
-): ActivityHistory =>
+): ResourceActivityHistory =>
   snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map((unit) => {
     const known = before.find(({ unit: name }) => name === unit.name)?.spans ?? [];
     return {
@@ -70,25 +70,28 @@ const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.pr
 /**
  * The unit's active nodes, or its promoted nodes if it is promotable. Null if the state is unknown.
  */
-export function activeOrPromotedNodes(unit: UnitView, snapshot: Snapshot): ActivitySpan["on"] {
+export function activeOrPromotedNodes(
+  unit: UnitView,
+  snapshot: Snapshot,
+): ResourceActivitySpan["on"] {
   const activeNodes = unit.clone?.promotable
     ? promotedNodesOf(unit, snapshot)
     : activeNodesOf(unit, snapshot);
   if (activeNodes.length > 0) return [...activeNodes];
-  return unit.resources.some((resource) => unknownStateText(resource, snapshot) !== null)
+  return unit.resources.some((resource) => explainUnknownResourceState(resource, snapshot) !== null)
     ? null
     : [];
 }
 
 function withSpan(
-  known: readonly ActivitySpan[],
-  on: ActivitySpan["on"],
+  known: readonly ResourceActivitySpan[],
+  on: ResourceActivitySpan["on"],
   now: WallTime,
   maxGap: Millis,
-): ActivitySpan[] {
+): ResourceActivitySpan[] {
   // Drop expired spans. Also drop or shorten spans that reach into the future, because the clock
   // may have been set back.
-  const spans = known.filter(({ from, to }) => from < now && to > now - ACTIVITY_RETENTION)
+  const spans = known.filter(({ from, to }) => from < now && to > now - RESOURCE_ACTIVITY_RETENTION)
     .map((span) => ({ ...span, to: Math.min(span.to, now) }));
   const last = spans.at(-1);
   if (last === undefined || now - last.to > maxGap) return keepLatest([...spans, at(now, on)]);
@@ -96,9 +99,14 @@ function withSpan(
   return isSame(last.on, on) ? extended : keepLatest([...extended, at(now, on)]);
 }
 
-const at = (now: WallTime, on: ActivitySpan["on"]): ActivitySpan => ({ from: now, to: now, on });
+const at = (now: WallTime, on: ResourceActivitySpan["on"]): ResourceActivitySpan => ({
+  from: now,
+  to: now,
+  on,
+});
 
-const keepLatest = (spans: ActivitySpan[]): ActivitySpan[] => spans.slice(-MAX_SPANS);
+const keepLatest = (spans: ResourceActivitySpan[]): ResourceActivitySpan[] =>
+  spans.slice(-MAX_SPANS);
 
-const isSame = (one: ActivitySpan["on"], other: ActivitySpan["on"]): boolean =>
+const isSame = (one: ResourceActivitySpan["on"], other: ResourceActivitySpan["on"]): boolean =>
   one?.join("\n") === other?.join("\n");

@@ -3,7 +3,7 @@
  * values, so its alert agents work unchanged. Source: Pacemaker Explained 2.1, "Writing an Alert
  * Agent".
  */
-import { printable } from "../../../base/mod.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
 import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { describeEvent } from "./describe.ts";
@@ -23,14 +23,14 @@ type Facts = Pick<Alert, "kind" | "facts">;
  * Converts an event into an alert. Returns null if the event causes no alert, or if another node
  * sends the alert.
  */
-export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
+export function alertForEvent(event: Event, snapshot: Snapshot): Alert | null {
   const found = factsOf(event, snapshot);
   if (found === null) return null;
   const text = `[${snapshot.cluster}] ${snapshot.node}: ${describeEvent(event).text}`;
   // As in the output of crm_node, a node's ID is its position in the configuration.
   const id = snapshot.nodes.findIndex(({ name }) => name === found.facts["node"]) + 1;
   const facts = id === 0 ? found.facts : { ...found.facts, nodeid: String(id) };
-  return { kind: found.kind, facts, text: printable(text) };
+  return { kind: found.kind, facts, text: escapeUnprintable(text) };
 }
 
 function factsOf(event: Event, snapshot: Snapshot): Facts | null {

@@ -1,5 +1,5 @@
 /** Formats an alert as a webhook body or an email. */
-import { printable } from "../../../base/mod.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
 import type { Alert } from "./alert.ts";
 
 /**
@@ -13,7 +13,7 @@ type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
  * Angle brackets in `text` are replaced, so agent output cannot notify a channel (`<!channel>`) or
  * disguise a link.
  */
-export const webhookBody = ({ kind, facts, text }: TimestampedAlert): string =>
+export const formatAlertWebhookBody = ({ kind, facts, text }: TimestampedAlert): string =>
   JSON.stringify({ text: text.replaceAll("<", "‹").replaceAll(">", "›"), kind, ...facts });
 
 /** The command that shows the details for each kind of alert. */
@@ -45,8 +45,8 @@ export function formatAlertMail(
     "",
     text,
     "",
-    `Node:      ${printable(node)}`,
-    ...rsc === undefined ? [] : [`Resource:  ${printable(rsc)}`],
+    `Node:      ${escapeUnprintable(node)}`,
+    ...rsc === undefined ? [] : [`Resource:  ${escapeUnprintable(rsc)}`],
     `When:      ${timestamp}`,
     "",
     "For details, run on any node:",

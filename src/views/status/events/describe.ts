@@ -1,9 +1,9 @@
 /** Describes each event in one sentence, which the log, the status and the web page all use. */
 import { getOwnProperty } from "../../../base/mod.ts";
-import { formatHeldTakeoverWarning, formatMillis, formatScore } from "../../../model/mod.ts";
+import { formatBlockedTakeoverWarning, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
 import { describeUnreachableService } from "../warnings/external_checks.ts";
-import { countWithNoun, formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
+import { countWithNoun, formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { HEALTH_CHECK_STATE_PHRASES } from "../warnings/health_checks.ts";
 import { formatHbVersion, formatProtocolLevels } from "../warnings/versions.ts";
 import { describeDiscardedRevision } from "../warnings/revisions.ts";
@@ -88,7 +88,9 @@ const SENTENCES: Sentences = {
         "confirmed powered off. Check its fence device",
     ),
   paused: ({ length }) =>
-    error(`Node stalled: this node did not run for ${formatAge(length)} (paused or overloaded)`),
+    error(
+      `Node stalled: this node did not run for ${formatElapsedTime(length)} (paused or overloaded)`,
+    ),
   putBack: () =>
     error(
       "Snapshot rollback or cloned VM detected: peers have received messages that this " +
@@ -96,7 +98,7 @@ const SENTENCES: Sentences = {
     ),
   heldUp: ({ by }) =>
     warning(
-      `High load: this node was delayed by ${formatAge(by)}. Running fewer agents ` +
+      `High load: this node was delayed by ${formatElapsedTime(by)}. Running fewer agents ` +
         "concurrently until it recovers",
     ),
   reconfigured: () => info("Configuration applied"),
@@ -177,17 +179,19 @@ const SENTENCES: Sentences = {
     ),
   stateSaved: () => info("State saved: the state file is writable again"),
   peerAlive: ({ node, after, generation }) => {
-    const silence = after === null ? "" : ` after ${formatAge(after)} without heartbeats`;
+    const silence = after === null ? "" : ` after ${formatElapsedTime(after)} without heartbeats`;
     return info(`Node online: ${node}${silence}, generation ${generation}`);
   },
   peerLate: ({ node, silent }) =>
-    warning(`Late heartbeat: no heartbeat from ${node} for ${formatAge(silent)}`),
+    warning(`Late heartbeat: no heartbeat from ${node} for ${formatElapsedTime(silent)}`),
   peerRecovered: ({ node, silent }) =>
-    warning(`Heartbeat resumed: ${node} responded after ${formatAge(silent)}, within deadtime`),
+    warning(
+      `Heartbeat resumed: ${node} responded after ${formatElapsedTime(silent)}, within deadtime`,
+    ),
   peerDead: ({ silent, node }) =>
     silent === null
       ? warning(`Node declared dead: ${node} (no heartbeat since hb started)`)
-      : error(`Node declared dead: ${node} (no heartbeat for ${formatAge(silent)})`),
+      : error(`Node declared dead: ${node} (no heartbeat for ${formatElapsedTime(silent)})`),
   peerLeft: ({ node }) => info(`Node left: ${node} shut down cleanly`),
   notHeard: ({ node }) =>
     error(
@@ -208,7 +212,7 @@ const SENTENCES: Sentences = {
     ),
   addressHold: (hold) =>
     hold.held
-      ? error(formatHeldTakeoverWarning(hold))
+      ? error(formatBlockedTakeoverWarning(hold))
       : info(`Takeover no longer held back by virtual IP ${hold.address}`),
   sameName: ({ node, generation }) =>
     error(
@@ -224,7 +228,7 @@ const SENTENCES: Sentences = {
   ping: ({ reached, ping, silent }) =>
     reached
       ? info(`Ping node reachable: ${ping}`)
-      : error(`Ping node unreachable: ${ping} (no reply for ${formatAge(silent)})`),
+      : error(`Ping node unreachable: ${ping} (no reply for ${formatElapsedTime(silent)})`),
   reportsMissing: ({ node, mtu }) =>
     error(
       `Resource reports missing: heartbeats from ${node} arrive but its reports do not. The network ` +
@@ -238,10 +242,12 @@ const SENTENCES: Sentences = {
     ),
   releasing: ({ resources, why }) =>
     error(`Stopping resources: ${joinWithAnd(resources)}, because ${why}`),
-  released: ({ took }) => info(`Finished stopping resources after ${formatAge(took)}`),
+  released: ({ took }) => info(`Finished stopping resources after ${formatElapsedTime(took)}`),
   operation: ({ action, resource, good, meaning, reason, took }) => {
     const why = reason === "" ? "" : ` (${reason})`;
-    const text = `Result of ${action} of ${resource}: ${meaning}${why} after ${formatAge(took)}`;
+    const text = `Result of ${action} of ${resource}: ${meaning}${why} after ${
+      formatElapsedTime(took)
+    }`;
     if (good) return action === "monitor" ? debug(text) : info(text);
     return action === "stop" ? error(text) : warning(text);
   },
@@ -286,7 +292,7 @@ const SENTENCES: Sentences = {
   oneHolder: ({ kept, unit, together }) =>
     warning(
       `Split brain resolved: ${unit} is active only on ${kept}, after ` +
-        `${formatAge(together)} on multiple nodes`,
+        `${formatElapsedTime(together)} on multiple nodes`,
     ),
   serves: ({ unit, node, promoted }) =>
     info(`Resource active: ${unit} ${promoted ? "is promoted" : "runs"} on ${node}`),
@@ -321,8 +327,8 @@ const SENTENCES: Sentences = {
   fenceEnded: ({ device, node, action, good, took, why }) => {
     const call = `${device} for ${node} (${action})`;
     return good
-      ? info(`Fence action succeeded: ${call} after ${formatAge(took)}`)
-      : error(`Fence action failed: ${call} after ${formatAge(took)}: ${why}`);
+      ? info(`Fence action succeeded: ${call} after ${formatElapsedTime(took)}`)
+      : error(`Fence action failed: ${call} after ${formatElapsedTime(took)}: ${why}`);
   },
   sbd: ({ device, problem }) =>
     problem === null
@@ -339,9 +345,12 @@ const SENTENCES: Sentences = {
       : warning(`Node not ready: ${node} would fail to start ${resource}: ${problem}`),
   failoverImpossible: ({ units, why }) =>
     warning(
-      `Failover not possible: ${joinAbbreviated(units)} could not fail over now, because ${why}`,
+      `Failover not possible: ${
+        formatAbbreviatedList(units)
+      } could not fail over now, because ${why}`,
     ),
-  failoverPossible: ({ units }) => info(`Failover warning cleared: ${joinAbbreviated(units)}`),
+  failoverPossible: ({ units }) =>
+    info(`Failover warning cleared: ${formatAbbreviatedList(units)}`),
   watchdogReset: ({ device }) =>
     warning(
       `Watchdog reset: ${device} rebooted this host because it was not fed in time. For the ` +

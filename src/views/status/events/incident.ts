@@ -2,15 +2,17 @@
 import type { NodeName, WallTime } from "../../../model/mod.ts";
 import type { IncidentSummary } from "./incident_summary.ts";
 import { narrateIncidents } from "./timeline.ts";
-import type { Timeline } from "./merge_histories.ts";
+import type { ClusterEventTimeline } from "./merge_histories.ts";
 
-export interface Incident extends IncidentSummary {
+export interface LatestIncidentSummary extends IncidentSummary {
   readonly from: WallTime;
   /** The nodes whose events during the incident are unavailable. */
   readonly missing: readonly NodeName[];
 }
 
-export function latestIncident({ self, events, sources, missing }: Timeline): Incident | null {
+export function latestIncident(
+  { self, events, sources, missing }: ClusterEventTimeline,
+): LatestIncidentSummary | null {
   const story = narrateIncidents(events, self).at(-1);
   if (story === undefined) return null;
   const { from, summary } = story;

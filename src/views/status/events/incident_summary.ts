@@ -2,7 +2,7 @@
 import type { Event, Millis, NodeName } from "../../../model/mod.ts";
 import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
-import { formatAge, joinAbbreviated } from "../format.ts";
+import { formatAbbreviatedList, formatElapsedTime } from "../format.ts";
 
 export interface IncidentSummary {
   /** The cause of the incident, or null if no available event shows it. */
@@ -19,17 +19,17 @@ export interface IncidentSummary {
  * An event that belongs to an incident. It includes the node that recorded the event, and the
  * sentence that `hb why` prints for it.
  */
-export interface DescribedEvent extends RecordedEvent {
+export interface DescribedIncidentEvent extends RecordedEvent {
   readonly node: NodeName;
   readonly text: string;
   /**
    * The service outage that ended with this event. It is set only if the event reports that a
    * resource is active again (event kind `serves`).
    */
-  readonly outage: Outage | undefined;
+  readonly outage: ServiceOutage | undefined;
 }
 
-export interface Outage {
+export interface ServiceOutage {
   readonly length: Millis;
   /**
    * The event that began the outage. The next field, `after`, describes this event in words, such
@@ -61,7 +61,7 @@ const DONE: Readonly<Record<string, string>> = {
   demote: "Demoted",
 };
 
-export function summarizeIncident(events: readonly DescribedEvent[]): IncidentSummary {
+export function summarizeIncident(events: readonly DescribedIncidentEvent[]): IncidentSummary {
   const cause = causeOf(events);
   const scheduled = events.map(({ event }) => event).find((event) => event.kind === "action");
   return {
@@ -80,7 +80,7 @@ const isFault = ({ event }: RecordedEvent): boolean =>
  * The cause is the first fault among them. If there is no fault, it is the last deliberate change,
  * such as a command or a shutdown.
  */
-function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined {
+function causeOf(events: readonly DescribedIncidentEvent[]): DescribedIncidentEvent | undefined {
   const reaction = events.findIndex(({ event }) =>
     event.kind === "action" || (event.kind === "operation" && event.good)
   );
@@ -101,7 +101,7 @@ interface ActionLine {
 /**
  * Describes hb's actions during an incident. Operations of the same kind on one node share a line.
  */
-function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
+function actionsOf(events: readonly DescribedIncidentEvent[]): readonly string[] {
   const lines = new Map<string, ActionLine>();
   const add = (start: string, node?: NodeName, resource?: string): void => {
     const key = `${start} ${node}`;
@@ -135,7 +135,7 @@ function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
     }
   }
   return [...lines.values()].map(({ start, node, resources }) =>
-    node === undefined ? start : `${start} ${joinAbbreviated([...resources])} on ${node}`
+    node === undefined ? start : `${start} ${formatAbbreviatedList([...resources])} on ${node}`
   );
 }
 
@@ -145,8 +145,8 @@ function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
  * an overlapping move or a split brain, so there was no downtime.
  */
 function downtimeOf(
-  { event: serves, wall, outage }: DescribedEvent,
-  events: readonly DescribedEvent[],
+  { event: serves, wall, outage }: DescribedIncidentEvent,
+  events: readonly DescribedIncidentEvent[],
 ): string | null {
   if (serves.kind !== "serves" || outage === undefined) return null;
   const hasStarted = events.some(({ event, node, wall: at }) =>
@@ -165,7 +165,7 @@ function downtimeOf(
     : began.kind === "operation" && !began.good
     ? "at least "
     : "";
-  return `${serves.unit} was down for ${bound}${formatAge(length)} after ${after}`;
+  return `${serves.unit} was down for ${bound}${formatElapsedTime(length)} after ${after}`;
 }
 
 const shorten = (lines: readonly string[]): readonly string[] =>

@@ -4,14 +4,14 @@ import { type Millis, type NodeName, nodeName, type WallTime } from "../../../mo
 import type { RecordedEvent } from "../document.ts";
 
 /** The most recent part of one node's event history. */
-export interface HistoryTail {
+export interface EventHistoryTail {
   /** Lines of history.jsonl, oldest first. */
   readonly lines: readonly string[];
   /** True if the node has, or may have, earlier events. */
   readonly truncated: boolean;
 }
 
-export interface PeerHistory extends HistoryTail {
+export interface PeerEventHistory extends EventHistoryTail {
   /** How far the peer's clock is ahead of this node's; 0 if the difference is not measurable. */
   readonly clockOffset: Millis;
 }
@@ -26,7 +26,7 @@ export interface StoredEvent extends RecordedEvent {
   readonly line: string;
 }
 
-export interface Timeline {
+export interface ClusterEventTimeline {
   readonly self: NodeName;
   /** The events of all sources, oldest first. */
   readonly events: readonly StoredEvent[];
@@ -47,7 +47,7 @@ export interface TimelineSource {
 }
 
 /** Parses lines of history.jsonl, and skips those that a crash or a full disk has truncated. */
-export const parseEvents = (lines: readonly string[]): readonly StoredEvent[] =>
+export const parseEventHistoryLines = (lines: readonly string[]): readonly StoredEvent[] =>
   lines.flatMap(parseLine);
 
 function parseLine(line: string): readonly StoredEvent[] {
@@ -86,15 +86,15 @@ export function mergeRecentHistoryLines(
  */
 export async function buildTimeline(
   self: NodeName,
-  own: HistoryTail,
+  own: EventHistoryTail,
   peers: readonly NodeName[],
-  fetch: (peer: NodeName) => Promise<Result<PeerHistory, string>>,
-): Promise<Timeline> {
+  fetch: (peer: NodeName) => Promise<Result<PeerEventHistory, string>>,
+): Promise<ClusterEventTimeline> {
   const events: StoredEvent[] = [];
   const sources: TimelineSource[] = [];
-  const missing: Timeline["missing"][number][] = [];
-  const add = (node: NodeName, { lines, truncated, clockOffset }: PeerHistory): void => {
-    const added = parseEvents(lines)
+  const missing: ClusterEventTimeline["missing"][number][] = [];
+  const add = (node: NodeName, { lines, truncated, clockOffset }: PeerEventHistory): void => {
+    const added = parseEventHistoryLines(lines)
       .map((event) => ({ ...event, node, wall: event.wall - clockOffset }));
     const completeSince = truncated ? added[0]?.wall ?? Infinity : -Infinity;
     sources.push({ node, completeSince, clockOffset });

@@ -17,8 +17,8 @@ import {
 } from "../../../model/mod.ts";
 import { describeEvent } from "./describe.ts";
 import type { RecordedEvent } from "../document.ts";
-import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
-import { type IncidentSummary, type Outage, summarizeIncident } from "./incident_summary.ts";
+import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
+import { type IncidentSummary, type ServiceOutage, summarizeIncident } from "./incident_summary.ts";
 
 /** An event with the node that recorded it. A missing `node` means the local node. */
 export interface NodeEvent extends RecordedEvent {
@@ -221,7 +221,7 @@ function narrate(
   const steps: IncidentStep[] = [];
   const gaps: UnitDowntime[] = [];
   const texts = new Map<Event, string>();
-  const outages = new Map<Event, Outage>();
+  const outages = new Map<Event, ServiceOutage>();
   const reasons = new Reasons(incident);
   const last = lastStart(incident);
   const ending = last === undefined ? "" : endingWith(last, incident);
@@ -232,13 +232,13 @@ function narrate(
       texts.set(event, text);
     };
     // A prefix for sentences that do not name the node that recorded the event.
-    const on = isLocal ? "" : `On ${joinAbbreviated([recorder, ...alsoOn].sort())}: `;
+    const on = isLocal ? "" : `On ${formatAbbreviatedList([recorder, ...alsoOn].sort())}: `;
     switch (event.kind) {
       case "peerDead":
         addStep(`${on}The last heartbeat from ${event.node} arrived`, wall - (event.silent ?? 0));
         return addStep(
           `${on}${event.node} was declared dead after ${
-            formatAge(event.silent ?? 0)
+            formatElapsedTime(event.silent ?? 0)
           } without heartbeats`,
         );
       case "operation":
@@ -272,7 +272,7 @@ function narrate(
         const { length, after, began } = outage;
         outages.set(event, outage);
         gaps.push({ unit, node, length, after, cause: began.kind });
-        return addStep(`${runs} again, ${formatAge(length)} after ${after}`);
+        return addStep(`${runs} again, ${formatElapsedTime(length)} after ${after}`);
       }
       default:
         return addStep(on + describeEvent(event).text);
@@ -312,10 +312,12 @@ const DONE: Readonly<Partial<Record<Operation["action"], string>>> = {
 function operationText(event: Operation, node: NodeName): string {
   const { resource, action, good, meaning, reason, took } = event;
   const done = DONE[action];
-  if (good && done !== undefined) return `${resource} ${done} on ${node} (${formatAge(took)})`;
+  if (good && done !== undefined) {
+    return `${resource} ${done} on ${node} (${formatElapsedTime(took)})`;
+  }
   const why = reason === "" ? "" : ` (${reason})`;
   return good
-    ? `${action} of ${resource} on ${node}: ${meaning} (${formatAge(took)})`
+    ? `${action} of ${resource} on ${node}: ${meaning} (${formatElapsedTime(took)})`
     : `${resource} failed on ${node}: ${action} returned '${meaning}'${why}`;
 }
 
@@ -364,7 +366,7 @@ function outageBefore(
   { unit, resources }: Serves,
   wall: WallTime,
   previousNode: NodeName | undefined,
-): Outage | null {
+): ServiceOutage | null {
   const last = before.findLastIndex(({ event }) => event.kind === "serves" && event.unit === unit);
   const first = firstInterruption(before.slice(last + 1), new Set(resources), previousNode);
   return first === undefined
@@ -403,7 +405,9 @@ function endingWith(
     ),
   );
   const first = firstInterruption(incident, started, undefined);
-  return first === undefined ? "" : `, ${formatAge(last.wall - first.at)} after ${first.text}`;
+  return first === undefined
+    ? ""
+    : `, ${formatElapsedTime(last.wall - first.at)} after ${first.text}`;
 }
 
 /**

@@ -1,10 +1,15 @@
 /** The read-only HTTP endpoints, as a function from Request to Response that the daemon serves. */
 import { type Context, Hono } from "hono";
-import { describeBug, printableJson, printableLines, type TextLines } from "../../../base/mod.ts";
+import {
+  describeBug,
+  escapeUnprintableLines,
+  type TextLines,
+  toEscapedJson,
+} from "../../../base/mod.ts";
 import { describeEvent } from "../events/describe.ts";
 import type { StatusDocument } from "../document.ts";
 import { renderHaClusterMetrics } from "../metrics/ha_cluster_metrics.ts";
-import type { Incident } from "../events/incident.ts";
+import type { LatestIncidentSummary } from "../events/incident.ts";
 import { renderMetrics } from "../metrics/metrics.ts";
 import { nagiosResultOf } from "../text/nagios.ts";
 import { CONTENT_SECURITY_POLICY, renderStatusPageHtml } from "../page/page.tsx";
@@ -16,8 +21,8 @@ import {
   checkNodeHealth,
   checkNodeReady,
   checkNodeStandby,
-  type EndpointChecks,
-  unitNamed,
+  findUnitViewByName,
+  type HealthEndpointChecks,
 } from "./health_endpoints.ts";
 import { renderStatusText } from "../text/screen.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
@@ -50,7 +55,7 @@ export function createStatusApp(
   source: StatusDocumentProvider,
   writable: readonly string[] = [],
   openStream?: StatusStreamFactory,
-  incident?: () => Promise<Incident | null>,
+  incident?: () => Promise<LatestIncidentSummary | null>,
 ): StatusApp {
   const app: StatusApp = new Hono();
   app.use(async (context, next) => {
@@ -96,7 +101,7 @@ export function createStatusApp(
 function addViews(
   app: StatusApp,
   isLive: boolean,
-  incident?: () => Promise<Incident | null>,
+  incident?: () => Promise<LatestIncidentSummary | null>,
 ): void {
   app.on("GET", ["/", "/status"], async (context) => {
     const { document } = context.var;
@@ -159,7 +164,7 @@ function addProbes(app: StatusApp): void {
     app.get(`/${path}/:group`, (context) => {
       const { document } = context.var;
       const name = context.req.param("group");
-      const unit = unitNamed(document.snapshot, name);
+      const unit = findUnitViewByName(document.snapshot, name);
       if (unit !== undefined) return answer(context, probe(document, unit));
       const known = document.snapshot.units.map((one) => one.name).join(" ");
       const why = `Unknown group or resource: ${name}. Configured names: ${known}`;
@@ -169,7 +174,7 @@ function addProbes(app: StatusApp): void {
 }
 
 /** Responds with 200 `ok`, or 503 and the problems. With `?verbose`, the body lists every check. */
-function answer(context: StatusContext, findings: EndpointChecks): Response {
+function answer(context: StatusContext, findings: HealthEndpointChecks): Response {
   const wrong = findings.filter(({ problem }) => problem !== null);
   const shown = context.req.query("verbose") === undefined
     ? wrong.map(({ problem }) => `${problem}`)
@@ -190,14 +195,14 @@ const answerText = (
   lines: TextLines,
   status: 200 | 404 | 405 | 500 | 503 = 200,
   headers: Readonly<Record<string, string>> = {},
-): Response => context.text(`${printableLines(lines).join("\n")}\n`, status, headers);
+): Response => context.text(`${escapeUnprintableLines(lines).join("\n")}\n`, status, headers);
 
 /** Sends a JSON response with control characters escaped. */
 export const answerJson = (
   context: Context,
   answer: unknown,
   status: 200 | 400 | 403 | 404 | 409 = 200,
-): Response => context.body(printableJson(answer), status, { "content-type": "application/json" });
+): Response => context.body(toEscapedJson(answer), status, { "content-type": "application/json" });
 
 interface Made {
   readonly at: string;

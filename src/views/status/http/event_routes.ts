@@ -2,11 +2,11 @@
 import type { Result } from "../../../base/mod.ts";
 import { type NodeName, nodeName } from "../../../model/mod.ts";
 import { answerJson, type StatusApp } from "./app.ts";
-import type { HistoryTail, PeerHistory } from "../events/merge_histories.ts";
+import type { EventHistoryTail, PeerEventHistory } from "../events/merge_histories.ts";
 
 export const EVENTS_PATH = "/control/events";
 
-export interface LocalEventHistory extends HistoryTail {
+export interface LocalEventHistory extends EventHistoryTail {
   readonly node: NodeName;
   /** The directory that contains the complete history. */
   readonly stateDirectory: string;
@@ -19,7 +19,7 @@ export interface EventHistorySource {
    * Fetches a peer's event history. On failure, returns the reason, which is shown after "Cannot
    * include the events of NODE: ".
    */
-  readonly ofPeer: (node: NodeName) => Promise<Result<PeerHistory, string>>;
+  readonly ofPeer: (node: NodeName) => Promise<Result<PeerEventHistory, string>>;
 }
 
 export function addEventRoutes(app: StatusApp, source: EventHistorySource): void {

@@ -13,27 +13,29 @@ import {
   upNodeNames,
 } from "../queries.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
-import { formatAge, formatVotes, joinWithAnd } from "../format.ts";
+import { formatElapsedTime, formatQuorumVotes, joinWithAnd } from "../format.ts";
 
-export interface EndpointCheck {
+export interface HealthEndpointCheck {
   readonly name: string;
   /** The reason why the check failed, or null if it passed. */
   readonly problem: string | null;
 }
 
 /** The checks of one endpoint. The endpoint returns 200 if all of them pass. */
-export type EndpointChecks = readonly EndpointCheck[];
+export type HealthEndpointChecks = readonly HealthEndpointCheck[];
 
 /** `/livez`: the main loop has run within deadtime. */
-export function checkLiveness({ loopTurnedAgo, deadtime }: StatusDocument): EndpointChecks {
+export function checkLiveness({ loopTurnedAgo, deadtime }: StatusDocument): HealthEndpointChecks {
   const stuck = loopTurnedAgo < deadtime
     ? null
-    : `the main loop last ran ${formatAge(loopTurnedAgo)} ago (deadtime ${formatAge(deadtime)})`;
+    : `the main loop last ran ${formatElapsedTime(loopTurnedAgo)} ago (deadtime ${
+      formatElapsedTime(deadtime)
+    })`;
   return [{ name: "loop", problem: stuck }];
 }
 
 /** `/readyz`: the node has joined, has a link up, and is not in standby or maintenance. */
-export function checkNodeReady({ snapshot }: StatusDocument): EndpointChecks {
+export function checkNodeReady({ snapshot }: StatusDocument): HealthEndpointChecks {
   const { links } = snapshot;
   const self = localNodeOf(snapshot);
   const cut = links.length > 0 && links.every(({ up }) => !up);
@@ -46,7 +48,7 @@ export function checkNodeReady({ snapshot }: StatusDocument): EndpointChecks {
 }
 
 /** `/health`: the node is a member, is not unclean, and has no failed resource. */
-export function checkNodeHealth({ snapshot }: StatusDocument): EndpointChecks {
+export function checkNodeHealth({ snapshot }: StatusDocument): HealthEndpointChecks {
   const failed = snapshot.units.flatMap((unit) => unit.resources)
     .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
     .map(({ id }) => id);
@@ -69,7 +71,7 @@ const hasFailed = (here: ResourceOnNode): boolean =>
 export function checkNodeActive(
   { snapshot }: StatusDocument,
   unit: UnitView | null,
-): EndpointChecks {
+): HealthEndpointChecks {
   const { node } = snapshot;
   if (unit !== null) {
     const why = `${unit.name} is not active on ${node}${describeActiveNodes(unit, snapshot)}`;
@@ -80,7 +82,10 @@ export function checkNodeActive(
 }
 
 /** `/standby`: the node is healthy, does not run the unit, and could take it over. */
-export function checkNodeStandby(document: StatusDocument, unit: UnitView | null): EndpointChecks {
+export function checkNodeStandby(
+  document: StatusDocument,
+  unit: UnitView | null,
+): HealthEndpointChecks {
   const { snapshot } = document;
   const { node } = snapshot;
   const held = (unit === null ? snapshot.units : [unit]).filter((one) =>
@@ -132,23 +137,23 @@ function takeoverObstacle(unit: UnitView | null, snapshot: Snapshot): string | n
 }
 
 /** `/cluster`: the partition has quorum and runs at least one unit. */
-export function checkClusterActive({ snapshot }: StatusDocument): EndpointChecks {
+export function checkClusterActive({ snapshot }: StatusDocument): HealthEndpointChecks {
   const { quorum, units } = snapshot;
   const up = [...upNodeNames(snapshot)];
   const served = units.some((unit) => up.some((node) => isFullyActiveOn(unit, node)));
   return [
     {
       name: "quorum",
-      problem: quorum.held ? null : `WITHOUT quorum: ${formatVotes(quorum)}`,
+      problem: quorum.held ? null : `WITHOUT quorum: ${formatQuorumVotes(quorum)}`,
     },
     { name: "units", problem: served ? null : "no node has active resources" },
   ];
 }
 
-export const unitNamed = (snapshot: Snapshot, name: string): UnitView | undefined =>
+export const findUnitViewByName = (snapshot: Snapshot, name: string): UnitView | undefined =>
   snapshot.units.find((unit) => unit.name === name as UnitName);
 
-function joined({ phase, coordinator }: Snapshot): EndpointCheck {
+function joined({ phase, coordinator }: Snapshot): HealthEndpointCheck {
   const problem = phase === "joined" && coordinator !== null ? null : PHASES[phase];
   return { name: "membership", problem };
 }

@@ -6,7 +6,7 @@
  * fields or add new ones.
  */
 import type { NodeStatus } from "../../../engine/node/mod.ts";
-import type { Warning } from "../document.ts";
+import type { StatusWarning } from "../document.ts";
 
 /**
  * The format version of the JSON status. Increment it when a documented field is removed or changes
@@ -46,7 +46,7 @@ const STANDINGS: readonly NodeStatus[] = [
   "offline",
 ];
 
-const SEVERITIES: readonly Warning["severity"][] = ["critical", "warning", "notice"];
+const SEVERITIES: readonly StatusWarning["severity"][] = ["critical", "warning", "notice"];
 
 const MADE = fields({
   at: text("Time at which the response was generated", { format: "date-time" }),

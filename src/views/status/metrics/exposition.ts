@@ -1,5 +1,5 @@
 /** Prometheus' text format, version 0.0.4. Source: Prometheus, "Exposition formats". */
-import { printable } from "../../../base/mod.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
 
 /** The value of a sample. Booleans are written as 1 and 0. */
 export type MetricValue = number | boolean;
@@ -37,4 +37,4 @@ function inBraces(labels: Readonly<Record<string, string>>): string {
  * them.
  */
 const escaped = (value: string): string =>
-  printable(value).replaceAll("\\", "\\\\").replaceAll('"', '\\"');
+  escapeUnprintable(value).replaceAll("\\", "\\\\").replaceAll('"', '\\"');

@@ -5,8 +5,8 @@
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ACTIVITY_RETENTION, type ActivitySpan } from "../events/activity.ts";
-import { formatAge } from "../format.ts";
+import { RESOURCE_ACTIVITY_RETENTION, type ResourceActivitySpan } from "../events/activity.ts";
+import { formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 
 /** The time axis advances in steps of this length, so that the page does not change constantly. */
@@ -68,8 +68,8 @@ export function ActivityHistorySection({ screen: { document } }: { screen: Statu
 }
 
 interface SpanBarProps {
-  readonly span: ActivitySpan;
-  readonly next: ActivitySpan | undefined;
+  readonly span: ResourceActivitySpan;
+  readonly next: ResourceActivitySpan | undefined;
   readonly end: WallTime;
   readonly unit: string;
   readonly snapshot: Snapshot;
@@ -77,9 +77,9 @@ interface SpanBarProps {
 
 function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarProps) {
   if (on === null) return null;
-  const start = end - ACTIVITY_RETENTION;
+  const start = end - RESOURCE_ACTIVITY_RETENTION;
   const percent = (at: WallTime) =>
-    Math.max(0, Math.min(100, (at - start) / ACTIVITY_RETENTION * 100));
+    Math.max(0, Math.min(100, (at - start) / RESOURCE_ACTIVITY_RETENTION * 100));
   // Extend the latest span to the right edge of the bar. That edge is the current time rounded up
   // to a multiple of `STEP`.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;
@@ -104,11 +104,11 @@ const maxActiveNodes = (name: string, { units }: Snapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
 /** The text alternative for screen readers, with the latest span first. */
-const ariaLabelOf = (unit: string, spans: readonly ActivitySpan[]): string =>
+const ariaLabelOf = (unit: string, spans: readonly ResourceActivitySpan[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
       `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${
-        formatAge(Math.round((to - from) / 60_000) * 60_000)
+        formatElapsedTime(Math.round((to - from) / 60_000) * 60_000)
       }`
     ).join(", before that ")
   }`;

@@ -3,15 +3,15 @@
  * the downtime.
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
-import { printable } from "../../../base/mod.ts";
-import { formatTime, formatWallTime, joinAbbreviated } from "../format.ts";
-import type { Incident } from "../events/incident.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
+import { formatAbbreviatedList, formatShortDateTime, formatWallTime } from "../format.ts";
+import type { LatestIncidentSummary } from "../events/incident.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 
 export function LatestIncident(
   { screen: { document, zone }, incident }: {
     screen: StatusRenderInput;
-    incident: Incident | null;
+    incident: LatestIncidentSummary | null;
   },
 ) {
   if (incident === null) return null;
@@ -21,7 +21,7 @@ export function LatestIncident(
       <h2>
         Last failure, move or start{" "}
         <time datetime={new Date(from).toISOString()} title={formatWallTime(from, zone)}>
-          {formatTime(from, document.madeAt, zone)}
+          {formatShortDateTime(from, document.madeAt, zone)}
         </time>
       </h2>
       <ul class="rows">
@@ -30,7 +30,8 @@ export function LatestIncident(
         <Row label="Downtime" lines={downtime} otherwise="Not measured" />
       </ul>
       <p>
-        {missing.length > 0 && `Events of ${printable(joinAbbreviated(missing))} are missing. `}
+        {missing.length > 0 &&
+          `Events of ${escapeUnprintable(formatAbbreviatedList(missing))} are missing. `}
         For the timeline, run <code>hb why</code>
       </p>
     </section>
@@ -42,6 +43,8 @@ const Row = (
 ) => (
   <li>
     <b>{label}</b>{" "}
-    <div>{(lines.length > 0 ? lines : [otherwise]).map((line) => <p>{printable(line)}</p>)}</div>
+    <div>
+      {(lines.length > 0 ? lines : [otherwise]).map((line) => <p>{escapeUnprintable(line)}</p>)}
+    </div>
   </li>
 );

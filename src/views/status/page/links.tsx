@@ -2,8 +2,8 @@
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { Millis } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import { formatAge } from "../format.ts";
-import { adviceOnDeadtime } from "../text/screen_links.ts";
+import { formatElapsedTime } from "../format.ts";
+import { recommendDeadtime } from "../text/screen_links.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
 import { StatusIcon } from "./marks.tsx";
@@ -26,7 +26,8 @@ export function LinksSection({ screen: { document } }: { screen: StatusRenderInp
       <h2>
         Links{" "}
         <small>
-          longest heartbeat gap per minute, last hour; scale: {formatAge(deadtime)} (deadtime)
+          longest heartbeat gap per minute, last hour; scale: {formatElapsedTime(deadtime)}{" "}
+          (deadtime)
         </small>
       </h2>
       <ul class="rows">
@@ -53,7 +54,7 @@ export function LinksSection({ screen: { document } }: { screen: StatusRenderInp
 }
 
 function Advice({ node, deadtime }: { node: NodeView; deadtime: Millis }) {
-  const advice = adviceOnDeadtime(node, deadtime);
+  const advice = recommendDeadtime(node, deadtime);
   return advice === null ? null : <li>{node.name}: {advice}</li>;
 }
 
@@ -62,7 +63,7 @@ const HEIGHT = 24;
 
 function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis }) {
   const worst = Math.max(0, ...gaps);
-  const label = worst === 0 ? "no heartbeat" : `max ${formatAge(worst)}`;
+  const label = worst === 0 ? "no heartbeat" : `max ${formatElapsedTime(worst)}`;
   const path = steps(gaps.map((gap) => Math.min(1, gap / deadtime)));
   return (
     <>

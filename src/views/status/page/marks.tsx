@@ -2,11 +2,11 @@
  * Status icons for the page and its favicon. Each state has its own shape, for colour-blind
  * readers.
  */
-import type { RowSeverity } from "../../crm_mon/mod.ts";
-import type { Headline } from "../headline.ts";
-import type { Warning } from "../document.ts";
+import type { CrmMonRowSeverity } from "../../crm_mon/mod.ts";
+import type { StatusHeadline } from "../headline.ts";
+import type { StatusWarning } from "../document.ts";
 
-export type StatusIconKind = RowSeverity | "note";
+export type StatusIconKind = CrmMonRowSeverity | "note";
 
 /**
  * The SVG path of each status icon, in a 16×16 box: a circle with a tick (good), a triangle
@@ -38,14 +38,14 @@ export const StatusIconSymbols = () => (
   </svg>
 );
 
-export const HEADLINE_ICON_KINDS: Readonly<Record<Headline["state"], StatusIconKind>> = {
+export const HEADLINE_ICON_KINDS: Readonly<Record<StatusHeadline["state"], StatusIconKind>> = {
   ok: "good",
   maintenance: "note",
   warning: "moving",
   critical: "bad",
 };
 
-export const SEVERITY_ICON_KINDS: Readonly<Record<Warning["severity"], StatusIconKind>> = {
+export const SEVERITY_ICON_KINDS: Readonly<Record<StatusWarning["severity"], StatusIconKind>> = {
   critical: "bad",
   warning: "moving",
   notice: "note",

@@ -9,11 +9,11 @@ import { createHash } from "node:crypto";
 import { raw } from "hono/html";
 import { FAULT_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
 import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
-import { printable } from "../../../base/mod.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { formatTime, formatVotes, formatWallTime } from "../format.ts";
-import { type Headline, headlineOf } from "../headline.ts";
-import type { Incident } from "../events/incident.ts";
+import { formatQuorumVotes, formatShortDateTime, formatWallTime } from "../format.ts";
+import { type StatusHeadline, statusHeadlineOf } from "../headline.ts";
+import type { LatestIncidentSummary } from "../events/incident.ts";
 import { selectStatusSections } from "../text/screen.ts";
 import {
   maintenanceSection,
@@ -22,8 +22,8 @@ import {
   summarySection,
   warningsSection,
 } from "../text/screen_cluster.ts";
-import { eventsSection, recentEvents } from "../text/screen_history.ts";
-import { linksSection } from "../text/screen_links.ts";
+import { describeRecentEvents, eventsSection } from "../text/screen_history.ts";
+import { renderLinksSection } from "../text/screen_links.ts";
 import {
   buildStatusRenderInput,
   type SectionRenderer,
@@ -62,7 +62,7 @@ const CUSTOM_SECTIONS: ReadonlySet<SectionRenderer> = new Set([
   summarySection,
   maintenanceSection,
   nodeListSection,
-  linksSection,
+  renderLinksSection,
   resourceListSection,
   eventsSection,
 ]);
@@ -84,11 +84,11 @@ export function renderStatusPageHtml(
   whole: StatusDocument,
   zone?: string,
   isLive = false,
-  incident: Incident | null = null,
+  incident: LatestIncidentSummary | null = null,
 ): string {
   const screen = buildStatusRenderInput(whole, FLAGS, zone === undefined ? {} : { zone });
   const { document } = screen;
-  const headline = headlineOf(document);
+  const headline = statusHeadlineOf(document);
   const { state, title, icon } = tabAppearance(headline, document);
   const refresh = <meta http-equiv="refresh" content={String(REFRESH)} />;
   const page = (
@@ -135,11 +135,11 @@ export interface StatusPageUpdate {
 
 export function renderLiveUpdate(
   whole: StatusDocument,
-  incident: Incident | null,
+  incident: LatestIncidentSummary | null,
 ): StatusPageUpdate {
   const screen = buildStatusRenderInput(whole, FLAGS, {});
   const { document } = screen;
-  const headline = headlineOf(document);
+  const headline = statusHeadlineOf(document);
   return {
     version: document.version,
     time: formatWallTime(document.madeAt),
@@ -150,23 +150,23 @@ export function renderLiveUpdate(
 
 /** Returns the state, title and favicon, which show the status even in a background tab. */
 function tabAppearance(
-  { state, clauses }: Headline,
+  { state, clauses }: StatusHeadline,
   { snapshot }: StatusDocument,
 ): Pick<StatusPageUpdate, "state" | "title" | "icon"> {
   return {
     state,
-    title: printable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
+    title: escapeUnprintable(`${state.toUpperCase()}: ${snapshot.cluster}: ${clauses[0]}`),
     icon: faviconOf(HEADLINE_ICON_KINDS[state]),
   };
 }
 
 interface PageProps {
   readonly screen: StatusRenderInput;
-  readonly headline: Headline;
+  readonly headline: StatusHeadline;
 }
 
 const Main = (
-  { screen, headline, incident }: PageProps & { readonly incident: Incident | null },
+  { screen, headline, incident }: PageProps & { readonly incident: LatestIncidentSummary | null },
 ) => (
   <>
     <Banner screen={screen} headline={headline} />
@@ -218,7 +218,7 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
           Current DC: {coordinator ?? "NONE"}
           {epoch === null ? "" : ` (epoch ${epoch.counter})`} -{" "}
           {mixedVersionPrefix(snapshot)}partition <b>{quorum.held ? "with" : "WITHOUT"}</b>{" "}
-          quorum ({formatVotes(quorum)})
+          quorum ({formatQuorumVotes(quorum)})
         </p>
         {snapshot.maintenance && (
           <p>{MAINTENANCE_BANNER[0].trim()} {MAINTENANCE_BANNER[1].trim()}</p>
@@ -264,7 +264,7 @@ function Lines({ section: { title, lines } }: { section: StatusSection }) {
 }
 
 function Events({ screen: { document, zone } }: { screen: StatusRenderInput }) {
-  const recent = recentEvents(document, RECENT).toReversed();
+  const recent = describeRecentEvents(document, RECENT).toReversed();
   if (recent.length === 0) return null;
   return (
     <section id="events">
@@ -273,7 +273,7 @@ function Events({ screen: { document, zone } }: { screen: StatusRenderInput }) {
         {recent.map(({ wall, level, text }) => (
           <li class={level}>
             <time datetime={new Date(wall).toISOString()} title={formatWallTime(wall, zone)}>
-              {formatTime(wall, document.madeAt, zone)}
+              {formatShortDateTime(wall, document.madeAt, zone)}
             </time>{" "}
             <span>{text}</span>
           </li>

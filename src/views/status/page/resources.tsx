@@ -1,13 +1,13 @@
 /** The tree of groups, clones and resources, with crm_mon's labels. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import {
+  formatGroupOrCloneTitle,
   type LabelledNodeList,
   type ResourceRow,
   resourceRowSeverity,
   resourceRowsIn,
   resourceStateLabel,
   summarizeCloneInstances,
-  unitTitle,
 } from "../../crm_mon/mod.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
@@ -20,7 +20,7 @@ export function ResourcesSection({ screen: { rows } }: { screen: StatusRenderInp
         {rows.units.map((unit) =>
           unit.kind === "resource" ? <Resource row={unit} /> : (
             <li>
-              <h3>{unitTitle(unit)}</h3>
+              <h3>{formatGroupOrCloneTitle(unit)}</h3>
               <ul>
                 {(unit.kind === "clone" ? summarizeCloneInstances(unit) : [unit]).map((item) =>
                   item.kind === "nodes"

@@ -1,8 +1,13 @@
 /** The output line and exit status for Nagios. Unlike `crm_mon -s`, it also checks resources. */
-import { printable } from "../../../base/mod.ts";
+import { escapeUnprintable } from "../../../base/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
-import type { StatusDocument, Warning } from "../document.ts";
-import { countInstances, firstActiveNodeOf, isNodeUp, isTargetRoleStopped } from "../queries.ts";
+import type { StatusDocument, StatusWarning } from "../document.ts";
+import {
+  countResourceInstances,
+  firstActiveNodeOf,
+  isNodeUp,
+  isTargetRoleStopped,
+} from "../queries.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { countWithNoun } from "../format.ts";
 
@@ -17,7 +22,7 @@ export function nagiosResultOf(document: StatusDocument): NagiosResult {
   const warnings = statusWarningsOf(document);
   const idle = inactiveUnits(snapshot, wantedOf(snapshot)).filter(({ blocked }) => blocked === null)
     .map(({ name }) => `${name} is not fully running on any node`);
-  const textsOf = (wanted: Warning["severity"]) =>
+  const textsOf = (wanted: StatusWarning["severity"]) =>
     warnings.filter(({ severity }) => severity === wanted).map(({ text }) => text);
   const critical = [...textsOf("critical"), ...idle];
   const lesser = textsOf("warning");
@@ -38,7 +43,7 @@ export const nagiosUnavailableResult = (why: string): NagiosResult => ({
  * the start of the performance data.
  */
 const lineOf = (label: string, texts: readonly string[], figures: string): string =>
-  printable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
+  escapeUnprintable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
 
 /**
  * Returns the groups, clones and standalone resources, without the members that are not expected to
@@ -62,7 +67,7 @@ function okSummary({ nodes, units }: Snapshot): string {
   const standby = at("standby");
   const maintenance = at("maintenance");
   const online = nodes.filter(isNodeUp).length - standby - maintenance;
-  const instances = countInstances({ units }).instances;
+  const instances = countResourceInstances({ units }).instances;
   return [
     `${countWithNoun(online, "node")} online`,
     ...(standby === 0 ? [] : [countWithNoun(standby, "standby node")]),

@@ -5,12 +5,12 @@
  */
 import {
   type CloneRow,
+  type CrmMonUnitRow,
   type GroupRow,
   type NodeRow,
   pendingTaskLabel,
   type ResourceRow,
   resourceRowsIn,
-  type UnitRow,
 } from "../../crm_mon/mod.ts";
 import { formatAgentRef, instanceNumber, type NodeName } from "../../../model/mod.ts";
 import type {
@@ -34,7 +34,7 @@ import { isKnownToRunNoResources } from "../unknown_state.ts";
 
 export interface ClusterRows {
   readonly nodes: readonly NodeRow[];
-  readonly units: readonly UnitRow[];
+  readonly units: readonly CrmMonUnitRow[];
 }
 
 export function clusterRowsOf(snapshot: Snapshot): ClusterRows {
@@ -66,7 +66,7 @@ function remarksOn({ because, late }: NodeView): readonly string[] {
   return late ? ["late"] : because === "unseen" ? ["never seen"] : [];
 }
 
-function unitRows(unit: UnitView, snapshot: Snapshot): readonly UnitRow[] {
+function unitRows(unit: UnitView, snapshot: Snapshot): readonly CrmMonUnitRow[] {
   if (unit.clone !== null) return [cloneRow(unit, unit.clone, snapshot)];
   const rows = unit.resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
   return unit.isGroup ? [groupRow(unit.name, rows, unit, snapshot)] : rows;
@@ -101,7 +101,7 @@ function rowsAnywhere(
     return places.map((place) => resourceRow(resource, [place], unit, snapshot));
   }
   const row = resourceRow(resource, places, unit, snapshot);
-  const doubt = places.length > 0 ? null : unknownStateText(resource, snapshot);
+  const doubt = places.length > 0 ? null : explainUnknownResourceState(resource, snapshot);
   return [doubt === null ? row : { ...row, role: "unknown", doubt }];
 }
 
@@ -115,7 +115,7 @@ const hasUsableReport = (node: NodeView): boolean => isNodeUp(node) || node.beca
  * For a resource that no node reports as active, describes why it may still run. Null if it is
  * stopped.
  */
-export function unknownStateText(
+export function explainUnknownResourceState(
   { on }: ResourceView,
   { phase, nodes, quorum }: Snapshot,
 ): string | null {

@@ -25,9 +25,9 @@ import {
   migrationSummarySection,
   operationsSection,
 } from "./screen_history.ts";
-import { linksSection } from "./screen_links.ts";
+import { renderLinksSection } from "./screen_links.ts";
 import { healthChecksSection } from "../warnings/health_checks.ts";
-import { supervisedProgramsSection } from "../warnings/programs.ts";
+import { renderSupervisedProgramsSection } from "../warnings/programs.ts";
 import { renderSafeguardsSection } from "./screen_safeguards.ts";
 import {
   buildStatusRenderInput,
@@ -60,9 +60,9 @@ export function selectStatusSections(flags: StatusDisplayFlags): readonly Sectio
     [true, summarySection],
     [true, maintenanceSection],
     [true, nodeListSection],
-    [true, linksSection],
+    [true, renderLinksSection],
     [true, renderSafeguardsSection],
-    [true, supervisedProgramsSection],
+    [true, renderSupervisedProgramsSection],
     [!byNode, resourceListSection],
     [byNode && inactive, inactiveResourcesSection],
     [true, healthChecksSection],

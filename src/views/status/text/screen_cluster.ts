@@ -5,17 +5,17 @@
 import {
   columnWidthsOf,
   type CrmMonLayout,
+  formatNodeLines,
   formatParenthesizedList,
+  formatResourceLines,
   inactiveUnitRows,
   MAINTENANCE_BANNER,
-  nodeLines,
   nodeLinesWithResources,
-  resourceLines,
 } from "../../crm_mon/mod.ts";
-import { countWithNoun, formatVotes, formatWallTime } from "../format.ts";
+import { countWithNoun, formatQuorumVotes, formatWallTime } from "../format.ts";
 import { resourceRowsOnNode } from "./rows.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
-import { countInstances } from "../queries.ts";
+import { countResourceInstances } from "../queries.ts";
 import { mixedVersionPrefix } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 
@@ -37,7 +37,7 @@ export function summarySection({ document, paint, zone }: StatusRenderInput): St
     : `partition ${paint("WITHOUT", "red")} quorum`;
   const unequal = nodes.filter((node) => node.votes !== 1)
     .map((node) => `${node.name} has ${countWithNoun(node.votes, "vote")}`);
-  const { instances, disabled, blocked } = countInstances(snapshot);
+  const { instances, disabled, blocked } = countResourceInstances(snapshot);
   const remarks = [
     ...disabled === 0 ? [] : [`${disabled} DISABLED`],
     ...blocked === 0 ? [] : [`${blocked} BLOCKED from further action`],
@@ -47,7 +47,7 @@ export function summarySection({ document, paint, zone }: StatusRenderInput): St
     lines: [
       `  * Cluster: ${snapshot.cluster}`,
       `  * Current DC: ${coordinator === null ? "NONE" : `${coordinator}${term}`} - ` +
-      `${mixed}${votes} (${formatVotes(quorum)})`,
+      `${mixed}${votes} (${formatQuorumVotes(quorum)})`,
       `  * Last updated: ${formatWallTime(madeAt, zone)} on ${madeBy} (hb ${version})`,
       `  * ${countWithNoun(nodes.length, "node")} configured${formatParenthesizedList(unequal)}`,
       `  * ${countWithNoun(instances, "resource instance")} configured${
@@ -76,14 +76,14 @@ export function nodeListSection(screen: StatusRenderInput): StatusSection {
     title: "Node List",
     lines: flags.byNode
       ? nodeLinesWithResources(nodes, (node) => resourceRowsOnNode(node, snapshot), layout)
-      : nodeLines(nodes, layout),
+      : formatNodeLines(nodes, layout),
   };
 }
 
 /** The list of resources. Without `-r`, it has only the active ones. */
 export function resourceListSection(screen: StatusRenderInput): StatusSection {
   const all = screen.flags.inactive === true;
-  const lines = resourceLines(screen.rows.units, layoutOf(screen, all));
+  const lines = formatResourceLines(screen.rows.units, layoutOf(screen, all));
   return {
     title: all ? "Full List of Resources" : "Active Resources",
     lines: lines.length > 0 ? lines : [all ? "  * No resources" : "  * No active resources"],
@@ -92,7 +92,7 @@ export function resourceListSection(screen: StatusRenderInput): StatusSection {
 
 /** The resources that are not active on any node, shown with `-n -r`. */
 export function inactiveResourcesSection(screen: StatusRenderInput): StatusSection {
-  const lines = resourceLines(inactiveUnitRows(screen.rows.units), layoutOf(screen, true));
+  const lines = formatResourceLines(inactiveUnitRows(screen.rows.units), layoutOf(screen, true));
   return {
     title: "Inactive Resources",
     lines: lines.length > 0 ? lines : ["  * No inactive resources"],

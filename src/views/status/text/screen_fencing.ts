@@ -7,7 +7,7 @@ import type { FenceAgentRef, FenceAttempt, NodeName, PendingFencing } from "../.
 import type { FenceDeviceView, FencingView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { deviceFailuresOf, unresolvedFenceFailures } from "../fence_state.ts";
-import { formatAge, formatWallTime, joinWithAnd } from "../format.ts";
+import { formatElapsedTime, formatWallTime, joinWithAnd } from "../format.ts";
 import {
   buildStatusRenderInput,
   renderStatusSections,
@@ -125,9 +125,9 @@ function attemptLine(attempt: FenceAttempt, { paint, zone }: StatusRenderInput):
       return `${call} pending: since ${formatWallTime(wall, zone)}, because ${because}`;
     case "done":
       return `${call} successful: completed ${formatWallTime(wall + took, zone)} after ` +
-        `${formatAge(took)}, because ${because}`;
+        `${formatElapsedTime(took)}, because ${because}`;
     case "failed":
       return `${call} ${paint("failed", "red")} (${why}): completed ` +
-        `${formatWallTime(wall + took, zone)} after ${formatAge(took)}, because ${because}`;
+        `${formatWallTime(wall + took, zone)} after ${formatElapsedTime(took)}, because ${because}`;
   }
 }

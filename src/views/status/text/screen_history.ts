@@ -13,7 +13,7 @@ import {
   reportedResourcesByNode,
 } from "../queries.ts";
 import { formatProtocolLevels } from "../warnings/versions.ts";
-import { formatAge, formatOperationWithInterval, formatWallTime } from "../format.ts";
+import { formatElapsedTime, formatOperationWithInterval, formatWallTime } from "../format.ts";
 
 /** The number of recent events that the text status shows. */
 const RECENT = 10;
@@ -123,14 +123,14 @@ export function failedActionsSection(screen: StatusRenderInput): StatusSection {
     const reason = failure.reason === "" ? "" : ` (${failure.reason})`;
     return [
       `  * ${resource.id} ${task} on ${here.node} returned '${failure.meaning}'${reason}` +
-      ` at ${formatWallTime(failure.wall, screen.zone)} after ${formatAge(failure.took)}`,
+      ` at ${formatWallTime(failure.wall, screen.zone)} after ${formatElapsedTime(failure.took)}`,
     ];
   });
   return { title: "Failed Resource Actions", lines: failures };
 }
 
 /** Describes the last `limit` events above debug level, oldest first. */
-export const recentEvents = ({ events }: StatusDocument, limit: number) =>
+export const describeRecentEvents = ({ events }: StatusDocument, limit: number) =>
   events.map(({ wall, event }) => ({ wall, ...describeEvent(event) }))
     .filter(({ level }) => level !== "debug").slice(-limit);
 
@@ -138,7 +138,7 @@ export const recentEvents = ({ events }: StatusDocument, limit: number) =>
 export function eventsSection({ document, paint, zone }: StatusRenderInput): StatusSection {
   return {
     title: "Recent Events",
-    lines: recentEvents(document, RECENT).map(({ wall, level, text }) => {
+    lines: describeRecentEvents(document, RECENT).map(({ wall, level, text }) => {
       const shown = level === "error"
         ? paint(text, "red")
         : level === "warning"
@@ -160,7 +160,9 @@ function migrationOf({ resource, here }: ReportedResource, { zone }: StatusRende
 function operationLine(entry: HistoryEntry, { flags, zone }: StatusRenderInput): string {
   const interval = entry.interval > 0 ? ` interval="${formatMillis(entry.interval)}"` : "";
   const times = flags.timing === true
-    ? ` last-rc-change="${formatWallTime(entry.wall, zone)}" exec-time="${formatAge(entry.took)}"`
+    ? ` last-rc-change="${formatWallTime(entry.wall, zone)}" exec-time="${
+      formatElapsedTime(entry.took)
+    }"`
     : "";
   const status = entry.status === null ? "" : ` rc=${entry.status}`;
   return `${entry.action}:${interval}${times}${status} (${entry.meaning})`;

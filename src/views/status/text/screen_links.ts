@@ -1,12 +1,12 @@
 /** The Links section, and advice on deadtime from the measured heartbeat gaps. */
 import type { Millis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
-import { formatAge } from "../format.ts";
+import { formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
 
 /** Lists each peer with its links and its longest heartbeat gap. */
-export function linksSection(screen: StatusRenderInput): StatusSection {
+export function renderLinksSection(screen: StatusRenderInput): StatusSection {
   const { snapshot } = screen.document;
   const peers = snapshot.nodes.filter((node) => node !== localNodeOf(snapshot));
   const own = snapshot.links.filter(({ up }) => !up).map(({ link, why }) =>
@@ -21,7 +21,7 @@ const LATE: Millis = 50;
 
 const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly string[] =>
   worstLateness < LATE ? [] : [
-    `  * This node: longest scheduling delay ${formatAge(worstLateness)}; runs up to ` +
+    `  * This node: longest scheduling delay ${formatElapsedTime(worstLateness)}; runs up to ` +
     `${agentsAtOnce} agents concurrently`,
   ];
 
@@ -34,7 +34,7 @@ function linksTo(node: NodeView, { document, paint }: StatusRenderInput): readon
       const state = up ? paint("up", "green") : paint("down", "red");
       const lastHeartbeat = heardAgo === null
         ? "no heartbeat received"
-        : `last heartbeat ${formatAge(heardAgo)} ago`;
+        : `last heartbeat ${formatElapsedTime(heardAgo)} ago`;
       return `    * ${link}: ${state} (${lastHeartbeat})`;
     }),
   ];
@@ -44,14 +44,14 @@ function describeLastHeartbeat({ heardAgo, because, hearsUs }: NodeView): string
   if (because === "left") return "shut down cleanly";
   if (heardAgo === null) return "no heartbeat since hb started on this node";
   const oneWay = hearsUs === false ? ", not receiving this node's heartbeats" : "";
-  return `last heartbeat ${formatAge(heardAgo)} ago${oneWay}`;
+  return `last heartbeat ${formatElapsedTime(heardAgo)} ago${oneWay}`;
 }
 
 function describeLongestGap(node: NodeView, deadtime: Millis): string {
   const { worstSilence } = node;
   if (!isNodeUp(node) || worstSilence <= 0) return "";
-  const advice = adviceOnDeadtime(node, deadtime);
-  return `, longest gap ${formatAge(worstSilence)}${advice === null ? "" : `; ${advice}`}`;
+  const advice = recommendDeadtime(node, deadtime);
+  return `, longest gap ${formatElapsedTime(worstSilence)}${advice === null ? "" : `; ${advice}`}`;
 }
 
 /**
@@ -59,16 +59,18 @@ function describeLongestGap(node: NodeView, deadtime: Millis): string {
  * Heartbeat that avoids false failovers. Returns null if the configured value is adequate. A
  * reduction is advised only after a day of measurements, so that they include the daily load peaks.
  */
-export function adviceOnDeadtime(node: NodeView, deadtime: Millis): string | null {
+export function recommendDeadtime(node: NodeView, deadtime: Millis): string | null {
   const worst = node.worstSilence;
   if (worst <= 0) return null;
   const step = worst < 1000 ? 100 : worst < 10_000 ? 500 : 1000;
   const fitting = Math.ceil((2 * worst) / step) * step;
   if (fitting > deadtime) {
-    return `raise deadtime from ${formatAge(deadtime)} to ${formatAge(fitting)}`;
+    return `raise deadtime from ${formatElapsedTime(deadtime)} to ${formatElapsedTime(fitting)}`;
   }
   if (fitting * 2 > deadtime || (node.heardFor ?? 0) < A_DAY) return null;
-  return `deadtime could be lowered from ${formatAge(deadtime)} to ${formatAge(fitting)}`;
+  return `deadtime could be lowered from ${formatElapsedTime(deadtime)} to ${
+    formatElapsedTime(fitting)
+  }`;
 }
 
 const A_DAY: Millis = 86_400_000;

@@ -76,13 +76,13 @@ function watchdogLine({ nodes }: Snapshot, paint: Colourizer): readonly string[]
     ...[...armed].map(([timeout, those]) =>
       `armed on ${joinWithAnd(those.map(({ name }) => name))} (${timeout})`
     ),
-    ...unarmedWatchdogs(up).map(({ nodes }) => `${paint("NOT armed", "red")} on ${nodes}`),
+    ...nodesWithUnarmedWatchdog(up).map(({ nodes }) => `${paint("NOT armed", "red")} on ${nodes}`),
   ];
   return parts.length === 0 ? [] : [`Watchdog: ${parts.join(", ")}`];
 }
 
 /** Nodes whose watchdog is not armed though it should be, grouped by reason. */
-export function unarmedWatchdogs(
+export function nodesWithUnarmedWatchdog(
   nodes: readonly NodeView[],
 ): readonly { readonly nodes: string; readonly why: string }[] {
   const unarmed = nodes.filter(({ watchdog }) => watchdog?.armed === false);

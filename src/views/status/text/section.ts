@@ -1,5 +1,10 @@
 /** The types and helpers that all sections of the text status share. */
-import { coloured, type Colourizer, printableData, withoutColour } from "../../../base/mod.ts";
+import {
+  type Colourizer,
+  escapeUnprintableInData,
+  withAnsiColour,
+  withoutColour,
+} from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type ClusterRows, clusterRowsOf } from "./rows.ts";
 
@@ -26,9 +31,9 @@ export function buildStatusRenderInput(
   flags: StatusDisplayFlags,
   { colour, zone }: StatusFormatOptions,
 ): StatusRenderInput {
-  const document = printableData(whole);
+  const document = escapeUnprintableInData(whole);
   const rows = clusterRowsOf(document.snapshot);
-  return { document, rows, flags, paint: colour === true ? coloured : withoutColour, zone };
+  return { document, rows, flags, paint: colour === true ? withAnsiColour : withoutColour, zone };
 }
 
 /** A heading and its lines; a section without lines is not shown. */

@@ -10,24 +10,27 @@ import {
   type NodeName,
   nodesLackingFeature,
 } from "../../../model/mod.ts";
-import type { BanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
-import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
+import type { ResourceBanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import { noticeWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
 import { formatTimeLeft, joinWithAnd } from "../format.ts";
 import type { SectionRenderer } from "../text/section.ts";
 import { partlyActiveNodesOf, promotedNodesOf, resourceGroupAndCloneNames } from "../queries.ts";
 
 /** The bans of a unit and of its members. */
-export const bansOf = (unit: UnitView, { bans = [] }: Snapshot): readonly BanView[] =>
+export const bansIncludingMembersOf = (
+  unit: UnitView,
+  { bans = [] }: Snapshot,
+): readonly ResourceBanView[] =>
   bans.filter(({ resource }) => resourceGroupAndCloneNames({ units: [unit] }).includes(resource));
 
 /** Describes a ban, with the command that lifts it. */
-export const describeBanWithClearCommand = (ban: BanView): string =>
+export const describeBanWithClearCommand = (ban: ResourceBanView): string =>
   `${describeBan(ban.resource, ban)}${formatTimeLeft(ban.left)} (${formatClearBanCommand(ban)})`;
 
 /** One entry for each ban and each node that it applies to. */
 export const bansByNode = (
   { bans = [], nodes }: Snapshot,
-): readonly (BanView & { readonly node: NodeName })[] =>
+): readonly (ResourceBanView & { readonly node: NodeName })[] =>
   bans.flatMap((ban) =>
     nodes.flatMap(({ name: node }) => banAppliesToNode(ban, node) ? { ...ban, node } : [])
   );
@@ -36,7 +39,10 @@ export const bansByNode = (
  * Chooses the node for a ban command that names none. It is the only node on which the resource,
  * group or clone is active. If it is active on several nodes, the only promoted node is chosen.
  */
-export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, string> {
+export function chooseDefaultNodeToBan(
+  unit: UnitView,
+  snapshot: Snapshot,
+): Result<NodeName, string> {
   const active = partlyActiveNodesOf(unit, snapshot);
   const [node, ...others] = active.length > 1 ? promotedNodesOf(unit, snapshot) : active;
   if (node !== undefined && others.length === 0) return ok(node);
@@ -49,11 +55,11 @@ export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, 
  * cannot run or be promoted.
  */
 export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): string | null {
-  const bans = bansOf(unit, snapshot);
+  const bans = bansIncludingMembersOf(unit, snapshot);
   const available = snapshot.nodes.filter(({ standing, witness }) =>
     !witness && (standing === "online" || standing === "maintenance")
   );
-  const excludesAll = (some: readonly BanView[]): boolean =>
+  const excludesAll = (some: readonly ResourceBanView[]): boolean =>
     available.every(({ name }) => some.some((ban) => banAppliesToNode(ban, name)));
   if (available.length === 0 || !excludesAll(bans)) return null;
   const action = excludesAll(bans.filter(({ promoted }) => !promoted)) ? "run" : "be promoted";
@@ -61,7 +67,7 @@ export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): stri
     `Lift a ban: ${bans.map(formatClearBanCommand).join(", or ")}`;
 }
 
-export function warnOfBans(snapshot: Snapshot): readonly Warning[] {
+export function warnOfBans(snapshot: Snapshot): readonly StatusWarning[] {
   const { bans = [], nodes, units, coordinator } = snapshot;
   if (bans.length === 0) return [];
   return [

@@ -1,7 +1,7 @@
 /** Warns before the certificate of an HTTPS health check expires and fails the check. */
 import type { CertificateValidity, Millis, WallTime } from "../../../model/mod.ts";
-import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
-import { formatAge } from "../format.ts";
+import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { formatElapsedTime } from "../format.ts";
 import { currentHealthChecks } from "./health_checks.ts";
 
 const WARNING_PERIOD: Millis = 14 * 24 * 3_600_000;
@@ -16,12 +16,12 @@ const expiresSoon = ({ notBefore, notAfter }: CertificateValidity, now: WallTime
 
 export const warnOfExpiringCertificates = (
   { snapshot, madeAt }: StatusDocument,
-): readonly Warning[] =>
+): readonly StatusWarning[] =>
   currentHealthChecks(snapshot).flatMap(({ resource, node, name, certificate }) =>
     certificate !== undefined && expiresSoon(certificate, madeAt)
       ? [ordinaryWarning(
         `Certificate expires soon: ${name} of ${resource} on ${node} has ${
-          formatAge(Math.max(0, certificate.notAfter - madeAt))
+          formatElapsedTime(Math.max(0, certificate.notAfter - madeAt))
         } left, and then fails its health check. Renew it on every node and reload the service`,
       )]
       : []

@@ -2,9 +2,9 @@
  * Warns if a virtual IP is started but its interface has lost connectivity to clients. This does
  * not count as a resource failure.
  */
-import { CONNECTIVITY_LOSS_TEXTS, connectivityOf } from "../../../model/mod.ts";
+import { CONNECTIVITY_LOSS_TEXTS, virtualIpConnectivityOf } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
+import { criticalWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { allReportedResources, isNodeUp } from "../queries.ts";
 
@@ -13,12 +13,14 @@ const CONDITIONS = [
   ["subnet", ordinaryWarning, "Virtual IP unreachable from other subnets"],
 ] as const;
 
-export function warnOfUnreachableVirtualIps(snapshot: Snapshot): readonly Warning[] {
+export function warnOfUnreachableVirtualIps(snapshot: Snapshot): readonly StatusWarning[] {
   const started = allReportedResources(snapshot).filter(({ here }) => here.state === "started");
   return snapshot.nodes.filter(isNodeUp).flatMap(({ name, attributes }) =>
     CONDITIONS.flatMap(([connectivity, warn, condition]) => {
       const ids = started.flatMap(({ resource: { id }, here }) =>
-        here.node === name && connectivityOf(id, attributes.transient) === connectivity ? [id] : []
+        here.node === name && virtualIpConnectivityOf(id, attributes.transient) === connectivity
+          ? [id]
+          : []
       );
       if (ids.length === 0) return [];
       const some = ids.length > 3 ? [...ids.slice(0, 2), `${ids.length - 2} more`] : ids;

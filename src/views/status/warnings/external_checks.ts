@@ -1,7 +1,7 @@
 /** Services that pass their health check on the active node but fail it from a standby node. */
 import type { NodeName, UnreachableService } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type Warning } from "../document.ts";
+import { ordinaryWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 type ServiceOnNode = UnreachableService & { readonly node: NodeName };
@@ -26,7 +26,7 @@ export const describeUnreachableService = (
   `External health check failed: ${resource} (${check}) passes on ${node} but fails from ` +
   `${from} (${detail}), so clients may be unable to reach it. ${advice}`;
 
-export const warnOfFailedExternalChecks = (snapshot: Snapshot): readonly Warning[] =>
+export const warnOfFailedExternalChecks = (snapshot: Snapshot): readonly StatusWarning[] =>
   unreachableServices(snapshot).map((service) =>
     ordinaryWarning(describeUnreachableService(service))
   );

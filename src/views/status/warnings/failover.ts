@@ -4,8 +4,8 @@
  */
 import type { NodeName } from "../../../model/mod.ts";
 import {
-  cannotFailOver,
-  describeFailoverObstacles,
+  describeWhyFailoverIsBlocked,
+  isUnitUnableToFailOver,
   type NodeView,
   type UnitFailover,
 } from "../../../engine/node/mod.ts";
@@ -14,10 +14,10 @@ import {
   noticeWarning,
   ordinaryWarning,
   type StatusDocument,
-  type Warning,
+  type StatusWarning,
 } from "../document.ts";
 import type { MetricSample } from "../metrics/exposition.ts";
-import { countWithNoun, joinAbbreviated } from "../format.ts";
+import { countWithNoun, formatAbbreviatedList } from "../format.ts";
 import { hasPassedReadinessVerification } from "./readiness.ts";
 import { isNodeUp } from "../queries.ts";
 
@@ -40,14 +40,14 @@ function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailove
   });
 }
 
-export function warnOfFailover(document: StatusDocument): readonly Warning[] {
+export function failoverReadinessWarnings(document: StatusDocument): readonly StatusWarning[] {
   if (document.failover === null && document.snapshot.coordinator !== null) {
     return [noticeWarning("Failover readiness unknown: this node has not finished its assessment")];
   }
   const groups = [
     ...Map.groupBy(
-      entriesOf(document).filter(cannotFailOver),
-      (entry) => `if ${entry.from} failed, because ${describeFailoverObstacles(entry)}`,
+      entriesOf(document).filter(isUnitUnableToFailOver),
+      (entry) => `if ${entry.from} failed, because ${describeWhyFailoverIsBlocked(entry)}`,
     ),
   ];
   const rest = groups.slice(MAX_WARNINGS).flatMap(([, entries]) => entries);
@@ -55,7 +55,7 @@ export function warnOfFailover(document: StatusDocument): readonly Warning[] {
     ...groups.slice(0, MAX_WARNINGS).map(([why, entries]) =>
       warnOf(
         entries,
-        `Failover not possible: ${joinAbbreviated(unitsOf(entries))} would be down ${why}`,
+        `Failover not possible: ${formatAbbreviatedList(unitsOf(entries))} would be down ${why}`,
       )
     ),
     ...rest.length === 0 ? [] : [warnOf(
@@ -70,7 +70,7 @@ export function warnOfFailover(document: StatusDocument): readonly Warning[] {
  * Builds a failover warning. It is critical if a configuration mismatch is the cause, because that
  * blocks the failover although all nodes look healthy.
  */
-function warnOf(entries: readonly UnitFailover[], text: string): Warning {
+function warnOf(entries: readonly UnitFailover[], text: string): StatusWarning {
   const isBlockedByConfig = entries.some(({ state, obstacles }) =>
     state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
   );
@@ -94,7 +94,7 @@ export function failoverHeadlineClauses(document: StatusDocument): readonly stri
   if (impossible.length > 0) {
     const which = impossible.length === entries.length
       ? ""
-      : ` ${joinAbbreviated(unitsOf(impossible))}`;
+      : ` ${formatAbbreviatedList(unitsOf(impossible))}`;
     return [`no node is ready to take over${which}`];
   }
   const named = new Set<NodeName>();
@@ -103,9 +103,11 @@ export function failoverHeadlineClauses(document: StatusDocument): readonly stri
     const names = document.snapshot.nodes.map(({ name }) => name)
       .filter((name) => targets.has(name) && !named.has(name) && named.add(name));
     if (names.length === 0) return [];
-    if (state === "unverified") return `the readiness of ${joinAbbreviated(names)} is not verified`;
+    if (state === "unverified") {
+      return `the readiness of ${formatAbbreviatedList(names)} is not verified`;
+    }
     const not = state === "unready" ? "NOT " : "";
-    return `${joinAbbreviated(names)} ${
+    return `${formatAbbreviatedList(names)} ${
       names.length === 1 ? "is" : "are"
     } ${not}ready to take over`;
   });
@@ -128,4 +130,4 @@ export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boo
  */
 export const failoverMetricSamples = (document: StatusDocument): readonly MetricSample[] =>
   [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]
-    .map(([unit, entries]) => [{ unit }, !entries.some(cannotFailOver)]);
+    .map(([unit, entries]) => [{ unit }, !entries.some(isUnitUnableToFailOver)]);

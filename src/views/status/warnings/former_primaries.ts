@@ -5,13 +5,13 @@
  */
 import { formatAgentRef } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type Warning } from "../document.ts";
+import { ordinaryWarning, type StatusWarning } from "../document.ts";
 import { allReportedResources, promotedNodesOf } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
 const GUIDE = "docs/operate/postgresql.md";
 
-export function warnOfFormerPrimaries(snapshot: Snapshot): readonly Warning[] {
+export function warnOfFormerPrimaries(snapshot: Snapshot): readonly StatusWarning[] {
   return allReportedResources(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
     if (formatAgentRef(agent) !== "ocf:heartbeat:pgsql" || !isLockedOut(here)) return [];
     const { node } = here;

@@ -1,17 +1,17 @@
 /** Health checks in the status: a line for each, and a warning for each problem. */
 import {
-  type CheckStatus,
   formatUtcTime,
+  type HealthCheckStatus,
   isHealthCheckFailing,
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
-import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
+import { criticalWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 import { allReportedResources, upNodeNames } from "../queries.ts";
 
-interface ActiveCheck extends CheckStatus {
+interface ActiveCheck extends HealthCheckStatus {
   readonly resource: ResourceId;
   readonly node: NodeName;
 }
@@ -44,7 +44,7 @@ export const healthChecksSection = (
   ),
 });
 
-export function warnOfFailingHealthChecks(snapshot: Snapshot): readonly Warning[] {
+export function warnOfFailingHealthChecks(snapshot: Snapshot): readonly StatusWarning[] {
   const online = upNodeNames(snapshot);
   return snapshot.units.flatMap(({ resources }) =>
     resources.flatMap(({ id, on }) => {
@@ -63,7 +63,7 @@ function warnOfCheck(
   id: ResourceId,
   here: ResourceOnNode,
   all: readonly ResourceOnNode[],
-): Warning | null {
+): StatusWarning | null {
   const { node, check, promoted } = here;
   if (check?.state === "failing" || check?.state === "unknown") {
     const text = `${

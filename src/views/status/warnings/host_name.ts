@@ -1,5 +1,5 @@
 /** The warning for a node whose host has been renamed. */
-import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
+import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
 
 export const describeChangedHostName = (node: string, hostName: string): string =>
   `Host name changed: ${node} is now called ${hostName}, so hb will not start there after a stop ` +
@@ -7,5 +7,5 @@ export const describeChangedHostName = (node: string, hostName: string): string 
 
 export const warnOfChangedHostName = (
   { changedHostName, madeBy }: StatusDocument,
-): readonly Warning[] =>
+): readonly StatusWarning[] =>
   changedHostName ? [ordinaryWarning(describeChangedHostName(madeBy, changedHostName))] : [];

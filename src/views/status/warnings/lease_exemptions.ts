@@ -4,13 +4,15 @@
  */
 import type { ResourceId } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type Warning } from "../document.ts";
+import { ordinaryWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
 
-export const warnOfResourcesLeftRunning = (snapshot: Snapshot): readonly Warning[] => [
-  ...warnOfUnknownResourceState(snapshot),
+export const warnOfResourcesRunningWithoutQuorum = (
+  snapshot: Snapshot,
+): readonly StatusWarning[] => [
+  ...warnOfResourcesOnOfflineNodes(snapshot),
   ...[describeUnacknowledgedMaintenance(snapshot)].flatMap((text) =>
     text === null ? [] : ordinaryWarning(text)
   ),
@@ -32,7 +34,9 @@ export const describeUnacknowledgedMaintenance = (
  * Warns of resources that may still run on an offline node, because this uncertainty can block
  * their failover. Unmanaged resources and nodes in maintenance are skipped.
  */
-export function warnOfUnknownResourceState({ nodes, units }: Snapshot): readonly Warning[] {
+export function warnOfResourcesOnOfflineNodes(
+  { nodes, units }: Snapshot,
+): readonly StatusWarning[] {
   return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {
     if (maintenance || mayRun.length === 0) return [];
     const managed = units.flatMap(({ resources }) => resources)

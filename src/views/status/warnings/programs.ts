@@ -1,15 +1,15 @@
 /** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
-import { ordinaryWarning, type StatusDocument, type Warning } from "../document.ts";
-import { countWithNoun, formatAge } from "../format.ts";
+import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { countWithNoun, formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 
-export const supervisedProgramsSection = (
+export const renderSupervisedProgramsSection = (
   { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection => ({
   title: "Supervised Programs ([[run]]) on This Node",
   lines: (document.programs ?? []).map(({ name, user, state, for: age, why }) => {
     const words = {
-      runs: `${paint("running", "green")} for ${formatAge(age)}`,
+      runs: `${paint("running", "green")} for ${formatElapsedTime(age)}`,
       waits: why === null ? "starting" : `${paint("exited", "red")}: ${why}`,
       over: `exited and will not be restarted: ${why}`,
     };
@@ -20,7 +20,9 @@ export const supervisedProgramsSection = (
 /** The number of consecutive early exits that counts as a crash loop. */
 const CRASH_LOOP_EXITS = 3;
 
-export const warnOfCrashingPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>
+export const warnOfCrashingPrograms = (
+  { programs = [] }: StatusDocument,
+): readonly StatusWarning[] =>
   programs.filter(({ state, ends }) => state !== "over" && ends >= CRASH_LOOP_EXITS)
     .map(({ name, ends, why }) =>
       ordinaryWarning(

@@ -4,7 +4,7 @@
  */
 import type { NodeName } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type Warning } from "../document.ts";
+import { ordinaryWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { isNodeUp } from "../queries.ts";
 
@@ -35,7 +35,7 @@ export function quorumOverrideSuggestion(snapshot: Snapshot): string {
 const areOff = (nodes: readonly NodeName[]): string =>
   `${joinWithAnd(nodes)} ${nodes.length === 1 ? "is" : "are"} powered off`;
 
-export function warnOfQuorumOverride({ quorum: { override } }: Snapshot): readonly Warning[] {
+export function warnOfQuorumOverride({ quorum: { override } }: Snapshot): readonly StatusWarning[] {
   if (override === undefined) return [];
   const { proxy, nodes } = override;
   return [ordinaryWarning(

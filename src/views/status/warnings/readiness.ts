@@ -3,7 +3,7 @@
  * start the resources.
  */
 import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mod.ts";
-import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
+import { noticeWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
 
 /** The maximum number of problems listed per node. The remainder is summarized by a count. */
@@ -19,7 +19,7 @@ export function hasPassedReadinessVerification({ readiness }: NodeView): boolean
   return readiness.verified && readiness.inconclusive.length === 0 ? true : null;
 }
 
-export const warnOfUnreadyNodes = ({ nodes, units }: Snapshot): readonly Warning[] =>
+export const nodeReadinessWarnings = ({ nodes, units }: Snapshot): readonly StatusWarning[] =>
   nodes.flatMap(({ name, readiness }) => {
     if (readiness === undefined) return [];
     const active = new Set(units.flatMap((unit) => unit.holders.includes(name) ? unit.name : []));
@@ -50,7 +50,7 @@ export const supportsReadinessVerification = (snapshot: Snapshot): boolean =>
  * Returns the `force` field for a request, which allows a move to a node that failed its readiness
  * verification. The field is omitted for an older daemon, which would reject it.
  */
-export const forceFieldForRequest = (
+export const forceFieldIfDaemonSupportsIt = (
   isForced: boolean,
   snapshot: Snapshot,
 ): { readonly force?: true } =>

@@ -5,12 +5,12 @@
  */
 import {
   ordinaryWarning,
-  type RejectedFileKind,
+  type RejectedReloadFileKind,
   type StatusDocument,
-  type Warning,
+  type StatusWarning,
 } from "../document.ts";
 
-const TEXTS: Readonly<Record<RejectedFileKind, (node: string) => string>> = {
+const TEXTS: Readonly<Record<RejectedReloadFileKind, (node: string) => string>> = {
   configuration: (node) =>
     `Configuration file refused on ${node}: hb is using the last valid configuration, and may not ` +
     "start after a reboot. Fix the errors that hb check and the log show, then run: systemctl reload hb",
@@ -25,7 +25,7 @@ const describeUnloaded = (node: string): string =>
 
 export const warnOfRejectedFiles = (
   { rejected = [], hasUnloadedFile, madeBy }: StatusDocument,
-): readonly Warning[] =>
+): readonly StatusWarning[] =>
   [
     ...rejected.map((file) => TEXTS[file](madeBy)),
     ...hasUnloadedFile && !rejected.includes("configuration") ? [describeUnloaded(madeBy)] : [],

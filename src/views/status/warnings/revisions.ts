@@ -1,6 +1,6 @@
 /** Warnings about configuration revisions that have not reached all nodes. */
 import { outdatedTwoNodePeerWarning, type Snapshot } from "../../../engine/node/mod.ts";
-import { noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
+import { noticeWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 export const describeDiscardedRevision = (number: number, backup: string): string =>
@@ -8,7 +8,7 @@ export const describeDiscardedRevision = (number: number, backup: string): strin
   `another partition. This node saved it as cluster.toml${backup}. Compare the files and repeat ` +
   "the change if you need it";
 
-export function warnOfRevisionProblems({ revisions, nodes }: Snapshot): readonly Warning[] {
+export function warnOfRevisionProblems({ revisions, nodes }: Snapshot): readonly StatusWarning[] {
   if (revisions === undefined) return [];
   const { loaded, installs, discarded, uncommitted, twoNodePeer } = revisions;
   const warnings = [

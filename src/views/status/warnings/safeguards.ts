@@ -2,12 +2,17 @@
 import { describeFenceConflict } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import { deviceFailuresOf, lastFenceProblem, uncleanReasonOf } from "../fence_state.ts";
-import { pingReachabilityOf, unarmedWatchdogs } from "../text/screen_safeguards.ts";
+import { nodesWithUnarmedWatchdog, pingReachabilityOf } from "../text/screen_safeguards.ts";
 import { isNodeUp } from "../queries.ts";
-import { criticalWarning, noticeWarning, ordinaryWarning, type Warning } from "../document.ts";
+import {
+  criticalWarning,
+  noticeWarning,
+  ordinaryWarning,
+  type StatusWarning,
+} from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
-export function warnOfSafeguardProblems(snapshot: Snapshot): readonly Warning[] {
+export function warnOfSafeguardProblems(snapshot: Snapshot): readonly StatusWarning[] {
   const up = snapshot.nodes.filter(isNodeUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
@@ -27,7 +32,7 @@ export function warnOfSafeguardProblems(snapshot: Snapshot): readonly Warning[] 
  * Warns of an unclean node. Its resources cannot start elsewhere until it is fenced, so the warning
  * includes the last fencing failure and the remedy.
  */
-function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
+function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly StatusWarning[] {
   const because = uncleanReasonOf(node, snapshot);
   if (because === null) return [];
   const { name } = node;
@@ -41,7 +46,7 @@ function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
   ];
 }
 
-const warnOfConflicts = ({ fencing }: Snapshot): readonly Warning[] =>
+const warnOfConflicts = ({ fencing }: Snapshot): readonly StatusWarning[] =>
   fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeFenceConflict)).map(
     criticalWarning,
   );
@@ -50,7 +55,9 @@ const warnOfConflicts = ({ fencing }: Snapshot): readonly Warning[] =>
  * Returns a notice for each node that has only manual fencing while others have a fence device,
  * because its device was probably forgotten.
  */
-function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): readonly Warning[] {
+function warnOfManualFencing(
+  { fencing: { enabled, devices } }: Snapshot,
+): readonly StatusWarning[] {
   const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
   const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
     !automatic.includes(node)
@@ -62,14 +69,17 @@ function warnOfManualFencing({ fencing: { enabled, devices } }: Snapshot): reado
   );
 }
 
-const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readonly Warning[] =>
+const warnOfUnfencing = (
+  { fencing }: Snapshot,
+  up: readonly NodeView[],
+): readonly StatusWarning[] =>
   (fencing.notUnfenced ?? []).filter(({ node }) => up.some(({ name }) => name === node))
     .map(({ node, why }) =>
       ordinaryWarning(`Node not unfenced: ${node} cannot start resources because ${why}`)
     );
 
 /** Returns one warning per device and failure reason, which names all affected nodes. */
-const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
+const warnOfDevices = ({ fencing }: Snapshot): readonly StatusWarning[] =>
   fencing.devices.flatMap((device) =>
     [...Map.groupBy(deviceFailuresOf(device), ({ why }) => why)].map(([why, failures]) => {
       const nodes = joinWithAnd(failures.map(({ node }) => node));
@@ -81,17 +91,17 @@ const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
  * An unreachable arbiter is not critical, because the nodes' votes may suffice. Lost quorum has its
  * own warning.
  */
-function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
+function warnOfArbiter({ arbiter }: Snapshot): readonly StatusWarning[] {
   if (arbiter === null || arbiter.problem === null) return [];
   return [ordinaryWarning(`Arbiter unreachable: ${arbiter.problem}`)];
 }
 
-const warnOfWatchdogs = (up: readonly NodeView[]): readonly Warning[] =>
-  unarmedWatchdogs(up).map(({ nodes, why }) =>
+const warnOfWatchdogs = (up: readonly NodeView[]): readonly StatusWarning[] =>
+  nodesWithUnarmedWatchdog(up).map(({ nodes, why }) =>
     ordinaryWarning(`Watchdog not armed on ${nodes}${why}`)
   );
 
-const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
+const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly StatusWarning[] =>
   watchdog?.requested === undefined ? [] : [ordinaryWarning(
     `Watchdog timeout too long: the driver on ${name} set ${
       watchdog.timeout / 1000
@@ -99,7 +109,7 @@ const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly Warning[] =>
       `${watchdog.requested / 1000} s. Set that timeout in [watchdog] and run hb check`,
   )];
 
-const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
+const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly StatusWarning[] =>
   sbdProblems.map(({ device, problem }) =>
     ordinaryWarning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
   );
@@ -109,7 +119,7 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
  * that this cluster node has lost connectivity. Otherwise it names the ping nodes that are
  * unreachable.
  */
-function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
+function warnOfPings(up: readonly NodeView[]): readonly StatusWarning[] {
   const lost = up.filter((node) =>
     pingReachabilityOf(node).of > 0 && pingReachabilityOf(node).reached === 0
   );

@@ -1,14 +1,14 @@
 /** Warns of past split brains until an administrator acknowledges them. */
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type Warning } from "../document.ts";
-import { formatAge, joinAbbreviated, joinWithAnd } from "../format.ts";
+import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { splitBrainUnits } from "../queries.ts";
 
 /**
  * Warns of split brains that have ended but are not acknowledged. Ongoing ones are skipped, because
  * they have their own critical warning.
  */
-export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
+export function warnOfPastSplitBrains(snapshot: Snapshot): readonly StatusWarning[] {
   const { splitBrains = [] } = snapshot;
   if (splitBrains.length === 0) return [];
   const ongoing = new Set<string | null>(splitBrainUnits(snapshot).map(({ unit }) => unit.name));
@@ -23,7 +23,7 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
         `${promotable.has(unit) ? "was promoted" : "ran"} on ${
           joinWithAnd(nodes)
         } at the same time ` +
-        `for ${formatAge(duration)}, from ${formatUtc(began)}` +
+        `for ${formatElapsedTime(duration)}, from ${formatUtc(began)}` +
         `${count > 1 ? ` (the last of ${count} times)` : ""}. Check the data, then run: ` +
         `hb acknowledge${unit === null ? "" : ` ${unit}`}`,
     )
@@ -38,7 +38,9 @@ export function pastSplitBrainHeadlineParts(snapshot: Snapshot): readonly string
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];
   const units = (snapshot.splitBrains ?? []).flatMap(({ unit }) => unit ?? []);
   return [
-    `a split brain${units.length === 0 ? "" : ` of ${joinAbbreviated(units)}`} is not acknowledged`,
+    `a split brain${
+      units.length === 0 ? "" : ` of ${formatAbbreviatedList(units)}`
+    } is not acknowledged`,
   ];
 }
 

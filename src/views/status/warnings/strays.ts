@@ -2,7 +2,7 @@
 import { quoteShellArgument } from "../../../base/mod.ts";
 import type { NodeName, StrayResource } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type Warning } from "../document.ts";
+import { ordinaryWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 interface StrayOnNode {
@@ -15,7 +15,7 @@ export const strayResourcesOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
     strays.map((stray) => ({ node, stray }))
   );
 
-export const warnOfStrayResources = (snapshot: Snapshot): readonly Warning[] =>
+export const warnOfStrayResources = (snapshot: Snapshot): readonly StatusWarning[] =>
   strayResourcesOf(snapshot).map((found) => ordinaryWarning(describeStrayResource(found)));
 
 export function describeStrayResource({ node, stray }: StrayOnNode): string {

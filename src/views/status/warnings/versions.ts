@@ -2,7 +2,7 @@
 import type { NodeName, Release } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { isNodeUp } from "../queries.ts";
-import { criticalWarning, ordinaryWarning, type Warning } from "../document.ts";
+import { criticalWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
@@ -23,7 +23,7 @@ export const hasMixedVersions = (snapshot: Snapshot): boolean => versionsIn(snap
 export const mixedVersionPrefix = (snapshot: Snapshot): string =>
   hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 
-export function warnOfVersionMismatch(snapshot: Snapshot): readonly Warning[] {
+export function warnOfVersionMismatch(snapshot: Snapshot): readonly StatusWarning[] {
   const versions = [...versionsIn(snapshot)].map(([version, on]) =>
     `${version} on ${joinWithAnd(on)}`
   );

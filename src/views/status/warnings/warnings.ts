@@ -15,7 +15,7 @@ import { warnOfBans } from "./bans.ts";
 import { warnOfUnreachableVirtualIps } from "./connectivity.ts";
 import { QUORUM_MISMATCH_TEXT } from "../events/describe.ts";
 import { warnOfFailedExternalChecks } from "./external_checks.ts";
-import { warnOfFailover } from "./failover.ts";
+import { failoverReadinessWarnings } from "./failover.ts";
 import { isNodeSilentAndUnfenced, uncleanReasonOf } from "../fence_state.ts";
 import { warnOfFormerPrimaries } from "./former_primaries.ts";
 import { warnOfExpiringCertificates } from "./certificates.ts";
@@ -27,10 +27,10 @@ import {
   unreachableNodeNames,
   warnOfQuorumOverride,
 } from "./quorum_override.ts";
-import { warnOfUnreadyNodes } from "./readiness.ts";
+import { nodeReadinessWarnings } from "./readiness.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
 import { warnOfRejectedFiles } from "./rejected_files.ts";
-import { adviceOnDeadtime } from "../text/screen_links.ts";
+import { recommendDeadtime } from "../text/screen_links.ts";
 import { warnOfPastSplitBrains } from "./split_brains.ts";
 import {
   allReportedResources,
@@ -41,7 +41,7 @@ import {
 } from "../queries.ts";
 import { warnOfStrayResources } from "./strays.ts";
 import { warnOfVersionMismatch } from "./versions.ts";
-import { warnOfResourcesLeftRunning } from "./lease_exemptions.ts";
+import { warnOfResourcesRunningWithoutQuorum } from "./lease_exemptions.ts";
 import { warnOfRevisionProblems } from "./revisions.ts";
 import { warnOfSafeguardProblems } from "./safeguards.ts";
 import {
@@ -49,11 +49,11 @@ import {
   noticeWarning,
   ordinaryWarning,
   type StatusDocument,
-  type Warning,
+  type StatusWarning,
 } from "../document.ts";
-import { formatAge, formatTimeLeft, formatVotes, joinWithAnd } from "../format.ts";
+import { formatElapsedTime, formatQuorumVotes, formatTimeLeft, joinWithAnd } from "../format.ts";
 
-export function statusWarningsOf(document: StatusDocument): readonly Warning[] {
+export function statusWarningsOf(document: StatusDocument): readonly StatusWarning[] {
   const { snapshot } = document;
   const all = [
     ...warnOfLoop(document),
@@ -73,14 +73,14 @@ export function statusWarningsOf(document: StatusDocument): readonly Warning[] {
     ...warnOfExpiringCertificates(document),
     ...warnOfStrayResources(snapshot),
     ...warnOfFailedExternalChecks(snapshot),
-    ...warnOfResourcesLeftRunning(snapshot),
+    ...warnOfResourcesRunningWithoutQuorum(snapshot),
     ...snapshot.warnings.map(ordinaryWarning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersionMismatch(snapshot),
     ...warnOfLinks(snapshot),
-    ...warnOfUnreadyNodes(snapshot),
+    ...nodeReadinessWarnings(snapshot),
     ...warnOfFormerPrimaries(snapshot),
-    ...warnOfFailover(document),
+    ...failoverReadinessWarnings(document),
     ...warnOfCrashingPrograms(document),
     ...warnOfBans(snapshot),
     ...overrideNotices(snapshot),
@@ -89,14 +89,14 @@ export function statusWarningsOf(document: StatusDocument): readonly Warning[] {
   return all.filter(({ text }) => !seen.has(text) && seen.add(text)).toSorted(bySeverity);
 }
 
-function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly Warning[] {
+function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly StatusWarning[] {
   if (loopTurnedAgo < deadtime) return [];
   return [criticalWarning(
-    `Daemon stalled: the main loop on this node last ran ${formatAge(loopTurnedAgo)} ago`,
+    `Daemon stalled: the main loop on this node last ran ${formatElapsedTime(loopTurnedAgo)} ago`,
   )];
 }
 
-function warnOfSplitBrain(snapshot: Snapshot): readonly Warning[] {
+function warnOfSplitBrain(snapshot: Snapshot): readonly StatusWarning[] {
   return splitBrainUnits(snapshot).map(({ unit, holders }) =>
     criticalWarning(
       `Split brain detected: ${unit.name} ` +
@@ -106,7 +106,7 @@ function warnOfSplitBrain(snapshot: Snapshot): readonly Warning[] {
   );
 }
 
-function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
+function warnOfPartition(snapshot: Snapshot): readonly StatusWarning[] {
   const { phase, quorum, coordinator, apart, nodes } = snapshot;
   switch (phase) {
     case "starting":
@@ -119,7 +119,7 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
     case "joined": {
       const without = quorum.held ? [] : [
         criticalWarning(
-          `No quorum: this partition has ${formatVotes(quorum)}${missedVote(snapshot)}` +
+          `No quorum: this partition has ${formatQuorumVotes(quorum)}${missedVote(snapshot)}` +
             quorumOverrideSuggestion(snapshot),
         ),
       ];
@@ -151,7 +151,7 @@ function missedVote({ arbiter }: Snapshot): string {
  * critical if wait_for_all is waiting for an absent node, because no resource starts until an
  * administrator acts.
  */
-function warnOfWait(snapshot: Snapshot): Warning {
+function warnOfWait(snapshot: Snapshot): StatusWarning {
   const { quorum: { waitsFor, of }, nodes } = snapshot;
   const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isNodeUp(node))
     .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
@@ -168,7 +168,7 @@ function warnOfWait(snapshot: Snapshot): Warning {
 }
 
 /** Warnings about a configuration that differs between nodes or is not active yet. */
-function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
+function warnOfConfig(snapshot: Snapshot): readonly StatusWarning[] {
   const { config: { outdated, keyless }, nodes } = snapshot;
   return [
     ...outdated
@@ -191,7 +191,7 @@ function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
 
 function warnOfPendingConfig(
   { node, coordinator, config: { next } }: Snapshot,
-): readonly Warning[] {
+): readonly StatusWarning[] {
   if (next === null) return [];
   const what = `Configuration change pending (${next.changes.join(", ")})`;
   if (next.awaited.length > 0) {
@@ -207,7 +207,7 @@ function warnOfPendingConfig(
   )];
 }
 
-function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly Warning[] {
+function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly StatusWarning[] {
   if (sameTerms === false) {
     return [ordinaryWarning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`)];
   }
@@ -221,7 +221,7 @@ function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly 
     : [];
 }
 
-function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
+function warnOfUnits(snapshot: Snapshot): readonly StatusWarning[] {
   const failedStops = allReportedResources(snapshot).filter(({ here }) =>
     here.state === "stopFailed"
   )
@@ -259,10 +259,13 @@ function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): 
       `powered off, run: hb fence confirm ${name}`;
 }
 
-function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): readonly Warning[] {
+function warnOfNode(
+  node: NodeView,
+  { snapshot, deadtime }: StatusDocument,
+): readonly StatusWarning[] {
   const { name, heardAgo } = node;
   const isUnclean = uncleanReasonOf(node, snapshot) !== null;
-  const silence = formatAge(heardAgo ?? 0);
+  const silence = formatElapsedTime(heardAgo ?? 0);
   const texts: string[] = [];
   if (node.because === "silent" && !isNodeUp(node) && !isUnclean) {
     texts.push(
@@ -277,16 +280,18 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
         "firewall on that node",
     );
   }
-  const advice = adviceOnDeadtime(node, deadtime);
+  const advice = recommendDeadtime(node, deadtime);
   if (isNodeUp(node) && node.worstSilence >= deadtime && advice !== null) {
     texts.push(
       `Deadtime exceeded: ${name} was declared dead but was only unreachable for ` +
-        `${formatAge(node.worstSilence)}. Reduce its load or ${advice}`,
+        `${formatElapsedTime(node.worstSilence)}. Reduce its load or ${advice}`,
     );
   }
   if (isNodeUp(node) && node.late) {
     texts.push(
-      `Late heartbeat: no heartbeat from ${name} for ${silence} (deadtime ${formatAge(deadtime)})`,
+      `Late heartbeat: no heartbeat from ${name} for ${silence} (deadtime ${
+        formatElapsedTime(deadtime)
+      })`,
     );
   }
   if (isNodeUp(node) && node.hearsUs === false) {
@@ -302,7 +307,7 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
  * Warns of links that are down, this node's own interfaces first. A link to a peer is reported only
  * if both the peer and the local interface are up.
  */
-function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
+function warnOfLinks(snapshot: Snapshot): readonly StatusWarning[] {
   const own = snapshot.links.filter(({ up }) => !up);
   const ownDown = own.map(({ link, why }) =>
     ordinaryWarning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
@@ -319,7 +324,7 @@ function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
  * Returns a notice for each runtime setting, such as maintenance or a stopped resource, with the
  * command that undoes it if there is one.
  */
-function overrideNotices(snapshot: Snapshot): readonly Warning[] {
+function overrideNotices(snapshot: Snapshot): readonly StatusWarning[] {
   const { nodes, units, maintenance, wishes } = snapshot;
   const { targetRoles, managed, restarting } = wishes;
   // An older daemon does not send the list of time-limited settings.
@@ -364,7 +369,7 @@ function overrideNotices(snapshot: Snapshot): readonly Warning[] {
 const namesOf = <Value>(all: Readonly<Record<string, Value>>, wanted: Value): readonly string[] =>
   Object.entries(all).flatMap(([name, value]) => value === wanted ? name : []);
 
-const bySeverity = (one: Warning, other: Warning): number =>
+const bySeverity = (one: StatusWarning, other: StatusWarning): number =>
   SEVERITIES.indexOf(one.severity) - SEVERITIES.indexOf(other.severity);
 
-const SEVERITIES: readonly Warning["severity"][] = ["critical", "warning", "notice"];
+const SEVERITIES: readonly StatusWarning["severity"][] = ["critical", "warning", "notice"];

@@ -1,6 +1,6 @@
 /** One QEMU guest. Guest N has eth0 192.168.1.N, eth1 192.168.2.N and a BMC at 192.168.9.N. */
 import {
-  type CommandResult,
+  type LabCommandResult,
   LabProblem,
   runLabCommand,
   runOrThrow,
@@ -58,7 +58,7 @@ export class Guest {
   }
 
   /** Runs a bash script as root. It stops at the first failing command. */
-  try(script: string, input = ""): Promise<CommandResult> {
+  try(script: string, input = ""): Promise<LabCommandResult> {
     const { space, image } = this.machine;
     const options = [...SSH_OPTIONS, `ControlPath=${this.directory}/ssh${this.#connection}`];
     const ssh = ["ssh", "-F", "none", "-i", `${image}/key`, ...options.map((one) => `-o${one}`)];

@@ -4,7 +4,7 @@
  * disk (/dev/vdb) and an empty shared disk (/dev/vdc).
  */
 import {
-  type CommandResult,
+  type LabCommandResult,
   runLabCommand,
   runOrThrow,
 } from "../../../../src/cli/demo/lab/command.ts";
@@ -38,7 +38,7 @@ export class VmLab implements VmHost {
   }
 
   /** Runs a bash script on the gateway. It shares the host's files, so write only below `room`. */
-  try(script: string, input = ""): Promise<CommandResult> {
+  try(script: string, input = ""): Promise<LabCommandResult> {
     return runLabCommand(this.space.enter(["bash", "-ec", script]), input);
   }
 

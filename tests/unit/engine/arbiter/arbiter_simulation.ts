@@ -3,9 +3,9 @@
  * to the store. It checks mutual exclusion after every event.
  */
 import {
-  type ArbiterAnswer,
   ArbiterLease,
   type ArbiterRequest,
+  type ArbiterResponse,
 } from "../../../../src/engine/arbiter/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
@@ -217,7 +217,7 @@ export class ArbiterSimulation {
    */
   #send(node: Contestant, request: ArbiterRequest): void {
     const { life } = node;
-    const answer = (answer: ArbiterAnswer) => this.#answer(node, life, request.id, answer);
+    const answer = (answer: ArbiterResponse) => this.#answer(node, life, request.id, answer);
     // Like the daemon, always deliver a timeout result, which is ignored if the response came
     // first. Sometimes the timeout is delivered late.
     const givenUpAt = this.time + CONFIG.timeout * this.#random.pick([1, 1, 1.9]);
@@ -236,7 +236,7 @@ export class ArbiterSimulation {
     });
   }
 
-  #answer(node: Contestant, life: number, id: number, answer: ArbiterAnswer): void {
+  #answer(node: Contestant, life: number, id: number, answer: ArbiterResponse): void {
     if (node.life !== life) return;
     // A paused process receives the response when it resumes.
     if (node.pausedUntil > this.time) {

@@ -3,9 +3,9 @@
  * reproduce etcd's known faults.
  */
 import type {
-  ArbiterAnswer,
   ArbiterRecord,
   ArbiterRequest,
+  ArbiterResponse,
 } from "../../../../src/engine/arbiter/mod.ts";
 import type { Millis } from "../../../../src/model/mod.ts";
 
@@ -51,7 +51,7 @@ export class SimulatedStore {
     return "";
   }
 
-  endWith(request: ArbiterRequest, granted: string, now: Millis): ArbiterAnswer {
+  endWith(request: ArbiterRequest, granted: string, now: Millis): ArbiterResponse {
     this.#endLeases(now);
     switch (request.kind) {
       case "look":
@@ -82,7 +82,7 @@ export class SimulatedStore {
     return lease;
   }
 
-  #acquire({ by, ttl, after }: Acquire, lease: string): ArbiterAnswer {
+  #acquire({ by, ttl, after }: Acquire, lease: string): ArbiterResponse {
     if (!this.#leases.has(lease)) return { kind: "failed", why: "requested lease not found" };
     if (after !== String(this.#revision)) return { kind: "found", record: this.#record };
     this.#held = { by, lease };
@@ -91,7 +91,7 @@ export class SimulatedStore {
     return { kind: "held", lease, revision: String(++this.#revision) };
   }
 
-  #release({ revision }: Release): ArbiterAnswer {
+  #release({ revision }: Release): ArbiterResponse {
     if (revision === String(this.#revision) || this.fault === "releasesAnything") {
       this.#held = null;
       this.#given = true;

@@ -1,13 +1,13 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import type { AgentAction } from "../../../../src/model/mod.ts";
-import { interpretOutcome } from "../../../../src/engine/executor/mod.ts";
+import { interpretAgentOutcome } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
 /** Formats the interpreted result of an exited agent as `verdict severity text: reason`. */
 function interpret(agent: string, action: AgentAction, status: number, output = ""): string {
   const outcome = { kind: "exited", status, output, notes: [] } as const;
-  const meaning = interpretOutcome(resource(agent).agent, action, outcome);
+  const meaning = interpretAgentOutcome(resource(agent).agent, action, outcome);
   assertEquals(meaning.status, status);
   const reason = meaning.reason === "" ? "" : `: ${meaning.reason}`;
   return `${meaning.verdict} ${meaning.severity} ${meaning.text}${reason}`;
@@ -152,7 +152,7 @@ Deno.test("the failure reason is the agent's exit reason, or else its last line 
 
 Deno.test("a timeout is a soft failure", () => {
   const outcome = { kind: "timedOut", after: 20_000, output: "" } as const;
-  const { status, ...meaning } = interpretOutcome(resource(OCF).agent, "stop", outcome);
+  const { status, ...meaning } = interpretAgentOutcome(resource(OCF).agent, "stop", outcome);
   assertEquals(status, null);
   assertEquals(meaning, {
     verdict: "failed",
@@ -166,7 +166,7 @@ Deno.test("a timeout is a soft failure", () => {
 Deno.test("a missing agent makes a probe report stopped, and every other action fail", () => {
   const missing = (action: AgentAction) => {
     const outcome = { kind: "notSpawned", why: "no such file" } as const;
-    const { verdict, severity, text } = interpretOutcome(resource(OCF).agent, action, outcome);
+    const { verdict, severity, text } = interpretAgentOutcome(resource(OCF).agent, action, outcome);
     return `${verdict} ${severity} ${text}`;
   };
   assertEquals(missing("probe"), "stopped hard not installed");
@@ -174,13 +174,13 @@ Deno.test("a missing agent makes a probe report stopped, and every other action 
   assertEquals(missing("start"), "failed hard not installed");
   assertEquals(missing("stop"), "failed hard not installed");
   const forbidden = { kind: "notSpawned", why: "no run bit", forbidden: true } as const;
-  const { status, verdict, text } = interpretOutcome(resource(OCF).agent, "probe", forbidden);
+  const { status, verdict, text } = interpretAgentOutcome(resource(OCF).agent, "probe", forbidden);
   assertEquals([status, verdict, text], [4, "stopped", "insufficient privileges"]);
 });
 
 Deno.test("a probe that temporarily cannot be spawned is a soft failure, not a stopped resource", () => {
   const outcome = { kind: "notSpawned", why: "out of memory", transient: true } as const;
-  const { verdict, severity } = interpretOutcome(resource(OCF).agent, "probe", outcome);
+  const { verdict, severity } = interpretAgentOutcome(resource(OCF).agent, "probe", outcome);
   assertEquals([verdict, severity], ["failed", "soft"]);
 });
 
@@ -193,7 +193,7 @@ Deno.test("any exit status and output yield a valid verdict and a one-line reaso
     fc.integer({ min: 0, max: 255 }),
     fc.string({ maxLength: 600, unit: "binary" }),
     (agent, action, status, output) => {
-      const meaning = interpretOutcome(agent, action, {
+      const meaning = interpretAgentOutcome(agent, action, {
         kind: "exited",
         status,
         output,

@@ -2,7 +2,10 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { agentTraitsOf, parseMetadata } from "../../../../src/engine/executor/mod.ts";
+import {
+  agentTraitsFromMetadata,
+  parseAgentMetadataXml,
+} from "../../../../src/engine/executor/mod.ts";
 import { fuzzRuns, mutatedText, TRICKY_STRINGS } from "../../../support/fuzz.ts";
 
 const XML = `<?xml version="1.0"?>
@@ -17,7 +20,7 @@ const XML = `<?xml version="1.0"?>
 <action name="reload-agent" timeout="20"/></actions>
 </resource-agent>`;
 
-Deno.test("parseMetadata parses arbitrary input or returns an error message", () => {
+Deno.test("parseAgentMetadataXml parses arbitrary input or returns an error message", () => {
   let good = 0;
   const texts = fc.oneof(
     { weight: 9, arbitrary: mutatedText(XML) },
@@ -34,10 +37,10 @@ Deno.test("parseMetadata parses arbitrary input or returns an error message", ()
   );
   fc.assert(
     fc.property(texts, (xml) => {
-      const metadata = parseMetadata(xml);
+      const metadata = parseAgentMetadataXml(xml);
       if (!metadata.ok) return assert(metadata.problem.startsWith("Cannot read the agent's"));
       good += 1;
-      for (const timeout of Object.values(agentTraitsOf(metadata.value).timeouts)) {
+      for (const timeout of Object.values(agentTraitsFromMetadata(metadata.value).timeouts)) {
         assert(timeout > 0 && timeout <= 24 * 3_600_000);
       }
     }),
@@ -46,13 +49,13 @@ Deno.test("parseMetadata parses arbitrary input or returns an error message", ()
   assert(good > 0);
 });
 
-Deno.test("parseMetadata rejects deeply nested elements", () => {
+Deno.test("parseAgentMetadataXml rejects deeply nested elements", () => {
   const deep = `<resource-agent>${"<a>".repeat(20_000)}${"</a>".repeat(20_000)}</resource-agent>`;
-  assertEquals(parseMetadata(deep).ok, false);
+  assertEquals(parseAgentMetadataXml(deep).ok, false);
 });
 
-Deno.test("parseMetadata caps a huge timeout at one day", () => {
-  const metadata = parseMetadata(XML.replace('"40s"', `"${"9".repeat(400)}h"`));
+Deno.test("parseAgentMetadataXml caps a huge timeout at one day", () => {
+  const metadata = parseAgentMetadataXml(XML.replace('"40s"', `"${"9".repeat(400)}h"`));
   assert(metadata.ok);
-  assertEquals(agentTraitsOf(metadata.value).timeouts.start, 24 * 3_600_000);
+  assertEquals(agentTraitsFromMetadata(metadata.value).timeouts.start, 24 * 3_600_000);
 });

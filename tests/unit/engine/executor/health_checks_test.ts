@@ -2,10 +2,10 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { AgentOutcome } from "../../../../src/engine/executor/mod.ts";
-import { type CheckResult, type HealthCheck, INFINITY } from "../../../../src/model/mod.ts";
+import { type HealthCheck, type HealthCheckResult, INFINITY } from "../../../../src/model/mod.ts";
 import { dummyResource, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 
-const result = (checkResult: CheckResult): AgentOutcome => ({
+const result = (checkResult: HealthCheckResult): AgentOutcome => ({
   kind: "exited",
   status: 0,
   output: "",

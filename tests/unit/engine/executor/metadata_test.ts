@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   actionTimeoutOf,
-  agentTraitsOf,
+  agentTraitsFromMetadata,
   agentTraitsOfScript,
-  parseMetadata,
+  parseAgentMetadataXml,
   pidFilesOf,
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
@@ -41,12 +41,12 @@ Needs clone-node-max &gt;= 2 &amp;&amp; more.
 </resource-agent>`;
 
 function metadata(xml: string) {
-  const parsed = parseMetadata(xml);
+  const parsed = parseAgentMetadataXml(xml);
   assert(parsed.ok);
   return parsed.value;
 }
 
-Deno.test("parseMetadata reads an agent's name, descriptions and parameters", () => {
+Deno.test("parseAgentMetadataXml reads an agent's name, descriptions and parameters", () => {
   const { longdesc, actions: _, ...agent } = metadata(NGINX);
   assertEquals(agent, {
     name: "nginx",
@@ -86,7 +86,7 @@ Deno.test("parseMetadata reads an agent's name, descriptions and parameters", ()
 });
 
 Deno.test("recommended timeouts are parsed in any time unit, and the lowest-depth monitor's is used", () => {
-  assertEquals(agentTraitsOf(metadata(NGINX)).timeouts, {
+  assertEquals(agentTraitsFromMetadata(metadata(NGINX)).timeouts, {
     start: 40_000,
     stop: 60_000,
     monitor: 30_000,
@@ -107,7 +107,7 @@ Deno.test("a timeout comes from cluster.toml, else from the agent, else defaults
 Deno.test("PID files come from a parameter or the agent's default, followed by the usual paths in /run", () => {
   const parameter = (name: string, usual: string) =>
     `<parameter name="${name}"><content type="string" default="${usual}"/></parameter>`;
-  const traits = agentTraitsOf(metadata(
+  const traits = agentTraitsFromMetadata(metadata(
     `<resource-agent name="mariadb"><parameters>${parameter("pid", "/run/mysqld/mysqld.pid")}
     ${parameter("pidfile_name", "m.pid")}${
       parameter("log", "/var/log/x")
@@ -122,16 +122,16 @@ Deno.test("PID files come from a parameter or the agent's default, followed by t
   assertEquals(files("systemd:mariadb"), []);
 });
 
-Deno.test("parseMetadata tolerates missing elements and invalid timeouts", () => {
+Deno.test("parseAgentMetadataXml tolerates missing elements and invalid timeouts", () => {
   const bare = metadata(`<resource-agent name="x"><parameters/><actions>
     <action name="start" timeout="soon"/></actions></resource-agent>`);
   assertEquals([bare.version, bare.parameters], ["", []]);
-  assertEquals(agentTraitsOf(bare).timeouts, {});
+  assertEquals(agentTraitsFromMetadata(bare).timeouts, {});
 });
 
-Deno.test("parseMetadata returns an error message for input that is not meta-data", () => {
+Deno.test("parseAgentMetadataXml returns an error message for input that is not meta-data", () => {
   for (const invalid of ["", "usage: x {start|stop}", "<a><b></a>", "<other/>"]) {
-    const parsed = parseMetadata(invalid);
+    const parsed = parseAgentMetadataXml(invalid);
     assert(!parsed.ok);
     assertMatch(parsed.problem, /^Cannot read the agent's meta-data: /);
   }
@@ -145,7 +145,7 @@ Deno.test("an agent's XML cannot make the daemon read files or expand entities",
   }
 });
 
-Deno.test("parseMetadata tolerates the malformed XML that shell agents print", () => {
+Deno.test("parseAgentMetadataXml tolerates the malformed XML that shell agents print", () => {
   const { name, longdesc, parameters } = metadata(`/usr/sbin/x: line 3: warning
 <?xml version="1.0"?>
 <resource-agent name="x"><longdesc>a & b &nbsp;&#60; <![CDATA[<c>]]></longdesc>
@@ -156,14 +156,14 @@ Deno.test("parseMetadata tolerates the malformed XML that shell agents print", (
 });
 
 Deno.test("parameters that an agent declares private are listed as secrets", () => {
-  const metadata = parseMetadata(`<resource-agent name="x"><parameters>
+  const metadata = parseAgentMetadataXml(`<resource-agent name="x"><parameters>
 <parameter name="pin" private="1"><content type="string"/></parameter>
 <parameter name="ip"><content type="string"/></parameter></parameters></resource-agent>`);
   assert(metadata.ok);
-  assertEquals(agentTraitsOf(metadata.value).secrets, ["pin"]);
+  assertEquals(agentTraitsFromMetadata(metadata.value).secrets, ["pin"]);
 });
 
-Deno.test("traitsOfScript finds the PID file in an init script's comments and variables", () => {
+Deno.test("agentTraitsOfScript finds the PID file in an init script's comments and variables", () => {
   const pidFilesIn = (...lines: readonly string[]) =>
     agentTraitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
   assertEquals(pidFilesIn("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [
@@ -178,8 +178,10 @@ Deno.test("traitsOfScript finds the PID file in an init script's comments and va
 
 Deno.test("for an OCF 1.1 agent, changed parameters are applied with reload-agent and not with reload", () => {
   const reloadOf = (ocf: string, action: string): string | undefined =>
-    agentTraitsOf(metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
-      <actions><action name="${action}"/></actions></resource-agent>`)).reload?.action;
+    agentTraitsFromMetadata(
+      metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
+      <actions><action name="${action}"/></actions></resource-agent>`),
+    ).reload?.action;
   assertEquals(reloadOf("", "reload"), "reload");
   assertEquals(reloadOf("1.0", "reload"), "reload");
   assertEquals(reloadOf("1.1", "reload"), undefined);

@@ -1,7 +1,7 @@
 /** The limit on concurrent agents, and the priority of queued operations. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Operation, standaloneOperation } from "../../../../src/engine/executor/mod.ts";
+import { createOneOffOperation, type Operation } from "../../../../src/engine/executor/mod.ts";
 import { OperationQueue } from "../../../../src/engine/executor/operation_queue.ts";
 import { type AgentAction, instant, NEVER } from "../../../../src/model/mod.ts";
 import { resource } from "./agents.ts";
@@ -9,7 +9,7 @@ import { resource } from "./agents.ts";
 const DUMMY = resource("ocf:heartbeat:Dummy");
 
 const work = (id: number, action: AgentAction, of = DUMMY): Operation => ({
-  ...standaloneOperation(of, action, 20_000),
+  ...createOneOffOperation(of, action, 20_000),
   id,
 });
 

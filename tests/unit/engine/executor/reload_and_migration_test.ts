@@ -2,9 +2,9 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  agentTraitsOf,
+  agentTraitsFromMetadata,
   canReloadDefinition,
-  parseMetadata,
+  parseAgentMetadataXml,
   resourceInstancesOf,
 } from "../../../../src/engine/executor/mod.ts";
 import { nodeName, resourceId, unitName } from "../../../../src/model/mod.ts";
@@ -39,12 +39,12 @@ Deno.test("a reload applies the new parameters without a restart, and a failed r
 
 Deno.test("reload-agent applies the parameters marked `reloadable`, and the older reload action those not marked `unique`", () => {
   const agent = (action: string) => {
-    const parsed = parseMetadata(`<resource-agent name="x"><parameters>
+    const parsed = parseAgentMetadataXml(`<resource-agent name="x"><parameters>
       <parameter name="a" unique="1" reloadable="1"/><parameter name="b" unique="0"/>
       <parameter name="c" unique-group="g"/></parameters>
       <actions><action name="${action}" timeout="20"/></actions></resource-agent>`);
     if (!parsed.ok) throw new Error(parsed.problem);
-    const { reload } = agentTraitsOf(parsed.value);
+    const { reload } = agentTraitsFromMetadata(parsed.value);
     return reload && [reload.action, ...reload.parameters];
   };
   assertEquals(agent("reload-agent"), ["reload-agent", "a"]);

@@ -1,6 +1,9 @@
 /** The default timeouts of a systemd resource are derived from the timeouts of its systemd unit. */
 import { assert, assertEquals } from "@std/assert";
-import { agentTraitsOf, metadataFromOutcome } from "../../../../src/engine/executor/mod.ts";
+import {
+  agentTraitsFromMetadata,
+  parseMetadataQueryOutcome,
+} from "../../../../src/engine/executor/mod.ts";
 import { exited } from "./executor_rig.ts";
 
 Deno.test("hb's default start and stop timeouts for a systemd unit exceed systemd's own", () => {
@@ -12,8 +15,8 @@ Deno.test("hb's default start and stop timeouts for a systemd unit exceed system
       ["TimeoutUSec=1y", 604_820_000, 1_209_620_000],
     ] as const
   ) {
-    const metadata = metadataFromOutcome({ class: "systemd", type: "db" }, exited(0, output));
+    const metadata = parseMetadataQueryOutcome({ class: "systemd", type: "db" }, exited(0, output));
     assert(metadata.ok);
-    assertEquals(agentTraitsOf(metadata.value).timeouts, { start, stop });
+    assertEquals(agentTraitsFromMetadata(metadata.value).timeouts, { start, stop });
   }
 });

@@ -1,8 +1,8 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import {
+  type FenceAgentOperation,
   FenceExecutor,
-  type FenceOperation,
   type FenceOutcome,
 } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
@@ -41,7 +41,7 @@ const order = (serial: number, changes: Partial<FenceOrder> = {}): FenceOrder =>
 /** A `FenceExecutor` on n1, with a record of its agent calls and events. */
 class ExecutorHarness {
   readonly fenceExecutor: FenceExecutor;
-  readonly called: FenceOperation[] = [];
+  readonly called: FenceAgentOperation[] = [];
   readonly events: Event[] = [];
   now = 0;
 

@@ -2,7 +2,10 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import type { FenceOperation, FenceResult } from "../../../../src/engine/fencing/mod.ts";
+import type {
+  ConfirmedFenceResult,
+  FenceAgentOperation,
+} from "../../../../src/engine/fencing/mod.ts";
 import type { FenceDeviceConfig, FenceDeviceName, NodeName } from "../../../../src/model/mod.ts";
 import {
   device,
@@ -96,7 +99,7 @@ class Power {
   constructor(private readonly lives: ReadonlyMap<NodeName, number>) {}
 
   obey(
-    { device: { name }, action, target }: FenceOperation,
+    { device: { name }, action, target }: FenceAgentOperation,
     behaviour: DeviceBehaviour,
   ): ScriptedResult {
     if (target === null) return behaviour === "fails" ? fails("unwell") : done();
@@ -124,7 +127,7 @@ function play(
   behaviour: IterableIterator<DeviceBehaviour>,
   happenings: readonly Happening[],
   seed: number,
-  judge: (result: FenceResult, power: Power) => void,
+  judge: (result: ConfirmedFenceResult, power: Power) => void,
 ): FencingSimulation {
   const lives = new Map<NodeName, number>();
   const power = new Power(lives);

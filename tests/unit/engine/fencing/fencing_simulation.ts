@@ -3,12 +3,12 @@
  * results.
  */
 import {
+  type FenceAgentOperation,
   FenceExecutor,
-  type FenceOperation,
   type FenceOutcome,
   Fencer,
 } from "../../../../src/engine/fencing/mod.ts";
-import type { FenceResult, NodeToFence } from "../../../../src/engine/fencing/mod.ts";
+import type { ConfirmedFenceResult, NodeToFence } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
   DEFAULT_FENCING_CONFIG,
@@ -44,7 +44,7 @@ export const need = (node: NodeName, changes: Partial<NodeToFence> = {}): NodeTo
 
 /** The outcome of a call and its duration. Null if the call never returns. */
 export type ScriptedResult = { readonly outcome: FenceOutcome; readonly after: Millis } | null;
-export type DeviceScript = (operation: FenceOperation, by: NodeName) => ScriptedResult;
+export type DeviceScript = (operation: FenceAgentOperation, by: NodeName) => ScriptedResult;
 
 export const done = (after: Millis = 1000): ScriptedResult => ({
   outcome: { kind: "done" },
@@ -63,7 +63,7 @@ export const works: DeviceScript = ({ action }) => action === "status" ? isOff()
 
 interface Running {
   readonly by: NodeName;
-  readonly operation: FenceOperation;
+  readonly operation: FenceAgentOperation;
   readonly begunAt: Instant;
   readonly endsAt: Instant;
   readonly outcome: FenceOutcome;
@@ -85,7 +85,7 @@ export class FencingSimulation {
   watchdogOf: Millis | null = null;
   readonly fencer: Fencer;
   readonly executors: ReadonlyMap<NodeName, FenceExecutor>;
-  readonly results: FenceResult[] = [];
+  readonly results: ConfirmedFenceResult[] = [];
   readonly events: (readonly [Instant, NodeName, Event])[] = [];
   /** The calls that have begun, such as `n1: ipmi reboot n2`. */
   readonly calls: string[] = [];
@@ -171,11 +171,11 @@ export class FencingSimulation {
     return effects.length > 0;
   }
 
-  #call(operation: FenceOperation, by: NodeName): void {
+  #call(operation: FenceAgentOperation, by: NodeName): void {
     const { device, action, target } = operation;
     this.calls.push(`${by}: ${device.name} ${action}${target === null ? "" : ` ${target}`}`);
-    const isMonitor = (each: FenceOperation): boolean => each.action === "monitor";
-    const isOfDevice = (each: FenceOperation) => each.device.name === device.name;
+    const isMonitor = (each: FenceAgentOperation): boolean => each.action === "monitor";
+    const isOfDevice = (each: FenceAgentOperation) => each.device.name === device.name;
     // Like the daemon, abort a device's running monitor when a fence call begins.
     for (const each of this.#running) {
       const givesWay = each.by === by && isMonitor(each.operation) && !isMonitor(operation);

@@ -1,7 +1,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { PingNodes } from "../../../../src/engine/membership/mod.ts";
+import { PingNodeReachabilityTracker } from "../../../../src/engine/membership/mod.ts";
 import { instant, type PingConfig, pingName } from "../../../../src/model/mod.ts";
 
 const GATE = pingName("gate");
@@ -9,9 +9,9 @@ const CONFIG: readonly PingConfig[] = [
   { name: GATE, addresses: ["192.0.2.1"], interval: 1000, deadping: 10_000 },
 ];
 
-/** `PingNodes` with one ping node, and helpers that deliver its replies. */
+/** `PingNodeReachabilityTracker` with one ping node, and helpers that deliver its replies. */
 class Gate {
-  readonly pings = new PingNodes(CONFIG, instant(0));
+  readonly pings = new PingNodeReachabilityTracker(CONFIG, instant(0));
 
   answers(...at: readonly number[]): readonly string[] {
     return at.flatMap((each) => {

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { Operation } from "../../../../src/engine/executor/mod.ts";
 import {
-  type CheckResult,
+  type HealthCheckResult,
   type NodeName,
   resourceId,
   unitName,
@@ -11,16 +11,28 @@ import {
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
-import { headlineOf } from "../../../../src/views/status/headline.ts";
+import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { checkNodeHealth } from "../../../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
-const BAD_GATEWAY: CheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
-const WARMING_UP: CheckResult = { ...BAD_GATEWAY, detail: "HTTP status 503", isTemporary: true };
-const FROZEN: CheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
-const EXPIRED: CheckResult = { verdict: "failed", cause: "tls", detail: "certificate expired" };
+const BAD_GATEWAY: HealthCheckResult = {
+  verdict: "failed",
+  cause: "status",
+  detail: "HTTP status 502",
+};
+const WARMING_UP: HealthCheckResult = {
+  ...BAD_GATEWAY,
+  detail: "HTTP status 503",
+  isTemporary: true,
+};
+const FROZEN: HealthCheckResult = { verdict: "failed", cause: "timeout", detail: "no response" };
+const EXPIRED: HealthCheckResult = {
+  verdict: "failed",
+  cause: "tls",
+  detail: "certificate expired",
+};
 const AGENT = 'agent = "ocf:heartbeat:Dummy"';
 const CHECK = 'check = { http = "http://127.0.0.1/", interval = "1s" }';
 const TIMEOUT = 'timeouts = { start = "30s", promote = "30s" }';
@@ -87,7 +99,7 @@ Deno.test("/health and the status headline report a service that runs but fails 
   const problems = (node: NodeName) =>
     checkNodeHealth(rig.status(node)).flatMap(({ problem }) => problem ?? []);
   assertEquals([problems(n1), problems(n2)], [[], ["nginx failed on this node"]]);
-  const { state, clauses } = headlineOf(rig.status());
+  const { state, clauses } = statusHeadlineOf(rig.status());
   assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);
 });
 

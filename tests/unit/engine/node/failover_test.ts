@@ -11,9 +11,13 @@ import {
   unitName,
 } from "../../../../src/model/mod.ts";
 import { type Event, FailoverTracker, type Request } from "../../../../src/engine/node/mod.ts";
-import { headlineOf } from "../../../../src/views/status/headline.ts";
+import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
-import { alertOf, nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import {
+  alertForEvent,
+  nagiosResultOf,
+  type StatusDocument,
+} from "../../../../src/views/status/mod.ts";
 import { engineOf } from "../../cli/simulated_cluster.ts";
 import { fakeWorld } from "../../cli/fake_world.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
@@ -69,7 +73,8 @@ function status(rig: Rig, node = n1, tracker = new FailoverTracker()): StatusDoc
   return statusDocumentOf(engine.snapshot(rig.now), { failover: tracker.view, madeBy: node });
 }
 
-const headline = (document: StatusDocument): string => headlineOf(document).clauses.join("; ");
+const headline = (document: StatusDocument): string =>
+  statusHeadlineOf(document).clauses.join("; ");
 const states = ({ failover }: StatusDocument): readonly string[] =>
   failover?.units.map(({ unit, state, to }) => `${unit} ${state} ${to}`) ?? [];
 
@@ -354,7 +359,7 @@ Deno.test("only a lasting change of failover readiness raises an alert, and its 
       events.push(...[tracker.takeEvent(rig.now) ?? []].flat());
     }
     return events.map((event) => {
-      const { rsc, task, rc } = alertOf(event, status(rig).snapshot)?.facts ?? {};
+      const { rsc, task, rc } = alertForEvent(event, status(rig).snapshot)?.facts ?? {};
       return `${rsc} ${task} ${rc}`;
     });
   };

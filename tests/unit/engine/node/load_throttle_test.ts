@@ -1,10 +1,10 @@
 /** The load throttle, which runs fewer agents concurrently if the engine's timers fire late. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { DEFAULT_OPTIONS, instant } from "../../../../src/model/mod.ts";
+import { instant, PACEMAKER_DEFAULT_CLUSTER_OPTIONS } from "../../../../src/model/mod.ts";
 import { LoadThrottle } from "../../../../src/engine/node/load_throttle.ts";
 
-const CONFIG = { keepalive: 200, deadtime: 1000, options: DEFAULT_OPTIONS };
+const CONFIG = { keepalive: 200, deadtime: 1000, options: PACEMAKER_DEFAULT_CLUSTER_OPTIONS };
 
 const note = (throttle: LoadThrottle, late: number, now: number) =>
   throttle.note(late, CONFIG, instant(now)).map((event) =>
@@ -16,7 +16,7 @@ const concurrencyLimit = (throttle: LoadThrottle, now: number) =>
 Deno.test("the concurrency limit is twice the number of processors, unless node_action_limit is set", () => {
   const throttle = new LoadThrottle(4);
   assertEquals(concurrencyLimit(throttle, 0), 8);
-  const options = { ...DEFAULT_OPTIONS, nodeActionLimit: 3 };
+  const options = { ...PACEMAKER_DEFAULT_CLUSTER_OPTIONS, nodeActionLimit: 3 };
   assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
 });
 

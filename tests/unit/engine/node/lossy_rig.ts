@@ -1,6 +1,6 @@
 /** A simulated cluster that drops selected messages and detects split brains. */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
-import type { Input } from "../../../../src/engine/node/mod.ts";
+import type { EngineInput } from "../../../../src/engine/node/mod.ts";
 import type { Message } from "../../../../src/engine/wire/mod.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster/daemon.ts";
 import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
@@ -20,7 +20,7 @@ export class LossyRig extends Rig {
     return rig;
   }
 
-  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     if (input.kind === "datagram") {
       const read = this.#stranger.read(input.bytes);
       if (read !== null && this.loses(read.from, name, read.message)) return;

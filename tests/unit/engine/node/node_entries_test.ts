@@ -4,7 +4,7 @@
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { hashOfText } from "../../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../../src/config/mod.ts";
 import { later, type NodeName } from "../../../../src/model/mod.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { configOf, FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
@@ -158,7 +158,7 @@ Deno.test("a node fences a hung peer even if that peer was added to the cluster 
     kind: "changeConfig",
     id: "add",
     text: configTextOf(three!),
-    base: hashOfText(configTextOf(two!)),
+    base: hashOfConfigText(configTextOf(two!)),
     what: "add n3",
     login: null,
     force: false,

@@ -1,13 +1,13 @@
 /** A node that cannot install the latest revision of cluster.toml does not plan for the cluster. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { hashOfText } from "../../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../../src/config/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { configOf, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
 function commit(rig: RecordRig, text: string): void {
-  const base = hashOfText(configTextOf(rig.config));
+  const base = hashOfConfigText(configTextOf(rig.config));
   const change = { id: "test", text, base, what: "test", login: null, force: false };
   assertEquals(
     rig.sendRequest(n2, { kind: "changeConfig", ...change, withoutQuorum: false }),

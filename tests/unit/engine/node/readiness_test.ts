@@ -9,7 +9,11 @@ import {
 } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
-import { alertOf, nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import {
+  alertForEvent,
+  nagiosResultOf,
+  type StatusDocument,
+} from "../../../../src/views/status/mod.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -58,7 +62,7 @@ const stops = (rig: Rig, node: NodeName): number =>
   rig.effects(node, "runAgent").filter(({ operation }) => operation.action === "stop").length;
 const alerts = (rig: Rig): readonly (string | undefined)[] =>
   rig.reports(n2).filter(({ kind }) => kind === "readiness")
-    .map((event) => alertOf(event, status(rig).snapshot)?.facts["desc"]);
+    .map((event) => alertForEvent(event, status(rig).snapshot)?.facts["desc"]);
 
 Deno.test("a failed readiness check and its repair appear in the status, the metrics and the alerts", () => {
   const rig = cluster({});

@@ -4,7 +4,7 @@
  */
 import { Random } from "../../../../src/base/mod.ts";
 import type { ClusterConfig, Event, Instant, NodeName } from "../../../../src/model/mod.ts";
-import type { Effect, Input, Request } from "../../../../src/engine/node/mod.ts";
+import type { Effect, EngineInput, Request } from "../../../../src/engine/node/mod.ts";
 import type { Message } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { SimulatedCluster, type SimulatedDaemon, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
@@ -12,7 +12,7 @@ import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 
 export interface RecordedStep {
   readonly name: NodeName;
-  readonly input: Input;
+  readonly input: EngineInput;
   readonly now: Instant;
   readonly effects: readonly Effect[];
 }
@@ -44,7 +44,7 @@ export class Rig extends SimulatedCluster {
     return rig;
   }
 
-  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     if (!this.#watched.has(daemon)) {
       this.#watched.add(daemon);
       const step = daemon.node.step.bind(daemon.node);
@@ -58,7 +58,7 @@ export class Rig extends SimulatedCluster {
   }
 
   /** Delivers an input to the daemon on the node `name`. */
-  sendInput(name: NodeName, input: Input): void {
+  sendInput(name: NodeName, input: EngineInput): void {
     const daemon = this.daemons.get(name);
     if (daemon === undefined) throw new Error(`no daemon on ${name}`);
     this.deliver(name, daemon, input);

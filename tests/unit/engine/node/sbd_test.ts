@@ -1,7 +1,7 @@
 /** An SBD poison pill counts as fencing only if the target had reported a working sbd daemon. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { fenceDeviceName, nodeName, type SbdReport } from "../../../../src/model/mod.ts";
+import { fenceDeviceName, nodeName, type SbdDaemonReport } from "../../../../src/model/mod.ts";
 import { warnOfSafeguardProblems } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -15,7 +15,10 @@ const SBD = [
 const READY = { device: fenceDeviceName("pill"), disks: ["/dev/a"], slot: "n1", problem: null };
 const STOPPED = { ...READY, problem: "sbd is not running" };
 
-function pairAfter(states: readonly (readonly SbdReport[])[], more: readonly string[] = []): Rig {
+function pairAfter(
+  states: readonly (readonly SbdDaemonReport[])[],
+  more: readonly string[] = [],
+): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [...SBD, ...more] });
   rig.sendInput(N2, { kind: "sbd", reports: [{ ...READY, slot: "n2" }] });
   for (const reports of states) {
@@ -43,7 +46,7 @@ Deno.test("resources fail over once sbd works again, and each change is logged o
   assertEquals(takenOver(rig), ["vip", "nginx"]);
 });
 
-const UNTRUSTED: Record<string, readonly SbdReport[]> = {
+const UNTRUSTED: Record<string, readonly SbdDaemonReport[]> = {
   "has stopped": [STOPPED],
   "is not reported": [],
   "watches another disk": [{ ...READY, disks: ["/dev/b"] }],

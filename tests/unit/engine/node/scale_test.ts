@@ -11,7 +11,7 @@ import {
   nodeName,
   resourceId,
 } from "../../../../src/model/mod.ts";
-import type { Input } from "../../../../src/engine/node/mod.ts";
+import type { EngineInput } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { dummyResource, ExecutorRig } from "../executor/executor_rig.ts";
 import { type SimulatedDaemon, TEST_LINK } from "../../../sim/cluster/cluster.ts";
@@ -24,9 +24,9 @@ const [N1, N2] = [nodeName("n1"), nodeName("n2")];
  * batch.
  */
 class BatchingRig extends Rig {
-  readonly #results = new Map<SimulatedDaemon, Input[]>();
+  readonly #results = new Map<SimulatedDaemon, EngineInput[]>();
 
-  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     if (input.kind !== "agentFinished") return super.deliver(name, daemon, input);
     const inputs = this.#results.get(daemon) ?? [];
     this.#results.set(daemon, inputs);
@@ -51,7 +51,7 @@ Deno.test("after a carrier loss, more than MAX_ATTRIBUTES virtual IPs fail over 
   assertEquals(rig.runsOn(N1).length, alone.length / 2);
   rig.steps.length = 0;
   const attribute = { kind: "attribute", node: N1, value: "out", scope: "reboot" } as const;
-  const inputs = alone.map((id): Input => ({
+  const inputs = alone.map((id): EngineInput => ({
     kind: "request",
     id: 0,
     wall: rig.now,

@@ -1,7 +1,7 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
 import type { AgentOutcome, Operation } from "../../../../src/engine/executor/mod.ts";
-import { type CheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
-import { FailoverTracker, type Input } from "../../../../src/engine/node/mod.ts";
+import { type HealthCheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { type EngineInput, FailoverTracker } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
@@ -13,7 +13,7 @@ export const MINUTE = 60_000;
 
 export class ServiceRig extends Rig {
   /** Returns a result that replaces a passing health check on this node, or null to let it pass. */
-  check: (node: NodeName) => CheckResult | null = () => null;
+  check: (node: NodeName) => HealthCheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
   agent: (node: NodeName, operation: Operation) => AgentOutcome | null = () => null;
   /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
@@ -50,7 +50,7 @@ export class ServiceRig extends Rig {
     return [...this.actions];
   }
 
-  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     if (input.kind !== "agentFinished") return super.deliver(name, daemon, input);
     const { outcome } = input;
     const checkResult = outcome.kind === "exited" && outcome.checkResult?.verdict === "passed" &&

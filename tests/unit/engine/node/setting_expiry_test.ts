@@ -8,9 +8,9 @@ import { instant, type NodeName, nodeName, type Settings } from "../../../../src
 import { RuntimeSettingExpirer } from "../../../../src/engine/node/requests/setting_expiry.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import {
+  setNodeStandby,
   setRuntimeOverride,
   setSettingTimeLimit,
-  setStandby,
   standbySettingKey,
 } from "../../../../src/engine/settings/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
@@ -113,7 +113,13 @@ function follower(settings: Settings, ahead: number, members: readonly NodeName[
 
 Deno.test("clock skew changes the expiry time of a standby only while the node on which it was requested is offline", () => {
   const key = standbySettingKey(N3);
-  const settings = setSettingTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
+  const settings = setSettingTimeLimit(
+    setNodeStandby({}, N3, true, N1, 1000),
+    key,
+    MINUTE,
+    N1,
+    1000,
+  );
   const endOf = (ahead: number, members: readonly NodeName[]) => {
     const expiry = follower(settings, ahead, members);
     expiry.view(instant(0));
@@ -131,13 +137,13 @@ Deno.test("clock skew changes the expiry time of a standby only while the node o
 
 Deno.test("a runtime setting no longer expires after an older hb version has overwritten it", () => {
   const timed = setSettingTimeLimit(
-    setStandby({}, N3, true, N1, 1000),
+    setNodeStandby({}, N3, true, N1, 1000),
     standbySettingKey(N3),
     MINUTE,
     N1,
     1000,
   );
-  const rewritten = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
+  const rewritten = setNodeStandby(setNodeStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
   assertEquals(follower(rewritten, 0, [N2]).view(instant(0)), []);
   const other = setRuntimeOverride(
     timed,

@@ -1,7 +1,7 @@
 /** A split brain remains a warning on every node until it is acknowledged. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import type { Input } from "../../../../src/engine/node/mod.ts";
+import type { EngineInput } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../../src/views/status/mod.ts";
 import { activeOn, engineOf, hb, isolateNode } from "../../cli/simulated_cluster.ts";
@@ -15,7 +15,7 @@ import { Rig, WEB } from "./rig.ts";
  * not set that time, and a result without it would reset the engine's wall clock.
  */
 class RigWithWallClock extends Rig {
-  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {
     super.deliver(
       name,
       daemon,

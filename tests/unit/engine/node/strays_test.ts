@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { type NodeName, resourceId, type StrayResource } from "../../../../src/model/mod.ts";
-import { alertOf } from "../../../../src/views/status/events/alert.ts";
+import { alertForEvent } from "../../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../../src/views/status/text/nagios.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
@@ -56,7 +56,7 @@ Deno.test("if a service or address runs outside hb's control on the standby, all
       assertEquals(logged(rig, name), ["strayFound", "strayCleared"]);
     }
     const alerts = [n1, n2].flatMap((name) =>
-      rig.reports(name).flatMap((event) => alertOf(event, statusOn(rig, name).snapshot) ?? [])
+      rig.reports(name).flatMap((event) => alertForEvent(event, statusOn(rig, name).snapshot) ?? [])
     );
     assertEquals(alerts.map(({ facts }) => `${facts["node"]} ${facts["rc"]}`), ["n2 1", "n2 0"]);
     assertEquals(rig.runsOn(n1), ["vip", "nginx"]);

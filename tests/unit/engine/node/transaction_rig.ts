@@ -1,5 +1,5 @@
 /** A test helper that changes a simulated cluster's configuration by command and by reload. */
-import { hashOfText } from "../../../../src/config/mod.ts";
+import { hashOfConfigText } from "../../../../src/config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import type { ConfigChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
 import { ACCEPTED_REVISION_REGISTER } from "../../../../src/engine/reconfiguration/records.ts";
@@ -44,7 +44,7 @@ export class TransactionRig {
       kind: "changeConfig",
       id: "test",
       text: configTextOf(this.file(version)),
-      base: hashOfText(configTextOf(this.#fileOf(name))),
+      base: hashOfConfigText(configTextOf(this.#fileOf(name))),
       what: "set cluster.initdead",
       login: "alice",
       force: false,

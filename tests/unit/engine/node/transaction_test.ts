@@ -1,7 +1,7 @@
 /** Configuration transactions between real engines, with simulated disks and network. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { decryptConfigText, hashOfText } from "../../../../src/config/mod.ts";
+import { decryptConfigText, hashOfConfigText } from "../../../../src/config/mod.ts";
 import { MAX_REQUEST_BYTES, nodeName } from "../../../../src/model/mod.ts";
 import {
   COMMITTED_REVISION_REGISTER,
@@ -26,7 +26,7 @@ Deno.test("of two concurrent configuration changes only one commits, and a chang
   cluster.submit(n1, 1);
   assertEquals([cluster.change(n2, 2), cluster.outcome(n1)], ["committed", "conflict"]);
   assertEquals(
-    cluster.change(n1, 1, { base: hashOfText(configTextOf(cluster.file(0))) }),
+    cluster.change(n1, 1, { base: hashOfConfigText(configTextOf(cluster.file(0))) }),
     "conflict",
   );
   assertEquals(cluster.versions, [2, 2, 2]);
@@ -157,7 +157,7 @@ Deno.test("a cluster.toml of the maximum request size can be committed twice in 
   for (const version of [1, 2]) {
     const noise = Array.from(
       { length: MAX_REQUEST_BYTES / 32 },
-      (_, at) => `# ${hashOfText(`${at}`)}\n`,
+      (_, at) => `# ${hashOfConfigText(`${at}`)}\n`,
     );
     const text = configTextOf(cluster.file(version)) + noise.join("");
     assertEquals(cluster.change(n1, version, { text }), "committed");

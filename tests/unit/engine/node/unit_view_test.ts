@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  NO_OVERRIDES,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   nodeName,
   type ResourceId,
   type ResourceReport,
@@ -34,7 +34,7 @@ function activeNodesFor(
   const [unit] = buildUnitViews({
     config,
     units: unitsOf(config),
-    overrides: NO_OVERRIDES,
+    overrides: NO_RUNTIME_RESOURCE_OVERRIDES,
     resources: new Map(reports),
     left: new Map(),
     blocked: [],

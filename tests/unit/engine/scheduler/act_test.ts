@@ -7,7 +7,7 @@ import {
   scheduleFencingAndShutdowns,
   scheduleProbes,
 } from "../../../../src/engine/scheduler/act/mod.ts";
-import { newAction } from "../../../../src/engine/scheduler/graph/new_action.ts";
+import { findOrCreateResourceAction } from "../../../../src/engine/scheduler/graph/new_action.ts";
 import { createPrimitiveActions } from "../../../../src/engine/scheduler/act/primitive.ts";
 import type { SchedulerInput } from "../../../../src/engine/scheduler/input.ts";
 import type { GraphAction } from "../../../../src/engine/scheduler/state/action.ts";
@@ -135,14 +135,22 @@ Deno.test("a node's shutdown is scheduled together with the move of its resource
   assertEquals(needed(working), ["stop n1", "start n2", "do_shutdown n1"]);
 });
 
-Deno.test("newAction reuses an existing action, and never makes a required action optional again", () => {
+Deno.test("findOrCreateResourceAction reuses an existing action, and never makes a required action optional again", () => {
   const working = unpackWorkingSet(aCluster(TWO, [aPrimitive("r")], []));
   const resource = working.byId.get("r") as Primitive;
   const [node = null] = working.nodes;
-  const first = newAction(working, { resource, node: null, task: "stop", optional: true });
-  assertEquals(newAction(working, { resource, node, task: "stop", optional: false }), first);
+  const first = findOrCreateResourceAction(working, {
+    resource,
+    node: null,
+    task: "stop",
+    optional: true,
+  });
+  assertEquals(
+    findOrCreateResourceAction(working, { resource, node, task: "stop", optional: false }),
+    first,
+  );
   assertEquals(first.node, node);
-  newAction(working, { resource, node, task: "stop", optional: true });
+  findOrCreateResourceAction(working, { resource, node, task: "stop", optional: true });
   assertEquals(first.optional, false);
 });
 

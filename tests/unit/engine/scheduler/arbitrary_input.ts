@@ -6,14 +6,14 @@ import {
   INFINITY,
   type NodeName,
   type ResourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
   type ResourceReport,
   type Unit,
   unitName,
 } from "../../../../src/model/mod.ts";
 import {
   activeNodesOf,
-  isMultipleActive,
+  isWronglyActiveOnSeveralNodes,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
@@ -37,7 +37,7 @@ const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
           migrationThreshold: fc.constantFrom(1, 3, INFINITY),
           stickiness: fc.constantFrom(0, 100, 5000),
           overlap: fc.constantFrom(false, false, true),
-          meta: fc.constantFrom<ResourceMeta>(
+          meta: fc.constantFrom<ResourceMetaAttributes>(
             {},
             {},
             {},
@@ -169,7 +169,10 @@ export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInpu
         const { moves, keeps, noQuorum, autoFailback, fenced, lastHolders, ...more } = drawn;
         const placed = configWithUnits(all, names);
         const kept = all.flatMap((unit) => {
-          const isSeveral = isMultipleActive(unit, more.nodes, { ...more, config: placed });
+          const isSeveral = isWronglyActiveOnSeveralNodes(unit, more.nodes, {
+            ...more,
+            config: placed,
+          });
           const holders = isSeveral ? activeNodesOf(unit, more.nodes) : [];
           return holders.length === 0
             ? []

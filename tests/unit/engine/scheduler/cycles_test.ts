@@ -7,7 +7,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
 import { instant, later, NEVER, reasonText } from "../../../../src/model/mod.ts";
 import {
-  isPausedByCycle,
+  isPausedBySchedulingCycle,
   nextScheduleInput,
   type ScheduleInput,
   type Transition,
@@ -47,7 +47,7 @@ Deno.test("if plans repeat in a loop, planning pauses in the state with the most
 });
 
 Deno.test("a loop of repeating plans is detected even if a node's report is briefly missing", () => {
-  assert(isPausedByCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
+  assert(isPausedBySchedulingCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
 Deno.test("the planner does not pause if a state repeats because of a lost node, a failure or an unplanned stop", () => {
@@ -65,8 +65,10 @@ Deno.test("the pause after a planning loop doubles with each retry, and an exter
   let now = instant(0);
   planThrough([WHOLE], planner);
   for (const pause of [30_000, 60_000, 120_000]) {
-    assert(isPausedByCycle(planThrough([HALF, WHOLE], planner, now)));
-    assert(isPausedByCycle(planThrough([{ ...WHOLE }, WHOLE], planner, later(now, pause - 1))));
+    assert(isPausedBySchedulingCycle(planThrough([HALF, WHOLE], planner, now)));
+    assert(
+      isPausedBySchedulingCycle(planThrough([{ ...WHOLE }, WHOLE], planner, later(now, pause - 1))),
+    );
     assertEquals(planner.deadline(now), later(now, pause));
     now = later(now, pause);
     assertEquals(planThrough([WHOLE], planner, now).actions[0]?.id, "stop nginx on n1");
@@ -78,7 +80,7 @@ Deno.test("the pause after a planning loop doubles with each retry, and an exter
 
 Deno.test("Planner.retryNow resumes planning that was paused because the plans kept repeating", () => {
   const planner = new Planner();
-  assert(isPausedByCycle(planThrough([WHOLE, HALF, WHOLE], planner)));
+  assert(isPausedBySchedulingCycle(planThrough([WHOLE, HALF, WHOLE], planner)));
   planner.retryNow(instant(0));
   assert(planThrough([WHOLE], planner).actions.length > 0);
 });

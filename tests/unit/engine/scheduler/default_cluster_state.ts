@@ -1,5 +1,5 @@
 /** Defaults for the fields of a `ScheduleInput` that most tests do not set. */
-import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
 import { EMPTY_PLAN_HISTORY } from "../../../../src/engine/scheduler/planner/input/schedule_input.ts";
 
 export const DEFAULT_CLUSTER_STATE = {
@@ -8,7 +8,7 @@ export const DEFAULT_CLUSTER_STATE = {
   hadQuorum: false,
   now: 0,
   definitions: {},
-  wishes: NO_OVERRIDES,
+  wishes: NO_RUNTIME_RESOURCE_OVERRIDES,
   moves: {},
   kept: {},
   announce: [],

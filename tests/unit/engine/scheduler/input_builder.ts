@@ -2,7 +2,7 @@
 import type {
   ColocationConstraint,
   LocationConstraint,
-  ResourceMeta,
+  ResourceMetaAttributes,
   Score,
 } from "../../../../src/model/mod.ts";
 import type {
@@ -16,7 +16,7 @@ import { aPrimitive } from "./small_cluster.ts";
 export const aGroup = (
   id: string,
   members: readonly string[],
-  meta: ResourceMeta = {},
+  meta: ResourceMetaAttributes = {},
 ): GroupInput => ({
   kind: "group",
   id,
@@ -28,7 +28,7 @@ export const aGroup = (
 export const aClone = (
   id: string,
   child: PrimitiveInput | GroupInput,
-  meta: ResourceMeta = {},
+  meta: ResourceMetaAttributes = {},
 ): CloneInput => ({ kind: "clone", id, meta, defaults: {}, child });
 
 export const aLocation = (

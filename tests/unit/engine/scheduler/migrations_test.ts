@@ -1,7 +1,7 @@
 /** Tests the plan for each combination of source and target reports during a live migration. */
 import { assertEquals } from "@std/assert";
 import {
-  type Migration,
+  type LiveMigrationReport,
   nodeName,
   type ResourceConfig,
   resourceId,
@@ -79,7 +79,7 @@ Deno.test("after migrate_to, migrate_from runs before the stop on the source", (
 Deno.test("no action begins while migrate_to or migrate_from is running", () => {
   const begun = (input: ScheduleInput) =>
     computePlan(input).actions.filter(({ after, waits }) => after.length === 0 && !waits);
-  const migration: Migration = { kind: "from", node: N1 };
+  const migration: LiveMigrationReport = { kind: "from", node: N1 };
   assertEquals(
     begun(moved({ ...RUNS, migration: LEFT.migration, busy: "migrate_to" }, STOPPED)),
     [],

@@ -1,8 +1,11 @@
 /** Tests how orderings make actions required or unrunnable, and which instances are notified. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import type { OrderConstraint, ResourceMeta } from "../../../../src/model/mod.ts";
-import { applyConfigChanges, createActions } from "../../../../src/engine/scheduler/act/mod.ts";
+import type { OrderConstraint, ResourceMetaAttributes } from "../../../../src/model/mod.ts";
+import {
+  applyConfigChanges,
+  createResourceActions,
+} from "../../../../src/engine/scheduler/act/mod.ts";
 import type {
   CloneInput,
   GroupInput,
@@ -45,7 +48,11 @@ const group = (id: string, ...members: PrimitiveInput[]): GroupInput => ({
   members,
 });
 
-const clone = (id: string, child: PrimitiveInput | GroupInput, meta: ResourceMeta): CloneInput => ({
+const clone = (
+  id: string,
+  child: PrimitiveInput | GroupInput,
+  meta: ResourceMetaAttributes,
+): CloneInput => ({
   kind: "clone",
   id,
   meta,
@@ -75,7 +82,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
     resource.assignedTo = node;
     resource.nextRole = node === null ? "stopped" : "started";
   }
-  for (const resource of working.resources) createActions(working, resource);
+  for (const resource of working.resources) createResourceActions(working, resource);
   applyOrderings(working);
   markActionsInPlan(working);
   return working;

@@ -5,12 +5,12 @@ import fc from "fast-check";
 import {
   type ClusterNodeState,
   isIpAddressAgent,
-  overlapEnabledMembersOf,
+  membersAllowedToOverlapInMove,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
 import {
   computePlan,
-  isMultipleActive,
+  isWronglyActiveOnSeveralNodes,
   type PlannedAction,
   type PlannedFencing,
   type ScheduleInput,
@@ -56,7 +56,9 @@ function after(
     return { ...node, resources };
   });
   const kept = Object.entries(input.kept).filter(([name]) =>
-    input.units.some((unit) => unit.name as string === name && isMultipleActive(unit, nodes, input))
+    input.units.some((unit) =>
+      unit.name as string === name && isWronglyActiveOnSeveralNodes(unit, nodes, input)
+    )
   );
   const announced = actions.flatMap(({ kind, resource }) => kind === "announce" ? resource : []);
   const announce = input.units.filter(({ name, members }) =>
@@ -125,7 +127,9 @@ Deno.test("a group member stops only after the later members on its node", () =>
         const isSpared = agent !== undefined && isIpAddressAgent(agent);
         // Skip a virtual IP whose group has members with `overlap = true`. It may stop first, while
         // those members briefly keep running.
-        if (unit && isSpared && overlapEnabledMembersOf(unit, input.config).length > 0) continue;
+        if (unit && isSpared && membersAllowedToOverlapInMove(unit, input.config).length > 0) {
+          continue;
+        }
         const needing = unit?.members.slice(index + 1).findLast((one) => {
           const report = input.nodes.find(({ name }) => name === node)?.resources?.[one.id];
           return report?.state === "started" || report?.state === "failed";
@@ -166,7 +170,9 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
       const left = again.actions.filter(({ kind }) => kind !== "announce");
       assertEquals(left, [], formatPlan(plan) + formatPlan(again));
       assert(
-        !finalState.units.some((unit) => isMultipleActive(unit, finalState.nodes, finalState)),
+        !finalState.units.some((unit) =>
+          isWronglyActiveOnSeveralNodes(unit, finalState.nodes, finalState)
+        ),
       );
     }),
     RUNS,

@@ -1,5 +1,5 @@
 /** Builders for small clusters, for tests of a single scheduler stage. */
-import type { OperationOptions, ResourceMeta } from "../../../../src/model/mod.ts";
+import type { OperationOptions, ResourceMetaAttributes } from "../../../../src/model/mod.ts";
 import type {
   ClusterOptions,
   NodeInput,
@@ -54,7 +54,7 @@ const AGENT = { class: "ocf", provider: "heartbeat", type: "Dummy" };
 
 export const aPrimitive = (
   id: string,
-  meta: ResourceMeta = {},
+  meta: ResourceMetaAttributes = {},
   operations: readonly OperationOptions[] = [],
   changes: Partial<PrimitiveInput> = {},
 ): PrimitiveInput => ({

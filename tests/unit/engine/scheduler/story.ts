@@ -23,7 +23,6 @@
 import {
   type ClusterNodeState,
   DEFAULT_FENCING_CONFIG,
-  DEFAULT_OPTIONS,
   type FencingConfig,
   formatScore,
   INFINITY,
@@ -31,6 +30,7 @@ import {
   nodeName,
   type NodeState,
   type NoQuorumPolicy,
+  PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   parseAgentRef,
   type PendingMove,
   reasonText,
@@ -252,7 +252,7 @@ export function configWithUnits(
     autoFailback: false,
     noQuorum: "stop",
     fencing: DEFAULT_FENCING_CONFIG,
-    options: DEFAULT_OPTIONS,
+    options: PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
     nodes: names.map((name) => ({
       name,
       votes: 1,

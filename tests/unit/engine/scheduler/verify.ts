@@ -9,12 +9,12 @@ import {
   effectiveMeta,
   INFINITY,
   isMember,
+  membersAllowedToOverlapInMove,
   mustStopWithoutQuorum,
   type NodeName,
-  overlapEnabledMembersOf,
   type ResourceConfig,
   type ResourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
   stripInstanceSuffix,
   type Unit,
 } from "../../../../src/model/mod.ts";
@@ -24,9 +24,9 @@ import {
   resourceStatusOn,
 } from "../../../../src/engine/scheduler/planner/mod.ts";
 import {
-  type ActionId,
   configuredInstancesOf,
   type PlannedAction,
+  type PlannedActionId,
   type PlannedFencing,
   prerequisitesOf,
   type ScheduleInput,
@@ -71,7 +71,7 @@ function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readon
 }
 
 class Plan {
-  readonly byId: ReadonlyMap<ActionId, PlannedAction>;
+  readonly byId: ReadonlyMap<PlannedActionId, PlannedAction>;
 
   constructor(readonly actions: readonly PlannedAction[]) {
     this.byId = new Map(actions.map((action) => [action.id, action]));
@@ -94,7 +94,7 @@ const dangling = (action: PlannedAction, { byId }: Plan): readonly string[] =>
 
 function isCyclic({ byId }: Plan): boolean {
   const left = new Map([...byId.values()].map(({ id, after }) => [id, after.length]));
-  const followers = new Map<ActionId, ActionId[]>();
+  const followers = new Map<PlannedActionId, PlannedActionId[]>();
   for (const { id, after } of byId.values()) {
     for (const before of after) followers.set(before, [...followers.get(before) ?? [], id]);
   }
@@ -141,7 +141,7 @@ function misplaced(action: PlannedAction, input: ScheduleInput): readonly string
 }
 
 const overlaps = (resource: ResourceId, unit: Unit, { config }: ScheduleInput): boolean =>
-  overlapEnabledMembersOf(unit, config).some(({ id }) => id === resource);
+  membersAllowedToOverlapInMove(unit, config).some(({ id }) => id === resource);
 
 /**
  * Checks that a started resource is stopped on all other nodes, or that the plan stops it there
@@ -263,7 +263,7 @@ function outOfOrder(action: PlannedAction, plan: Plan, input: ScheduleInput): re
 const isUnmanaged = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
   metaIn(id, input).managed === false;
 
-function metaIn(id: string, { config, wishes }: ScheduleInput): ResourceMeta {
+function metaIn(id: string, { config, wishes }: ScheduleInput): ResourceMetaAttributes {
   const part = configPartsByName(config).get(stripInstanceSuffix(id));
   return part === undefined ? {} : effectiveMeta(part, config.defaults, wishes);
 }

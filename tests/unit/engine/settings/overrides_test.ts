@@ -2,31 +2,31 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import {
-  NO_OVERRIDES,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
   nodeName,
   resourceId,
   type Settings,
   unitName,
 } from "../../../../src/model/mod.ts";
 import {
-  clearMove,
-  confirmNodeOff,
+  clearPendingMove,
   describeSetting,
-  dueCleanups,
   isInMaintenance,
-  isStandby,
+  isNodeInStandby,
   nodeToRestartOn,
+  pendingCleanupsForNode,
   pendingMoves,
+  recordFenceConfirmation,
   requestCleanup,
   requestFence,
   requestMove,
   type RuntimeOverride,
   runtimeOverridesIn,
   setClusterProperty,
+  setNodeStandby,
   setPermanentNodeValue,
   setRuntimeOverride,
   setSettingTimeLimit,
-  setStandby,
   standbySettingKey,
 } from "../../../../src/engine/settings/mod.ts";
 
@@ -38,9 +38,9 @@ const withOverrides = (settings: Settings, ...overrides: readonly RuntimeOverrid
   overrides.reduce((all, override) => setRuntimeOverride(all, override, N1, 5), settings);
 
 Deno.test("standby can be set and cleared for one node", () => {
-  const on = setStandby({}, N2, true, N1, 5);
-  assertEquals([isStandby(on, N1), isStandby(on, N2)], [false, true]);
-  assertEquals(isStandby(setStandby(on, N2, false, N1, 5), N2), false);
+  const on = setNodeStandby({}, N2, true, N1, 5);
+  assertEquals([isNodeInStandby(on, N1), isNodeInStandby(on, N2)], [false, true]);
+  assertEquals(isNodeInStandby(setNodeStandby(on, N2, false, N1, 5), N2), false);
 });
 
 Deno.test("a move is pending until it is cleared", () => {
@@ -48,18 +48,18 @@ Deno.test("a move is pending until it is cleared", () => {
   assertEquals(pendingMoves(asked), [{ unit: WEB, to: null }]);
   const chosen = requestMove(asked, WEB, N2, N1, 0);
   assertEquals(pendingMoves(chosen), [{ unit: WEB, to: N2 }]);
-  assertEquals(pendingMoves(clearMove(chosen, WEB, N1, 0)), []);
+  assertEquals(pendingMoves(clearPendingMove(chosen, WEB, N1, 0)), []);
 });
 
 Deno.test("a cleanup is due once per request, and only on its target node", () => {
   const asked = requestCleanup({}, [VIP], N1, N2, 5);
-  assertEquals(dueCleanups(asked, N2, {}), []);
-  const [due] = dueCleanups(asked, N1, {});
+  assertEquals(pendingCleanupsForNode(asked, N2, {}), []);
+  const [due] = pendingCleanupsForNode(asked, N1, {});
   assertEquals(due?.resource, VIP);
   const done = { [due!.key]: due!.counter };
-  assertEquals(dueCleanups(asked, N1, done), []);
+  assertEquals(pendingCleanupsForNode(asked, N1, done), []);
   assertEquals(
-    dueCleanups(requestCleanup(asked, [VIP], N1, N2, 5), N1, done).length,
+    pendingCleanupsForNode(requestCleanup(asked, [VIP], N1, N2, 5), N1, done).length,
     1,
     "once more",
   );
@@ -68,17 +68,17 @@ Deno.test("a cleanup is due once per request, and only on its target node", () =
 Deno.test("a cleanup of all resources on all nodes is a single setting", () => {
   const asked = requestCleanup({}, null, null, N1, 5);
   assertEquals(Object.keys(asked).length, 1);
-  assertEquals(dueCleanups(asked, N2, {}).map(({ resource }) => resource), [null]);
+  assertEquals(pendingCleanupsForNode(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
 Deno.test("describeSetting gives a log message for standby, moves, cleanups and unknown settings, but not for a finished move", () => {
   const described = (settings: ReturnType<typeof requestMove>) =>
     Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
-  assertEquals(described(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
-  assertEquals(described(setStandby({}, N2, false, N1, 5)), ["n2 is online"]);
+  assertEquals(described(setNodeStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
+  assertEquals(described(setNodeStandby({}, N2, false, N1, 5)), ["n2 is online"]);
   assertEquals(described(requestMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
   assertEquals(described(requestMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
-  assertEquals(described(clearMove({}, WEB, N1, 5)), [null]);
+  assertEquals(described(clearPendingMove({}, WEB, N1, 5)), [null]);
   assertEquals(described(requestCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
   assertEquals(described(requestCleanup({}, null, null, N1, 5)), [
     "cleanup of everything on every node",
@@ -115,7 +115,7 @@ Deno.test("each override is read back as written, and a null value removes it", 
     { kind: "maintenance", value: null },
     { kind: "nodeMaintenance", node: N2, value: null },
   );
-  assertEquals(runtimeOverridesIn(none), NO_OVERRIDES);
+  assertEquals(runtimeOverridesIn(none), NO_RUNTIME_RESOURCE_OVERRIDES);
   assertEquals(isInMaintenance(none, N2), false);
 });
 
@@ -138,7 +138,7 @@ Deno.test("setting values from a newer hb version are ignored", () => {
       "managed/web": strange("perhaps"),
       maintenance: strange("soon"),
     }),
-    NO_OVERRIDES,
+    NO_RUNTIME_RESOURCE_OVERRIDES,
   );
 });
 
@@ -183,7 +183,7 @@ Deno.test("setting keys and values keep the format that every hb version reads",
     setClusterProperty({}, "priority", "9", N1, 5),
   ].map((fact) => fact.ok ? fact.value : {});
   const written = [
-    setStandby({}, N2, true, N1, 5),
+    setNodeStandby({}, N2, true, N1, 5),
     requestMove({}, WEB, null, N1, 5),
     requestMove({}, WEB, N2, N1, 5),
     requestCleanup({}, [VIP], N2, N1, 5),
@@ -194,8 +194,8 @@ Deno.test("setting keys and values keep the format that every hb version reads",
     withOverrides({}, { kind: "maintenance", value: true }),
     withOverrides({}, { kind: "nodeMaintenance", node: N2, value: true }),
     requestFence({}, { node: N2, action: "off" }, n1, 5),
-    confirmNodeOff({}, { node: N2, generation: 9 }, n1, 5),
-    setSettingTimeLimit(setStandby({}, N2, true, N1, 5), standbySettingKey(N2), 60_000, N1, 5),
+    recordFenceConfirmation({}, { node: N2, generation: 9 }, n1, 5),
+    setSettingTimeLimit(setNodeStandby({}, N2, true, N1, 5), standbySettingKey(N2), 60_000, N1, 5),
     ...facts,
   ];
   assertEquals(

@@ -12,7 +12,7 @@ import {
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
 import type { PlannedAction, Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { CloneNotifications } from "../../../../src/engine/transition/mod.ts";
+import { CloneNotificationTracker } from "../../../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")] as const;
@@ -51,7 +51,7 @@ const PROMOTION = plan(
 );
 
 class Cluster {
-  readonly notices = new CloneNotifications();
+  readonly notices = new CloneNotificationTracker();
   readonly underWay = new Set<string>();
   readonly reports = new Map<NodeName, Record<ResourceId, ResourceReport>>([
     [N1, { [DB]: { ...STOPPED, state: "started" } }],

@@ -6,7 +6,7 @@ import {
   type ClusterKeys,
   linkName,
   type NodeName,
-  type ProtocolLevels,
+  type SupportedProtocolLevels,
 } from "../../../../src/model/mod.ts";
 import {
   haveCommonProtocolLevel,
@@ -20,11 +20,11 @@ const KEYS: ClusterKeys = [{ id: "k", secret: new Uint8Array(32).fill(1) }];
 const LINK = linkName("bcast:eth0");
 const NAMES = nodes(4);
 const [N1, N2, N3] = NAMES as [NodeName, NodeName, NodeName];
-const OLD: ProtocolLevels = { lowest: 1, highest: 1 };
-const NEW: ProtocolLevels = { lowest: 1, highest: 2 };
+const OLD: SupportedProtocolLevels = { lowest: 1, highest: 1 };
+const NEW: SupportedProtocolLevels = { lowest: 1, highest: 2 };
 const others = (self: NodeName) => new Set(NAMES.slice(0, 3).filter((name) => name !== self));
 
-const anyLevels: fc.Arbitrary<ProtocolLevels> = fc.tuple(
+const anyLevels: fc.Arbitrary<SupportedProtocolLevels> = fc.tuple(
   fc.integer({ min: 1, max: 4 }),
   fc.nat({ max: 3 }),
 )
@@ -62,11 +62,11 @@ Deno.test("two versions agree on whether they share a protocol level", () => {
 class CodecCluster {
   readonly #codecs = new Map<NodeName, MessageCodec>();
 
-  constructor(levels: Readonly<Record<string, ProtocolLevels>>) {
+  constructor(levels: Readonly<Record<string, SupportedProtocolLevels>>) {
     for (const [name, own] of Object.entries(levels)) this.begin(name as NodeName, own, 1);
   }
 
-  begin(name: NodeName, own: ProtocolLevels, generation: number): void {
+  begin(name: NodeName, own: SupportedProtocolLevels, generation: number): void {
     const release = { version: null, ...own };
     this.#codecs.set(name, new MessageCodec("test", name, generation, KEYS, others(name), release));
     for (const [other, codec] of this.#codecs) {

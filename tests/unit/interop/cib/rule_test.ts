@@ -1,6 +1,6 @@
 /** Tests the evaluation of attribute and date rules. */
 import { assert, assertEquals } from "@std/assert";
-import { readIsoTime } from "../../../../src/interop/cib/mod.ts";
+import { parseIsoDateTime } from "../../../../src/interop/cib/mod.ts";
 import type { AttributeRule, DateRule } from "../../../../src/model/mod.ts";
 import { evaluateRule } from "../../../../src/engine/scheduler/mod.ts";
 
@@ -53,9 +53,9 @@ Deno.test("date rules evaluate gt, in_range and date_spec against the current ti
 Deno.test("ISO 8601 calendar, ordinal and week dates are parsed, with optional time and zone", () => {
   const day = Date.UTC(2023, 10, 14) / 1000;
   for (const text of ["2023-11-14", "20231114", "2023-318", "2023-W46-2"]) {
-    assertEquals(readIsoTime(text), day, text);
+    assertEquals(parseIsoDateTime(text), day, text);
   }
-  assertEquals(readIsoTime("2023-11-14T12:30:05+02:00"), day + 10.5 * 3600 + 5);
-  assertEquals(readIsoTime("2023-11-14 12:30Z"), day + 12.5 * 3600);
-  assertEquals(readIsoTime("soon"), null);
+  assertEquals(parseIsoDateTime("2023-11-14T12:30:05+02:00"), day + 10.5 * 3600 + 5);
+  assertEquals(parseIsoDateTime("2023-11-14 12:30Z"), day + 12.5 * 3600);
+  assertEquals(parseIsoDateTime("soon"), null);
 });

@@ -1,5 +1,9 @@
 /** Builds minimal CIBs for tests. Omitted parts are empty or have small defaults. */
-import { type CibInput, type CibProblem, readCib } from "../../../../src/interop/cib/mod.ts";
+import {
+  type CibProblem,
+  readCib,
+  type SchedulerInputFromCib,
+} from "../../../../src/interop/cib/mod.ts";
 import type { ResourceStateOnNode } from "../../../../src/engine/scheduler/mod.ts";
 
 export interface CibParts {
@@ -45,7 +49,7 @@ export const cibXml = (parts: CibParts): string =>
     <status>${parts.status ?? ""}</status>
   </cib>`;
 
-export function readSmallCib(parts: CibParts): CibInput {
+export function readSmallCib(parts: CibParts): SchedulerInputFromCib {
   const result = readCib(cibXml(parts));
   if (!result.ok) throw new Error(JSON.stringify(result.problem));
   return result.value;

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { formatProblem, parseConfig, readTomlValue } from "../../../../src/config/mod.ts";
 import { applyCibChanges, type CibChange } from "../../../../src/interop/convert/mod.ts";
 import {
-  readCrmArguments,
+  parseCrmConfigureArguments,
   readCrmScript,
 } from "../../../../src/interop/convert/edit/crm_changes.ts";
 import { xmlElement } from "../../../../src/interop/convert/edit/translate.ts";
@@ -97,7 +97,7 @@ Deno.test("values containing quotes, newlines or TOML syntax are stored as plain
       "",
     ]
   ) {
-    const read = readCrmArguments([
+    const read = parseCrmConfigureArguments([
       "primitive",
       "x",
       "Dummy",

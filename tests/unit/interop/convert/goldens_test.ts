@@ -4,7 +4,10 @@
  * the remarks. `deno test -A tests/unit/interop/convert -- --rewrite` regenerates the last two.
  */
 import { assertEquals } from "@std/assert";
-import { type ConversionRemark, convertConfigFiles } from "../../../../src/interop/convert/mod.ts";
+import {
+  type ConversionDiagnostic,
+  convertConfigFiles,
+} from "../../../../src/interop/convert/mod.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 const MADE = ["cluster.toml", "told"];
@@ -35,5 +38,5 @@ for (const name of names) {
   });
 }
 
-const placeOf = ({ statement: { file, line, column } }: ConversionRemark): string =>
+const placeOf = ({ statement: { file, line, column } }: ConversionDiagnostic): string =>
   `${file}:${line}:${column}`;

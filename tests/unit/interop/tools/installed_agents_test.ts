@@ -3,7 +3,7 @@
  * unsupported.
  */
 import { assert, assertEquals } from "@std/assert";
-import { statOf } from "../../../../src/host/file/stat.ts";
+import { statOrNull } from "../../../../src/host/file/stat.ts";
 import { isRefusedToolCall, TOOL_NAMES_FOR_AGENTS } from "../../../../src/interop/tools/mod.ts";
 import { callTool } from "./call_tool.ts";
 import { extractToolCalls } from "./extract_calls.ts";
@@ -77,7 +77,7 @@ Deno.test("extractToolCalls finds calls through variables, in substitutions and 
 Deno.test({
   name:
     "the manual's table of unsupported calls lists exactly those tool calls of the installed agents that hb refuses",
-  ignore: statOf(`${ROOT}/resource.d/heartbeat`) === null,
+  ignore: statOrNull(`${ROOT}/resource.d/heartbeat`) === null,
   fn: async () => {
     const [calls, documented] = [callsIn(ROOT), documentedCalls()];
     assert(calls.length > 200, `found only ${calls.length} calls`);

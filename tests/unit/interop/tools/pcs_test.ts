@@ -1,23 +1,27 @@
 /** The pcs tool, against a configuration and batch files in memory. */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { createHash } from "node:crypto";
-import { parseMetadata } from "../../../../src/engine/executor/mod.ts";
+import { parseAgentMetadataXml } from "../../../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import type { PcsAgent } from "../../../../src/interop/convert/pcs/agents.ts";
 import {
   type ConfigEditRequest,
-  type HbCommands,
+  type HbCommandsRequest,
   runTool,
 } from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
-import { type ClusterConfig, NO_OVERRIDES, nodeName } from "../../../../src/model/mod.ts";
+import {
+  type ClusterConfig,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
+  nodeName,
+} from "../../../../src/model/mod.ts";
 import { parseXml } from "../../../../src/base/xml/mod.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
 import { TOOL_CONFIG, TOOL_SNAPSHOT } from "./call_tool.ts";
 
 const APP = {
   name: "ocf:test:App",
-  metadata: parseMetadata(`<resource-agent><parameters><parameter name="text" required="1"/>
+  metadata: parseAgentMetadataXml(`<resource-agent><parameters><parameter name="text" required="1"/>
     </parameters><actions><action name="monitor" interval="7" timeout="9"/></actions></resource-agent>`),
 };
 
@@ -55,7 +59,7 @@ class Cluster {
   async #run(args: readonly string[], expected: number): Promise<string> {
     const output: string[] = [];
     this.effects = [];
-    const run = (request: HbCommands | ConfigEditRequest): Promise<number> => {
+    const run = (request: HbCommandsRequest | ConfigEditRequest): Promise<number> => {
       if ("hb" in request) this.effects.push(...request.hb.map((words) => words.join(" ")));
       else {
         const edited = request.edit(this.text);
@@ -194,7 +198,7 @@ Deno.test("pcs resource meta target-role=Started also undoes an earlier hb stop,
   const cluster = new Cluster();
   cluster.scene = {
     ...TOOL_SNAPSHOT,
-    wishes: { ...NO_OVERRIDES, targetRoles: { vip: "stopped" } },
+    wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, targetRoles: { vip: "stopped" } },
   };
   await cluster.pcs("resource meta vip target-role=Started");
   assertMatch(cluster.effects.join("; "), /^run pcs resource meta vip; start vip/);

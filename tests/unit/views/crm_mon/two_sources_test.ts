@@ -5,7 +5,7 @@
 import { assertEquals } from "@std/assert";
 import {
   type CloneRow,
-  resourceLines,
+  formatResourceLines,
   type ResourceRow,
 } from "../../../../src/views/crm_mon/mod.ts";
 import { withoutColour } from "../../../../src/base/mod.ts";
@@ -62,7 +62,7 @@ Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in 
   // Drop Pacemaker's "failure ignored" lines from the expected output, because hb's status has no
   // such state.
   const expected = list.split("\n").filter((line) => !line.includes("failure ignored"));
-  assertEquals(resourceLines(units, LAYOUT), expected);
+  assertEquals(formatResourceLines(units, LAYOUT), expected);
 });
 
 const instance = (nodes: readonly string[], changes: Partial<ResourceRow> = {}): ResourceRow => ({
@@ -96,7 +96,7 @@ const DBS: CloneRow = {
 };
 
 const listed = (changes: Partial<CloneRow>): readonly string[] =>
-  resourceLines([{ ...DBS, ...changes }], LAYOUT).slice(1).map((line) => line.trim());
+  formatResourceLines([{ ...DBS, ...changes }], LAYOUT).slice(1).map((line) => line.trim());
 
 Deno.test("a clone set lists nodes by role, and gives a failed instance its own line", () => {
   const [first, second, third] = DBS.instances as readonly ResourceRow[];

@@ -1,6 +1,9 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type ActivityHistory, recordActivity } from "../../../../src/views/status/mod.ts";
+import {
+  extendActivityHistory,
+  type ResourceActivityHistory,
+} from "../../../../src/views/status/mod.ts";
 import {
   FIXTURE_TIME,
   n1,
@@ -26,10 +29,13 @@ const runsOn = (node: typeof n1 | null) =>
     ],
   }).snapshot;
 
-const record = (before: ActivityHistory, snapshot: ReturnType<typeof runsOn>, seconds: number) =>
-  recordActivity(before, snapshot, FIXTURE_TIME + seconds * 1000, MAX_GAP);
+const record = (
+  before: ResourceActivityHistory,
+  snapshot: ReturnType<typeof runsOn>,
+  seconds: number,
+) => extendActivityHistory(before, snapshot, FIXTURE_TIME + seconds * 1000, MAX_GAP);
 
-const spans = (activity: ActivityHistory) =>
+const spans = (activity: ResourceActivityHistory) =>
   activity[0]?.spans.map((
     { from, to, on },
   ) => [(from - FIXTURE_TIME) / 1000, (to - FIXTURE_TIME) / 1000, on]);

@@ -4,9 +4,9 @@ import { nodeName, resourceId } from "../../../../src/model/mod.ts";
 import type { Event } from "../../../../src/engine/node/mod.ts";
 import {
   type Alert,
-  alertOf,
+  alertForEvent,
   formatAlertMail,
-  webhookBody,
+  formatAlertWebhookBody,
 } from "../../../../src/views/status/mod.ts";
 import { dummyResource, ExecutorRig, exited } from "../../engine/executor/executor_rig.ts";
 import { resource } from "../../engine/executor/agents.ts";
@@ -23,18 +23,18 @@ const second = {
 Deno.test("only the first online node sends the alert when another node is lost or joins", () => {
   const gone = nodeName("n3");
   const died: Event = { kind: "peerDead", node: gone, silent: 1000 };
-  assertEquals(alertOf(died, snapshot), {
+  assertEquals(alertForEvent(died, snapshot), {
     kind: "node",
     facts: { node: "n3", desc: "lost" },
     text: "[shop] n1: Node declared dead: n3 (no heartbeat for 1s)",
   });
-  assertEquals(alertOf(died, second), null);
+  assertEquals(alertForEvent(died, second), null);
   assertEquals(
-    alertOf({ kind: "peerDead", node: n1, silent: 1000 }, second)?.facts["desc"],
+    alertForEvent({ kind: "peerDead", node: n1, silent: 1000 }, second)?.facts["desc"],
     "lost",
   );
   const back: Event = { kind: "peerAlive", node: gone, generation: 1, after: null };
-  assertEquals(alertOf(back, snapshot)?.facts["desc"], "member");
+  assertEquals(alertForEvent(back, snapshot)?.facts["desc"], "member");
 });
 
 Deno.test("a node sends alerts for its own operations, except successful monitors", () => {
@@ -47,7 +47,7 @@ Deno.test("a node sends alerts for its own operations, except successful monitor
     reason: "",
     took: 12.3,
   });
-  assertEquals(alertOf(operation("start", true), second), {
+  assertEquals(alertForEvent(operation("start", true), second), {
     kind: "resource",
     facts: {
       node: "n2",
@@ -63,9 +63,9 @@ Deno.test("a node sends alerts for its own operations, except successful monitor
     },
     text: "[shop] n2: Result of start of web: ok after 12ms",
   });
-  assertEquals(alertOf(operation("monitor", true), snapshot), null);
-  assertEquals(alertOf(operation("monitor", false), snapshot)?.facts["desc"], "not running");
-  assertEquals(alertOf({ kind: "left" }, snapshot), null);
+  assertEquals(alertForEvent(operation("monitor", true), snapshot), null);
+  assertEquals(alertForEvent(operation("monitor", false), snapshot)?.facts["desc"], "not running");
+  assertEquals(alertForEvent({ kind: "left" }, snapshot), null);
 });
 
 Deno.test("a failed monitor's alert has its interval and OCF exit status", () => {
@@ -78,7 +78,7 @@ Deno.test("a failed monitor's alert has its interval and OCF exit status", () =>
   for (const [name, status, rc] of cases) {
     const rig = new ExecutorRig([dummyResource("db", { agent: resource(name).agent, monitors })]);
     rig.tick().end(exited(0)).tick(10_000).end(exited(status));
-    const alerts = rig.events.flatMap((event) => alertOf(event, snapshot) ?? []);
+    const alerts = rig.events.flatMap((event) => alertForEvent(event, snapshot) ?? []);
     assertEquals(alerts.map(({ facts }) => [facts.rc, facts.target_rc, facts.interval]), [[
       rc,
       "0",
@@ -89,9 +89,9 @@ Deno.test("a failed monitor's alert has its interval and OCF exit status", () =>
 
 Deno.test("both successful and failed fencing cause an alert", () => {
   const fenced: Event = { kind: "fenced", node: n2, action: "reboot", devices: [], by: [n1] };
-  assertEquals(alertOf(fenced, snapshot)?.facts["desc"], "Operation reboot of n2: OK");
+  assertEquals(alertForEvent(fenced, snapshot)?.facts["desc"], "Operation reboot of n2: OK");
   const failed: Event = { kind: "fencingFailed", node: n2, why: "no answer", again: 1 };
-  assertEquals(alertOf(failed, snapshot)?.facts["rc"], "1");
+  assertEquals(alertForEvent(failed, snapshot)?.facts["rc"], "1");
 });
 
 const ALERT: Alert = {
@@ -101,7 +101,7 @@ const ALERT: Alert = {
 };
 
 Deno.test("a webhook body has the alert variables, and its text cannot trigger a Slack <!channel> mention", () => {
-  assertEquals(JSON.parse(webhookBody(ALERT)), {
+  assertEquals(JSON.parse(formatAlertWebhookBody(ALERT)), {
     text: "[shop] n1: monitor of web: ‹!channel› größer\u2028",
     kind: "resource",
     ...ALERT.facts,

@@ -2,7 +2,7 @@
  * Fixtures for the status views: each kind of clone on three nodes, and resources that are
  * disabled, unmanaged or in maintenance.
  */
-import { NO_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
 import type { CloneView, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
@@ -104,7 +104,7 @@ export const STATUS_WITH_OVERRIDES: StatusDocument = statusDocumentOf({
     peerView({ name: n3, standing: "maintenance", maintenance: true }),
   ],
   wishes: {
-    ...NO_OVERRIDES,
+    ...NO_RUNTIME_RESOURCE_OVERRIDES,
     targetRoles: { web: "stopped", gone: "stopped" },
     managed: { pings: false },
   },

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
-import { UNKNOWN_CALLER } from "../../../../src/daemon/http/server.ts";
+import { UNKNOWN_HTTP_CALLER } from "../../../../src/daemon/http/server.ts";
 import { withToolEndpoint } from "../../../../src/daemon/http/tool_endpoint.ts";
 import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
 import { createControlApp, createStatusApp } from "../../../../src/views/status/mod.ts";
@@ -113,7 +113,7 @@ Deno.test("no method, path or body causes an internal server error", async () =>
       for (const answer of [control.fetch, status.fetch, tools]) {
         const asked = requestOf(request);
         if (asked === null) return;
-        const given = await answer(asked, UNKNOWN_CALLER);
+        const given = await answer(asked, UNKNOWN_HTTP_CALLER);
         const text = await given.text();
         assert(given.status < 500 || given.status === 503, `${given.status} ${text}`);
       }
@@ -174,7 +174,7 @@ Deno.test("the /tool endpoint for imitated Pacemaker commands returns 200 or 404
       const body = [name, node, instance, ...args].join("\0");
       const given = await tools(
         new Request("http://hb/tool", { method: "POST", body }),
-        UNKNOWN_CALLER,
+        UNKNOWN_HTTP_CALLER,
       );
       assert([200, 404].includes(given.status), await given.text());
     }),

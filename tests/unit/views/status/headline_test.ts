@@ -1,7 +1,7 @@
 /** The headline of the status page, and the overall state that it shows. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
 import type { UnitFailover } from "../../../../src/engine/node/mod.ts";
 import { renderStatusPageHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
@@ -126,7 +126,10 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "maintenance",
-    statusDocumentOf({ maintenance: true, wishes: { ...NO_OVERRIDES, maintenance: true } }),
+    statusDocumentOf({
+      maintenance: true,
+      wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, maintenance: true },
+    }),
     "maintenance",
     "maintenance mode: resource management is disabled; web runs on n1",
   ],

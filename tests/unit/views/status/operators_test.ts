@@ -2,7 +2,7 @@
  * How the status views show clones, and resources that are disabled, unmanaged or in maintenance.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import {
   createStatusApp,
   nagiosResultOf,
@@ -156,7 +156,7 @@ Deno.test("the health endpoints return 503 with the reason for a disabled or unm
   assertEquals(await probe(inMaintenance, "/readyz"), "503 this node is in maintenance");
   const all = statusDocumentOf({
     maintenance: true,
-    wishes: { ...NO_OVERRIDES, maintenance: true },
+    wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, maintenance: true },
     units: [elsewhere],
   });
   assertEquals(
@@ -168,7 +168,7 @@ Deno.test("the health endpoints return 503 with the reason for a disabled or unm
 Deno.test("the notice of a time-limited setting shows the remaining time", () => {
   const document = statusDocumentOf({
     maintenance: true,
-    wishes: { ...NO_OVERRIDES, maintenance: true },
+    wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, maintenance: true },
     nodes: [localNodeView(), peerView({ maintenance: true })],
     limited: [
       { wish: "maintenance", node: null, left: 90_000 },

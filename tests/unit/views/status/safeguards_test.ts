@@ -12,8 +12,8 @@ import {
   nagiosResultOf,
   renderStatusPageHtml,
   type StatusDocument,
+  type StatusWarning,
   statusWarningsOf,
-  type Warning,
 } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
@@ -46,7 +46,7 @@ const waiting = { ...FENCING, devices: [], history: [], pending: [] };
 
 const critical = (document: StatusDocument): readonly string[] => texts(document, "critical");
 
-const texts = (document: StatusDocument, wanted: Warning["severity"]): readonly string[] =>
+const texts = (document: StatusDocument, wanted: StatusWarning["severity"]): readonly string[] =>
   statusWarningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
 
 Deno.test("an unclean node causes a critical warning with the reason, the last failure and the remedy", () => {

@@ -19,7 +19,7 @@ import {
   web,
   webResourcesOn,
 } from "./documents.ts";
-import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
+import { NO_RUNTIME_RESOURCE_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import { CLONE_VIEWS, STATUS_WITH_OVERRIDES, THREE_NODE_VIEWS } from "./clones.ts";
 import { FENCING } from "./fencing.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS, STATUS_WITH_HEALTHY_SAFEGUARDS } from "./guarded.ts";
@@ -298,7 +298,7 @@ const CASES: readonly Case[] = [
     flags: { inactive: true },
     document: statusDocumentOf({
       maintenance: true,
-      wishes: { ...NO_OVERRIDES, maintenance: true },
+      wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, maintenance: true },
       nodes: [localNodeView(), peerView({ standing: "standby", standby: true })],
       units: [unitViewOf(
         webResourcesOn(reportOnNode(n1, "started"), reportOnNode(n2, "stopped")).map((one) => ({

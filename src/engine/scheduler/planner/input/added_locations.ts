@@ -7,7 +7,6 @@ import {
   banAppliesToNode,
   type ClusterNodeState,
   CONNECTIVITY_LEVELS,
-  connectivityOf,
   formatClearBanCommand,
   INFINITY,
   isFailbackAllowed,
@@ -15,10 +14,11 @@ import {
   type Role,
   type Score,
   type Unit,
+  virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint } from "../../input.ts";
 import { locationConstraintForNode, stickinessOf } from "./configured_input.ts";
-import { lastActiveNode } from "./last_active.ts";
+import { lastActiveNodeOfResource } from "./last_active.ts";
 import { membersBannedByConfigMismatch } from "../rules/other_config.ts";
 import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
@@ -34,7 +34,7 @@ interface MoveConditions {
   readonly mayMove: (id: string) => boolean;
 }
 
-export const temporaryLocationConstraints = (
+export const locationConstraintsForThisPlan = (
   input: ScheduleInput,
   marked: MoveConditions,
 ): readonly PlannerLocationConstraint[] => [
@@ -124,7 +124,7 @@ function preferLastActiveNode(
 ): readonly PlannerLocationConstraint[] {
   if (clone !== null) return [];
   return members.flatMap((member) => {
-    const node = lastActiveNode(member.id, input);
+    const node = lastActiveNodeOfResource(member.id, input);
     if (node === undefined) return [];
     if (activeNodes.some((activeNode) => isActiveStatus(resourceStatusOn(activeNode, member)))) {
       return [];
@@ -260,7 +260,9 @@ export function nodesWithWorseConnectivity(
   ) => ({
     name,
     rank: Math.max(
-      ...members.map(({ id }) => CONNECTIVITY_LEVELS.indexOf(connectivityOf(id, attributes))),
+      ...members.map(({ id }) =>
+        CONNECTIVITY_LEVELS.indexOf(virtualIpConnectivityOf(id, attributes))
+      ),
     ),
   }));
   const best = Math.min(...ranked.map(({ rank }) => rank));

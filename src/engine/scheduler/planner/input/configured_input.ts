@@ -14,11 +14,11 @@ import {
   type LocationConstraint,
   type NodeName,
   type OperationOptions,
-  type Overrides,
-  preferencesOf,
+  preferredNodeScoresOf,
   type ResourceConfig,
   type ResourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
+  type RuntimeResourceOverrides,
   type Score,
 } from "../../../../model/mod.ts";
 import type {
@@ -42,12 +42,14 @@ export interface InstanceLimit {
 /**
  * A resource or unique clone instance, under the id that nodes use for it, such as `db` or `db:0`.
  */
-export interface ConfiguredInstance {
+export interface ConfiguredResourceInstance {
   readonly resource: ResourceConfig;
   readonly limit: InstanceLimit;
 }
 
-export const configuredInstancesOf = (config: ClusterConfig): readonly ConfiguredInstance[] => {
+export const configuredInstancesOf = (
+  config: ClusterConfig,
+): readonly ConfiguredResourceInstance[] => {
   const known = INSTANCES.get(config);
   if (known !== undefined) return known;
   const able = config.nodes.filter(({ name }) => !isWitness(config, name)).length;
@@ -63,7 +65,7 @@ export const configuredInstancesOf = (config: ClusterConfig): readonly Configure
  * Caches the result of `configuredInstancesOf` for each configuration, because several stages of
  * every plan need it.
  */
-const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredInstance[]>();
+const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredResourceInstance[]>();
 
 const ONE: InstanceLimit = { active: 1, promoted: 0 };
 
@@ -84,24 +86,26 @@ export type InstanceLimitLookup = (id: ResourceId) => InstanceLimit;
  * Returns a function that gives the number of nodes that may run a resource at the same time. For a
  * resource that is no longer configured, it is 1.
  */
-export function instanceLimitLookup(instances: readonly ConfiguredInstance[]): InstanceLimitLookup {
+export function instanceLimitLookup(
+  instances: readonly ConfiguredResourceInstance[],
+): InstanceLimitLookup {
   const limits = new Map(instances.map(({ resource, limit }) => [resource.id, limit]));
   return (id) => limits.get(id) ?? ONE;
 }
 
 /** The runtime state that affects the resources' meta attributes. */
-export interface ResourceInputContext {
-  readonly overrides: Overrides;
+export interface ResourceMetaContext {
+  readonly overrides: RuntimeResourceOverrides;
   /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
   /** Returns Pacemaker's `requires` for the resource, or undefined for the default. */
-  readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
+  readonly requiresOf: (id: ResourceId) => ResourceMetaAttributes["requires"];
 }
 
 /** The scheduler's resources: groups, then ungrouped resources, then clones, each in file order. */
 export function schedulerResourceInputsOf(
   config: ClusterConfig,
-  circumstances: ResourceInputContext,
+  circumstances: ResourceMetaContext,
 ): readonly ResourceInput[] {
   const { overrides } = circumstances;
   const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
@@ -145,7 +149,7 @@ function primitiveOf(
   resource: ResourceConfig,
   around: readonly string[],
   { autoFailback, defaults }: ClusterConfig,
-  { overrides, mayMove, requiresOf }: ResourceInputContext,
+  { overrides, mayMove, requiresOf }: ResourceMetaContext,
 ): PrimitiveInput {
   const { id, agent, migrationThreshold, failureTimeout } = resource;
   const stickiness = stickinessOf(resource, autoFailback, mayMove);
@@ -183,7 +187,7 @@ export const toSchedulerAgentName = (agent: AgentRef): AgentName => ({
 export function stickinessOf(
   { id, stickiness }: ResourceConfig,
   autoFailback: boolean,
-  mayMove: ResourceInputContext["mayMove"],
+  mayMove: ResourceMetaContext["mayMove"],
 ): Score {
   // Raise a stickiness of 0 to 1, so that the resource does not move to an equally good node.
   const usual = autoFailback ? stickiness || 1 : INFINITY;
@@ -223,7 +227,7 @@ export function schedulerConstraintsOf(
   config: ClusterConfig,
   more: readonly PlannerLocationConstraint[],
 ): SchedulerConstraints {
-  const preferences = preferencesOf(config)
+  const preferences = preferredNodeScoresOf(config)
     .map(({ resource, node, score }) => locationConstraintForNode("prefer", resource, node, score));
   return {
     locations: [...preferences, ...config.locations, ...more],
@@ -251,7 +255,7 @@ export const locationConstraintForNode = (
 
 export const clusterOptionsOf = (
   config: ClusterConfig,
-  wishes: Overrides,
+  wishes: RuntimeResourceOverrides,
 ): ClusterOptions => ({
   clusterName: config.name,
   noQuorumPolicy: config.noQuorum,

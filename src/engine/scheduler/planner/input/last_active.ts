@@ -12,12 +12,14 @@ import { configuredInstancesOf } from "./configured_input.ts";
 
 type Memory = Pick<ClusterState, "lastHolders">;
 
-export const lastActiveNode = (id: ResourceId, { lastHolders }: Memory): NodeName | undefined =>
-  Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
+export const lastActiveNodeOfResource = (
+  id: ResourceId,
+  { lastHolders }: Memory,
+): NodeName | undefined => Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
 
 /** The last active node of each member of the unit, in member order. */
 export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly NodeName[] =>
-  members.flatMap(({ id }) => lastActiveNode(id, memory) ?? []);
+  members.flatMap(({ id }) => lastActiveNodeOfResource(id, memory) ?? []);
 
 /**
  * Whether the resource may be running on `node`, a node whose state is unknown. If this DC knows
@@ -45,7 +47,7 @@ export function onlyPossibleNodeOf(
       return report.migration.node;
     }
   }
-  return lastActiveNode(id, clusterState);
+  return lastActiveNodeOfResource(id, clusterState);
 }
 
 /** The last active nodes after these actions have been dispatched. */

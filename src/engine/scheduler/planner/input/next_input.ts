@@ -14,12 +14,20 @@ import {
 } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
 import {
-  isIdlePlan,
   placementTargetsAtCurrentNodes,
+  planChangesNothing,
   stateAfterActions,
 } from "../prediction/state_after_plan.ts";
-import { appendToPlanHistory, isPausedByCycle, newPlanHistory } from "../rules/cycles.ts";
-import { initialScheduleInput, type ScheduleInput, type UnitTarget } from "./schedule_input.ts";
+import {
+  appendToCycleDetectionHistory,
+  isPausedBySchedulingCycle,
+  newCycleDetectionHistory,
+} from "../rules/cycles.ts";
+import {
+  initialScheduleInput,
+  type ScheduleInput,
+  type UnitTargetNodes,
+} from "./schedule_input.ts";
 import { nodeReadinessComparisonKey } from "../rules/unready_nodes.ts";
 
 /** A plan, and the input that it was made from. */
@@ -38,13 +46,14 @@ export function nextScheduleInput(
 ): ScheduleInput {
   const next = initialScheduleInput(clusterState);
   if (last === null || hasExternalChange(last.input, next)) {
-    return { ...next, history: newPlanHistory(next) };
+    return { ...next, history: newCycleDetectionHistory(next) };
   }
   const { input, transition } = last;
-  const wasIdle = isIdlePlan(transition);
+  const wasIdle = planChangesNothing(transition);
   // Reset the detection of endless planning loops if the previous plan had nothing to do. A new
   // action after such a plan must have an external cause, such as a date rule.
-  const isNewStart = wasIdle && !isPausedByCycle(transition) && input.history.pending.length === 0;
+  const isNewStart = wasIdle && !isPausedBySchedulingCycle(transition) &&
+    input.history.pending.length === 0;
   // Forget the destinations that the previous plan chose if that plan had nothing to do, or if node
   // attributes have changed. After an attribute change, a newly started instance may be the best
   // one to promote.
@@ -54,8 +63,8 @@ export function nextScheduleInput(
     ...next,
     targets: discardsTargets ? [] : targetsAfter(last),
     history: isNewStart
-      ? newPlanHistory(next)
-      : appendToPlanHistory(input.history, transition, next),
+      ? newCycleDetectionHistory(next)
+      : appendToCycleDetectionHistory(input.history, transition, next),
   };
 }
 
@@ -69,7 +78,7 @@ const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | unde
  */
 function targetsAfter(
   { input, transition: { actions, blocked } }: PreviousPlan,
-): readonly UnitTarget[] {
+): readonly UnitTargetNodes[] {
   const waiting = new Set(blocked.flatMap(({ unit, passing }) => passing ? unit : []));
   const begun = placementTargetsAtCurrentNodes(actions, stateAfterActions(actions, input))
     .filter(({ unit, nodes }) => nodes.size > 0 || !waiting.has(unit));

@@ -10,7 +10,7 @@ import { withColocatedResources } from "./configured_input.ts";
  * directly or indirectly. If a placement strategy is configured, it returns all resources, because
  * any of them may have to move to free capacity.
  */
-export function constraintClosureOf(
+export function resourcesLinkedByConstraints(
   config: ClusterConfig,
   names: Iterable<string>,
 ): ReadonlySet<string> {

@@ -27,18 +27,18 @@ import type {
   ResourceStateOnNode,
 } from "../../input.ts";
 import {
-  type ConfiguredInstance,
+  type ConfiguredResourceInstance,
   type InstanceLimitLookup,
   toSchedulerAgentName,
 } from "./configured_input.ts";
-import { type FencingRules, isFencedWithoutQuorum } from "../rules/fencing.ts";
+import { type FencingRules, mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
 import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export const toSchedulerNodeInput = (node: ClusterNodeState, input: ScheduleInput): NodeInput => {
   const configured = input.config.nodes.find(({ name }) => name === node.name);
   const isUnclean = node.standing === "unclean";
-  const withoutQuorum = isFencedWithoutQuorum(node, input) ? WITHOUT_QUORUM : null;
+  const withoutQuorum = mustFenceNodeAfterQuorumLoss(node, input) ? WITHOUT_QUORUM : null;
   return {
     id: node.name,
     name: node.name,
@@ -242,7 +242,7 @@ export const toSchedulerFailCounts = (node: ClusterNodeState): readonly FailureI
  */
 export const resourceStatesOnUncleanNode = (
   node: ClusterNodeState,
-  instances: readonly ConfiguredInstance[],
+  instances: readonly ConfiguredResourceInstance[],
   { limitOf, fencing }: Pick<ReportConversionContext, "limitOf" | "fencing">,
   nodes: readonly ClusterNodeState[],
 ): readonly ResourceStateOnNode[] =>

@@ -8,24 +8,24 @@ import {
   type UnitName,
   unitsOf,
 } from "../../../../model/mod.ts";
-import type { BlockedTask } from "../../input.ts";
+import type { BlockedResourceAction } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
 
 export interface ScheduleInput extends ClusterState {
   /** The groups, clones and ungrouped resources of the configuration. */
   readonly units: readonly Unit[];
   /** The nodes to which the previous plan was moving units. */
-  readonly targets: readonly UnitTarget[];
+  readonly targets: readonly UnitTargetNodes[];
   readonly history: PlanHistory;
   /** Starts and promotions that are withheld because the next plan would undo them. */
-  readonly shortLived: readonly BlockedTask[];
+  readonly shortLived: readonly BlockedResourceAction[];
 }
 
 /**
  * The nodes chosen for a unit or for one clone instance. It should run there even if another node
  * has a higher score.
  */
-export interface UnitTarget {
+export interface UnitTargetNodes {
   readonly unit: UnitName;
   /**
    * The resources that should run on `nodes`. This is normally the whole unit. For a globally

@@ -17,9 +17,9 @@ import type {
 } from "../../input.ts";
 import { roleRank } from "../../state/resource.ts";
 import {
+  locationConstraintsForThisPlan,
   nodesWithFewerPingNodes,
   nodesWithWorseConnectivity,
-  temporaryLocationConstraints,
 } from "./added_locations.ts";
 import {
   clusterOptionsOf,
@@ -34,7 +34,7 @@ import {
 import { mapPrimitives } from "../rules/corrected_input.ts";
 import { effectiveNoQuorumPolicy, type FencingRules, fencingRulesFor } from "../rules/fencing.ts";
 import { lastActiveNodes } from "./last_active.ts";
-import { lastResortRanksOf } from "../rules/last_resorts.ts";
+import { rankNodesByRecentFailures } from "../rules/last_resorts.ts";
 import { withSplitBrainCopiesHidden } from "../rules/multiple_active.ts";
 import { findBlockedStartsAndPromotions } from "../rules/obstacles.ts";
 import {
@@ -65,7 +65,7 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
     obstacles.flatMap(({ resource, node }) => node === null ? resource : []),
   );
   const mayMove = mayMoveIn(input);
-  const locations = temporaryLocationConstraints(input, { obstructed, mayMove });
+  const locations = locationConstraintsForThisPlan(input, { obstructed, mayMove });
   const last = lastOnlineNodes(input);
   const shown = withSplitBrainCopiesHidden(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
@@ -85,7 +85,7 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
       last,
     ),
     constraints: schedulerConstraintsOf(config, locations),
-    lastResorts: lastResortRanksOf(input, locations),
+    lastResorts: rankNodesByRecentFailures(input, locations),
     tickets: [],
     facts: shown.flatMap((node) =>
       node.standing === "unclean"

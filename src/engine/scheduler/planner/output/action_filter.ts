@@ -21,12 +21,12 @@ import {
   type Unit,
   type UnitName,
 } from "../../../../model/mod.ts";
-import type { BlockReason } from "../../input.ts";
+import type { BlockedActionReason } from "../../input.ts";
 import {
-  type ActionId,
   type BlockedUnit,
   formatActionId,
   type PlannedAction,
+  type PlannedActionId,
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import type { InstanceLimit } from "../input/configured_input.ts";
@@ -47,14 +47,14 @@ export interface FilteredActions {
    * The resources, groups and clones that a colocation keeps from starting, in the order of
    * discovery. The order matters, because one entry may be blocked by an earlier one.
    */
-  readonly separated: readonly ColocationBlock[];
+  readonly separated: readonly StartBlockedByColocation[];
 }
 
 /**
  * A start that is blocked by a mandatory colocation or anti-colocation. `unit` is the resource,
  * group or clone that cannot start, and `from` is the other side of the constraint.
  */
-export interface ColocationBlock {
+export interface StartBlockedByColocation {
   readonly unit: UnitName;
   readonly from: UnitName;
   readonly reason: Reason;
@@ -72,7 +72,7 @@ export function removeUnsafePlannedActions(
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByMember(input);
   const awaitedProbe = createPendingProbeLookup(input);
-  const refused: ActionId[] = [];
+  const refused: PlannedActionId[] = [];
   const blocked: BlockedUnit[] = [];
   for (const action of actions) {
     const reason = stalled.get(action.id);
@@ -114,11 +114,14 @@ export function removeUnsafePlannedActions(
  */
 function withoutRefused(
   actions: readonly PlannedAction[],
-  refused: ActionId[],
+  refused: PlannedActionId[],
   unitOf: ReadonlyMap<string, Unit>,
   input: ScheduleInput,
-): { readonly left: readonly PlannedAction[]; readonly separated: readonly ColocationBlock[] } {
-  const separated: ColocationBlock[] = [];
+): {
+  readonly left: readonly PlannedAction[];
+  readonly separated: readonly StartBlockedByColocation[];
+} {
+  const separated: StartBlockedByColocation[] = [];
   const wrongFor = colocationCheckFor(input, unitOf);
   const withFollowers = dependentActionsIn(actions);
   for (;;) {
@@ -157,7 +160,7 @@ function withoutNeedlessNotifications(
   const byId = new Map(actions.map((action) => [action.id, action]));
   const awaited = new Set(isLess ? actions.flatMap(({ after }) => after) : []);
   const withFollowers = dependentActionsIn(actions);
-  const followers = new Map<string, ReadonlySet<ActionId>>();
+  const followers = new Map<string, ReadonlySet<PlannedActionId>>();
   const isAfterAny = ({ id, after }: PlannedAction, operation: string): boolean => {
     if (after.some((before) => byId.get(before)?.kind === operation)) return true;
     const all = followers.get(operation) ??
@@ -173,7 +176,7 @@ function withoutNeedlessNotifications(
   if (needless.size === 0) return actions;
   // If an action had to wait for a notification that is now removed, make it wait for that
   // notification's prerequisites instead.
-  const without = (after: readonly ActionId[]): readonly ActionId[] => [
+  const without = (after: readonly PlannedActionId[]): readonly PlannedActionId[] => [
     ...new Set(after.flatMap((id) => needless.has(id) ? without(needless.get(id) ?? []) : id)),
   ];
   return actions.filter(({ id }) => !needless.has(id))
@@ -266,16 +269,16 @@ function colocationCheckFor(
  */
 function instanceLimitBlock(
   action: PlannedAction,
-  byId: ReadonlyMap<ActionId, PlannedAction>,
+  byId: ReadonlyMap<PlannedActionId, PlannedAction>,
   limit: InstanceLimit,
   { isAwaited }: FencingRules,
   input: ScheduleInput,
-): BlockReason | null {
+): BlockedActionReason | null {
   const promotes = action.kind === "promote";
   if (!promotes && action.kind !== "start" && action.kind !== "migrate_from") return null;
   const maxNodes = promotes ? limit.promoted : limit.active;
   if (maxNodes === Infinity) return null;
-  const activeNodes = new Map<NodeName, BlockReason>();
+  const activeNodes = new Map<NodeName, BlockedActionReason>();
   for (const node of input.nodes) {
     if (promotes && node.name === action.node) continue;
     const why = node.standing === "unclean"
@@ -308,7 +311,7 @@ function activeOnNodeReason(
   promotes: boolean,
   { name }: ClusterNodeState,
   input: ScheduleInput,
-): BlockReason | null {
+): BlockedActionReason | null {
   if (state === "unknown") {
     return mayResourceRunOn(id, name, input) ? unknownStateBlockReason(id, name) : null;
   }
@@ -326,10 +329,10 @@ function activeOnNodeReason(
  */
 function cloneNodeMaxBlock(
   action: PlannedAction,
-  byId: ReadonlyMap<ActionId, PlannedAction>,
+  byId: ReadonlyMap<PlannedActionId, PlannedAction>,
   unit: Unit | undefined,
   { nodes }: ScheduleInput,
-): BlockReason | null {
+): BlockedActionReason | null {
   const { kind, resource, node: name } = action;
   const node = nodes.find((one) => one.name === name);
   // Only unique clones can have several instances on one node.
@@ -353,10 +356,10 @@ function cloneNodeMaxBlock(
 /** Blocks a stop if a later member of the group runs on the node and the plan does not stop it. */
 function laterMemberBlock(
   { kind, resource, node }: PlannedAction,
-  byId: ReadonlyMap<ActionId, PlannedAction>,
+  byId: ReadonlyMap<PlannedActionId, PlannedAction>,
   unit: Unit | undefined,
   { nodes }: ScheduleInput,
-): BlockReason | null {
+): BlockedActionReason | null {
   const here = nodes.find(({ name }) => name === node);
   if (kind !== "stop" || unit === undefined || here === undefined) return null;
   const later = unit.members.slice(unit.members.findIndex(({ id }) => id === resource) + 1);

@@ -4,7 +4,7 @@
 import {
   type ActionReason,
   bansOfUnitOnNode,
-  disabledDependencyFinder,
+  createDisabledDependencyFinder,
   type NodeName,
   type Reason,
   type ResourceId,
@@ -14,7 +14,7 @@ import {
 } from "../../../../model/mod.ts";
 import type { GraphAction } from "../../state/action.ts";
 import { type Primitive, type Resource, topLevelResourceOf } from "../../state/resource.ts";
-import type { Placement } from "../../transition_plan.ts";
+import type { PlacementDecision } from "../../transition_plan.ts";
 import { nodeWithFewerPingNodesThan } from "../input/added_locations.ts";
 import { definitionChangeOf } from "../input/reported_facts.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
@@ -22,14 +22,14 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 export class ActionReasons {
   readonly #lacking: (unit: UnitName) => string | null;
   readonly #unitOf: ReadonlyMap<string, Unit>;
-  readonly #placements: ReadonlyMap<string | undefined, Placement>;
+  readonly #placements: ReadonlyMap<string | undefined, PlacementDecision>;
 
   constructor(
     private readonly input: ScheduleInput,
-    placements: readonly Placement[],
+    placements: readonly PlacementDecision[],
   ) {
     this.#placements = new Map(placements.map((one) => [one.unit, one]));
-    this.#lacking = disabledDependencyFinder(input.config, input.units, input.wishes);
+    this.#lacking = createDisabledDependencyFinder(input.config, input.units, input.wishes);
     this.#unitOf = unitsByMember(input);
   }
 

@@ -2,7 +2,7 @@
 import { baseResourceId } from "../../../executor/mod.ts";
 import { assert, getOwnProperty } from "../../../../base/mod.ts";
 import {
-  disabledDependencyFinder,
+  createDisabledDependencyFinder,
   isNodePending,
   type NoQuorumPolicy,
   type Reason,
@@ -11,11 +11,16 @@ import {
   type Unit,
   type UnitName,
 } from "../../../../model/mod.ts";
-import type { BlockedTask, BlockReason, ResourceStateOnNode, SchedulerInput } from "../../input.ts";
+import type {
+  BlockedActionReason,
+  BlockedResourceAction,
+  ResourceStateOnNode,
+  SchedulerInput,
+} from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
-import { cloneOf, type Primitive, roleRank } from "../../state/resource.ts";
+import { enclosingCloneOf, type Primitive, roleRank } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { BlockedUnit, Placement, PlannedAction } from "../../transition_plan.ts";
+import type { BlockedUnit, PlacementDecision, PlannedAction } from "../../transition_plan.ts";
 import { uncleanNodeBlockReason } from "../rules/fencing.ts";
 import { unknownStateBlockReason } from "../rules/obstacles.ts";
 import { unitPrimitivesIn } from "./placements.ts";
@@ -28,14 +33,14 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
  * Returns the resources, groups and clones that the plan cannot bring to their desired state. Each
  * gets one reason. A permanent reason is preferred to a temporary one.
  */
-export function blockedUnits(
+export function findBlockedUnits(
   working: WorkingSet,
   live: SchedulerInput,
   input: ScheduleInput,
-  placements: readonly Placement[],
+  placements: readonly PlacementDecision[],
   actions: readonly PlannedAction[],
 ): readonly BlockedUnit[] {
-  const lacking = disabledDependencyFinder(input.config, input.units, input.wishes);
+  const lacking = createDisabledDependencyFinder(input.config, input.units, input.wishes);
   const obstacles = live.obstacles ?? [];
   const isChanging = actions.length > 0 || obstacles.some(({ passing }) => passing);
   const waiting = actions.filter(({ waits }) => waits);
@@ -70,14 +75,14 @@ export function blockedUnits(
  * Builds the reason for a blocked resource that cannot be stopped yet, because its node currently
  * accepts no actions.
  */
-const outOfReach = (resource: string, node: string): BlockReason => ({
+const outOfReach = (resource: string, node: string): BlockedActionReason => ({
   reason: { kind: "outOfReach", resource, node },
   passing: true,
 });
 
-const stopsOutOfReach = (instances: readonly Primitive[]): readonly BlockReason[] =>
+const stopsOutOfReach = (instances: readonly Primitive[]): readonly BlockedActionReason[] =>
   instances.flatMap((resource) =>
-    resource.actions.flatMap(({ task, optional, node }): readonly BlockReason[] => {
+    resource.actions.flatMap(({ task, optional, node }): readonly BlockedActionReason[] => {
       if (task !== "stop" || optional || !node?.pending) return [];
       return [outOfReach(resource.baseId, node.name)];
     })
@@ -86,7 +91,7 @@ const stopsOutOfReach = (instances: readonly Primitive[]): readonly BlockReason[
 const duplicatesOutOfReach = (
   unit: Unit,
   { kept, nodes }: ScheduleInput,
-): readonly BlockReason[] =>
+): readonly BlockedActionReason[] =>
   unit.name in kept
     ? nodes.flatMap((node) => {
       if (!isNodePending(node) || node.name === kept[unit.name]) return [];
@@ -101,9 +106,9 @@ const duplicatesOutOfReach = (
  */
 function heldByObstacles(
   instances: readonly Primitive[],
-  obstacles: readonly BlockedTask[],
-  placement: Placement,
-): readonly BlockReason[] {
+  obstacles: readonly BlockedResourceAction[],
+  placement: PlacementDecision,
+): readonly BlockedActionReason[] {
   const stays = isPinnedByBlockedStart(placement);
   return obstacles.filter(({ resource, task, node }) =>
     stays && node === null ||
@@ -120,7 +125,7 @@ const isHeld = (resource: Primitive, task: string, node: string | null): boolean
   );
 
 /** Whether the unit would move to a better node if its start there were not blocked. */
-function isPinnedByBlockedStart({ node, candidates }: Placement): boolean {
+function isPinnedByBlockedStart({ node, candidates }: PlacementDecision): boolean {
   const currentCandidate = candidates.find((one) => one.node === node);
   if (!currentCandidate?.parts.some(({ kind }) => kind === "stay")) return false;
   const own = currentCandidate.parts.filter(({ kind }) => kind !== "stay")
@@ -139,9 +144,9 @@ const leftFailed = (
   unit: Unit,
   { facts }: SchedulerInput,
   { nodes }: ScheduleInput,
-): readonly BlockReason[] =>
+): readonly BlockedActionReason[] =>
   nodes.flatMap((node) =>
-    unit.members.flatMap(({ id }): readonly BlockReason[] => {
+    unit.members.flatMap(({ id }): readonly BlockedActionReason[] => {
       const { state } = resourceStatusOn(node, { id });
       if (state !== "stopFailed" && state !== "failed") return [];
       const asksFor = (reaction: ResourceStateOnNode["reaction"]) =>
@@ -165,11 +170,11 @@ const leftFailed = (
  */
 const notProbed = (
   unit: Unit,
-  placement: Placement,
+  placement: PlacementDecision,
   { nodes }: ScheduleInput,
-): readonly BlockReason[] =>
+): readonly BlockedActionReason[] =>
   nodes.filter(({ name }) => name === placement.node).flatMap((node) =>
-    unit.members.flatMap(({ id }): readonly BlockReason[] => {
+    unit.members.flatMap(({ id }): readonly BlockedActionReason[] => {
       if (resourceStatusOn(node, { id }).state !== "unknown") return [];
       return [
         node.standing === "unclean"
@@ -183,7 +188,7 @@ const notProbed = (
  * Given the planned actions that wait for a running operation, returns a temporary reason why their
  * resource is blocked. hb plans again when that operation ends.
  */
-const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockReason[] => {
+const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockedActionReason[] => {
   if (first === undefined) return [];
   return [{ reason: { kind: "before", action: first.id }, passing: true }];
 };
@@ -192,11 +197,11 @@ const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockReason
 function noEligibleNode(
   working: WorkingSet,
   unit: Unit,
-  { candidates }: Placement,
+  { candidates }: PlacementDecision,
   input: ScheduleInput,
   lacking: (unit: UnitName) => string | null,
   isChanging: boolean,
-): readonly BlockReason[] {
+): readonly BlockedActionReason[] {
   const { quorum, config } = input;
   const all = unitPrimitivesIn(working, unit);
   // Ignore the first group member that an administrator has stopped, and all members after it,
@@ -227,7 +232,7 @@ function noEligibleNode(
   return [{ reason: { kind: "nowhere", what: unplaced.baseId, objections }, passing }];
 }
 
-const withoutQuorum = (policy: NoQuorumPolicy): BlockReason => ({
+const withoutQuorum = (policy: NoQuorumPolicy): BlockedActionReason => ({
   reason: { kind: "noQuorum", policy },
   passing: false,
 });
@@ -243,7 +248,7 @@ function notRunnable(
   { clone }: Unit,
   instances: readonly Primitive[],
   passing: boolean,
-): BlockReason | null {
+): BlockedActionReason | null {
   for (const task of ["start", "promote"] as const) {
     const role = task === "start" ? "started" : "promoted";
     if (clone !== null && instances.some((one) => hasRole(one, role, task))) continue;
@@ -264,7 +269,7 @@ function notRunnable(
 
 /** Whether the instance already has the role or gets it in this plan. */
 const hasRole = (one: Primitive, role: "started" | "promoted", task: string): boolean =>
-  roleRank(one.role) >= roleRank(role) && cloneOf(one) !== null ||
+  roleRank(one.role) >= roleRank(role) && enclosingCloneOf(one) !== null ||
   one.actions.some((action) => action.task === task && action.inPlan);
 
 const DONE: Readonly<Record<string, string>> = {

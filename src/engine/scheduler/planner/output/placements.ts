@@ -2,9 +2,9 @@
 import {
   addScores,
   type ClusterNodeState,
-  type ExclusionReason,
   INFINITY,
   isFailbackAllowed,
+  type NodeExclusionReason,
   type NodeName,
   type ResourceConfig,
   type ResourceReport,
@@ -13,14 +13,18 @@ import {
 } from "../../../../model/mod.ts";
 import type { Primitive, Resource } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { CandidateNode, Placement, PlacementScorePart } from "../../transition_plan.ts";
-import { configPreventsStart } from "../rules/other_config.ts";
+import type {
+  PlacementCandidateNode,
+  PlacementDecision,
+  PlacementScorePart,
+} from "../../transition_plan.ts";
+import { doesNodeConfigPreventStart } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const unitPlacementsWithScores = (
   working: WorkingSet,
   input: ScheduleInput,
-): readonly Placement[] =>
+): readonly PlacementDecision[] =>
   input.units.map((unit) => {
     const instance = firstInstance(working, unit);
     const stickiness = stickinessName(input);
@@ -75,9 +79,9 @@ function evaluateCandidate(
   instance: Resource | undefined,
   node: ClusterNodeState,
   stickiness: string,
-): CandidateNode {
+): PlacementCandidateNode {
   const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
-  let against: CandidateNode["against"] = null;
+  let against: PlacementCandidateNode["against"] = null;
   let room = 0;
   for (const member of unit.members) {
     const resource = members.find(({ baseId }) => baseId === member.id);
@@ -120,10 +124,10 @@ function objectionTo(
   member: ResourceConfig,
   resource: Resource | undefined,
   node: ClusterNodeState,
-): ExclusionReason | null {
+): NodeExclusionReason | null {
   const { name, standing } = node;
   if (standing !== "online") return { kind: "standing", node: name, standing };
-  if (configPreventsStart(node, member.id)) return { kind: "otherConfig", node: name };
+  if (doesNodeConfigPreventStart(node, member.id)) return { kind: "otherConfig", node: name };
   const report = node.resources?.[member.id];
   const failed = report === undefined ? null : failuresAgainst(member, report, name);
   if (failed !== null) return failed;
@@ -139,7 +143,7 @@ function failuresAgainst(
   { id: resource, migrationThreshold: threshold }: ResourceConfig,
   { failcount: count, lastFailure }: ResourceReport,
   node: NodeName,
-): ExclusionReason | null {
+): NodeExclusionReason | null {
   if (count === 0 || count < threshold) return null;
   if (count < INFINITY) return { kind: "failures", resource, node, count, threshold };
   const last = lastFailure && { action: lastFailure.action, meaning: lastFailure.meaning };

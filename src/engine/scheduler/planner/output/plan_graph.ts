@@ -11,8 +11,8 @@ import { type Primitive, primitivesOf, topLevelResourceOf } from "../../state/re
 import type { SchedulerNode } from "../../state/node.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import {
-  type ActionId,
   type PlannedAction,
+  type PlannedActionId,
   type PlannedFencing,
   prerequisitesOf,
   type Transition,
@@ -33,7 +33,7 @@ export function updateGraphToMatchPlan(
   input: ScheduleInput,
 ): void {
   const planned = new Map(plan.actions.map((action) => [action.id, action]));
-  const shown = new Map<ActionId, GraphAction>();
+  const shown = new Map<PlannedActionId, GraphAction>();
   for (const action of graph.actions.filter(isExecutableAction).filter(({ inPlan }) => inPlan)) {
     const id = actionIdOf(action);
     if (planned.has(id) && !shown.has(id)) shown.set(id, action);
@@ -57,7 +57,7 @@ export function updateGraphToMatchPlan(
  * its resources, so those stops are added too. `current` tells which resources run on the fenced
  * nodes.
  */
-export function prependFencing(
+export function prependFencingActionsToGraph(
   graph: WorkingSet,
   fences: readonly PlannedFencing[],
   current: WorkingSet,
@@ -173,8 +173,8 @@ function add(
  */
 function reorder(
   action: PlannedAction,
-  planned: ReadonlyMap<ActionId, PlannedAction>,
-  shown: ReadonlyMap<ActionId, GraphAction>,
+  planned: ReadonlyMap<PlannedActionId, PlannedAction>,
+  shown: ReadonlyMap<PlannedActionId, GraphAction>,
 ): void {
   const then = shown.get(action.id) as GraphAction;
   const allowed = prerequisitesOf(action, planned);

@@ -10,7 +10,7 @@ import type { SchedulerNode } from "../../state/node.ts";
 import { ORDERING_FLAGS } from "../../state/ordering.ts";
 import { type Primitive, primitivesOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { type ActionId, formatActionId, type PlannedAction } from "../../transition_plan.ts";
+import { formatActionId, type PlannedAction, type PlannedActionId } from "../../transition_plan.ts";
 
 /** Maps the scheduler's tasks to the actions that can be dispatched to nodes. */
 const KINDS: ReadonlyMap<string, DispatchedActionName> = new Map([
@@ -29,7 +29,7 @@ const KINDS: ReadonlyMap<string, DispatchedActionName> = new Map([
  * or has been sent there. `wanted` is the planned action's task, such as "stop". It is null if the
  * planned action is for a different resource.
  */
-export type MustWaitPredicate = (
+export type MustWaitForOperation = (
   resource: ResourceId,
   node: NodeName,
   wanted: string | null,
@@ -44,7 +44,7 @@ export interface ExtractedPlan {
    * The planned stops and demotions that must not run, each with the reason. Each would have to
    * wait for a dependent resource that cannot be stopped.
    */
-  readonly stalled: ReadonlyMap<ActionId, Reason>;
+  readonly stalled: ReadonlyMap<PlannedActionId, Reason>;
 }
 
 export interface PostponedAction {
@@ -55,7 +55,7 @@ export interface PostponedAction {
 
 export function extractPlan(
   working: WorkingSet,
-  isBusy: MustWaitPredicate,
+  isBusy: MustWaitForOperation,
   reasonOf: (action: GraphAction) => Reason,
 ): ExtractedPlan {
   const ids = new Map(
@@ -63,7 +63,7 @@ export function extractPlan(
       .map((action) => [action, actionIdOf(action)]),
   );
   const postponed: PostponedAction[] = [];
-  const stalled = new Map<ActionId, Reason>();
+  const stalled = new Map<PlannedActionId, Reason>();
   const all = [...ids].map(([action, id]): PlannedAction => {
     const before = new PrerequisiteCollector(ids, isBusy);
     before.collect(action);
@@ -101,7 +101,7 @@ export const isExecutableAction = (action: GraphAction): action is ExecutableAct
   KINDS.has(action.task) && !action.pseudo && action.node !== null &&
   action.resource?.kind === "primitive";
 
-export function actionIdOf({ task, meta, resource, node }: ExecutableAction): ActionId {
+export function actionIdOf({ task, meta, resource, node }: ExecutableAction): PlannedActionId {
   const operation = task === "notify"
     ? `notify ${meta.get("notify_type")}-${meta.get("notify_operation")}`
     : KINDS.get(task);
@@ -118,8 +118,8 @@ export function actionIdOf({ task, meta, resource, node }: ExecutableAction): Ac
  */
 export function dependentActionsIn(
   actions: readonly PlannedAction[],
-): (first: readonly ActionId[]) => ReadonlySet<ActionId> {
-  let next: ReadonlyMap<ActionId, readonly ActionId[]> | null = null;
+): (first: readonly PlannedActionId[]) => ReadonlySet<PlannedActionId> {
+  let next: ReadonlyMap<PlannedActionId, readonly PlannedActionId[]> | null = null;
   return (first) => {
     const found = new Set(first);
     if (first.length === 0) return found;
@@ -129,8 +129,10 @@ export function dependentActionsIn(
   };
 }
 
-function nextIn(actions: readonly PlannedAction[]): ReadonlyMap<ActionId, readonly ActionId[]> {
-  const next = new Map<ActionId, ActionId[]>(actions.map(({ id }) => [id, []]));
+function nextIn(
+  actions: readonly PlannedAction[],
+): ReadonlyMap<PlannedActionId, readonly PlannedActionId[]> {
+  const next = new Map<PlannedActionId, PlannedActionId[]>(actions.map(({ id }) => [id, []]));
   for (const { id, after } of actions) for (const before of after) next.get(before)?.push(id);
   return next;
 }
@@ -140,12 +142,12 @@ function nextIn(actions: readonly PlannedAction[]): ReadonlyMap<ActionId, readon
  */
 export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly PlannedAction[] {
   const byId = new Map(actions.map((action) => [action.id, action]));
-  const placed = new Map<ActionId, PlannedAction>();
-  const earlier = new Map<ActionId, Prerequisites>();
+  const placed = new Map<PlannedActionId, PlannedAction>();
+  const earlier = new Map<PlannedActionId, Prerequisites>();
   const shared = new Map<string, Prerequisites>();
-  const begun = new Set<ActionId>();
+  const begun = new Set<PlannedActionId>();
   const earlierOf = ({ after }: PlannedAction): Prerequisites => {
-    const all = new Set<ActionId>();
+    const all = new Set<PlannedActionId>();
     // Several of these actions may share one `Prerequisites` object. The set ensures that each
     // object is read only once.
     for (const one of new Set(after.map((id) => earlier.get(id)))) {
@@ -179,8 +181,8 @@ export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly 
  * object.
  */
 interface Prerequisites {
-  readonly all: ReadonlySet<ActionId>;
-  readonly direct: readonly ActionId[];
+  readonly all: ReadonlySet<PlannedActionId>;
+  readonly direct: readonly PlannedActionId[];
 }
 
 /**
@@ -192,7 +194,7 @@ export const resourceIdInReports = (resource: Primitive): ResourceId =>
 
 /** Collects the real operations that precede an action, searching through pseudo actions. */
 class PrerequisiteCollector {
-  readonly ids = new Set<ActionId>();
+  readonly ids = new Set<PlannedActionId>();
   /** True if the action must wait for an operation that is already running. */
   waits = false;
   /** A node that must be fenced first, or null. */
@@ -209,8 +211,8 @@ class PrerequisiteCollector {
   readonly #seen = new Map<GraphAction, boolean>();
 
   constructor(
-    private readonly planned: ReadonlyMap<ExecutableAction, ActionId>,
-    private readonly isBusy: MustWaitPredicate,
+    private readonly planned: ReadonlyMap<ExecutableAction, PlannedActionId>,
+    private readonly isBusy: MustWaitForOperation,
   ) {}
 
   /**

@@ -19,12 +19,12 @@ import {
   withProbesAndMonitors,
 } from "../input/scheduler_input.ts";
 import { withPendingChecksPassed } from "../rules/pending_checks.ts";
-import { prependFencing, updateGraphToMatchPlan } from "../output/plan_graph.ts";
+import { prependFencingActionsToGraph, updateGraphToMatchPlan } from "../output/plan_graph.ts";
 import { computeCheckedPlan } from "../schedule.ts";
 import { lacksResourceDefinition, withReportsAdaptedToDcConfig } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export interface Forecast {
+export interface PlanForecast {
   /** The state before the plan. */
   readonly current: SchedulerInput;
   /** The plan as a graph, with the probes, fencing and monitors that crm_simulate would show. */
@@ -33,7 +33,7 @@ export interface Forecast {
   readonly outcome: ScheduleInput;
 }
 
-export function forecastPlan(input: ScheduleInput): Forecast {
+export function forecastPlan(input: ScheduleInput): PlanForecast {
   let state = afterProbes(input);
   let plan = runToCompletion(computeCheckedPlan(state));
   const fenced = new Map<string, PlannedFencing>();
@@ -63,7 +63,9 @@ export function forecastPlan(input: ScheduleInput): Forecast {
     Number(fenced.has(a.node)) - Number(fenced.has(b.node))
   );
   const current = { ...described, facts };
-  if (fenced.size > 0) prependFencing(graph, [...fenced.values()], unpackWorkingSet(current));
+  if (fenced.size > 0) {
+    prependFencingActionsToGraph(graph, [...fenced.values()], unpackWorkingSet(current));
+  }
   return { current, graph, outcome: stateAfterActions(plan.actions, state) };
 }
 

@@ -9,10 +9,13 @@ import type {
   UnitName,
 } from "../../../../model/mod.ts";
 import type { PlannedAction, Transition } from "../../transition_plan.ts";
-import { type ConfiguredInstance, configuredInstancesOf } from "../input/configured_input.ts";
+import {
+  configuredInstancesOf,
+  type ConfiguredResourceInstance,
+} from "../input/configured_input.ts";
 import { lastActiveNodesAfter } from "../input/last_active.ts";
 import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
-import type { ScheduleInput, UnitTarget } from "../input/schedule_input.ts";
+import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
 
 /** The cluster state after all pending operations and then these actions have succeeded. */
 export function stateAfterActions(
@@ -108,7 +111,7 @@ function reportAfter(
 export function placementTargetsAtCurrentNodes(
   actions: readonly PlannedAction[],
   { config, units, nodes }: ScheduleInput,
-): readonly UnitTarget[] {
+): readonly UnitTargetNodes[] {
   const touched = new Set<string>(
     actions.filter((one) => !isNotificationAction(one)).map(({ resource }) =>
       baseResourceId(resource)
@@ -130,8 +133,8 @@ export function placementTargetsAtCurrentNodes(
   const targetOf = (
     unit: UnitName,
     ids: readonly ResourceId[],
-    resources: UnitTarget["resources"],
-  ): UnitTarget => ({
+    resources: UnitTargetNodes["resources"],
+  ): UnitTargetNodes => ({
     unit,
     resources,
     nodes: nodesWhere(ids, isActiveStatus),
@@ -153,12 +156,13 @@ export const isNotificationAction = ({ kind }: PlannedAction): boolean =>
   kind === "notify" || kind === "announce";
 
 /** Whether the plan changes nothing. */
-export const isIdlePlan = ({ actions }: Transition): boolean => actions.every(isNotificationAction);
+export const planChangesNothing = ({ actions }: Transition): boolean =>
+  actions.every(isNotificationAction);
 
 /** The number of resources that run on the node. A promoted instance counts twice. */
 export const runningResourceCountOn = (
   node: ClusterNodeState,
-  instances: readonly ConfiguredInstance[],
+  instances: readonly ConfiguredResourceInstance[],
 ): number =>
   instances.map(({ resource }) => resourceStatusOn(node, resource)).filter(isActiveStatus)
     .reduce((sum, { promoted }) => sum + (promoted ? 2 : 1), 0);

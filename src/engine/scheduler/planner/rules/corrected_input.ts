@@ -12,7 +12,7 @@ import type {
 } from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
 import {
-  cloneOf,
+  enclosingCloneOf,
   type Primitive,
   type Resource,
   topLevelResourceOf,
@@ -49,7 +49,7 @@ export function deferBlockedCloneInstances<Input extends SchedulerInput>(
  */
 const isWaiting = ({ resource, node, task, optional, runnable }: GraphAction): boolean =>
   (task === "start" || task === "promote") && !optional && !runnable && node !== null &&
-  resource?.kind === "primitive" && cloneOf(resource) !== null;
+  resource?.kind === "primitive" && enclosingCloneOf(resource) !== null;
 
 const deferredInstanceOf = ({ resource, node, task }: GraphAction) =>
   task === "start" && resource !== null && node !== null

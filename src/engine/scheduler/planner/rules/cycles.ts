@@ -18,7 +18,10 @@ import {
 } from "../../../../model/mod.ts";
 import { formatActionId, type PlannedAction, type Transition } from "../../transition_plan.ts";
 import { runningResourceCountOn } from "../prediction/state_after_plan.ts";
-import { type ConfiguredInstance, configuredInstancesOf } from "../input/configured_input.ts";
+import {
+  configuredInstancesOf,
+  type ConfiguredResourceInstance,
+} from "../input/configured_input.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import {
   EMPTY_PLAN_HISTORY,
@@ -42,14 +45,14 @@ const FIRST_RETRY: Millis = 30_000;
 const MAX_RETRY: Millis = 86_400_000;
 
 /** Returns a new cycle detection history that contains only the current cluster state. */
-export const newPlanHistory = (input: ScheduleInput): PlanHistory =>
+export const newCycleDetectionHistory = (input: ScheduleInput): PlanHistory =>
   withState(EMPTY_PLAN_HISTORY, input);
 
 /**
  * Appends the cluster state that followed `plan` to the cycle detection history. Begins a new
  * history if the planned actions do not explain that state.
  */
-export function appendToPlanHistory(
+export function appendToCycleDetectionHistory(
   history: PlanHistory,
   plan: Transition,
   input: ScheduleInput,
@@ -78,7 +81,9 @@ export function appendToPlanHistory(
   // repeated cluster state would then not prove that the plans form a cycle.
   const unreachable = new Set(input.nodes.filter(isNodePending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
-  if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newPlanHistory(input);
+  if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) {
+    return newCycleDetectionHistory(input);
+  }
   const nodes = new Map(input.nodes.map((node) => [node.name, node]));
   const pending = [...planned.values()].filter((action) => mayBeRunning(action, nodes));
   return withState({ ...history, pending }, input);
@@ -130,11 +135,11 @@ export function isBestStateOfCycle({ history: { states } }: ScheduleInput): bool
  * Returns how long the cluster pauses after a scheduling cycle before it tries the plan again. The
  * delay doubles with each retry.
  */
-export const cycleRetryDelay = ({ history }: ScheduleInput): Millis =>
+export const retryDelayAfterPlanCycle = ({ history }: ScheduleInput): Millis =>
   Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
 /** Whether the plan withholds actions because of a cycle. */
-export const isPausedByCycle = ({ blocked }: Transition): boolean =>
+export const isPausedBySchedulingCycle = ({ blocked }: Transition): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 
 /**
@@ -143,7 +148,10 @@ export const isPausedByCycle = ({ blocked }: Transition): boolean =>
  */
 export const inputForCycleRetry = (input: ScheduleInput): ScheduleInput =>
   isBestStateOfCycle(input)
-    ? { ...input, history: { ...newPlanHistory(input), retries: input.history.retries + 1 } }
+    ? {
+      ...input,
+      history: { ...newCycleDetectionHistory(input), retries: input.history.retries + 1 },
+    }
     : input;
 
 /**
@@ -170,7 +178,7 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
 
 function summaryOf(
   node: ClusterNodeState,
-  instances: readonly ConfiguredInstance[],
+  instances: readonly ConfiguredResourceInstance[],
 ): Omit<NodeStateFingerprint, "conditions"> {
   const descriptions = instances.map(({ resource: { id } }) => {
     const report = node.resources?.[id];

@@ -14,9 +14,9 @@ import {
   powerFenceDevicesOf,
   type Reason,
   type ResourceId,
-  type ResourceMeta,
+  type ResourceMetaAttributes,
 } from "../../../../model/mod.ts";
-import type { BlockReason, SchedulerInput } from "../../input.ts";
+import type { BlockedActionReason, SchedulerInput } from "../../input.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { BlockedUnit, PlannedFencing } from "../../transition_plan.ts";
 import { isPlannedFencing, type PostponedAction } from "../output/read_plan.ts";
@@ -33,7 +33,7 @@ export interface FencingRules {
    * Returns the `requires` meta attribute to give the scheduler for the resource. The value is
    * chosen so that the resource's start waits for fencing only if it has to.
    */
-  readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
+  readonly requiresOf: (id: ResourceId) => ResourceMetaAttributes["requires"];
 }
 
 /**
@@ -86,7 +86,10 @@ const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): bo
  * "fence"`, such a partition fences its own members, and the DC last. A partition that never had
  * quorum only stops its resources.
  */
-export const isFencedWithoutQuorum = (node: ClusterNodeState, input: ScheduleInput): boolean =>
+export const mustFenceNodeAfterQuorumLoss = (
+  node: ClusterNodeState,
+  input: ScheduleInput,
+): boolean =>
   !input.quorum && effectiveNoQuorumPolicy(input) === "fence" && node.standing !== "witness" &&
   isMember(node);
 
@@ -103,7 +106,7 @@ export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
 export const uncleanNodeBlockReason = (
   { name, unclean, fenceProblem }: ClusterNodeState,
   because: Reason | null = unclean,
-): BlockReason => ({
+): BlockedActionReason => ({
   reason: { kind: "unclean", node: name, because, problem: fenceProblem },
   passing: fenceProblem === null,
 });

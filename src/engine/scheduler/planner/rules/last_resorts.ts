@@ -11,7 +11,7 @@ import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../
 import type { PlannerLocationConstraint, SchedulerInput } from "../../input.ts";
 import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
 import { withColocatedResources } from "../input/configured_input.ts";
-import { lastActiveNode } from "../input/last_active.ts";
+import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { cloneConfigOf, retryStatusesOn } from "./retries.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -39,7 +39,7 @@ const RANK = {
  * resort. A resource is left out if a temporary constraint in `locations` keeps it on its current
  * node.
  */
-export function lastResortRanksOf(
+export function rankNodesByRecentFailures(
   input: ScheduleInput,
   locations: readonly PlannerLocationConstraint[],
 ): NonNullable<SchedulerInput["lastResorts"]> {
@@ -93,7 +93,9 @@ function rankOf(
   // would move to that instance too early.
   if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
   if (stage !== "waiting") return RANK.checkFailedEarlier;
-  return lastActiveNode(id, input) === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;
+  return lastActiveNodeOfResource(id, input) === node.name
+    ? RANK.checkFailingHere
+    : RANK.checkFailedRecently;
 }
 
 /**

@@ -11,15 +11,15 @@ import {
   type ClusterState,
   isMember,
   isVirtualIp,
+  membersAllowedToOverlapInMove,
   type NodeName,
-  overlapEnabledMembersOf,
   type ResourceReport,
   type Unit,
 } from "../../../../model/mod.ts";
 import {
-  type ActionId,
   formatActionId,
   type PlannedAction,
+  type PlannedActionId,
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import { activeNodesOf, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
@@ -29,7 +29,7 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
  * Whether any resource of the unit is wrongly active on several nodes. Resources with `overlap` are
  * exempt while the DC has quorum.
  */
-export function isMultipleActive(
+export function isWronglyActiveOnSeveralNodes(
   unit: Unit,
   nodes: readonly ClusterNodeState[],
   { config, quorum }: Pick<ClusterState, "config" | "quorum">,
@@ -39,7 +39,7 @@ export function isMultipleActive(
     activeNodesOf({ ...unit, members: [member] }, nodes).length > 1
   );
   if (twice.length === 0) return false;
-  const overlapping = quorum ? overlapEnabledMembersOf(unit, config) : [];
+  const overlapping = quorum ? membersAllowedToOverlapInMove(unit, config) : [];
   return twice.some((member) => !overlapping.includes(member));
 }
 
@@ -103,7 +103,7 @@ interface DuplicateStops {
    * entry is an action and the stops that must finish before it. Those stops remove the surplus
    * copies that a split brain left.
    */
-  readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
+  readonly awaited: readonly (readonly [PlannedActionId, readonly PlannedActionId[]])[];
 }
 
 /**
@@ -120,8 +120,8 @@ function duplicateStopsOn(
       .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
   );
   if (keepers.size === 0) return { stops: [], awaited: [] };
-  const stops = new Map<ActionId, PlannedAction>();
-  const awaited: [ActionId, readonly ActionId[]][] = [];
+  const stops = new Map<PlannedActionId, PlannedAction>();
+  const awaited: [PlannedActionId, readonly PlannedActionId[]][] = [];
   const byId = new Map(planned.map((action) => [action.id, action]));
   const plannedFor = Map.groupBy(
     planned,
@@ -195,7 +195,7 @@ export function withStopsOfSplitBrainCopies(
 /** Sorts the actions topologically, so that each comes after the actions that it waits for. */
 function inExecutionOrder(actions: readonly PlannedAction[]): readonly PlannedAction[] {
   const open = new Map(actions.map((action) => [action.id, action]));
-  const take = (id: ActionId): readonly PlannedAction[] => {
+  const take = (id: PlannedActionId): readonly PlannedAction[] => {
     const action = open.get(id);
     open.delete(id);
     return action === undefined ? [] : [...action.after.flatMap(take), action];

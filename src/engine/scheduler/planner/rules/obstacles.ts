@@ -12,8 +12,8 @@ import {
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { BlockedTask, BlockReason } from "../../input.ts";
-import type { ConfiguredInstance } from "../input/configured_input.ts";
+import type { BlockedActionReason, BlockedResourceAction } from "../../input.ts";
+import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
 import { type FencingRules, uncleanNodeBlockReason } from "./fencing.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
 import { lacksResourceDefinition, startsBlockedByOutdatedConfig } from "./other_config.ts";
@@ -23,9 +23,9 @@ import { tasksBlockedUntilUnfenced } from "./unfencing.ts";
 
 export const findBlockedStartsAndPromotions = (
   input: ScheduleInput,
-  instances: readonly ConfiguredInstance[],
+  instances: readonly ConfiguredResourceInstance[],
   fencing: FencingRules,
-): readonly BlockedTask[] => {
+): readonly BlockedResourceAction[] => {
   const unknown = new Map(input.nodes.map((node) => [node.name, unknownInstancesOn(node)]));
   const own = instances.flatMap((instance) => obstaclesOf(instance, input, fencing, unknown));
   return [
@@ -39,13 +39,13 @@ export const findBlockedStartsAndPromotions = (
 };
 
 function obstaclesOf(
-  { resource, limit }: ConfiguredInstance,
+  { resource, limit }: ConfiguredResourceInstance,
   input: ScheduleInput,
   { isAwaited }: FencingRules,
   unknownOf: ReadonlyMap<NodeName, UnknownInstances>,
-): readonly BlockedTask[] {
+): readonly BlockedResourceAction[] {
   const { id } = resource;
-  return input.nodes.flatMap((node): readonly BlockedTask[] => {
+  return input.nodes.flatMap((node): readonly BlockedResourceAction[] => {
     if (node.standing === "unclean") {
       if (!isAwaited(id, node)) return [];
       const tasks = limit.promoted > 0 ? ["start", "promote"] : ["start"];
@@ -57,7 +57,7 @@ function obstaclesOf(
       }));
     }
     const status = resourceStatusOn(node, resource);
-    const found: BlockedTask[] = [];
+    const found: BlockedResourceAction[] = [];
     if (limit.active !== Infinity) {
       const why = clusterWideBlock(id, status, status.changing && limit.active === 1, node, input);
       if (why !== null) found.push({ resource: id, task: "start", node: null, ...why });
@@ -101,7 +101,7 @@ function clusterWideBlock(
   changing: boolean,
   node: ClusterNodeState,
   input: ScheduleInput,
-): BlockReason | null {
+): BlockedActionReason | null {
   if (state === "unknown") {
     if (!mayResourceRunOn(id, node.name, input)) return null;
     return isMember(node) && lacksResourceDefinition(node, id)
@@ -116,7 +116,10 @@ function clusterWideBlock(
  * a cloned group with `notify`, one unprobed member blocks all members. Starting only some of them
  * would omit notifications.
  */
-const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly BlockedTask[] =>
+const groupProbeObstacles = (
+  unit: Unit,
+  { nodes }: ScheduleInput,
+): readonly BlockedResourceAction[] =>
   nodes.flatMap((node) => {
     const first = unit.members.findIndex((member) =>
       resourceStatusOn(node, member).state === "unknown"
@@ -138,8 +141,8 @@ const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly Blo
  */
 function notifyCloneObstacles(
   { clone, members }: Unit,
-  own: readonly BlockedTask[],
-): readonly BlockedTask[] {
+  own: readonly BlockedResourceAction[],
+): readonly BlockedResourceAction[] {
   if (clone?.meta.notify !== true) return [];
   const unknown = own.find(({ resource, task, node, reason }) =>
     task === "start" && node === null && reason.kind === "unknown" &&
@@ -148,12 +151,15 @@ function notifyCloneObstacles(
   return unknown === undefined ? [] : members.map(({ id }) => ({ ...unknown, resource: id }));
 }
 
-export const pendingOperationBlockReason = (id: ResourceId, node: NodeName): BlockReason => ({
+export const pendingOperationBlockReason = (
+  id: ResourceId,
+  node: NodeName,
+): BlockedActionReason => ({
   reason: { kind: "operation", resource: id, node },
   passing: true,
 });
 
-export const unknownStateBlockReason = (id: ResourceId, node: NodeName): BlockReason => ({
+export const unknownStateBlockReason = (id: ResourceId, node: NodeName): BlockedActionReason => ({
   reason: { kind: "unknown", resource: id, node },
   passing: true,
 });

@@ -18,9 +18,9 @@ import {
   STOPPED_RESOURCE_REPORT,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { BlockedTask } from "../../input.ts";
-import type { ConfiguredInstance } from "../input/configured_input.ts";
-import { lastActiveNode } from "../input/last_active.ts";
+import type { BlockedResourceAction } from "../../input.ts";
+import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
+import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
@@ -34,16 +34,16 @@ export const lacksResourceDefinition = (
  * Either the file lacks the resource, or the node failed to install the cluster's current version
  * of the file.
  */
-export const configPreventsStart = (node: ClusterNodeState, id: ResourceId): boolean =>
+export const doesNodeConfigPreventStart = (node: ClusterNodeState, id: ResourceId): boolean =>
   lacksResourceDefinition(node, id) ||
   (node.outdated === "failed" && !isActiveStatus(resourceStatusOn(node, { id })));
 
 export const startsBlockedByOutdatedConfig = (
   { nodes }: ScheduleInput,
-  instances: readonly ConfiguredInstance[],
-): readonly BlockedTask[] =>
+  instances: readonly ConfiguredResourceInstance[],
+): readonly BlockedResourceAction[] =>
   nodes.flatMap(({ name: node, outdated }) =>
-    outdated === undefined ? [] : instances.map(({ resource }): BlockedTask => ({
+    outdated === undefined ? [] : instances.map(({ resource }): BlockedResourceAction => ({
       resource: resource.id,
       task: "start",
       node,
@@ -57,7 +57,9 @@ export const startsBlockedByOutdatedConfig = (
  * cluster.toml as the DC. A joining node that has not sent a report yet is assumed to have the same
  * file.
  */
-export const isExpectedToProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
+export const isNodeExpectedToProbeResources = (
+  { standing, sameConfig, resources }: ClusterNodeState,
+): boolean =>
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /**
@@ -95,7 +97,8 @@ function translate(
     // The node reports a resource that the DC's cluster.toml lacks. The node may have a newer file
     // that adds an already running service. In that case omit the resource from the report, so that
     // the DC does not stop it as an orphan.
-    const mayBeNew = node.standing === "online" && lastActiveNode(id, input) === undefined;
+    const mayBeNew = node.standing === "online" &&
+      lastActiveNodeOfResource(id, input) === undefined;
     if (!mayBeNew) reports[id] = report;
   }
   // A resource that the node does not report may exist in its cluster.toml under another name. If
@@ -125,11 +128,11 @@ export function membersBannedByConfigMismatch(
   if (node.sameConfig || node.resources === null) return [];
   const runsHere = members.some((member) => isActiveStatus(resourceStatusOn(node, member)));
   const isEstablished = (id: ResourceId): boolean =>
-    lastActiveNode(id, input) !== undefined ||
-    (!runsHere && (node.outdated === "failed" || input.nodes.some((other) =>
-      isActiveStatus(resourceStatusOn(other, { id }))
-    )));
+    lastActiveNodeOfResource(id, input) !== undefined ||
+    (!runsHere &&
+      (node.outdated === "failed" ||
+        input.nodes.some((other) => isActiveStatus(resourceStatusOn(other, { id })))));
   return members.map(({ id }) => id).filter((id) =>
-    configPreventsStart(node, id) && isEstablished(id)
+    doesNodeConfigPreventStart(node, id) && isEstablished(id)
   );
 }

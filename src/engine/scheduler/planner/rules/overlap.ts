@@ -11,8 +11,8 @@
  */
 import {
   type ClusterNodeState,
+  membersAllowedToOverlapInMove,
   type NodeName,
-  overlapEnabledMembersOf,
   type ResourceConfig,
   type ResourceId,
   type Unit,
@@ -49,7 +49,7 @@ export const unitsWithOverlapMembers = (
   { units, config, kept, quorum }: ScheduleInput,
 ): readonly UnitWithOverlapMembers[] =>
   !quorum ? [] : units.flatMap((unit) => {
-    const members = overlapEnabledMembersOf(unit, config);
+    const members = membersAllowedToOverlapInMove(unit, config);
     // Skip a unit that is recovering from a split brain. One node keeps it, and the other nodes
     // stop all its members, even those that allow overlap.
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
@@ -109,7 +109,7 @@ function primaryNodeOf(
  * Hides the second copy of each resource that may run on two nodes during a move (`overlap =
  * true`). The returned input shows those copies as stopped.
  */
-export function withoutOverlapCopies(
+export function withOverlapCopiesHidden(
   input: ScheduleInput,
   copies: readonly OverlapCopy[],
 ): ScheduleInput {

@@ -12,9 +12,9 @@ import {
 } from "../../../../model/mod.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import {
-  type ActionId,
   formatActionId,
   type PlannedAction,
+  type PlannedActionId,
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import type { OverlapCopy, UnitWithOverlapMembers } from "./overlap.ts";
@@ -47,17 +47,17 @@ interface Changes {
    * The start actions to drop from the plan, because the resource is already running and healthy on
    * their node.
    */
-  readonly done: ReadonlySet<ActionId>;
+  readonly done: ReadonlySet<PlannedActionId>;
   /** The start actions that are moved before all stop actions. */
-  readonly early: ReadonlySet<ActionId>;
+  readonly early: ReadonlySet<PlannedActionId>;
   /** The stop actions that are moved after all start actions. */
-  readonly late: ReadonlySet<ActionId>;
+  readonly late: ReadonlySet<PlannedActionId>;
   /**
    * The stop actions of the moving resources, and the prerequisites of those stops. They must all
    * wait for the start actions in `early`.
    */
-  readonly held: ReadonlySet<ActionId>;
-  readonly starts: readonly ActionId[];
+  readonly held: ReadonlySet<PlannedActionId>;
+  readonly starts: readonly PlannedActionId[];
 }
 
 function reorderedForOverlap(
@@ -96,7 +96,7 @@ function changesTo(
   const from = nodes.find(({ name }) => name === stops[0]?.node);
   const isWhole = from !== undefined &&
     all.every((one) => resourceStatusOn(from, one).state === "on");
-  const [done, early] = [new Set<ActionId>(), new Set<ActionId>()];
+  const [done, early] = [new Set<PlannedActionId>(), new Set<PlannedActionId>()];
   for (const { id, resource, node } of starts) {
     const copy = copies.find((one) => one.resource === resource && one.node.name === node);
     if (copy?.isGood) done.add(id);
@@ -119,14 +119,14 @@ function changesTo(
 function inNewOrder(
   plan: readonly PlannedAction[],
   { done, early, late, held, starts }: Changes,
-  own: ReadonlySet<ActionId>,
+  own: ReadonlySet<PlannedActionId>,
 ): readonly PlannedAction[] {
   const byId = new Map(plan.map((action) => [action.id, action]));
   /**
    * Returns an action's prerequisites after the reordering. If a direct prerequisite was removed or
    * moved, the action must wait for that prerequisite's own prerequisites.
    */
-  const before = (action: PlannedAction): readonly ActionId[] =>
+  const before = (action: PlannedAction): readonly PlannedActionId[] =>
     action.after.flatMap((id) => {
       const earlier = byId.get(id);
       const isPassed = done.has(id) || early.has(id) || (late.has(id) && own.has(action.id));

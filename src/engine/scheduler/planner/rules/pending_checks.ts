@@ -9,8 +9,8 @@
 import {
   attributeNameOfCheckAgent,
   baseResourceId,
+  fileCheckWeightOf,
   isCheckAgent,
-  trackedFileWeight,
 } from "../../../executor/mod.ts";
 import {
   nodeAttributesUsedBy,
@@ -18,10 +18,10 @@ import {
   type ResourceConfig,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { ActionId, BlockedUnit, PlannedAction } from "../../transition_plan.ts";
+import type { BlockedUnit, PlannedAction, PlannedActionId } from "../../transition_plan.ts";
 import { unknownStateBlockReason } from "./obstacles.ts";
 import { onlyPossibleNodeOf } from "../input/last_active.ts";
-import { isExpectedToProbe } from "./other_config.ts";
+import { isNodeExpectedToProbeResources } from "./other_config.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -32,7 +32,7 @@ interface PendingCheck {
    * The planned action that starts the health check resource. Absent if a probe or a start of that
    * resource is already in progress.
    */
-  readonly start?: ActionId;
+  readonly start?: PlannedActionId;
 }
 
 interface Wait extends Pick<PendingCheck, "start"> {
@@ -96,7 +96,7 @@ export function withPendingChecksPassed(
     const results = pending.filter((one) => one.node === node.name)
       .map((
         { check },
-      ) => [attributeNameOfCheckAgent(check), trackedFileWeight(check.params) === 0 ? "1" : "0"]);
+      ) => [attributeNameOfCheckAgent(check), fileCheckWeightOf(check.params) === 0 ? "1" : "0"]);
     return { ...node, attributes: { ...node.attributes, ...Object.fromEntries(results) } };
   });
   return { ...input, nodes };
@@ -106,7 +106,9 @@ function pendingChecks(
   plan: readonly PlannedAction[],
   { config, nodes }: ScheduleInput,
 ): readonly PendingCheck[] {
-  const online = nodes.filter((node) => node.standing === "online" && isExpectedToProbe(node));
+  const online = nodes.filter((node) =>
+    node.standing === "online" && isNodeExpectedToProbeResources(node)
+  );
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
       if (Object.hasOwn(node.attributes, attributeNameOfCheckAgent(check))) return [];

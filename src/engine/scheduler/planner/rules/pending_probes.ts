@@ -7,11 +7,11 @@
  */
 import { baseResourceId } from "../../../executor/mod.ts";
 import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/mod.ts";
-import type { BlockReason } from "../../input.ts";
+import type { BlockedActionReason } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
 import { unknownStateBlockReason } from "./obstacles.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
-import { isExpectedToProbe } from "./other_config.ts";
+import { isNodeExpectedToProbeResources } from "./other_config.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -28,7 +28,7 @@ interface Probe {
 /** Returns a function that names the probe for which an action must wait, or null. */
 export function createPendingProbeLookup(
   input: ScheduleInput,
-): (action: PlannedAction) => BlockReason | null {
+): (action: PlannedAction) => BlockedActionReason | null {
   let probes: ReadonlyMap<string, readonly Probe[]> | undefined;
   return ({ kind, resource, node: name }) => {
     if (!input.quorum || (kind !== "stop" && kind !== "demote" && kind !== "migrate_to")) {
@@ -73,7 +73,7 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
     const isCandidate = (name: NodeName): boolean =>
       clone !== null || (!isFound && mayResourceRunOn(id, name, input));
     return input.nodes.filter((node) =>
-      isExpectedToProbe(node) && resourceStatusOn(node, { id }).state === "unknown" &&
+      isNodeExpectedToProbeResources(node) && resourceStatusOn(node, { id }).state === "unknown" &&
       isCandidate(node.name)
     ).map(({ name }) => ({ resource: id, node: name, affectsAllNodes: !isFound }));
   });

@@ -3,17 +3,17 @@
  * resources run, so the best node can change after every move. To keep a healthy resource from
  * moving forever, the planner pins it to its current node.
  */
-import type { BlockedTask } from "../../input.ts";
+import type { BlockedResourceAction } from "../../input.ts";
 import type { PlannedAction, Transition } from "../../transition_plan.ts";
 import {
-  isIdlePlan,
   placementTargetsAtCurrentNodes,
+  planChangesNothing,
   runningResourceCountOn,
   stateAfterActions,
 } from "../prediction/state_after_plan.ts";
 import { configuredInstancesOf } from "../input/configured_input.ts";
 import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import type { ScheduleInput, UnitTarget } from "../input/schedule_input.ts";
+import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
 
 /** A cluster that is not idle after this many consecutive plans is considered not to converge. */
 const MAX_PLANS = 6;
@@ -25,11 +25,11 @@ type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
  * keep the affected resources on their current nodes. Returns an empty list if the plan may
  * proceed.
  */
-export function* targetsPinningUnstableMoves(
+export function* findPinsAgainstEndlessMoves(
   plan: Transition,
   input: ScheduleInput,
   planOf: PlanInStages,
-): Generator<void, readonly UnitTarget[]> {
+): Generator<void, readonly UnitTargetNodes[]> {
   if (
     !hasInterdependentUnits(input) || plan.fences.length > 0 || Object.keys(input.kept).length > 0
   ) return [];
@@ -46,7 +46,7 @@ export function* targetsPinningUnstableMoves(
   const isMore = servicesIn(then) > servicesIn(now);
   if (
     isMore &&
-    isIdlePlan(
+    planChangesNothing(
       yield* planOf({ ...then, targets: placementTargetsAtCurrentNodes(plan.actions, then) }),
     )
   ) {
@@ -64,7 +64,7 @@ export function* findStartsUndoneByLaterPlans(
   { actions }: Transition,
   input: ScheduleInput,
   planOf: PlanInStages,
-): Generator<void, readonly BlockedTask[]> {
+): Generator<void, readonly BlockedResourceAction[]> {
   const isAfterPromotion = input.config.orders.some(({ firstAction }) => firstAction === "promote");
   const gains = actions.filter(({ kind }) => kind === "start" || kind === "promote");
   if (!isAfterPromotion || gains.length === 0) return [];
@@ -96,7 +96,7 @@ function* converges(first: ScheduleInput, planOf: PlanInStages): Generator<void,
   for (let round = 0; round < MAX_PLANS; round += 1) {
     yield;
     const next = yield* planOf(state);
-    if (isIdlePlan(next)) return true;
+    if (planChangesNothing(next)) return true;
     state = stateAfterActions(next.actions, state);
   }
   return false;

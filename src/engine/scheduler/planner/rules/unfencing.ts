@@ -3,20 +3,23 @@
  * the shared storage again.
  */
 import { INFINITY } from "../../../../model/mod.ts";
-import type { BlockedTask, PlannerLocationConstraint } from "../../input.ts";
-import { type ConfiguredInstance, locationConstraintForNode } from "../input/configured_input.ts";
+import type { BlockedResourceAction, PlannerLocationConstraint } from "../../input.ts";
+import {
+  type ConfiguredResourceInstance,
+  locationConstraintForNode,
+} from "../input/configured_input.ts";
 import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const tasksBlockedUntilUnfenced = (
   { nodes }: ScheduleInput,
-  instances: readonly ConfiguredInstance[],
-): readonly BlockedTask[] =>
+  instances: readonly ConfiguredResourceInstance[],
+): readonly BlockedResourceAction[] =>
   nodes.flatMap(({ name: node, unfencing }) =>
     unfencing === undefined
       ? []
       : instances.flatMap(({ resource }) =>
-        ["start", "promote"].map((task): BlockedTask => ({
+        ["start", "promote"].map((task): BlockedResourceAction => ({
           resource: resource.id,
           task,
           node,

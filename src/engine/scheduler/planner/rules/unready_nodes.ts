@@ -24,7 +24,7 @@ import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/ad
 import { locationConstraintForNode, withColocatedResources } from "../input/configured_input.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { unitPrimitivesIn } from "../output/placements.ts";
-import { lastActiveNode } from "../input/last_active.ts";
+import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
@@ -80,7 +80,9 @@ function bansFor(
   const [first] = wanted;
   if (first === undefined) return [];
   const activeNodes = activeNodesOf(unit, nodes);
-  const current = activeNodes.length > 0 ? activeNodes : [lastActiveNode(first.id, input)];
+  const current = activeNodes.length > 0
+    ? activeNodes
+    : [lastActiveNodeOfResource(first.id, input)];
   const others = nodes.filter(({ name }) => !current.includes(name));
   const target = others.find(({ name }) => name === planned[0]?.assignedTo?.name);
   const isHealthy = nodes.some(({ resources }) =>

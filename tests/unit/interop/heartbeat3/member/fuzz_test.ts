@@ -8,7 +8,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   buildHeartbeatMessage,
-  ReliableChannel,
+  HeartbeatReliableChannel,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import { fuzzRuns, TRICKY_STRINGS } from "../../../../support/fuzz.ts";
 import { HEARTBEAT_KEYS, HeartbeatPair, N1, N2, NATIVE_KEY, pairConfig } from "./pair.ts";
@@ -82,7 +82,7 @@ Deno.test("no sequence of peer messages crashes a member or stops its heartbeats
       fc.boolean(),
       (steps, legacy) => {
         const pair = new HeartbeatPair(pairConfig({ legacy }));
-        const other = new ReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
+        const other = new HeartbeatReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
         pair.start(N1);
         for (const { message, pause, deed } of steps) {
           if (deed === "give" || deed === "take") {

@@ -7,7 +7,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
 import {
   buildHeartbeatMessage,
-  ReliableChannel,
+  HeartbeatReliableChannel,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import {
   type ClusterConfig,
@@ -15,7 +15,7 @@ import {
   type NodeName,
   unitName,
 } from "../../../../../src/model/mod.ts";
-import type { Input } from "../../../../../src/engine/node/mod.ts";
+import type { EngineInput } from "../../../../../src/engine/node/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
 import {
@@ -213,7 +213,7 @@ Deno.test("both nodes switch to hb's native protocol and keep their groups once 
 });
 
 /** Returns a datagram in hb's native protocol. */
-function nativeDatagram(from: NodeName, key = NATIVE_KEY): Input {
+function nativeDatagram(from: NodeName, key = NATIVE_KEY): EngineInput {
   const release = { version: "1", lowest: 1, highest: 1 };
   const codec = new MessageCodec("t", from, 9, [key], new Set(), release);
   const [bytes = new Uint8Array()] =
@@ -281,7 +281,7 @@ Deno.test("under random faults and packet loss, no resource runs twice and all e
 
 Deno.test("if the Heartbeat peer abandons a resource handover, the handover times out and new requests are accepted again", () => {
   const pair = new HeartbeatPair(pairConfig({}));
-  const heartbeat = new ReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
+  const heartbeat = new HeartbeatReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
   const sendFromPeer = (fields: Readonly<Record<string, string>>) => {
     const bytes = heartbeat.write(buildHeartbeatMessage(fields), 1_800_000_000_000);
     pair.deliver(N1, { kind: "datagram", link: linkName("bcast:eth0"), bytes });

@@ -17,7 +17,7 @@ import {
   nodeName,
   unitsOf,
 } from "../../../../../src/model/mod.ts";
-import type { Effect, Input, Request } from "../../../../../src/engine/node/mod.ts";
+import type { Effect, EngineInput, Request } from "../../../../../src/engine/node/mod.ts";
 
 export const HEARTBEAT_KEYS: AuthKeys = {
   signs: 1,
@@ -145,7 +145,7 @@ export class HeartbeatPair {
     this.#connectedSince = this.now;
   }
 
-  deliver(self: NodeName, input: Input): void {
+  deliver(self: NodeName, input: EngineInput): void {
     const { member } = this.host(self);
     if (member === null) return;
     for (const effect of member.step(input, this.now)) this.#carryOut(self, member, effect);
@@ -216,7 +216,7 @@ export class HeartbeatPair {
         if (this.isCut || this.isLost()) return;
         const to = self === N1 ? N2 : N1;
         const { datagram: bytes } = effect;
-        const input = { kind: "datagram", link: "bcast:eth0", bytes } as Input;
+        const input = { kind: "datagram", link: "bcast:eth0", bytes } as EngineInput;
         return after(NETWORK_DELAY, () => this.isCut ? undefined : this.deliver(to, input));
       }
       case "runAgent": {

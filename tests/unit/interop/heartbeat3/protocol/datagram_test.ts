@@ -6,8 +6,8 @@ import fc from "fast-check";
 import {
   type AuthKey,
   type AuthKeys,
-  type DatagramFormat,
-  FIELD_TYPES,
+  type Heartbeat3DatagramFormat,
+  HEARTBEAT_FIELD_TYPE_CODES,
   messageFieldValue,
   parseHexField,
   readDatagram,
@@ -43,7 +43,7 @@ function keysFor(bytes: Uint8Array): AuthKeys {
 }
 
 Deno.test("every captured datagram is parsed and re-encoded byte for byte", () => {
-  const forms = new Set<DatagramFormat>();
+  const forms = new Set<Heartbeat3DatagramFormat>();
   for (const [name, bytes] of CAPTURES) {
     const keys = keysFor(bytes);
     const read = readDatagram(bytes, keys);
@@ -105,7 +105,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
   const fields = fc.array(
     fc.record({
       name: fc.stringMatching(/^[a-z_]{1,10}$/).filter((name) => name !== "auth"),
-      type: fc.constant(FIELD_TYPES.binary),
+      type: fc.constant(HEARTBEAT_FIELD_TYPE_CODES.binary),
       value,
     }),
     { minLength: 1, maxLength: 20 },
@@ -114,7 +114,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
     fc.property(
       fields,
       fc.constantFrom(...METHODS),
-      fc.constantFrom<DatagramFormat>("netstring", "classic", "text"),
+      fc.constantFrom<Heartbeat3DatagramFormat>("netstring", "classic", "text"),
       (message, method, form) => {
         const keys = keysOf(method);
         const read = readDatagram(writeDatagram(message, form, keys), keys);

@@ -8,10 +8,10 @@ import {
   type AuthKey,
   type AuthKeys,
   buildHeartbeatMessage,
+  HeartbeatReliableChannel,
   messageFieldValue,
   parseAuthkeys,
   readDatagram,
-  ReliableChannel,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import { instant, type NodeName, nodeName } from "../../../../../src/model/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
@@ -21,7 +21,7 @@ const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 const WALL = 1_800_000_000_000;
 
 const newExchange = (self: NodeName, generation = 7) =>
-  new ReliableChannel(self, [self === N1 ? N2 : N1], generation, KEYS);
+  new HeartbeatReliableChannel(self, [self === N1 ? N2 : N1], generation, KEYS);
 
 const typeOf = (bytes: Uint8Array): string => {
   const read = readDatagram(bytes, KEYS);
