@@ -29,8 +29,8 @@ const importUnknownFields = (file: string): SourcePatch => {
 export const FUTURE_PATCHES: readonly SourcePatch[] = [
   {
     file: "src/engine/wire/levels.ts",
-    find: "PROTOCOL_LEVELS: SupportedProtocolLevels = { lowest: 1, highest: 3,",
-    put: "PROTOCOL_LEVELS: SupportedProtocolLevels = { lowest: 1, highest: 4,",
+    find: "highest: 3,",
+    put: "highest: 4,",
   },
   importUnknownFields("src/engine/wire/addressed_message.ts"),
   {
