@@ -9,13 +9,13 @@ import { ok, refuse, type Result } from "./result.ts";
  * Whether a command-line option has a value. A `flag` has none, and a `value` option requires one.
  * A `maybe` option takes the next argument as its value, unless that argument is itself an option.
  */
-export type OptionKind = "flag" | "value" | "maybe";
+export type OptionValueRequirement = "flag" | "value" | "maybe";
 
 /**
  * Maps each spelling of a command-line option, without dashes, to its canonical name and its kind.
  */
 export type CommandLineOptionsBySpelling = Readonly<
-  Record<string, readonly [meaning: string, kind: OptionKind]>
+  Record<string, readonly [meaning: string, kind: OptionValueRequirement]>
 >;
 
 export interface ParsedCommandLine {
@@ -33,7 +33,7 @@ export type CommandLineOptionError =
  * Splits arguments into options and operands. A flag has a value only if one is attached, as in
  * `--json=yes`. All arguments after `--` are operands.
  */
-export function readCommandLine(
+export function parseOptionsAndOperands(
   args: readonly string[],
   known: CommandLineOptionsBySpelling,
 ): Result<ParsedCommandLine, CommandLineOptionError> {

@@ -23,7 +23,7 @@ export const escapeControlsExceptColours = (line: string): string =>
 /**
  * The terminal colour for each condition of a resource: healthy, in transition, failed or disabled.
  */
-export const CONDITION_COLOURS = {
+export const RESOURCE_CONDITION_COLOURS = {
   good: "green",
   moving: "yellow",
   bad: "red",

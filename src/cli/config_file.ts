@@ -1,5 +1,5 @@
 /** Reads a configuration from a file or from the running daemon. */
-import { formatProblem, parseConfig } from "../config/mod.ts";
+import { formatConfigProblem, parseConfig } from "../config/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
 import type { ClusterConfig } from "../model/mod.ts";
 import type { ParsedArgs } from "./command.ts";
@@ -14,7 +14,7 @@ import type { World } from "./world.ts";
 export async function readConfigText(file: string, world: World): Promise<Result<string, string>> {
   const content = await world.readFile(file);
   if (!content.ok || !content.value.startsWith("<")) return content;
-  const batch = (await import("../interop/cib/mod.ts")).parseBatchFile(content.value);
+  const batch = (await import("../interop/cib/mod.ts")).parsePcsBatchFile(content.value);
   if (batch === null) return content;
   if (!batch.ok) return batch;
   if ("text" in batch.value) return ok(batch.value.text);
@@ -31,14 +31,16 @@ export async function readConfigText(file: string, world: World): Promise<Result
   return ok(applied.value.text);
 }
 
-export async function readConfig(
+export async function readAndParseConfigFile(
   file: string,
   world: World,
 ): Promise<Result<ClusterConfig, CommandFailure<TextLines>>> {
   const text = await readConfigText(file, world);
-  if (!text.ok) return failWithBadConfigStatus(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) return failWithBadConfigExitCode(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
-  return config === null ? failWithBadConfigStatus(problems.map(formatProblem)) : ok(config);
+  return config === null
+    ? failWithBadConfigExitCode(problems.map(formatConfigProblem))
+    : ok(config);
 }
 
 /**
@@ -54,5 +56,5 @@ export async function fetchActiveConfig(
 }
 
 /** Builds the failure result, with exit status 78, for a missing or invalid configuration file. */
-export const failWithBadConfigStatus = (text: TextLines) =>
+export const failWithBadConfigExitCode = (text: TextLines) =>
   refuse({ text, code: ExitCode.badConfig });

@@ -76,7 +76,7 @@ export async function fetchConfigText(
  * Fetches the cluster state that the planner uses as input. The value is null in Heartbeat 3 mode,
  * which has no planner.
  */
-export async function fetchClusterState(
+export async function fetchPlannerClusterState(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<ClusterState | null, CommandFailure>> {

@@ -34,7 +34,7 @@ import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
 import { ExitCode, printUsageError } from "./exit_code.ts";
 import { formatCommandHelp, formatHelpOverview } from "./help/help.ts";
 import { productionSystemIo } from "./real_world.ts";
-import { type SystemIo, withEscapedOutput, type World } from "./world.ts";
+import { type UnescapedCliIo, withEscapedOutput, type World } from "./world.ts";
 
 const help: Command = {
   name: "help",
@@ -166,7 +166,7 @@ const commandOf = (name: string): Promise<Command> | undefined =>
 /** The entry point of the executable. Runs the command line and returns the exit status. */
 export async function main(
   args: readonly string[],
-  outside: SystemIo = productionSystemIo,
+  outside: UnescapedCliIo = productionSystemIo,
 ): Promise<number> {
   const world = withEscapedOutput(outside);
   try {
@@ -186,8 +186,8 @@ async function withCalledName(
   { calledAs }: World,
 ): Promise<readonly string[]> {
   if (/^(hb|deno)\b/.test(calledAs)) return args;
-  const { TOOL_NAMES } = await import("../interop/tools/mod.ts");
-  return TOOL_NAMES.includes(calledAs) ? ["tool", calledAs, ...args] : args;
+  const { IMITATED_TOOL_NAMES } = await import("../interop/tools/mod.ts");
+  return IMITATED_TOOL_NAMES.includes(calledAs) ? ["tool", calledAs, ...args] : args;
 }
 
 /** Parses the arguments, runs the named hb command and returns its exit status. */
@@ -242,7 +242,10 @@ function spellOutName(args: readonly string[]): readonly string[] {
 }
 
 const overview = async (): Promise<readonly string[]> =>
-  formatHelpOverview(await allCommands(), (await import("../interop/tools/mod.ts")).TOOL_NAMES);
+  formatHelpOverview(
+    await allCommands(),
+    (await import("../interop/tools/mod.ts")).IMITATED_TOOL_NAMES,
+  );
 
 async function explain(name: string | undefined, world: World): Promise<number> {
   if (name === undefined) {

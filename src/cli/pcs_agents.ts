@@ -1,15 +1,15 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
 import { METADATA_QUERY_TIMEOUT, parseMetadataQueryOutcome } from "../engine/executor/mod.ts";
-import type { PcsAgent, PcsAgentsByName } from "../interop/convert/mod.ts";
-import { COMMAND_PATH } from "../host/mod.ts";
-import { nodeName, parseAgentRef } from "../model/mod.ts";
-import { installedAgents, standaloneResourceConfig } from "./check/agent.ts";
+import type { AgentNameAndMetadata, PcsAgentsByName } from "../interop/convert/mod.ts";
+import { CHILD_PROCESS_PATH_DIRS } from "../host/mod.ts";
+import { asNodeName, parseAgentRef } from "../model/mod.ts";
+import { installedAgents, resourceConfigForAgentTest } from "./check/agent.ts";
 import type { World } from "./world.ts";
 
 const UNIT_LISTING_BYTES = 1024 * 1024;
 
 export async function listAgents(world: World): Promise<readonly string[]> {
-  const directories = await Promise.all(COMMAND_PATH.map((path) => world.namesIn(path)));
+  const directories = await Promise.all(CHILD_PROCESS_PATH_DIRS.map((path) => world.namesIn(path)));
   const programs = directories.flatMap((names) => names.ok ? names.value : []);
   const units = await world.runTool(
     ["systemctl", "list-unit-files", "--type=service", "--no-legend"],
@@ -28,7 +28,7 @@ export async function resolvePcsAgents(
   names: readonly string[],
   world: World,
 ): Promise<PcsAgentsByName> {
-  const agents = new Map<string, readonly PcsAgent[]>();
+  const agents = new Map<string, readonly AgentNameAndMetadata[]>();
   for (const typed of new Set(names)) {
     const matches = typed.includes(":")
       ? [typed]
@@ -45,16 +45,16 @@ export async function resolvePcsAgents(
   return agents;
 }
 
-async function metadataOf(name: string, world: World): Promise<PcsAgent["metadata"]> {
+async function metadataOf(name: string, world: World): Promise<AgentNameAndMetadata["metadata"]> {
   const fenceAgent = /^stonith:(fence_[\w-]+)$/.exec(name)?.[1];
   if (fenceAgent !== undefined) {
     return await world.queryFenceMetadata(fenceAgent, METADATA_QUERY_TIMEOUT);
   }
   const agent = parseAgentRef(name);
   if (!agent.ok || agent.value.class !== "ocf") return null;
-  const host = world.agentHost(nodeName(world.hostname()));
+  const host = world.agentHost(asNodeName(world.hostname()));
   const outcome = await world.queryAgent(
-    standaloneResourceConfig(agent.value, {}),
+    resourceConfigForAgentTest(agent.value, {}),
     "meta-data",
     host,
     METADATA_QUERY_TIMEOUT,

@@ -8,15 +8,15 @@ import {
   checkSbd,
   queryAgent,
   queryFenceMetadata,
+  runAgentOperationLazily,
   runDaemon,
-  runFence,
-  runOperation,
+  runFenceOperationLazily,
   sendControlRequest,
 } from "../daemon/mod.ts";
 import {
   acceptsTcpConnection,
+  CHILD_PROCESS_PATH_DIRS,
   collectHostFacts,
-  COMMAND_PATH,
   compareWithFileOnDisk,
   createEditableTempFile,
   describeReadError,
@@ -24,21 +24,21 @@ import {
   diagnoseExecFailure,
   fetchText,
   hostname,
+  installFileAtomically,
   listDirectoryNames,
   openRootShell,
-  readLegacyText,
+  readTextFileWithLossyDecoding,
   readTextOrBzip2,
-  runTool,
+  runHostUtilityLazily,
   writeFileDurably,
   writeFilesAtomically,
-  writeInstalledFile,
 } from "../host/mod.ts";
 import { ok, refuse } from "../base/mod.ts";
-import { nodeName } from "../model/mod.ts";
+import { asNodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { SystemIo } from "./world.ts";
+import type { UnescapedCliIo } from "./world.ts";
 
-export const productionSystemIo: SystemIo = {
+export const productionSystemIo: UnescapedCliIo = {
   print,
   printError: (text) => console.error(text),
   colour: detectTerminal().color,
@@ -58,7 +58,7 @@ export const productionSystemIo: SystemIo = {
   pause: (length) => new Promise((resolve) => setTimeout(resolve, length)),
   randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
   readFile: readTextOrBzip2,
-  readOldFile: readLegacyText,
+  readOldFile: readTextFileWithLossyDecoding,
   namesIn: listDirectoryNames,
   writeFiles: (directory, files, replace) =>
     writeFilesAtomically(directory, files, replace).then(() => null, (error) => ({
@@ -67,7 +67,7 @@ export const productionSystemIo: SystemIo = {
     })),
   whatIsInPlace: (file) =>
     compareWithFileOnDisk(file).then(ok, (error) => refuse(describeReadError(error))),
-  putInPlace: (file) => writeInstalledFile(file).then(() => null, whyNotWritten),
+  putInPlace: (file) => installFileAtomically(file).then(() => null, whyNotWritten),
   removeFile: (path) => unlink(path).then(() => null, whyNotWritten),
   readLink: (path) => readlink(path).catch(() => null),
   createLink: (target, path) => symlink(target, path).then(() => null, whyNotWritten),
@@ -75,7 +75,7 @@ export const productionSystemIo: SystemIo = {
     const [, directory = ".", name = path] = /^(.*)\/([^/]*)$/s.exec(path) ?? [];
     return writeFileDurably(directory || "/", name, bytes).then(() => null, whyNotWritten);
   },
-  runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
+  runTool: (argv, keptBytes) => runHostUtilityLazily(argv, undefined, keptBytes),
   createDraft: createEditableTempFile,
   openRootShell,
   getText: (url) => fetchText(url, 5000),
@@ -91,14 +91,15 @@ export const productionSystemIo: SystemIo = {
   request: sendControlRequest,
   runDaemon,
   agentHost: (node) => buildAgentHostSettings("test", node, null),
-  runOperation,
+  runOperation: runAgentOperationLazily,
   queryAgent,
-  whyNotRun: async (file) => (await diagnoseExecFailure(file, COMMAND_PATH.join(":")))?.why ?? null,
+  whyNotRun: async (file) =>
+    (await diagnoseExecFailure(file, CHILD_PROCESS_PATH_DIRS.join(":")))?.why ?? null,
   queryFenceMetadata: (name, timeout) =>
-    queryFenceMetadata(name, buildFenceAgentHostConfig("test", nodeName(hostname())), timeout),
+    queryFenceMetadata(name, buildFenceAgentHostConfig("test", asNodeName(hostname())), timeout),
   checkSbd,
   runFence: (operation, cluster) =>
-    runFence(operation, buildFenceAgentHostConfig(cluster, nodeName(hostname()))),
+    runFenceOperationLazily(operation, buildFenceAgentHostConfig(cluster, asNodeName(hostname()))),
 };
 
 /** Shortens common write errors, whose messages would name internal temporary files. */

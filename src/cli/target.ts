@@ -18,7 +18,7 @@ import {
   upNodeNames,
 } from "../views/status/mod.ts";
 
-export interface CommandTarget {
+export interface ResourceOperand {
   readonly name: string;
   /** The unit that the name refers to, or that contains the named resource. */
   readonly unit: UnitView;
@@ -30,10 +30,10 @@ export interface CommandTarget {
  * Looks up a resource, group or clone by name in the status. Returns null for an unknown name,
  * which the daemon then rejects with a list of the valid names.
  */
-export function resolveCommandTarget(
+export function resolveResourceOperand(
   name: string,
   { snapshot }: StatusDocument,
-): CommandTarget | null {
+): ResourceOperand | null {
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
     if (whole) return { name, unit, resources: unit.resources };
@@ -47,8 +47,8 @@ export function resolveCommandTarget(
  * Returns the online nodes that run all the resources that a command names, whether promoted or
  * not. For a globally unique clone, one running instance is enough.
  */
-export function nodesRunningTarget(
-  target: CommandTarget,
+export function nodesRunningResourceOperand(
+  target: ResourceOperand,
   { snapshot }: StatusDocument,
 ): readonly NodeName[] {
   const { unit: { clone }, resources } = target;
@@ -59,7 +59,9 @@ export function nodesRunningTarget(
 }
 
 /** Describes the first failed stop among the resources, or returns null if there is none. */
-export function describeFailedStop({ resources }: Pick<CommandTarget, "resources">): string | null {
+export function describeFailedStop(
+  { resources }: Pick<ResourceOperand, "resources">,
+): string | null {
   const [stuck] = resources.flatMap(({ id, on }) =>
     on.filter(({ state, busy }) => state === "stopFailed" && busy === null)
       .map((here) => failedStopWarningText(id, here))
@@ -68,7 +70,7 @@ export function describeFailedStop({ resources }: Pick<CommandTarget, "resources
 }
 
 /** Lists the operations in progress on the resources, e.g. `start of nginx on n1`. */
-export function operationsInProgress(
+export function describeOperationsInProgress(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
 ): readonly string[] {
@@ -85,7 +87,7 @@ export function operationsInProgress(
  * null if it is managed.
  */
 export function explainWhyUnmanaged(
-  target: CommandTarget,
+  target: ResourceOperand,
   { snapshot }: StatusDocument,
 ): string | null {
   const places = possiblyActiveNodesOf(target, snapshot);
@@ -103,21 +105,24 @@ export function explainWhyUnmanaged(
  * Lists the target's resources as a suffix, e.g. ` (vip, nginx)`. Returns an empty string if the
  * target is a single resource.
  */
-export function targetMembersSuffix({ name, resources }: CommandTarget): string {
+export function formatResourceListSuffix({ name, resources }: ResourceOperand): string {
   const ids = [...new Set(resources.map(({ id }) => stripInstanceSuffix(id)))];
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
 }
 
 /** Returns the other units that were running in `before` and are not running in `after`. */
 export function otherNewlyStoppedUnits(
-  { unit }: CommandTarget,
+  { unit }: ResourceOperand,
   before: StatusDocument,
   after: StatusDocument,
 ): readonly UnitName[] {
   const running = (document: StatusDocument) =>
     new Set(
       document.snapshot.units.filter((one) =>
-        nodesRunningTarget({ name: one.name, unit: one, resources: one.resources }, document)
+        nodesRunningResourceOperand(
+          { name: one.name, unit: one, resources: one.resources },
+          document,
+        )
           .length > 0
       ).map(({ name }) => name),
     );

@@ -1,16 +1,16 @@
 /** `hb tool`: the commands of Pacemaker and Heartbeat, for resource agents and administrators. */
 import {
   AGENT_CALL_QUERY_STRING,
-  type ConfigEditRequest,
-  type HbCommandsRequest,
-  isRefusedToolCall,
-  runTool,
-  TOOL_NAMES,
+  type ConfigEditToApply,
+  didToolCallFailWithMessage,
+  type HbCommandsToRun,
+  IMITATED_TOOL_NAMES,
+  runImitatedTool,
   TOOL_REFUSAL_CONTROL_PATH,
   type ToolDependencies,
 } from "../interop/tools/mod.ts";
 import { ok, refuse, type Result } from "../base/mod.ts";
-import { nodeName } from "../model/mod.ts";
+import { asNodeName } from "../model/mod.ts";
 import type { Command, CommandRegistry, ParsedArgs } from "./command.ts";
 import {
   type CommandFailure,
@@ -35,13 +35,13 @@ export const toolCommand: Command = {
     "  ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon\n" +
     "  for name in $(hb tool --names); do ln -s /usr/local/bin/hb /usr/local/sbin/$name; done\n\n" +
     "NAME is one of:\n" +
-    wrapWords(TOOL_NAMES).join("\n"),
+    wrapWords(IMITATED_TOOL_NAMES).join("\n"),
   examples: [{ args: "crm_mon -1", purpose: "Print the cluster status as crm_mon does" }],
   options: [{ name: "names", help: "Print the command names, one per line" }],
   verbatim: true,
   run: async (given, world, commands) => {
     if (given.flags.has("names")) {
-      world.print(TOOL_NAMES);
+      world.print(IMITATED_TOOL_NAMES);
       return ExitCode.done;
     }
     const resource = world.environment("OCF_RESOURCE_INSTANCE");
@@ -67,7 +67,7 @@ async function emulateForAgent(
     world.printError(lines);
   };
   const status = await emulate(given, { ...world, printError }, commands);
-  if (status !== DISCONNECTED && isRefusedToolCall(status, errors)) {
+  if (status !== DISCONNECTED && didToolCallFailWithMessage(status, errors)) {
     const call = { resource, command: given.operands, status, errors };
     await postToDaemon("log the refusal", TOOL_REFUSAL_CONTROL_PATH, call, given, world);
   }
@@ -80,7 +80,7 @@ async function emulate(
   commands: CommandRegistry,
 ): Promise<number> {
   const [name, ...args] = given.operands;
-  const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
+  const outcome = await runImitatedTool(name ?? "", args, toolWorld(given, world, commands));
   if (typeof outcome === "number") return outcome;
   if (outcome !== null) return await runInstead(outcome, given, world, commands);
   return printUsageError(
@@ -91,7 +91,7 @@ async function emulate(
 }
 
 async function runInstead(
-  outcome: HbCommandsRequest | ConfigEditRequest,
+  outcome: HbCommandsToRun | ConfigEditToApply,
   given: ParsedArgs,
   world: World,
   { run }: CommandRegistry,
@@ -147,7 +147,7 @@ const toolWorld = (
     const { queryAgentMetadata } = await import("./check/agent_metadata.ts");
     return queryAgentMetadata(
       config,
-      nodeName(world.hostname()),
+      asNodeName(world.hostname()),
       world.hostFacts(config.keysFile),
       world,
     );
@@ -160,7 +160,7 @@ const toolWorld = (
     administer: async (request) =>
       request.action === "setup"
         ? (await import("./setup/pcs_setup.ts")).runPcsClusterSetup(request, world)
-        : (await import("./setup/pcs_nodes.ts")).runPcsNodesRequest(request, given, world),
+        : (await import("./setup/pcs_nodes.ts")).runPcsAuthOrServiceCommand(request, given, world),
     run: (request) => runInstead(request, given, world, commands),
     awaitIdle: async (timeout, started) =>
       (await import("./control/await_idle.ts")).waitUntilClusterIsIdle(

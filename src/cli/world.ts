@@ -1,20 +1,20 @@
 /** The interface through which commands do all their I/O, so that tests can replace it. */
 import type {
-  AgentHostSettings,
+  AgentExecutionEnvironment,
   AgentMetadata,
-  AgentOutcome,
   AgentQueryAction,
   Operation,
+  RawAgentRunResult,
 } from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
-import type { FenceAgentOperation, FenceOutcome } from "../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../engine/fencing/mod.ts";
 import type { ControlRequestError, ControlResponse, DaemonOptions } from "../daemon/mod.ts";
 import type {
   EditableTempFile,
+  FileOnDiskComparison,
+  FileToInstall,
   FileToWrite,
   HostUtilityResult,
-  InstalledFile,
-  InstallState,
   RootShell,
 } from "../host/mod.ts";
 import {
@@ -29,12 +29,12 @@ import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../mod
 /**
  * The I/O that commands use. It escapes control characters in all output; see `withEscapedOutput`.
  */
-export interface World extends SystemIo {
+export interface World extends UnescapedCliIo {
   readonly print: (lines: TextLines) => void;
   readonly printError: (lines: TextLines) => void;
   /**
    * Prints lines but preserves their color codes, for the output of `renderStatusText` and
-   * `renderFencing`.
+   * `renderFencingStatusSections`.
    */
   readonly draw: (lines: TextLines) => void;
   /** Prints lines but preserves their tabs, as in crm_simulate's output. */
@@ -43,7 +43,7 @@ export interface World extends SystemIo {
   readonly clear: () => void;
 }
 
-export interface SystemIo {
+export interface UnescapedCliIo {
   /** Writes the text and a newline to standard output, without escaping. */
   readonly print: (text: string) => void;
   /** Writes the text and a newline to standard error, without escaping. */
@@ -71,7 +71,7 @@ export interface SystemIo {
   /** Reads a text file. An error is only the reason, without the path, e.g. `no such file`. */
   readonly readFile: (path: string, largestMiB?: number) => Promise<Result<string, string>>;
   /** Like `readFile`, but for the files of other cluster software, which may not be in UTF-8. */
-  readonly readOldFile: SystemIo["readFile"];
+  readonly readOldFile: UnescapedCliIo["readFile"];
   /** Lists the entries of a directory. Fails if the path is not a directory. */
   readonly namesIn: (directory: string) => Promise<Result<readonly string[], string>>;
   /**
@@ -87,9 +87,9 @@ export interface SystemIo {
    * Reports whether a file that hb installs is absent, identical or different on disk. An error is
    * only the reason, without the path.
    */
-  readonly whatIsInPlace: (file: InstalledFile) => Promise<Result<InstallState, string>>;
+  readonly whatIsInPlace: (file: FileToInstall) => Promise<Result<FileOnDiskComparison, string>>;
   /** Installs a file. Returns the reason for a failure, or null. */
-  readonly putInPlace: (file: InstalledFile) => Promise<string | null>;
+  readonly putInPlace: (file: FileToInstall) => Promise<string | null>;
   /** Removes a file. Returns the reason for a failure, or null. */
   readonly removeFile: (path: string) => Promise<string | null>;
   /** The target of a symlink, or null if the path is not a symlink. */
@@ -138,8 +138,11 @@ export interface SystemIo {
   ) => Promise<Result<ControlResponse, ControlRequestError>>;
   /** Runs the daemon until it exits, and returns its exit status. */
   readonly runDaemon: (options: DaemonOptions) => Promise<number>;
-  readonly agentHost: (node: NodeName) => AgentHostSettings;
-  readonly runOperation: (operation: Operation, host: AgentHostSettings) => Promise<AgentOutcome>;
+  readonly agentHost: (node: NodeName) => AgentExecutionEnvironment;
+  readonly runOperation: (
+    operation: Operation,
+    host: AgentExecutionEnvironment,
+  ) => Promise<RawAgentRunResult>;
   /**
    * Runs an agent's meta-data or validate-all action. Returns null if the agent's class does not
    * support it.
@@ -147,9 +150,9 @@ export interface SystemIo {
   readonly queryAgent: (
     resource: ResourceConfig,
     inquiry: AgentQueryAction,
-    host: AgentHostSettings,
+    host: AgentExecutionEnvironment,
     timeout: Millis,
-  ) => Promise<AgentOutcome | null>;
+  ) => Promise<RawAgentRunResult | null>;
   /** Returns the reason why a file cannot be executed, or null if no problem is found. */
   readonly whyNotRun: (file: string) => Promise<string | null>;
   /** Queries a fence agent's metadata. Returns the metadata, or the reason for the failure. */
@@ -158,7 +161,7 @@ export interface SystemIo {
     timeout: Millis,
   ) => Promise<Result<AgentMetadata, string>>;
   /** Runs a fencing operation with the real fence agent on this host. */
-  readonly runFence: (operation: FenceAgentOperation, cluster: string) => Promise<FenceOutcome>;
+  readonly runFence: (operation: FenceAgentOperation, cluster: string) => Promise<FenceAgentResult>;
   /** Checks that a poison pill written to the SBD device would reset this host. */
   readonly checkSbd: (
     device: FenceDeviceConfig,
@@ -176,7 +179,7 @@ const printableInColumns = (line: string): string =>
  * Escapes control characters in all output. Names, values and reasons come from agents, peers,
  * files and users, and a terminal would execute any escape sequence in them.
  */
-export const withEscapedOutput = (outside: SystemIo): World => ({
+export const withEscapedOutput = (outside: UnescapedCliIo): World => ({
   ...outside,
   print: (lines) => outside.print(escapeUnprintableLines(lines).join("\n")),
   printError: (lines) => outside.printError(escapeUnprintableLines(lines).join("\n")),

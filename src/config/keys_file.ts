@@ -9,7 +9,7 @@ import {
   splitKeyLineIntoFields,
   splitKeysFileIntoLines,
 } from "../model/mod.ts";
-import { type ConfigProblem, ProblemList } from "./toml/problem.ts";
+import { type ConfigProblem, ConfigProblemList } from "./toml/problem.ts";
 
 const HEADER = `\
 # hb cluster keys. Install the same file on every node, owned by root, mode 0600.
@@ -37,7 +37,7 @@ export interface ParsedKeysFile {
 }
 
 export function parseKeysFile(text: string, file: string): ParsedKeysFile {
-  const problems = new ProblemList(file);
+  const problems = new ConfigProblemList(file);
   const keys: ClusterKey[] = [];
   const seen = new Map<string, number>();
   splitKeysFileIntoLines(text).forEach((content, index) => {

@@ -5,7 +5,8 @@
  *              │ syntax     │ keys, values    │ conflicts            └─► guarantees, host, change
  *              └────────────┴─────────────────┴─► Problem[] (file:line:column)
  *
- * The draft (`ConfigDraft`) holds the file's values after each key has been validated on its own.
+ * The draft (`ParsedConfigTables`) holds the file's values after each key has been validated on its
+ * own.
  *
  * - `toml/`: converts between text and a tree with source positions.
  * - `rule/`: the expression language of `rule` in a [[location]].
@@ -21,14 +22,14 @@
  * - Any error rejects the whole file. The parser guesses no value and ignores no key.
  * - One mistake produces one problem: a rejected value is undefined in the draft, and later stages
  *   skip it.
- * - `parseConfig(printConfig(config))` returns `config` for every result of `parseConfig`.
+ * - `parseConfig(formatConfigAsToml(config))` returns `config` for every result of `parseConfig`.
  * - The module is pure. The caller supplies `HostFacts`.
  *
  * The module uses no schema library, because an error must give the line and the correction.
  */
 export { agentPath, explainMissingAgent } from "./host/agent_files.ts";
-export { pingTimesWithDefaults } from "./build/integrations.ts";
-export type { AgentDescriptions } from "./host/agents.ts";
+export { resolvePingIntervalAndDeadping } from "./build/integrations.ts";
+export type { AgentMetadataByName } from "./host/agents.ts";
 export {
   checkConfigAgainstHost,
   explainMissingVipInterface,
@@ -43,7 +44,7 @@ export {
   virtualIpsOf,
 } from "./change/changed_checks.ts";
 export {
-  changedQuorumKeys,
+  changedQuorumTomlKeys,
   type ConfigDifference,
   diffConfigs,
   reasonToRefuseLiveConfigChange,
@@ -54,17 +55,17 @@ export {
   digestOfResourceDefinition,
   keyFingerprintOf,
 } from "./change/digest.ts";
-export type { ConfigEdit } from "./change/config_edit.ts";
+export type { ConfigTextTransform } from "./change/config_edit.ts";
 export { setConfigValueByDottedPath, setConfigValueFromText } from "./change/set_typed.ts";
 export {
   decryptConfigText,
   digestOfEncryptedText,
   encryptConfigText,
   hashOfConfigText,
-  MAX_DISTRIBUTED_FILE_LENGTH,
+  MAX_DISTRIBUTED_CONFIG_CHARS,
 } from "./change/sealed_text.ts";
 export { explainExposedSecretFile } from "./host/path_trust.ts";
-export { equivalentConfigKeyHint, equivalentKeyOf } from "./schema/foreign_names.ts";
+export { equivalentConfigKeyHint, tomlKeyForForeignKeyword } from "./schema/foreign_names.ts";
 export {
   formatClusterKeyLine,
   formatKeysFile,
@@ -79,39 +80,48 @@ export {
   type IpNetwork,
   isInNetwork,
   isLinkLocalIpv6,
-  parseNetwork,
+  parseIpNetwork,
 } from "./schema/address.ts";
 export { isOnFailValidForAction } from "./build/monitors.ts";
 export { parseConfig, type ParsedConfig } from "./parse.ts";
 export {
-  FAULT_DESCRIPTIONS,
-  FAULT_KINDS,
-  type FaultKind,
+  FAILURE_SCENARIO_DESCRIPTIONS,
+  FAILURE_SCENARIO_KINDS,
+  type FailureScenarioKind,
   type Guarantee,
   guaranteesOf,
   summarizeGuarantee,
 } from "./guarantees/guarantees.ts";
 export { redactAgentArguments, redactConfig } from "./secrets/redact_config.ts";
 export { redactForDiagnosticReport, secretsForDiagnosticReport } from "./secrets/redact_report.ts";
-export { redactText } from "./secrets/redact_text.ts";
+export { redactSecretsInFreeText } from "./secrets/redact_text.ts";
 export { redactToml } from "./secrets/redact_toml.ts";
-export { printConfig } from "./print.ts";
-export { buildConfigKeyReference, type KeyReference, type TableReference } from "./reference.ts";
+export { formatConfigAsToml } from "./print.ts";
+export {
+  buildConfigKeyReference,
+  type ConfigKeyDocumentation,
+  type ConfigTableDocumentation,
+} from "./reference.ts";
 export { printRule } from "./rule/print_rule.ts";
-export { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml/toml_text.ts";
+export {
+  formatTomlKey,
+  formatTomlValue,
+  type TomlTable,
+  type TomlValue,
+} from "./toml/toml_text.ts";
 export {
   configuredVipInterface,
   parseGarpRefresh,
-  parseLifetime,
+  parseIpv6PreferredLifetime,
   splitListParam,
   VIP_PARAMS,
 } from "./schema/vip_params.ts";
 export { parseVipRoutes, type VipRoute } from "./schema/vip_routes.ts";
 export type { PathPermissions } from "./host/path_trust.ts";
-export { type ConfigProblem, type FilePosition, formatProblem } from "./toml/problem.ts";
+export { type ConfigProblem, formatConfigProblem, type LineAndColumn } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
-export { corosyncAgentProblem } from "./check/corosync_agents.ts";
-export { CLUSTER_TIME_RANGES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
+export { explainAgentNeedsCorosync } from "./check/corosync_agents.ts";
+export { HEARTBEAT_TIMER_LIMITS, LOG_FACILITIES } from "./schema/cluster_schema.ts";
 export { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts";
 export { encodeScoreAsToml, parseDurationMillis } from "./schema/values.ts";
 export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
@@ -130,12 +140,12 @@ export {
   removeConfigObject,
   removeConfigObjects,
 } from "./change/remove_object.ts";
-export { addToGroup, removeFromGroup } from "./change/group_members.ts";
+export { addResourcesToGroup, removeResourcesFromGroup } from "./change/group_members.ts";
 export {
   addCloneToConfig,
   moveConstraintsToClone,
-  redirectConstraints,
   removeCloneFromConfig,
+  replaceResourcesInConstraints,
 } from "./change/clones.ts";
 export { resourceAddressesOf } from "./check/addresses.ts";
 export {
@@ -156,5 +166,5 @@ export {
   addNodeToConfig,
   nameOfNeededManualFenceDevice,
   type NodeLinkAddress,
-  removeNode,
+  removeNodeFromConfig,
 } from "./change/nodes.ts";

@@ -14,7 +14,7 @@ import {
   checkOrderConstraints,
 } from "./check/constraints.ts";
 import { checkFenceConflicts, checkFencing } from "./check/fencing.ts";
-import { checkHealthChecks } from "./check/health_checks.ts";
+import { validateHealthCheckConfigs } from "./check/health_checks.ts";
 import { checkHasNodes, checkHeartbeatLinks } from "./check/links.ts";
 import { checkResourceOperationTables } from "./check/operations.ts";
 import { checkOrderConstraintCycles } from "./check/order_loops.ts";
@@ -22,28 +22,28 @@ import { checkArbiterConfig, checkPingConfig, checkWatchdogConfig } from "./chec
 import { checkPlacementIsPossible } from "./check/placement.ts";
 import { checkSupervisedPrograms } from "./check/runs.ts";
 import { warnOfRiskySettings } from "./check/risks.ts";
-import { warnOfUnsafeSettings } from "./check/safety.ts";
+import { warnOfUnsafeClusterConfig } from "./check/safety.ts";
 import { checkTargetRoles, checkUtilizationFitsNodes } from "./check/settings.ts";
-import { checkTableCounts } from "./check/sizes.ts";
-import { checkResourceTags, checkTemplates } from "./check/templates.ts";
+import { checkTomlTableCountLimits } from "./check/sizes.ts";
+import { checkResourceTags, checkResourceTemplates } from "./check/templates.ts";
 import { checkGroupMembers, checkPreferredNodes, checkUniqueNames } from "./check/units.ts";
-import { checkHeartbeatTimes } from "./check/times.ts";
+import { validateHeartbeatTimingConfig } from "./check/times.ts";
 import { checkVotes } from "./check/votes.ts";
-import { type ConfigCheck, ConfigCheckContext } from "./check/checking.ts";
-import { type ConfigProblem, type FilePosition, ProblemList } from "./toml/problem.ts";
+import { ConfigValidationContext, type ConfigValidationRule } from "./check/checking.ts";
+import { type ConfigProblem, ConfigProblemList, type LineAndColumn } from "./toml/problem.ts";
 import { decodeConfigFile } from "./schema/cluster_schema.ts";
 import { parseTomlWithRecovery } from "./toml/syntax.ts";
 import { sourcePositionOf, type TomlPath } from "./toml/tree.ts";
 
-const CHECKS: readonly ConfigCheck[] = [
-  checkHeartbeatTimes,
+const CHECKS: readonly ConfigValidationRule[] = [
+  validateHeartbeatTimingConfig,
   checkHasNodes,
   checkVotes,
   checkHeartbeatLinks,
   checkUniqueNames,
   checkGroupMembers,
   checkClones,
-  checkTemplates,
+  checkResourceTemplates,
   checkResourceTags,
   checkPreferredNodes,
   checkResourceOperationTables,
@@ -75,7 +75,7 @@ export interface ParsedConfig {
    * Returns the source position of the value at a path of TOML keys, such as `["link", 0,
    * "interface"]`.
    */
-  readonly locate: (path: TomlPath) => FilePosition;
+  readonly locate: (path: TomlPath) => LineAndColumn;
 }
 
 /**
@@ -83,29 +83,29 @@ export interface ParsedConfig {
  * messages.
  */
 export function parseConfig(text: string, file: string): ParsedConfig {
-  const list = new ProblemList(file);
+  const list = new ConfigProblemList(file);
   const root = parseTomlWithRecovery(text, list);
   if (root === null) {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
   const draft = decodeConfigFile(root, { what: "this file", problems: list });
   const locate = (path: TomlPath) => sourcePositionOf(root, path);
-  if (draft === undefined || !checkTableCounts(draft, root, list)) {
+  if (draft === undefined || !checkTomlTableCountLimits(draft, root, list)) {
     return { config: null, problems: list.inOrder(), locate };
   }
-  const checking = new ConfigCheckContext(draft, root, list);
+  const checking = new ConfigValidationContext(draft, root, list);
   for (const check of CHECKS) check(checking);
   const built = !list.hasErrors
     ? buildConfig(draft, checking.directory, checking.constraints)
     : null;
-  if (built !== null) checkHealthChecks(checking, built);
+  if (built !== null) validateHealthCheckConfigs(checking, built);
   const config = list.hasErrors ? null : built;
   // Report risks only for a file without errors, because a misspelled key may be the setting that
   // removes the risk.
   if (config !== null) {
     checkFenceConflicts(checking, config);
     warnOfRiskySettings(checking, config);
-    warnOfUnsafeSettings(checking, config);
+    warnOfUnsafeClusterConfig(checking, config);
   }
   return { config, problems: list.inOrder(), locate };
 }

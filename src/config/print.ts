@@ -1,6 +1,6 @@
 /** Prints a configuration as cluster.toml, with every default written out. */
 import {
-  ACTIONS_WITH_TIMEOUT,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
   type ClusterConfig,
   type FenceDeviceConfig,
   type LocationConstraint,
@@ -14,7 +14,7 @@ import { formatTomlFile } from "./toml/toml_text.ts";
  * Formats a configuration as TOML that `parseConfig` can read back unchanged. This function only
  * rearranges the values into the tables of the file. The schema does the encoding.
  */
-export const printConfig = (config: ClusterConfig): string =>
+export const formatConfigAsToml = (config: ClusterConfig): string =>
   formatTomlFile(encodeConfigTables({
     cluster: { ...config, ...config.options },
     node: config.nodes,
@@ -73,7 +73,7 @@ function resourceTable(resource: ResourceConfig) {
     ...resource.meta,
     monitor: plain?.interval ?? 0,
     operation: [
-      ...ACTIONS_WITH_TIMEOUT.flatMap((name) => {
+      ...ACTIONS_WITH_CONFIGURABLE_TIMEOUT.flatMap((name) => {
         const { startDelay, enabled } = (name === "monitor" ? plain : undefined) ?? {};
         const settings = {
           timeout: resource.timeouts[name],

@@ -1,21 +1,21 @@
 /** Generates the reference of all keys of cluster.toml from the schema that parses the file. */
-import { CONFIG_FILE_FORMAT } from "./schema/cluster_schema.ts";
+import { CLUSTER_TOML_SCHEMA } from "./schema/cluster_schema.ts";
 import {
   type ConfigKeySchema,
   type ConfigValueHelp,
   encodeTomlValue,
   type TableSchema,
 } from "./schema/decode.ts";
-import { type TomlValue, tomlValue } from "./toml/toml_text.ts";
+import { formatTomlValue, type TomlValue } from "./toml/toml_text.ts";
 
-export interface TableReference {
+export interface ConfigTableDocumentation {
   /** The table's header as written in a file, such as `[[resource.operation]]`. */
   readonly header: string;
   readonly about: string;
-  readonly keys: readonly KeyReference[];
+  readonly keys: readonly ConfigKeyDocumentation[];
 }
 
-export interface KeyReference {
+export interface ConfigKeyDocumentation {
   readonly key: string;
   /** The key's purpose and the effect of each value. */
   readonly about: string;
@@ -38,9 +38,13 @@ export interface KeyReference {
 }
 
 /** Returns the documentation of every table in cluster.toml, in the order of the schema. */
-export function buildConfigKeyReference(): readonly TableReference[] {
+export function buildConfigKeyReference(): readonly ConfigTableDocumentation[] {
   const first = new Map<unknown, string>();
-  const refer = (form: ConfigValueHelp, path: string, about: string): readonly TableReference[] => {
+  const refer = (
+    form: ConfigValueHelp,
+    path: string,
+    about: string,
+  ): readonly ConfigTableDocumentation[] => {
     const header = form.isMany ? `[[${path}]]` : `[${path}]`;
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
@@ -55,14 +59,18 @@ export function buildConfigKeyReference(): readonly TableReference[] {
     const inner = tablesIn(form.keys, `${path}.`, refer);
     return keys.length === 0 ? inner : [{ header, about, keys }, ...inner];
   };
-  return tablesIn(CONFIG_FILE_FORMAT.keys, "", refer);
+  return tablesIn(CLUSTER_TOML_SCHEMA.keys, "", refer);
 }
 
 const tablesIn = (
   schema: TableSchema = {},
   before: string,
-  refer: (form: ConfigValueHelp, path: string, about: string) => readonly TableReference[],
-): readonly TableReference[] =>
+  refer: (
+    form: ConfigValueHelp,
+    path: string,
+    about: string,
+  ) => readonly ConfigTableDocumentation[],
+): readonly ConfigTableDocumentation[] =>
   Object.entries(schema).flatMap(([key, { read: { form }, about }]) =>
     form?.keys === undefined ? [] : refer(form, `${before}${key}`, about)
   );
@@ -70,7 +78,7 @@ const tablesIn = (
 function keyReference(
   key: string,
   field: ConfigKeySchema<unknown>,
-): Omit<KeyReference, "form" | "like"> {
+): Omit<ConfigKeyDocumentation, "form" | "like"> {
   const { read, absent, about, otherwise } = field;
   const value = "value" in absent ? encodeTomlValue(read, absent.value) : undefined;
   const isNothing = value === undefined || (typeof value === "object" && isEmpty(value));
@@ -78,7 +86,7 @@ function keyReference(
     ? { text: otherwise, isValue: false }
     : isNothing
     ? null
-    : { text: tomlValue(value), isValue: true };
+    : { text: formatTomlValue(value), isValue: true };
   const needed = "add" in absent ? absent.add : null;
   return { key, about, usual, needed, example: read.form?.example };
 }

@@ -47,21 +47,21 @@ export {
   buildFenceAgentHostConfig,
   type DaemonOptions,
 } from "./core/paths.ts";
-export { AGENT_TOOLS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
+export { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
 export {
   checkSbd,
   queryAgent,
   queryFenceMetadata,
-  runFence,
-  runOperation,
+  runAgentOperationLazily,
+  runFenceOperationLazily,
   scanSystemdUnits,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
 export { runDaemon } from "./core/run_daemon.ts";
 export {
-  drbdHandlerToolsProblem,
   type DrbdOptions,
   type DrbdResource,
   drbdResourceOf,
+  explainMissingDrbdHandlerTools,
   readDrbdOptions,
 } from "./checks/readiness/drbd_handlers.ts";

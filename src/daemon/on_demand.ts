@@ -5,13 +5,13 @@ import type * as fences from "./fence/run_fence.ts";
 import type * as sbd from "./fence/sbd_check.ts";
 import type * as units from "./checks/strays/units.ts";
 
-export const runOperation: typeof agents.runAgentOperation = async (...args) =>
+export const runAgentOperationLazily: typeof agents.runAgentOperation = async (...args) =>
   await (await import("./agent/run_agent.ts")).runAgentOperation(...args);
 
-export const queryAgent: typeof agents.queryAgent = async (...args) =>
-  await (await import("./agent/run_agent.ts")).queryAgent(...args);
+export const queryAgent: typeof agents.runAgentMetadataOrValidation = async (...args) =>
+  await (await import("./agent/run_agent.ts")).runAgentMetadataOrValidation(...args);
 
-export const runFence: typeof fences.runFenceOperation = async (...args) =>
+export const runFenceOperationLazily: typeof fences.runFenceOperation = async (...args) =>
   await (await import("./fence/run_fence.ts")).runFenceOperation(...args);
 
 export const queryFenceMetadata: typeof fenceAgents.queryFenceMetadata = async (...args) =>
@@ -20,5 +20,5 @@ export const queryFenceMetadata: typeof fenceAgents.queryFenceMetadata = async (
 export const checkSbd: typeof sbd.checkSbd = async (...args) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...args);
 
-export const scanSystemdUnits: typeof units.scanSystemdUnits = async (...args) =>
-  await (await import("./checks/strays/units.ts")).scanSystemdUnits(...args);
+export const scanSystemdUnits: typeof units.findActiveOrEnabledSystemdUnits = async (...args) =>
+  await (await import("./checks/strays/units.ts")).findActiveOrEnabledSystemdUnits(...args);

@@ -12,8 +12,8 @@
  * when it needs it.
  */
 export {
+  CHILD_PROCESS_PATH_DIRS,
   collectHostFacts,
-  COMMAND_PATH,
   detectTerminal,
   hostname,
   type TerminalCapabilities,
@@ -21,14 +21,14 @@ export {
 export { type FileToWrite, writeFileDurably, writeFilesAtomically } from "./file/durable_file.ts";
 export {
   compareWithFileOnDisk,
-  type InstalledFile,
-  type InstallState,
-  writeInstalledFile,
+  type FileOnDiskComparison,
+  type FileToInstall,
+  installFileAtomically,
 } from "./file/installed_file.ts";
 export {
   describeReadError,
   listDirectoryNames,
-  readLegacyText,
+  readTextFileWithLossyDecoding,
   readTextOrBzip2,
 } from "./file/text_file.ts";
 export { acceptsTcpConnection, fetchText } from "./net/client.ts";
@@ -37,4 +37,10 @@ export { diagnoseExecFailure } from "./process/exec_problem.ts";
 export type { HostUtilityResult } from "./process/run_tool.ts";
 export type { RootShell, ShellScriptInput, ShellScriptResult } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
-export { closedLinkPorts, firewallCmd, openRootShell, readFirewall, runTool } from "./on_demand.ts";
+export {
+  closedLinkPorts,
+  openRootShell,
+  readFirewalldRulesLazily,
+  runFirewallCmdLazily,
+  runHostUtilityLazily,
+} from "./on_demand.ts";

@@ -4,13 +4,13 @@ import type * as linkPorts from "./facts/closed_link_ports.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
 
-export const runTool: typeof tools.runHostUtility = async (...args) =>
+export const runHostUtilityLazily: typeof tools.runHostUtility = async (...args) =>
   await (await import("./process/run_tool.ts")).runHostUtility(...args);
 
-export const firewallCmd: typeof firewalld.runFirewallCmd = async (...args) =>
+export const runFirewallCmdLazily: typeof firewalld.runFirewallCmd = async (...args) =>
   await (await import("./facts/firewalld.ts")).runFirewallCmd(...args);
 
-export const readFirewall: typeof firewalld.readFirewalldRules = async (...args) =>
+export const readFirewalldRulesLazily: typeof firewalld.readFirewalldRules = async (...args) =>
   await (await import("./facts/firewalld.ts")).readFirewalldRules(...args);
 
 export const closedLinkPorts: typeof linkPorts.closedLinkPorts = async (...args) =>

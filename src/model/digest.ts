@@ -2,16 +2,16 @@
 import { type ResourceId, stripInstanceSuffix } from "./names.ts";
 
 /** The separator in a list of digests of the same text, one for each cluster key. */
-export const DIGEST_SEPARATOR = ".";
+export const DIGEST_LIST_SEPARATOR = ".";
 
 /**
  * True if two digests are of the same text. A node sends one digest per cluster key, and during a
  * key rotation two nodes may share only one key.
  */
-export function sameDigest(one: string, other: string): boolean {
+export function digestListsOverlap(one: string, other: string): boolean {
   if (one === other) return true;
-  const parts = one.split(DIGEST_SEPARATOR);
-  return other.split(DIGEST_SEPARATOR).some((part) => parts.includes(part));
+  const parts = one.split(DIGEST_LIST_SEPARATOR);
+  return other.split(DIGEST_LIST_SEPARATOR).some((part) => parts.includes(part));
 }
 
 /**
@@ -20,7 +20,7 @@ export function sameDigest(one: string, other: string): boolean {
  *
  * @param definitions the digest of each configured resource.
  */
-export const renameCandidatesOf = (
+export const possibleNewIdsOfResource = (
   id: string,
   digest: string | null | undefined,
   definitions: Readonly<Record<string, string>>,
@@ -28,5 +28,5 @@ export const renameCandidatesOf = (
   !digest || Object.hasOwn(definitions, stripInstanceSuffix(id))
     ? []
     : Object.entries(definitions).flatMap(([name, other]) =>
-      sameDigest(other, digest) ? name as ResourceId : []
+      digestListsOverlap(other, digest) ? name as ResourceId : []
     );

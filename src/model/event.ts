@@ -1,5 +1,5 @@
 /** Events for administrators. `views/status` formats them, and the daemon adds the timestamp. */
-import type { UnreachableService } from "./state/external_check.ts";
+import type { ServiceUnreachableFromStandby } from "./state/external_check.ts";
 import type { FenceAction, FenceAttempt } from "./fencing.ts";
 import type {
   FenceDeviceName,
@@ -10,7 +10,7 @@ import type {
   UnitName,
 } from "./names.ts";
 import type { UnionByKind } from "../base/mod.ts";
-import type { Release } from "./version.ts";
+import type { HbReleaseInfo } from "./version.ts";
 import type { AgentAction } from "./state/report.ts";
 import type { Millis } from "./time.ts";
 import type { StrayResource } from "./state/stray.ts";
@@ -182,7 +182,7 @@ interface Events {
    * A resource's health check passes on its active node (`node`), but fails when a standby node
    * runs it over the network.
    */
-  externalCheckFailed: UnreachableService & { node: NodeName };
+  externalCheckFailed: ServiceUnreachableFromStandby & { node: NodeName };
   externalCheckCleared: { node: NodeName; resource: ResourceId };
   /** A resource runs, or would start, outside of hb on this node or on a peer. */
   strayFound: { node: NodeName; stray: StrayResource };
@@ -212,7 +212,7 @@ interface Events {
    */
   excess: { what: "attributes" | "settings" | "report"; by: NodeName; why: string };
   /** The node's hb shares no protocol level with this one. Reported at most once a minute. */
-  notUnderstood: { node: NodeName; release: Release; own: Release };
+  notUnderstood: { node: NodeName; release: HbReleaseInfo; own: HbReleaseInfo };
   /** The node's heartbeats arrive but its reports do not. `mtu` is the path MTU that hb needs. */
   reportsMissing: { node: NodeName; mtu: number };
   configDiffers: { node: NodeName };

@@ -1,7 +1,7 @@
 /**
  * Features that work only if the other nodes support them. See docs/internals/protocol-versions.md.
  */
-import type { Release } from "./version.ts";
+import type { HbReleaseInfo } from "./version.ts";
 
 /**
  * The feature set number of this hb release, which rises when features are added. A node that
@@ -20,7 +20,7 @@ const INTRODUCED = {
 } as const;
 type Feature = keyof typeof INTRODUCED;
 
-const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
+const supports = ({ featureSet = 0 }: HbReleaseInfo, feature: Feature): boolean =>
   featureSet >= INTRODUCED[feature];
 
 /**
@@ -29,6 +29,6 @@ const supports = ({ featureSet = 0 }: Release, feature: Feature): boolean =>
  */
 export const nodesLackingFeature = <Name>(
   feature: Feature,
-  nodes: readonly { readonly name: Name; readonly hb: Release | null }[],
+  nodes: readonly { readonly name: Name; readonly hb: HbReleaseInfo | null }[],
 ): readonly Name[] =>
   nodes.filter(({ hb }) => hb !== null && !supports(hb, feature)).map(({ name }) => name);

@@ -1,16 +1,16 @@
 /** Fencing types: the configuration of devices, and the orders, attempts and reports. */
 import * as v from "valibot";
-import { orderIdSchema } from "./state/epoch.ts";
+import { dispatchedActionIdSchema } from "./state/epoch.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
 import {
-  BOUNDED_TEXT_SCHEMA,
-  type FieldSchemas,
+  brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
-  nameSchema,
-  WALL_TIME_SCHEMA,
+  LENGTH_LIMITED_TEXT_SCHEMA,
+  WALL_CLOCK_TIMESTAMP_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
   WIRE_FIELD_SCHEMAS,
+  type WireOrSavedFieldSchemas,
 } from "./schema.ts";
 import type { Millis } from "./time.ts";
 
@@ -128,20 +128,20 @@ export type PanicAction = "reboot" | "off" | readonly string[];
 /** The DC's order to a node to call a fence device's agent. */
 export const FENCE_ORDER_SCHEMA = v.object({
   serial: WHOLE_NUMBER_SCHEMA,
-  target: nameSchema<NodeName>(),
+  target: brandedNameSchema<NodeName>(),
   /** The generation to fence: the latest known generation of the target. */
   targetGeneration: GENERATION_SCHEMA,
-  device: nameSchema<FenceDeviceName>(),
+  device: brandedNameSchema<FenceDeviceName>(),
   action: DEVICE_ACTION,
   /** Why the node is fenced, as a clause that follows "because". */
-  because: BOUNDED_TEXT_SCHEMA,
+  because: LENGTH_LIMITED_TEXT_SCHEMA,
 });
 export interface FenceOrder extends Infer<typeof FENCE_ORDER_SCHEMA> {}
 
 /** The schema of one call of a fence agent, in progress or finished. */
-export const fenceAttemptSchema = (strictness: FieldSchemas) =>
+export const fenceAttemptSchema = (strictness: WireOrSavedFieldSchemas) =>
   v.object({
-    id: orderIdSchema(strictness),
+    id: dispatchedActionIdSchema(strictness),
     target: strictness.name<NodeName>(),
     /** The generation of the target that the call fences. */
     generation: GENERATION_SCHEMA,
@@ -157,26 +157,26 @@ export const fenceAttemptSchema = (strictness: FieldSchemas) =>
      * When the call began. The next field, `took`, is the call's duration, or 0 while it is in
      * progress.
      */
-    wall: WALL_TIME_SCHEMA,
+    wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
     took: strictness.number,
   });
 export interface FenceAttempt extends Infer<ReturnType<typeof fenceAttemptSchema>> {}
 
 /** A fence device's health, as seen from one node that may use it. */
 const FENCE_DEVICE_REPORT = v.object({
-  device: nameSchema<FenceDeviceName>(),
+  device: brandedNameSchema<FenceDeviceName>(),
   state: v.picklist(["unknown", "works", "failed"]),
-  why: BOUNDED_TEXT_SCHEMA,
+  why: LENGTH_LIMITED_TEXT_SCHEMA,
 });
 export interface FenceDeviceReport extends Infer<typeof FENCE_DEVICE_REPORT> {}
 
 /** A fencing that the DC has not completed yet. */
 export const PENDING_FENCING_SCHEMA = v.object({
-  node: nameSchema<NodeName>(),
+  node: brandedNameSchema<NodeName>(),
   action: FENCE_ACTION_SCHEMA,
-  because: BOUNDED_TEXT_SCHEMA,
+  because: LENGTH_LIMITED_TEXT_SCHEMA,
   /** Why fencing has failed so far, or null if it has not. */
-  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
+  problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface PendingFencing extends Infer<typeof PENDING_FENCING_SCHEMA> {}
 
@@ -186,7 +186,7 @@ export interface PendingFencing extends Infer<typeof PENDING_FENCING_SCHEMA> {}
  */
 const UNFENCING_REPORT = v.object({
   state: v.picklist(["done", "pending", "blocked"]),
-  why: BOUNDED_TEXT_SCHEMA,
+  why: LENGTH_LIMITED_TEXT_SCHEMA,
 });
 export interface UnfencingReport extends Infer<typeof UNFENCING_REPORT> {}
 

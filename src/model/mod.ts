@@ -2,7 +2,7 @@
  * The types that all modules share: names, times, scores, epochs, events, reports and the
  * configuration. One schema defines each type that hb sends or stores:
  *
- *     schema.ts ─► HISTORY_ENTRY_SCHEMA ─┬─► type HistoryEntry
+ *     schema.ts ─► HISTORY_ENTRY_SCHEMA ─┬─► type FinishedOperationReport
  *                                        ├─► wire: messages
  *                                        └─► node, daemon: the saved state
  *
@@ -38,7 +38,7 @@ export * from "./config/pair.ts";
 export * from "./config/part.ts";
 export * from "./state/cluster_state.ts";
 export * from "./reason.ts";
-export { reasonText } from "./reason_text.ts";
+export { formatReasonClause } from "./reason_text.ts";
 export * from "./recent_maximum.ts";
 export * from "./version.ts";
 export * from "./state/readiness.ts";

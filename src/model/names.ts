@@ -20,12 +20,12 @@ export type FenceDeviceName = string & { readonly [brand]: "FenceDeviceName" };
 /** The name of a ping node or ping group. The default is its address. */
 export type PingNodeName = string & { readonly [brand]: "PingName" };
 
-export const nodeName = (text: string): NodeName => text as NodeName;
-export const resourceId = (text: string): ResourceId => text as ResourceId;
-export const unitName = (text: string): UnitName => text as UnitName;
-export const linkName = (text: string): LinkName => text as LinkName;
-export const fenceDeviceName = (text: string): FenceDeviceName => text as FenceDeviceName;
-export const pingName = (text: string): PingNodeName => text as PingNodeName;
+export const asNodeName = (text: string): NodeName => text as NodeName;
+export const asResourceId = (text: string): ResourceId => text as ResourceId;
+export const asUnitName = (text: string): UnitName => text as UnitName;
+export const asLinkName = (text: string): LinkName => text as LinkName;
+export const asFenceDeviceName = (text: string): FenceDeviceName => text as FenceDeviceName;
+export const asPingNodeName = (text: string): PingNodeName => text as PingNodeName;
 
 const INSTANCE_SUFFIX = /:(\d+)$/;
 
@@ -34,13 +34,14 @@ export const stripInstanceSuffix = (id: string): string =>
   id.includes(":") ? id.replace(INSTANCE_SUFFIX, "") : id;
 
 /** Returns the number of a clone instance, or undefined if the id has none: `2` for `rsc:2`. */
-export const instanceNumber = (id: string): string | undefined => INSTANCE_SUFFIX.exec(id)?.[1];
+export const cloneInstanceNumberOf = (id: string): string | undefined =>
+  INSTANCE_SUFFIX.exec(id)?.[1];
 
 /**
  * Returns the name of the transient attribute that is set to "out" while this virtual IP's
  * interface can reach no client, as after a lost carrier.
  */
-export const carrierAttributeName = (address: ResourceId): string => `cable-${address}`;
+export const carrierLossAttributeName = (address: ResourceId): string => `cable-${address}`;
 
 /**
  * Returns the name of the transient node attribute that is "out" while a virtual IP's interface has
@@ -62,7 +63,7 @@ export function virtualIpConnectivityOf(
   address: ResourceId,
   attributes: Readonly<Record<string, string>>,
 ): VirtualIpConnectivity {
-  if (attributes[carrierAttributeName(address)] === "out") return "none";
+  if (attributes[carrierLossAttributeName(address)] === "out") return "none";
   return attributes[routeAttribute(address)] === "out" ? "subnet" : "full";
 }
 
@@ -75,7 +76,7 @@ export const connectivityAttributes = (
   connectivity: VirtualIpConnectivity,
 ): readonly { readonly name: string; readonly value: string | null }[] => [
   { name: routeAttribute(address), value: connectivity === "subnet" ? "out" : null },
-  { name: carrierAttributeName(address), value: connectivity === "none" ? "out" : null },
+  { name: carrierLossAttributeName(address), value: connectivity === "none" ? "out" : null },
 ];
 
 /** The message text for each kind of connectivity loss. It follows "the network interface …". */

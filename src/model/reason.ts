@@ -11,7 +11,7 @@ import type { NodeState } from "./state/node_state.ts";
 
 export type Reason =
   | UncleanReason
-  | WaitingReason
+  | StartOrPromoteWaitReason
   | NodeExclusionReason
   | ActionReason
   | NoDcReason;
@@ -38,7 +38,7 @@ interface UncleanReasons {
 }
 
 /** Why a start or promotion has to wait. */
-export type WaitingReason = UnionByKind<WaitingReasons>;
+export type StartOrPromoteWaitReason = UnionByKind<WaitingReasons>;
 
 interface WaitingReasons {
   /** An operation of the resource is in progress. */

@@ -3,7 +3,7 @@ import { describeBan, formatClearBanCommand } from "./state/ban.ts";
 import type { Reason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 
-export const reasonText = (reason: Reason): string =>
+export const formatReasonClause = (reason: Reason): string =>
   (FORMATTERS[reason.kind] as (reason: Reason) => string)(reason);
 
 const FORMATTERS: {
@@ -24,7 +24,7 @@ const FORMATTERS: {
     `Copy the file to ${node} and run there: systemctl reload hb`,
   unclean: ({ node, because, problem }) => {
     const failed = problem === null ? "" : `, but fencing has failed so far: ${problem}`;
-    const why = because === null ? "it is unclean" : reasonText(because);
+    const why = because === null ? "it is unclean" : formatReasonClause(because);
     return `${node} must be fenced first (${why})${failed}`;
   },
   undoneNext: ({ resource, done }) => `${resource} would have to be ${done} again`,
@@ -38,9 +38,9 @@ const FORMATTERS: {
   before: ({ action }) => `another operation must finish before ${action}`,
   stopAll: () => "all resources are disabled (stop_all_resources)",
   nowhere: ({ what, objections }) =>
-    `${what} cannot run anywhere: ${objections.map(reasonText).join("; ")}`,
+    `${what} cannot run anywhere: ${objections.map(formatReasonClause).join("; ")}`,
   unrunnable: ({ resource, role, node, because }) =>
-    `${resource} cannot be ${role} on ${node}: ${reasonText(because)}`,
+    `${resource} cannot be ${role} on ${node}: ${formatReasonClause(because)}`,
   waitsUntil: ({ resource, role }) => `it waits until ${resource} is ${role}`,
   alone: ({ resource, without, node }) => `${resource} waits until ${without} runs on ${node}`,
   together: ({ resource, with: other, node }) =>
@@ -108,7 +108,7 @@ const FORMATTERS: {
   awaitsClaim: ({ node }) => `this node is waiting for ${node} to become DC`,
   stranger: ({ follower, coordinator }) =>
     `${follower} uses ${coordinator} as its DC, which this node cannot reach`,
-  apart: ({ because }) => `this partition has no DC: ${reasonText(because)}`,
+  apart: ({ because }) => `this partition has no DC: ${formatReasonClause(because)}`,
 };
 
 const cleanup = (resource: string): string =>

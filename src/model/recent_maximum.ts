@@ -1,9 +1,9 @@
 /** Tracks the maximum of a value over the last 24 to 48 hours. */
-import { type Instant, type Millis, NEVER, since } from "./time.ts";
+import { type Instant, type Millis, millisBetween, NEVER } from "./time.ts";
 
 const A_DAY: Millis = 86_400_000;
 
-export class RecentMaximum {
+export class RollingMaxDuration {
   #today: Millis = 0;
   #yesterday: Millis = 0;
   #dayBegan: Instant = NEVER;
@@ -21,7 +21,7 @@ export class RecentMaximum {
 
   #rollOver(now: Instant): void {
     if (this.#dayBegan === NEVER) this.#dayBegan = now;
-    const age = since(this.#dayBegan, now);
+    const age = millisBetween(this.#dayBegan, now);
     if (age < A_DAY) return;
     this.#yesterday = age < 2 * A_DAY ? this.#today : 0;
     this.#today = 0;

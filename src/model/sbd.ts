@@ -6,36 +6,36 @@
 import * as v from "valibot";
 import type { FenceDeviceConfig, FencingConfig } from "./fencing.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
-import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "./schema.ts";
+import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "./schema.ts";
 
 /** The result of a node's check that its sbd daemon watches the disks of one fence device. */
 export const SBD_REPORT_SCHEMA = v.object({
-  device: nameSchema<FenceDeviceName>(),
+  device: brandedNameSchema<FenceDeviceName>(),
   /**
    * The SBD disks in the reporting node's configuration. During a reload, the DC's configuration
    * may list different disks.
    */
-  disks: v.array(BOUNDED_TEXT_SCHEMA),
-  slot: BOUNDED_TEXT_SCHEMA,
+  disks: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
+  slot: LENGTH_LIMITED_TEXT_SCHEMA,
   /** Why a poison pill would not reset the node, or null if it would. */
-  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
+  problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface SbdDaemonReport extends Infer<typeof SBD_REPORT_SCHEMA> {}
 
 export const isSbdAgent = (name: string): boolean =>
   name === "fence_sbd" || name === "external/sbd";
 
-export const isSbdDevice = ({ agent }: FenceDeviceConfig): boolean =>
+export const usesSbdFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
   "name" in agent && isSbdAgent(agent.name);
 
-export const sbdDevicesFor = (
+export const sbdFenceDevicesTargeting = (
   { devices }: FencingConfig,
   node: NodeName,
 ): readonly FenceDeviceConfig[] =>
-  devices.filter((device) => isSbdDevice(device) && Object.hasOwn(device.targets, node));
+  devices.filter((device) => usesSbdFenceAgent(device) && Object.hasOwn(device.targets, node));
 
 /** The disks that the device's parameters name. */
-export function sbdDisks({ agent, params }: FenceDeviceConfig): readonly string[] {
+export function sbdDiskPathsOf({ agent, params }: FenceDeviceConfig): readonly string[] {
   const disks = agent.kind === "fence"
     ? params["devices"]?.split(",")
     : params["sbd_device"]?.split(";");
@@ -46,15 +46,15 @@ export function sbdDisks({ agent, params }: FenceDeviceConfig): readonly string[
  * Explains why fencing through this SBD device might not reset the node. Returns null if no problem
  * is known, or if the device does not use SBD.
  */
-export function explainSbdNotReady(
+export function explainWhySbdMayNotResetNode(
   device: FenceDeviceConfig,
   node: NodeName,
   reports: readonly SbdDaemonReport[] = [],
 ): string | null {
-  if (!isSbdDevice(device)) return null;
+  if (!usesSbdFenceAgent(device)) return null;
   const report = reports.find((each) => each.device === device.name);
   if (report === undefined) return "the node has not reported the state of its sbd daemon";
   const isSame = report.slot === device.targets[node] &&
-    report.disks.join() === sbdDisks(device).join();
+    report.disks.join() === sbdDiskPathsOf(device).join();
   return report.problem ?? (isSame ? null : "the node has another definition of this device");
 }

@@ -6,8 +6,8 @@ import * as v from "valibot";
 import {
   MAX_GENERATION,
   MAX_NAME_LENGTH,
-  MAX_REASON_LENGTH,
-  MAX_TEXT_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
+  MAX_VALUE_OR_MESSAGE_LENGTH,
   truncateWithEllipsis,
 } from "./config/bounds.ts";
 import { isPrototypeKey } from "../base/mod.ts";
@@ -26,15 +26,22 @@ export const narrowSchemaType = <Type>(schema: v.GenericSchema): v.GenericSchema
   schema as v.GenericSchema<Type>;
 
 export const NAME_SCHEMA = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME_LENGTH));
-/** The schema of a branded name: `nameSchema<NodeName>()`. */
-export const nameSchema = <Name extends string>() => narrowSchemaType<Name>(NAME_SCHEMA);
-export const BOUNDED_TEXT_SCHEMA = v.pipe(v.string(), v.maxLength(MAX_TEXT_LENGTH));
+/** The schema of a branded name: `brandedNameSchema<NodeName>()`. */
+export const brandedNameSchema = <Name extends string>() => narrowSchemaType<Name>(NAME_SCHEMA);
+export const LENGTH_LIMITED_TEXT_SCHEMA = v.pipe(
+  v.string(),
+  v.maxLength(MAX_VALUE_OR_MESSAGE_LENGTH),
+);
 
 export const WHOLE_NUMBER_SCHEMA = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 export const wholeNumberSchemaUpTo = (max: number) => v.pipe(WHOLE_NUMBER_SCHEMA, v.maxValue(max));
 export const GENERATION_SCHEMA = wholeNumberSchemaUpTo(MAX_GENERATION);
 /** A timestamp within the range of `Date` (ECMA-262, 21.4.1.1), so that it can be formatted. */
-export const WALL_TIME_SCHEMA = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
+export const WALL_CLOCK_TIMESTAMP_SCHEMA = v.pipe(
+  v.number(),
+  v.minValue(-8.64e15),
+  v.maxValue(8.64e15),
+);
 
 /**
  * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
@@ -42,7 +49,7 @@ export const WALL_TIME_SCHEMA = v.pipe(v.number(), v.minValue(-8.64e15), v.maxVa
  */
 export const recordByNameSchema = <Value, Name extends string = string>(
   value: v.GenericSchema<unknown, Value>,
-  name: v.GenericSchema<string, Name> = nameSchema<Name>(),
+  name: v.GenericSchema<string, Name> = brandedNameSchema<Name>(),
 ) =>
   v.pipe(
     v.custom<Record<string, unknown>>((input) =>
@@ -58,7 +65,7 @@ export const recordByNameSchema = <Value, Name extends string = string>(
  * state. For messages they are strict, so that an invalid message is rejected. For the saved state
  * they are lenient, so that as much as possible is recovered.
  */
-export interface FieldSchemas {
+export interface WireOrSavedFieldSchemas {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;
   /** The schema for human-readable text, such as an error message. */
   readonly sentence: v.GenericSchema<unknown, string>;
@@ -70,9 +77,9 @@ export interface FieldSchemas {
   ) => v.GenericSchema<unknown, Value | null>;
 }
 
-export const WIRE_FIELD_SCHEMAS: FieldSchemas = {
-  name: nameSchema,
-  sentence: BOUNDED_TEXT_SCHEMA,
+export const WIRE_FIELD_SCHEMAS: WireOrSavedFieldSchemas = {
+  name: brandedNameSchema,
+  sentence: LENGTH_LIMITED_TEXT_SCHEMA,
   number: v.number(),
   duration: v.number(),
   addedLater: (schema) => v.nullable(schema),
@@ -80,7 +87,7 @@ export const WIRE_FIELD_SCHEMAS: FieldSchemas = {
 
 const finite = v.pipe(v.number(), v.finite());
 
-export const SAVED_FIELD_SCHEMAS: FieldSchemas = {
+export const SAVED_FIELD_SCHEMAS: WireOrSavedFieldSchemas = {
   // Reject names such as `__proto__`, because saved names are sent to peers, which use them as
   // object keys.
   name: <Name extends string>() =>
@@ -89,7 +96,7 @@ export const SAVED_FIELD_SCHEMAS: FieldSchemas = {
     ),
   sentence: v.pipe(
     v.string(),
-    v.transform((whole) => truncateWithEllipsis(whole, MAX_REASON_LENGTH)),
+    v.transform((whole) => truncateWithEllipsis(whole, MAX_SENT_EXPLANATION_LENGTH)),
   ),
   number: finite,
   duration: v.pipe(finite, v.minValue(0)),

@@ -17,16 +17,17 @@ export type WallTime = number;
 export const instant = (millis: number): Instant => millis as Instant;
 
 /** The instant `millis` after `start`. */
-export const later = (start: Instant, millis: Millis): Instant => (start + millis) as Instant;
+export const instantAfter = (start: Instant, millis: Millis): Instant =>
+  (start + millis) as Instant;
 
 /** The time elapsed from `then` to `now`. */
-export const since = (then: Instant, now: Instant): Millis => now - then;
+export const millisBetween = (then: Instant, now: Instant): Millis => now - then;
 
 /** An instant that is never reached. */
 export const NEVER: Instant = Infinity as Instant;
 
 /** The earliest of the instants, or `NEVER` if there are none. */
-export const earliest = (...moments: readonly Instant[]): Instant =>
+export const earliestInstant = (...moments: readonly Instant[]): Instant =>
   Math.min(Infinity, ...moments) as Instant;
 
 /**

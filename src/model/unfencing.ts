@@ -32,7 +32,7 @@ export const powerFenceDevicesOf = (
  * True if the node can be fenced and keep running, because one of its fencing levels revokes only
  * its storage access.
  */
-export const survivesFencing = (fencing: FencingConfig, node: NodeName): boolean =>
+export const hasStorageOnlyFencingLevel = (fencing: FencingConfig, node: NodeName): boolean =>
   unfencingDevicesOf(fencing, node).some(({ level }) =>
     powerFenceDevicesOf(fencing, node).every((device) => device.level !== level)
   );

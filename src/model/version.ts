@@ -19,5 +19,5 @@ export const RELEASE_SCHEMA = v.object({
    */
   featureSet: v.optional(WHOLE_NUMBER_SCHEMA),
 });
-export interface Release extends Infer<typeof RELEASE_SCHEMA> {}
-export type SupportedProtocolLevels = Omit<Release, "version">;
+export interface HbReleaseInfo extends Infer<typeof RELEASE_SCHEMA> {}
+export type SupportedProtocolLevels = Omit<HbReleaseInfo, "version">;

@@ -10,7 +10,7 @@ import {
   labClusterToml,
   type LabNode,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { DatagramRecorder } from "../support/lab/datagrams.ts";
@@ -100,7 +100,7 @@ export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
     measure: (hb) =>
       running(hb, {}, async (stage) => {
         const { healed } = await partitionAndRepair(stage);
-        await pause(QUIET);
+        await sleepMillis(QUIET);
         return stage.probe.longestGap(healed);
       }),
   },
@@ -167,7 +167,7 @@ async function timeFirstHeartbeat({ n1, n2 }: Stage): Promise<number> {
   try {
     await until("it is heard", TIMEOUT, () => listener.firstAfter(0) !== null);
     await n1.killDaemon();
-    await pause(QUIET);
+    await sleepMillis(QUIET);
     const began = labNow();
     n1.start();
     const first = () => listener.firstAfter(began);
@@ -195,7 +195,7 @@ async function partitionAndRepair(
   const cut = labNow();
   await n1.cutSilently();
   await until("n2 answers", TIMEOUT, () => probe.firstFrom("n2", cut) !== null);
-  await pause(QUIET);
+  await sleepMillis(QUIET);
   const healed = labNow();
   await n1.mendSilently();
   await until("one holder", TIMEOUT, () => holding.holders(ADDRESS).length === 1, () => "", 2);
@@ -237,7 +237,7 @@ function running(
     stage.lab.nodes.forEach((node) => node.start());
     await Promise.all(stage.lab.nodes.map((node) => node.sees(UNIT, "n1", TIMEOUT)));
     await until("n1 answers", TIMEOUT, () => stage.probe.last?.from === "n1");
-    await pause(QUIET);
+    await sleepMillis(QUIET);
     return await measure(stage);
   });
 }

@@ -3,12 +3,12 @@
  * engine) uses during a move or failover. Moves are repeated to show the time after V8 has
  * optimized the code and the CPU caches are warm.
  */
-import { nodeName, unitName } from "../../src/model/mod.ts";
+import { asNodeName, asUnitName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
 import { clusterConfig } from "../support/cluster_config.ts";
 import { Rig, WEB } from "../unit/engine/node/rig.ts";
 
-const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 
 /** Adds up the time that all nodes spend in `node.step()` while `isRunning` is true. */
 class Stopwatch {
@@ -52,7 +52,7 @@ function timeMoves(count: number): readonly number[] {
   };
   return Array.from({ length: count }, (_, move) => {
     watch.total = rig.steps.length = 0;
-    rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: move % 2 === 0 ? N2 : N1 });
+    rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to: move % 2 === 0 ? N2 : N1 });
     rig.run(400);
     return watch.total;
   });

@@ -10,7 +10,7 @@ import {
   labClusterToml,
   type LabNode,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { BENCHMARK_VIRTUAL_IP } from "./contenders.ts";
@@ -129,9 +129,9 @@ function cpuTime(node: LabNode): number {
 
 async function cpuPerMinute(lab: Lab): Promise<number> {
   const node = await activeNode(lab);
-  await pause(WARM_UP);
+  await sleepMillis(WARM_UP);
   const [before, began] = [cpuTime(node), labNow()];
-  await pause(CPU_WINDOW);
+  await sleepMillis(CPU_WINDOW);
   return (cpuTime(node) - before) / (labNow() - began) * 60_000;
 }
 
@@ -147,7 +147,7 @@ async function downtime(lab: Lab, probe: HttpProbe, fault: keyof typeof FAULTS):
   const node = await activeNode(lab);
   // Wait a random time, so that the fault does not always occur at the same point between two
   // health checks.
-  await pause(random.next() * 1000);
+  await sleepMillis(random.next() * 1000);
   const began = labNow();
   await FAULTS[fault](node);
   const drained = labNow() + 500;

@@ -5,7 +5,7 @@ import {
   labClusterToml,
   type LabNode,
   labNow,
-  pause,
+  sleepMillis,
 } from "../../src/cli/demo/lab/mod.ts";
 import type { BenchmarkRow } from "./table.ts";
 
@@ -31,7 +31,7 @@ export async function measureIdleCost(hb: HbCommandLine): Promise<readonly Bench
     }));
     lab.nodes.forEach((node) => node.start());
     await Promise.all(lab.nodes.map((node) => node.sees("web", "n1", 30_000)));
-    await pause(SETTLED);
+    await sleepMillis(SETTLED);
     const rows = [];
     for (const node of lab.nodes) rows.push(...await costs(node));
     return rows;
@@ -44,7 +44,7 @@ async function costs(node: LabNode): Promise<readonly BenchmarkRow[]> {
   const { pid } = node.daemon;
   const role = node.name === "n1" ? "idle, active node, monitors every 1 s" : "idle, standby node";
   const [before, began] = [await used(pid), labNow()];
-  await pause(MEASURED);
+  await sleepMillis(MEASURED);
   const [after, seconds] = [await used(pid), (labNow() - began) / 1000];
   const share = (after.ticks - before.ticks) / TICKS / seconds * 100;
   const status = await Deno.readTextFile(`/proc/${pid}/status`);

@@ -16,7 +16,7 @@
  * - `memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled` does the same
  *   with the bundle of dist/hb, on the Deno that runs this task.
  */
-import { checkLabSupport, type HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
+import { explainWhyHostCannotRunDemo, type HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { compareWithBaseline } from "./against_baseline.ts";
 import { compareHealthChecks, HEALTH_CHECK_BENCHMARKS } from "./health_checks.ts";
@@ -47,7 +47,7 @@ const BOOTED_ROUNDS = 3;
 const MOVES = 15;
 const MEMORY_MINUTES = 3;
 
-const problem = await checkLabSupport();
+const problem = await explainWhyHostCannotRunDemo();
 if (problem !== null) {
   console.error(`Cannot measure: ${problem}.`);
   Deno.exit(1);

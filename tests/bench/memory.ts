@@ -6,7 +6,7 @@ import {
   labClusterToml,
   type LabNode,
   labNow,
-  pause,
+  sleepMillis,
 } from "../../src/cli/demo/lab/mod.ts";
 import { BENCHMARK_VIRTUAL_IP } from "./contenders.ts";
 
@@ -32,7 +32,7 @@ export async function measureMemory(hb: HbCommandLine, minutes: number): Promise
           await moveTo(node);
           moves += 1;
           await node.shell(SCRAPE);
-          await pause(BETWEEN_MOVES);
+          await sleepMillis(BETWEEN_MOVES);
         }
       }
       printRow([`${Math.round((labNow() - began) / 1000)} s`, moves, ...lab.nodes.flatMap(usage)]);

@@ -7,7 +7,7 @@ import {
   Lab,
   labClusterToml,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { CPU_HOG_SCRIPT, DIE_WITH_PARENT_ARGS, withBackgroundLoad } from "./hogs.ts";
@@ -80,7 +80,7 @@ async function watch(lab: Lab, length: number): Promise<string> {
   await until("an answer", 60_000, () => probe.last !== null);
   const control = startControl();
   const began = labNow();
-  await pause(length);
+  await sleepMillis(length);
   control.kill("SIGTERM");
   const longestStall = Number(new TextDecoder().decode((await control.output()).stdout));
   const statuses = await Promise.all(lab.nodes.map((node) => node.status()));

@@ -7,7 +7,7 @@ import {
   Lab,
   labClusterToml,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../support/lab/routed_network.ts";
@@ -60,7 +60,7 @@ async function measure(hb: HbCommandLine, { address, build }: Network): Promise<
       await until(`${next} responds`, TIMEOUT, () => probe.firstFrom(next, began));
       // Wait for a random time, so that the next fault can occur at any point between two
       // heartbeats.
-      await pause(2000 + 1000 * random.next());
+      await sleepMillis(2000 + 1000 * random.next());
       return probe.longestGap(began);
     };
     await downtime("n1", () => [n1, n2].forEach((node) => node.start()));

@@ -10,7 +10,7 @@ import {
   type HttpProbe,
   Lab,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { BENCHMARK_VIRTUAL_IP, type Contender, CONTENDERS } from "./contenders.ts";
@@ -38,7 +38,7 @@ async function play(hb: HbCommandLine, { setUp }: Contender): Promise<MoveAndCra
     const [from, to] = first === "n1" ? [lab.node(1), lab.node(2)] : [lab.node(2), lab.node(1)];
     const planned = await measureTakeover(probe, to.name, () => running.handOver(from));
     await running.takeBack(from);
-    await pause(2 * QUIET);
+    await sleepMillis(2 * QUIET);
     const crash = await measureTakeover(probe, from.name, () => to.crash());
     return { planned, crash };
   } finally {
@@ -66,7 +66,7 @@ export async function measureTakeover(
   const began = labNow();
   const done = event();
   await until(`${then} serves`, TIMEOUT, () => probe.firstFrom(then, began) !== null);
-  await pause(QUIET);
+  await sleepMillis(QUIET);
   await done;
   return probe.longestGap(began);
 }

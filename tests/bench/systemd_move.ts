@@ -12,7 +12,7 @@ import {
   findProgram,
   type HbCommandLine,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
@@ -99,7 +99,7 @@ async function measureMove({ move, settle }: Variant, lab: BootedLab): Promise<n
     await n1.shell(move(target.name));
     const returned = labNow();
     await until(`${target.name} responds`, TIMEOUT, () => probe.firstFrom(target.name, returned));
-    await pause(AFTER_MOVE);
+    await sleepMillis(AFTER_MOVE);
     return probe.longestGap(began);
   } finally {
     await probe.end();

@@ -4,7 +4,7 @@ import {
   Lab,
   labClusterToml,
   type LabNode,
-  pause,
+  sleepMillis,
 } from "../../src/cli/demo/lab/mod.ts";
 
 const DEADLINE = 30_000;
@@ -39,7 +39,7 @@ function counter(node: LabNode): () => number {
 
 /** Returns the wall-clock time at which the condition became true. */
 async function when(what: string, isTrue: () => boolean): Promise<number> {
-  for (const end = Date.now() + DEADLINE; !isTrue(); await pause(5)) {
+  for (const end = Date.now() + DEADLINE; !isTrue(); await sleepMillis(5)) {
     if (Date.now() > end) throw new Error(`timed out waiting for ${what}`);
   }
   return Date.now();
@@ -86,19 +86,19 @@ async function hbPair(lab: Lab, layout: Layout): Promise<Figures> {
   const began = Date.now();
   await startHb(lab, layout);
   const started = await when("the start", () => on1() === size);
-  await pause(SETTLE);
+  await sleepMillis(SETTLE);
   const [left, moved] = await Promise.all([
     when("the first stop", () => on1() < size),
     when("the move", () => on2() === size),
     n1.hb("standby", "n1", "--no-wait"),
   ]);
   await n1.hb("online", "n1");
-  await pause(SETTLE);
+  await sleepMillis(SETTLE);
   const delay = await longestDelay([n2]);
   const falseDeaths = lab.nodes.flatMap(deathsSeenBy).length;
   const crashed = Date.now();
   const [recovered] = await Promise.all([when("the failover", () => on1() === size), n2.crash()]);
-  await pause(SETTLE);
+  await sleepMillis(SETTLE);
   return {
     Start: started - began,
     Standby: moved - left,
@@ -115,7 +115,7 @@ async function hbPartition(lab: Lab, layout: Layout): Promise<Figures> {
   const others = lab.nodes.slice(1).map(counter);
   await startHb(lab, layout);
   await when("the start", () => on1() === size);
-  await pause(SETTLE);
+  await sleepMillis(SETTLE);
   const falseDeaths = lab.nodes.flatMap(deathsSeenBy).length;
   await lab.node(1).cutSilently();
   const cut = Date.now();
@@ -166,7 +166,7 @@ async function keepalivedPair(lab: Lab, { size }: Layout): Promise<Figures> {
   await start(n1);
   const started = await when("the start", () => on1() === size);
   await start(n2);
-  await pause(SETTLE);
+  await sleepMillis(SETTLE);
   const [left, moved] = await Promise.all([
     when("the first stop", () => on1() < size || on2() > 0),
     when("the move", () => on2() === size),
@@ -174,7 +174,7 @@ async function keepalivedPair(lab: Lab, { size }: Layout): Promise<Figures> {
   ]);
   await when("keepalived's exit", () => n1.processes("keepalived").length === 0);
   await start(n1);
-  await pause(SETTLE);
+  await sleepMillis(SETTLE);
   const crashed = Date.now();
   const [detected, recovered] = await Promise.all([
     when("the detection", () => on1() > 0),
@@ -217,7 +217,7 @@ export async function countStartsWithFalseNodeDeaths(
       const counters = lab.nodes.map(counter);
       await startHb(lab, { size, deadtime, isOneResource: false });
       await when("the start", () => counters.reduce((sum, count) => sum + count(), 0) >= size);
-      await pause(SETTLE);
+      await sleepMillis(SETTLE);
       if (lab.nodes.flatMap(deathsSeenBy).length > 0) affected += 1;
     } finally {
       await lab.close();

@@ -46,7 +46,7 @@ export const FUTURE_PATCHES: readonly SourcePatch[] = [
   {
     file: "src/engine/node/messaging/outbox.ts",
     find: "return this.send(message, null, now);",
-    put: `const sung = this.sungAt !== undefined && since(this.sungAt, now) < 1000;
+    put: `const sung = this.sungAt !== undefined && millisBetween(this.sungAt, now) < 1000;
     if (!sung) this.sungAt = now;
     return [
       ...this.send({ kind: "song" }, null, now),

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
-import { linkName } from "../../src/model/mod.ts";
+import { asLinkName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../support/cluster_config.ts";
 import { SimulatedCluster } from "./cluster/cluster.ts";
 import { quorateCoreOf } from "./faults/permanent_faults.ts";
@@ -46,7 +46,7 @@ Deno.test("simulator: the transport classifies datagrams and can replay the last
 
 Deno.test("simulator: no node is declared dead if one of two links fails", () => {
   const cluster = settled({ interfaces: ["eth0", "eth1"] });
-  cluster.network.cut(N1, N2, linkName("bcast:eth1"));
+  cluster.network.cut(N1, N2, asLinkName("bcast:eth1"));
   cluster.run(10_000);
   const eventKinds = cluster.log.flatMap(({ what }) => typeof what === "string" ? [] : [what.kind]);
   assert(!eventKinds.includes("peerDead"));

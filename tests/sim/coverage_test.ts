@@ -3,14 +3,14 @@
  * format change, they would wrongly report situations as untested.
  */
 import { assertEquals } from "@std/assert";
-import { nodeName } from "../../src/model/mod.ts";
+import { asNodeName } from "../../src/model/mod.ts";
 import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
 import { parseOrderHeader } from "./checks/coverage.ts";
 
 Deno.test("parseOrderHeader reads the epoch and the recipient's generation from an encoded message with the DC's orders", () => {
-  const epoch = { counter: 7, node: nodeName("n1"), generation: 3 };
+  const epoch = { counter: 7, node: asNodeName("n1"), generation: 3 };
   const bytes = encodeMessage({
-    to: { node: nodeName("n2"), generation: 5 },
+    to: { node: asNodeName("n2"), generation: 5 },
     at: 12,
     message: { kind: "instruct", epoch, orders: [] },
   }, 1);

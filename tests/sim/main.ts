@@ -12,7 +12,7 @@
  *     deno task sim enumerate [...]             runs every short sequence; see enumeration/
  *     deno task sim --planted [SEEDS]           searches SEEDS seeds for each planted bug
  */
-import { printConfig } from "../../src/config/mod.ts";
+import { formatConfigAsToml } from "../../src/config/mod.ts";
 import { runAllFaultPairs } from "./run/all_pairs.ts";
 import { CoverageCounts } from "./checks/coverage.ts";
 import {
@@ -155,7 +155,7 @@ function isScheduledLoad(load: SimulatorLoad): load is ScheduledLoad {
 }
 
 function show(spec: RunSpec): void {
-  console.log(printConfig(spec.config));
+  console.log(formatConfigAsToml(spec.config));
   console.log(listFaults(spec).join("\n"));
 }
 

@@ -34,8 +34,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a node takes over after half of deadtime",
     file: "src/engine/membership/peer.ts",
     guards: [[
-      "if (now >= later(lastHeartbeatAt, deadtime)) {",
-      "if (now >= later(lastHeartbeatAt, deadtime / 2)) {",
+      "if (now >= instantAfter(lastHeartbeatAt, deadtime)) {",
+      "if (now >= instantAfter(lastHeartbeatAt, deadtime / 2)) {",
     ]],
     focus: "cuts",
     seed: 1,
@@ -45,7 +45,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     file: "src/engine/membership/majority.ts",
     guards: [[
       "until: endOf(name, peer),",
-      "until: later(endOf(name, peer), this.#config.deadtime * 0.55),",
+      "until: instantAfter(endOf(name, peer), this.#config.deadtime * 0.55),",
     ]],
     focus: "cuts",
     seed: 1,
@@ -88,8 +88,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a node counts the arbiter's vote after its lease has expired",
     file: "src/engine/arbiter/arbiter_lease.ts",
     guards: [[
-      "this.#until = later(sentAt, ttl * VALID_FRACTION);",
-      "this.#until = later(now, ttl * 3);",
+      "this.#until = instantAfter(sentAt, ttl * VALID_FRACTION);",
+      "this.#until = instantAfter(now, ttl * 3);",
     ]],
     focus: "arbiter",
     seed: 1,

@@ -3,7 +3,7 @@
  * cleanup.
  */
 import { assertEquals } from "@std/assert";
-import { resourceId } from "../../src/model/mod.ts";
+import { asResourceId } from "../../src/model/mod.ts";
 import { generateFocusedRun } from "./generate/focused.ts";
 import { executeRun } from "./run/execute.ts";
 
@@ -16,7 +16,7 @@ function violationAfterFailedStarts(retryFailed: boolean): string | null {
   const spec = generateFocusedRun(1, "cuts");
   const resources = spec.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
   const nodes = spec.config.nodes.map(({ name }) => name);
-  const resource = resourceId("r0_0");
+  const resource = asResourceId("r0_0");
   return executeRun({
     ...spec,
     config: { ...spec.config, resources, retryFailed },

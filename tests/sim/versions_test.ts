@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
-import { nodeName } from "../../src/model/mod.ts";
+import { asNodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../support/cluster_config.ts";
 import { CURRENT_RELEASE, IDEAL_HARDWARE, SimulatedCluster } from "./cluster/cluster.ts";
 import { NEWER_RELEASE, releaseOf } from "./cluster/versions.ts";
@@ -15,11 +15,11 @@ const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 Deno.test("the simulator uses both hb versions, and always picks the same version for a given node and generation", () => {
   const assigned = Array.from(
     { length: 200 },
-    (_, at) => releaseOf(7, nodeName(`n${1 + at % 5}`), 1 + Math.floor(at / 5)),
+    (_, at) => releaseOf(7, asNodeName(`n${1 + at % 5}`), 1 + Math.floor(at / 5)),
   );
   const newer = assigned.filter((release) => release === NEWER_RELEASE).length;
   assert(newer > 50 && newer < 150, `${newer}`);
-  assertEquals(releaseOf(7, nodeName("n1"), 1), releaseOf(7, nodeName("n1"), 1));
+  assertEquals(releaseOf(7, asNodeName("n1"), 1), releaseOf(7, asNodeName("n1"), 1));
 });
 
 Deno.test("a mixed-version cluster uses the highest common protocol level and ignores unknown messages", () => {

@@ -2,9 +2,9 @@
 import { parseConfig } from "../../src/config/mod.ts";
 import {
   type ArbiterConfig,
+  asNodeName,
   type ClusterConfig,
   type NodeName,
-  nodeName,
 } from "../../src/model/mod.ts";
 
 /** A minimal configuration with two nodes and one link. Tests append their own tables. */
@@ -73,7 +73,7 @@ export function clusterConfig(shape: ClusterShape): ClusterConfig {
 }
 
 export const nodes = (count: number): readonly NodeName[] =>
-  Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
+  Array.from({ length: count }, (_, index) => asNodeName(`n${index + 1}`));
 
 function readGroup(text: string) {
   const [name = "", rest = ""] = text.split(": ");

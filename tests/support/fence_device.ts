@@ -1,5 +1,5 @@
 /** Builds fence device configurations for tests. */
-import { type FenceDeviceConfig, fenceDeviceName, type NodeName } from "../../src/model/mod.ts";
+import { asFenceDeviceName, type FenceDeviceConfig, type NodeName } from "../../src/model/mod.ts";
 
 /**
  * Returns a fence device of the kind `command` that can fence all `nodes` and that all of them may
@@ -10,7 +10,7 @@ export const fenceDevice = (
   nodes: readonly NodeName[],
   changes: Partial<FenceDeviceConfig> = {},
 ): FenceDeviceConfig => ({
-  name: fenceDeviceName(name),
+  name: asFenceDeviceName(name),
   agent: { kind: "command", command: [name] },
   params: {},
   targets: Object.fromEntries(nodes.map((node) => [node, node])),

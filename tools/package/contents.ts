@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import {
   buildAuxiliaryInstallFiles,
   INSTALLED_EXECUTABLE,
-  PACKAGED_LAYOUT,
+  RPM_DEB_INSTALL_LAYOUT,
 } from "../../src/cli/install/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
 import { type BuildTarget, targetOfExecutable } from "../target.ts";
@@ -72,9 +72,9 @@ export async function stageFiles(
 ): Promise<readonly string[]> {
   const license = await Deno.readTextFile(new URL("../../LICENSE", import.meta.url));
   const files = [
-    { ...INSTALLED_EXECUTABLE, path: PACKAGED_LAYOUT.executable },
+    { ...INSTALLED_EXECUTABLE, path: RPM_DEB_INSTALL_LAYOUT.executable },
     ...await buildAuxiliaryInstallFiles(
-      PACKAGED_LAYOUT,
+      RPM_DEB_INSTALL_LAYOUT,
       await allCommands(),
       version,
       () => Promise.resolve(true),
@@ -83,7 +83,7 @@ export async function stageFiles(
   ];
   return await Promise.all(files.map(async ({ path, mode, text }) => {
     const content = text ?? await Deno.readFile(executable);
-    const isManPage = path.startsWith(`${PACKAGED_LAYOUT.share}/man/`);
+    const isManPage = path.startsWith(`${RPM_DEB_INSTALL_LAYOUT.share}/man/`);
     const installed = isManPage ? `${path}.gz` : path;
     await writeFile(root + installed, isManPage ? gzipSync(content) : content, mode);
     return installed;

@@ -6,27 +6,27 @@ import { canReloadDefinition } from "../../engine/executor/mod.ts";
 import {
   type ConfigDifference,
   diffConfigs,
-  FAULT_DESCRIPTIONS,
+  FAILURE_SCENARIO_DESCRIPTIONS,
   summarizeGuarantee,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
 import {
+  asResourceId,
   type ClusterConfig,
   type NodeName,
-  resourceId,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { initialScheduleInput } from "../../engine/scheduler/mod.ts";
 import {
-  buildSimulationDocument,
-  inputAfterConfigChange,
+  buildSimulationResultJson,
+  plannerInputAfterConfigChange,
   simulateHbCluster,
 } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { clusterStateFromStatus } from "../inspect/cluster_source.ts";
 import type { ParsedArgs } from "../command.ts";
-import { fetchActiveConfig, readConfig } from "../config_file.ts";
+import { fetchActiveConfig, readAndParseConfigFile } from "../config_file.ts";
 import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
@@ -106,7 +106,7 @@ async function readBaseline(
   world: World,
 ): Promise<Result<Baseline, CommandFailure<TextLines>>> {
   if (against !== AGAINST_RUNNING_KEYWORD) {
-    const config = await readConfig(against, world);
+    const config = await readAndParseConfigFile(against, world);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }
   const active = await fetchActiveConfig(given, world);
@@ -158,13 +158,13 @@ function resourceLines(
   now: number,
 ): readonly string[] {
   const isRedefined = (resource: string) =>
-    redefined.has(resourceId(stripInstanceSuffix(resource)));
-  const changed = inputAfterConfigChange(
+    redefined.has(asResourceId(stripInstanceSuffix(resource)));
+  const changed = plannerInputAfterConfigChange(
     initialScheduleInput(clusterStateFromStatus(before, document, now)),
     initialScheduleInput(clusterStateFromStatus(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
-  const { resources, actions } = buildSimulationDocument(simulateHbCluster(changed));
+  const { resources, actions } = buildSimulationResultJson(simulateHbCluster(changed));
   // Find each resource's new node from its start action. The simulated final state is unsuitable,
   // because it may number the clone instances differently.
   const starts = new Map(
@@ -193,7 +193,7 @@ function changeOf(
   after: ClusterConfig,
 ): "reload" | "restart" {
   const [old, wanted] = [before, after].map(({ resources }) =>
-    resources.find(({ id }) => id === resourceId(stripInstanceSuffix(resource)))
+    resources.find(({ id }) => id === asResourceId(stripInstanceSuffix(resource)))
   );
   return old && wanted && canReloadDefinition(old, wanted, new Map()) ? "reload" : "restart";
 }
@@ -202,7 +202,7 @@ function weakerLines({ before, after }: ConfigDifference["weaker"][number]): rea
   const describe = (promise: typeof after) =>
     `${summarizeGuarantee(promise)}${promise.provided === null ? "" : `, if ${promise.provided}`}`;
   return [
-    `${FAULT_DESCRIPTIONS[after.fault]}: ${describe(before)} -> ${describe(after)}`,
+    `${FAILURE_SCENARIO_DESCRIPTIONS[after.fault]}: ${describe(before)} -> ${describe(after)}`,
     `    because ${after.because}`,
   ];
 }

@@ -1,20 +1,20 @@
 /** `hb agent`: lists, describes and tests the resource agents on this host. */
 import {
-  type AgentHostSettings,
+  type AgentExecutionEnvironment,
   createOneOffOperation as asked,
   interpretAgentOutcome,
 } from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type AgentAction,
+  asNodeName,
+  asResourceId,
   formatAgentRef,
   INFINITY,
   isVirtualIp,
   type Millis,
-  nodeName,
   parseAgentRef,
   type ResourceConfig,
-  resourceId,
 } from "../../model/mod.ts";
 import { parseDurationMillis, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
@@ -81,7 +81,7 @@ export const agentCommand: Command = {
 
 interface Trial {
   readonly resource: ResourceConfig;
-  readonly host: AgentHostSettings;
+  readonly host: AgentExecutionEnvironment;
   readonly timeout: Millis;
 }
 
@@ -109,19 +109,19 @@ function readTrial(given: ParsedArgs, world: World): Result<Trial, string> {
     const at = param.indexOf("=");
     return [param.slice(0, at), param.slice(at + 1)];
   }));
-  const host = world.agentHost(nodeName(world.hostname()));
-  return ok({ resource: standaloneResourceConfig(ref.value, values), host, timeout });
+  const host = world.agentHost(asNodeName(world.hostname()));
+  return ok({ resource: resourceConfigForAgentTest(ref.value, values), host, timeout });
 }
 
 /**
  * Builds a resource configuration with default settings, so that a command can call an agent
  * directly, without the daemon.
  */
-export const standaloneResourceConfig = (
+export const resourceConfigForAgentTest = (
   agent: ResourceConfig["agent"],
   params: ResourceConfig["params"],
 ): ResourceConfig => ({
-  id: resourceId("test"),
+  id: asResourceId("test"),
   agent,
   params,
   prefer: [],
@@ -142,7 +142,7 @@ async function list(world: World): Promise<ExitCode> {
 
 /** Lists the installed OCF, LSB and Heartbeat agents in the notation of cluster.toml. */
 export async function installedAgents(world: World): Promise<readonly string[]> {
-  const { ocfRoot, initDir, heartbeatDir } = world.agentHost(nodeName(world.hostname()));
+  const { ocfRoot, initDir, heartbeatDir } = world.agentHost(asNodeName(world.hostname()));
   const namesIn = async (directory: string) => {
     const names = await world.namesIn(directory);
     return names.ok ? names.value.filter((name) => /^\w[\w-]*$/.test(name)).toSorted() : [];

@@ -2,9 +2,9 @@
 import {
   checkConfigAgainstHost,
   type ConfigProblem,
-  FAULT_DESCRIPTIONS,
-  FAULT_KINDS,
-  formatProblem,
+  FAILURE_SCENARIO_DESCRIPTIONS,
+  FAILURE_SCENARIO_KINDS,
+  formatConfigProblem,
   type Guarantee,
   guaranteesOf,
   parseConfig,
@@ -12,7 +12,12 @@ import {
   parseKeysFile,
   summarizeGuarantee,
 } from "../../config/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
+import {
+  asNodeName,
+  type ClusterConfig,
+  type NodeName,
+  sbdFenceDevicesTargeting,
+} from "../../model/mod.ts";
 import { type MetadataByAgent, queryAgentMetadata } from "./agent_metadata.ts";
 import { agentTraitsFromMetadata } from "../../engine/executor/mod.ts";
 import { nodeThatRecordedEvents, readStoredEvents } from "../inspect/event_file.ts";
@@ -21,7 +26,7 @@ import { formatConfigLines } from "../config/config.ts";
 import { AGAINST_RUNNING_KEYWORD, checkConfigChangeSafety } from "./against.ts";
 import { findFirewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
-import { checkStaleTwoNodeConfig } from "./two_node_peer.ts";
+import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
 import { checkUnitsEnabledAtBoot } from "./units.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
@@ -84,13 +89,15 @@ export const checkCommand: Command = {
     const host = config === null || node === null
       ? { problems: [], agents: new Map() }
       : await inspectHost({ ...parsed, config }, config, node, world, file);
-    const running = node === null ? [] : await checkStaleTwoNodeConfig(parsed, file, given, world);
+    const running = node === null
+      ? []
+      : await checkPeerStillOnTwoNodeConfig(parsed, file, given, world);
     const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,
       ({ severity }) => severity,
     );
-    [...errors, ...warnings].forEach((problem) => world.print(formatProblem(problem)));
+    [...errors, ...warnings].forEach((problem) => world.print(formatConfigProblem(problem)));
     if (parsed.config !== null && isPrinted) outside.print(formatConfigLines(parsed.config));
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
@@ -116,8 +123,8 @@ export const checkCommand: Command = {
 /** Returns the node to run the host checks for, or null if this host is not a cluster node. */
 function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: World): NodeName | null {
   const named = given.values.get("node");
-  if (named !== undefined) return nodeName(named);
-  const own = nodeName(world.hostname());
+  if (named !== undefined) return asNodeName(named);
+  const own = asNodeName(world.hostname());
   return config?.nodes.some(({ name }) => name === own) ? own : null;
 }
 
@@ -178,7 +185,7 @@ async function sbdProblems(
   file: string,
 ): Promise<readonly ConfigProblem[]> {
   const problems: ConfigProblem[] = [];
-  for (const device of sbdDevicesFor(fencing, node)) {
+  for (const device of sbdFenceDevicesTargeting(fencing, node)) {
     const checked = await world.checkSbd(device, node);
     if (checked.ok) continue;
     const position = locate(["fence", fencing.devices.indexOf(device), "agent"]);
@@ -254,7 +261,7 @@ export function splitBrainProtectionLines(promises: readonly Guarantee[]): reado
   const remedies = new Set(risks.flatMap(({ strengthen }) => strengthen.slice(0, 1)));
   return [
     "Split-brain protection: incomplete. A resource may run on two nodes if:",
-    ...risks.map(({ fault }) => `  - ${FAULT_DESCRIPTIONS[fault]}`),
+    ...risks.map(({ fault }) => `  - ${FAILURE_SCENARIO_DESCRIPTIONS[fault]}`),
     `Recommended: ${[...remedies].join("; ")}.`,
   ];
 }
@@ -292,13 +299,17 @@ const HEARTBEAT_LINES: readonly string[] = [
   "  authenticate), not encrypted. An eavesdropper can read node names and resource locations.",
 ];
 
-const WIDTH = Math.max(...FAULT_KINDS.map((fault) => FAULT_DESCRIPTIONS[fault].length)) + 2;
+const WIDTH =
+  Math.max(...FAILURE_SCENARIO_KINDS.map((fault) => FAILURE_SCENARIO_DESCRIPTIONS[fault].length)) +
+  2;
 
 function linesOf(promise: Guarantee): readonly string[] {
   const { fault, provided, because, strengthen } = promise;
   const condition = provided === null ? "" : `, if ${provided}`;
   return [
-    `  ${FAULT_DESCRIPTIONS[fault].padEnd(WIDTH)}${summarizeGuarantee(promise)}${condition}`,
+    `  ${FAILURE_SCENARIO_DESCRIPTIONS[fault].padEnd(WIDTH)}${
+      summarizeGuarantee(promise)
+    }${condition}`,
     `      because ${because}`,
     ...strengthen.length === 0 ? [] : [`      improve with ${strengthen.join("; or ")}`],
   ];

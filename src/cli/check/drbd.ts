@@ -1,10 +1,10 @@
 /** Warns if DRBD cannot report an outdated replica to hb, which could then promote that replica. */
 import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import {
-  drbdHandlerToolsProblem,
   type DrbdOptions,
   type DrbdResource,
   drbdResourceOf,
+  explainMissingDrbdHandlerTools,
   readDrbdOptions,
 } from "../../daemon/mod.ts";
 import {
@@ -110,6 +110,6 @@ async function handlerWarnings(
         "Set unfence-peer to /usr/lib/drbd/crm-unfence-peer.9.sh (DRBD 8.4: after-resync-target to crm-unfence-peer.sh)",
     );
   }
-  const tools = await drbdHandlerToolsProblem(name, options, host.runTool);
+  const tools = await explainMissingDrbdHandlerTools(name, options, host.runTool);
   return tools === null ? warnings : [...warnings, tools];
 }

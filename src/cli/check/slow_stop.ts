@@ -3,7 +3,7 @@
  * does. Such a service accepts no new clients meanwhile, so during a move one slow download can
  * cause an outage that lasts until the unit's stop timeout.
  */
-import { parseSystemdUnitProperties, parseTimespan } from "../../engine/executor/mod.ts";
+import { parseSystemdTimespan, parseSystemdUnitProperties } from "../../engine/executor/mod.ts";
 import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import {
   type ClusterConfig,
@@ -56,7 +56,7 @@ export async function findSlowStoppingServices(
       await run(["systemctl", "show", PROPERTIES, "--", unit]),
     );
     const signal = GRACEFUL_SIGNALS.get(properties.get("KillSignal") ?? "");
-    const timeout = parseTimespan(properties.get("TimeoutStopUSec") ?? "");
+    const timeout = parseSystemdTimespan(properties.get("TimeoutStopUSec") ?? "");
     // Skip a unit that has ExecStop, because its KillSignal reaches only the processes that survive
     // that command.
     if (signal === undefined || properties.get("ExecStop")) continue;

@@ -9,7 +9,7 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
-export async function checkStaleTwoNodeConfig(
+export async function checkPeerStillOnTwoNodeConfig(
   { config, locate }: ParsedConfig,
   file: string,
   given: ParsedArgs,

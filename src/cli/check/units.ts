@@ -2,10 +2,10 @@
 import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
 import { scanSystemdUnits } from "../../daemon/mod.ts";
 import {
-  configPartsByName,
-  effectiveMeta,
+  effectiveMetaAttributes,
   NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
+  resourceHierarchyByName,
   type ResourceId,
   singleInstanceResources,
   startsAtBoot,
@@ -20,11 +20,12 @@ export async function checkUnitsEnabledAtBoot(
   { runTool }: Pick<World, "runTool">,
 ): Promise<readonly ConfigProblem[]> {
   if (config === null) return [];
-  const [watched, parts] = [singleInstanceResources(config, node), configPartsByName(config)];
+  const [watched, parts] = [singleInstanceResources(config, node), resourceHierarchyByName(config)];
   const isManaged = (id: ResourceId): boolean => {
     const part = parts.get(id);
     return part !== undefined &&
-      effectiveMeta(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).managed !== false;
+      effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).managed !==
+        false;
   };
   const found = await scanSystemdUnits(config.resources, runTool);
   // Ignore a failed query, because systemd does not run during an image build. The daemon logs such

@@ -1,5 +1,5 @@
 /** `hb apply` and `hb set`: change cluster.toml atomically on all nodes. */
-import { type ConfigEdit, setConfigValueByDottedPath } from "../../config/mod.ts";
+import { type ConfigTextTransform, setConfigValueByDottedPath } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import {
   changeConfig,
@@ -80,7 +80,8 @@ export const setCommand: Command = {
       world.printError(`Cannot set ${path}: specify either a value or --unset`);
       return ExitCode.usage;
     }
-    const edit: ConfigEdit = (text) => setConfigValueByDottedPath(text, path, typed ?? null);
+    const edit: ConfigTextTransform = (text) =>
+      setConfigValueByDottedPath(text, path, typed ?? null);
     return await changeConfig({ what: `set ${path}`, edit }, given, world);
   },
 };

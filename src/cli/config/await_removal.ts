@@ -1,7 +1,11 @@
 /** Waits until the resources that a configuration change has removed are stopped. */
 import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { fetchClusterState, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
+import {
+  fetchDaemonStatus,
+  fetchPlannerClusterState,
+  printCommandFailure,
+} from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { ClusterIdleDetector } from "../control/pending_work.ts";
 import type { World } from "../world.ts";
@@ -23,7 +27,7 @@ export async function awaitRemovedResourcesStopped(
   for (;; await world.pause(POLL)) {
     const [status, state] = [
       await fetchDaemonStatus(given, world),
-      await fetchClusterState(given, world),
+      await fetchPlannerClusterState(given, world),
     ];
     if (!status.ok) return printCommandFailure(status.problem, world);
     if (!state.ok) return printCommandFailure(state.problem, world);

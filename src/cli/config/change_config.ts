@@ -4,32 +4,32 @@
 import {
   type ChangedHealthCheck,
   changedHealthChecks,
-  type ConfigEdit,
-  formatProblem,
+  type ConfigTextTransform,
+  formatConfigProblem,
   hashOfConfigText,
   parseConfig,
 } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";
 import {
+  type ClusterStatusSnapshot,
   type ConfigChangeRequest,
   isProposedHealthCheckRejected,
   outdatedTwoNodePeerWarning,
-  type Snapshot,
 } from "../../engine/node/mod.ts";
 import { joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { findNewAgentWarnings } from "../check/agent_warnings.ts";
-import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
+import { AWAIT_REQUEST_CLI_OPTIONS, parseTimeoutOption } from "../control/await_effect.ts";
 import { AGAINST_RUNNING_KEYWORD, checkConfigChangeSafety } from "../check/against.ts";
 import {
   printHealthCheckTestResults,
-  printUntriedChecksWarning,
+  printUntestedHealthChecksWarning,
   warnOfUntestedHealthChecks,
 } from "./check_trials.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { commitConfigChange, type ConfigCommitResult } from "./commit_change.ts";
 import { fetchConfigText, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { CHECK_FOR_CHANGES_OPTION, ExitCode } from "../exit_code.ts";
-import { newFenceConflicts } from "./fence_guard.ts";
+import { describeIntroducedFenceConflicts } from "./fence_guard.ts";
 import { formatElapsed } from "../format.ts";
 import type { World } from "../world.ts";
 
@@ -42,7 +42,7 @@ export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {
 export const CONFIG_CHANGE_OPTIONS: readonly CommandOption[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
   CHECK_FOR_CHANGES_OPTION,
-  ...WAIT_OPTIONS.filter(({ name }) => name !== "no-wait"),
+  ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name !== "no-wait"),
 ];
 
 export interface ConfigChange {
@@ -51,7 +51,7 @@ export interface ConfigChange {
    * not contain a secret.
    */
   readonly what: string;
-  readonly edit: ConfigEdit;
+  readonly edit: ConfigTextTransform;
   /**
    * The name of the file or revision that replaces the whole cluster.toml, if any. Such a
    * replacement is not retried after a concurrent change.
@@ -173,14 +173,16 @@ async function prepare(
   const text = edited.value;
   const [previous, parsed] = [parseConfig(before, file), parseConfig(text, file)];
   const { config, problems } = parsed;
-  const conflicts = config === null ? [] : newFenceConflicts(previous.config, config);
+  const conflicts = config === null
+    ? []
+    : describeIntroducedFenceConflicts(previous.config, config);
   if (conflicts.length > 0) {
     world.printError([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
     return ExitCode.badConfig;
   }
   const known = previous.problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
-  if (!change.hasWarned) news.forEach((problem) => world.printError(formatProblem(problem)));
+  if (!change.hasWarned) news.forEach((problem) => world.printError(formatConfigProblem(problem)));
   if (config === null) {
     world.printError(`Cannot apply ${file}: fix the errors above; nothing was changed`);
     return ExitCode.badConfig;
@@ -199,7 +201,7 @@ async function prepare(
     status.value.snapshot.node,
     world,
   );
-  warnings.forEach((problem) => world.printError(formatProblem(problem)));
+  warnings.forEach((problem) => world.printError(formatConfigProblem(problem)));
   const compared = await checkConfigChangeSafety(
     config,
     AGAINST_RUNNING_KEYWORD,
@@ -237,7 +239,7 @@ function reportDryRun(
   if (trials.some(({ results }) => results.some(isProposedHealthCheckRejected))) {
     return report(what, result, 0, world);
   }
-  if (trials.length === 0) printUntriedChecksWarning(checks, why, world);
+  if (trials.length === 0) printUntestedHealthChecksWarning(checks, why, world);
   else world.printError(`Warning: ${why}`);
   return null;
 }
@@ -246,7 +248,7 @@ function reportDryRun(
  * True if all nodes have the same configuration and no change is pending. This requires quorum,
  * because a node without quorum cannot know whether the others have a later revision.
  */
-const isConverged = ({ nodes, config, quorum }: Snapshot): boolean =>
+const isConverged = ({ nodes, config, quorum }: ClusterStatusSnapshot): boolean =>
   quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
 
 function report(what: string, result: ConfigCommitResult, elapsed: number, world: World): ExitCode {

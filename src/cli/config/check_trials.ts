@@ -10,7 +10,7 @@ import {
   type ProposedHealthCheckResult,
 } from "../../engine/node/mod.ts";
 import { formatAbbreviatedList, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
-import { nodesRunningTarget, resolveCommandTarget } from "../target.ts";
+import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
 import type { World } from "../world.ts";
 
 const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>, string>> = {
@@ -54,19 +54,19 @@ export function warnOfUntestedHealthChecks(
   const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
   const isComplete = trials.every(({ omitted }) => omitted === 0);
   const reasonFor = ({ resource, check: { role } }: ChangedHealthCheck): string | null => {
-    const target = resolveCommandTarget(resource, document);
-    const running = target === null ? [] : nodesRunningTarget(target, document);
+    const target = resolveResourceOperand(resource, document);
+    const running = target === null ? [] : nodesRunningResourceOperand(target, document);
     const skipping = older.filter((node) => running.includes(node) || node === document.madeBy);
     if (skipping.length > 0) return `an older hb runs on ${joinWithAnd(skipping)}`;
     if (tried.has(resource) || !isComplete) return null;
     return `the resource is not running${role === undefined ? "" : ` in the ${role} role`}`;
   };
   for (const [reason, checks] of Map.groupBy(changed, reasonFor)) {
-    if (reason !== null) printUntriedChecksWarning(checks, reason, world);
+    if (reason !== null) printUntestedHealthChecksWarning(checks, reason, world);
   }
 }
 
-export function printUntriedChecksWarning(
+export function printUntestedHealthChecksWarning(
   checks: readonly ChangedHealthCheck[],
   reason: string,
   world: World,

@@ -1,9 +1,14 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
-import { jsonByteLength, MAX_REQUEST_BYTES, type Millis, type NodeName } from "../../model/mod.ts";
+import {
+  jsonByteLength,
+  MAX_HTTP_REQUEST_BODY_BYTES,
+  type Millis,
+  type NodeName,
+} from "../../model/mod.ts";
 import type {
+  ClusterStatusSnapshot,
   ConfigChangeRequest,
   NodeHealthCheckTestResults,
-  Snapshot,
 } from "../../engine/node/mod.ts";
 import {
   CHANGE_CONFIG_URL_PATH,
@@ -54,7 +59,7 @@ export async function commitConfigChange(
   given: ParsedArgs,
   world: World,
 ): Promise<ConfigCommitResult> {
-  if (jsonByteLength(request) > MAX_REQUEST_BYTES) {
+  if (jsonByteLength(request) > MAX_HTTP_REQUEST_BODY_BYTES) {
     const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
       "run: systemctl reload hb";
     return { kind: "refused", why };
@@ -97,7 +102,7 @@ export async function commitConfigChange(
   }
 }
 
-function decisionOn(id: string, snapshot: Snapshot): Progress {
+function decisionOn(id: string, snapshot: ClusterStatusSnapshot): Progress {
   const change = snapshot.revisions?.changes.find((one) => one.id === id);
   if (change === undefined) {
     return { kind: "unknown", why: "the daemon has no record of the request", isFinal: true };
@@ -110,7 +115,7 @@ function decisionOn(id: string, snapshot: Snapshot): Progress {
   return { kind: "unknown", why: why || "not all nodes have responded", isFinal: false };
 }
 
-function activationOf(number: number, snapshot: Snapshot): Progress {
+function activationOf(number: number, snapshot: ClusterStatusSnapshot): Progress {
   const { revisions, nodes, config: { next } } = snapshot;
   const online = nodes.filter(({ because }) => because === "self" || because === "heard")
     .map(({ name }) => name);
@@ -137,7 +142,7 @@ function activationOf(number: number, snapshot: Snapshot): Progress {
   return { kind: "active", number, online, offline, rival, twoNodePeer, isFinal: true };
 }
 
-function rivalIn({ nodes, quorum, fencing }: Snapshot): NodeName | null {
+function rivalIn({ nodes, quorum, fencing }: ClusterStatusSnapshot): NodeName | null {
   if (nodes.length !== 2 || quorum.votes * 2 > quorum.of) return null;
   return nodes.filter((node) => !isKnownToRunNoResources(node)).find(({ because, standing }) =>
     (because === "silent" || because === "unseen") && !(fencing.enabled && standing === "offline")

@@ -1,6 +1,6 @@
 /** `hb config`: prints the active configuration of the local daemon. */
-import { printConfig, redactConfig } from "../../config/mod.ts";
-import { type ClusterConfig, nodeName } from "../../model/mod.ts";
+import { formatConfigAsToml, redactConfig } from "../../config/mod.ts";
+import { asNodeName, type ClusterConfig } from "../../model/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { Command, CommandOption } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
@@ -40,7 +40,7 @@ export const configCommand: Command = {
     const facts = world.hostFacts(config.keysFile);
     const printed = given.flags.has("secrets") ? config : redactConfig(
       config,
-      await queryAgentMetadata(config, nodeName(world.hostname()), facts, world),
+      await queryAgentMetadata(config, asNodeName(world.hostname()), facts, world),
     );
     world.print(formatConfigLines(printed));
     return ExitCode.done;
@@ -48,4 +48,4 @@ export const configCommand: Command = {
 };
 
 export const formatConfigLines = (config: ClusterConfig): readonly string[] =>
-  printConfig(config).trimEnd().split("\n");
+  formatConfigAsToml(config).trimEnd().split("\n");

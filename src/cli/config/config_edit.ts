@@ -1,5 +1,5 @@
 /** `hb config edit`: changes the active configuration in a text editor. */
-import { formatProblem, parseConfig } from "../../config/mod.ts";
+import { formatConfigProblem, parseConfig } from "../../config/mod.ts";
 import type { EditableTempFile } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import {
@@ -82,7 +82,9 @@ async function editAndApply(
     }
     const { config, problems } = parseConfig(text.value, draft.path);
     if (config !== null) return await applyEdit(original, text.value, draft.path, given, world);
-    world.printError(problems.filter(({ severity }) => severity === "error").map(formatProblem));
+    world.printError(
+      problems.filter(({ severity }) => severity === "error").map(formatConfigProblem),
+    );
   } while (world.confirm("Edit the file again?"));
   world.printError("Cannot apply the edit: the file has errors; nothing was changed");
   return ExitCode.badConfig;

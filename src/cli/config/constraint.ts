@@ -3,11 +3,11 @@ import {
   addConfigObject,
   composeTomlEdits,
   CONSTRAINT_KINDS,
+  formatTomlValue,
   isConstraintObject,
   listConfigObjects,
   removeConfigObjects,
   setConfigValueFromText,
-  tomlValue,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
@@ -15,7 +15,7 @@ import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../
 import {
   appendSetOptionEdits,
   defineEditCommand,
-  keyValueSetOption,
+  defineSetKeyValueOption,
   type PreparedConfigEdit,
 } from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -84,7 +84,7 @@ export const constraintAddCommand: Command = defineEditCommand({
     { name: "score", value: "SCORE", help: "A number, INFINITY (default) or -INFINITY" },
     { name: "rule", value: "RULE", help: "Select the nodes of a location by a rule" },
     { name: "name", value: "NAME", help: "The constraint's name (default: from the operands)" },
-    keyValueSetOption("KIND"),
+    defineSetKeyValueOption("KIND"),
   ],
   prepare: prepareConstraint,
 });
@@ -116,7 +116,7 @@ export const constraintListCommand: Command = {
     const rows = constraints.map(({ name, kind, settings }) => [
       name,
       kind,
-      Object.entries(settings).map(([key, value]) => `${key}=${tomlValue(value)}`).join(" "),
+      Object.entries(settings).map(([key, value]) => `${key}=${formatTomlValue(value)}`).join(" "),
     ]);
     if (given.flags.has("json")) world.print(jsonLines({ constraints }));
     else if (rows.length === 0) world.print("No constraints are configured");

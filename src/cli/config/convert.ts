@@ -1,11 +1,11 @@
 /** `hb convert`: converts a Heartbeat, Pacemaker or keepalived configuration to cluster.toml. */
 import {
   agentNamesInPcsScripts,
-  type ConversionDiagnostic,
   type ConversionResult,
   convertConfigFiles,
   convertibleFileNames,
   type InputFile,
+  type StatementConversionDiagnostic,
 } from "../../interop/convert/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
@@ -105,7 +105,7 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1)
 
 const FATE_LABELS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 
-function formatRemark({ statement, fate, text }: ConversionDiagnostic): string {
+function formatRemark({ statement, fate, text }: StatementConversionDiagnostic): string {
   const { file, line, column } = statement;
   const word = fate === "needless" ? "not needed" : FATE_LABELS[fate];
   return `${file}:${line}:${column}: ${word}: ${statement.text}: ${text}`;

@@ -2,8 +2,8 @@
 import {
   addConfigObject,
   composeTomlEdits,
-  type ConfigEdit,
   type ConfigObjectKind,
+  type ConfigTextTransform,
   setConfigValueFromText,
   type TomlTable,
 } from "../../config/mod.ts";
@@ -13,7 +13,7 @@ import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 
 /** An edit of cluster.toml that is ready to apply, or a usage error. */
-export type PreparedConfigEdit = Result<ConfigEdit, string>;
+export type PreparedConfigEdit = Result<ConfigTextTransform, string>;
 
 interface EditCommand extends Omit<Command, "run"> {
   /**
@@ -40,7 +40,7 @@ export const defineEditCommand = (
   },
 });
 
-export const keyValueSetOption = (table: string): CommandOption => ({
+export const defineSetKeyValueOption = (table: string): CommandOption => ({
   name: "set",
   value: "KEY=VALUE",
   many: true,
@@ -70,7 +70,7 @@ function readKeyValues(
  * table with this kind and name.
  */
 export function appendSetOptionEdits(
-  edit: ConfigEdit,
+  edit: ConfigTextTransform,
   kind: ConfigObjectKind,
   name: string,
   given: ParsedArgs,

@@ -1,13 +1,13 @@
 /** `hb resource`, `hb group` and `hb clone`: add and remove these objects in cluster.toml. */
 import {
   addCloneToConfig,
-  addToGroup,
+  addResourcesToGroup,
   composeTomlEdits,
-  type ConfigEdit,
+  type ConfigTextTransform,
   dissolveGroupOrClone,
   removeCloneFromConfig,
   removeConfigObjects,
-  removeFromGroup,
+  removeResourcesFromGroup,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import { FORCE_HEALTH_CHECKS_OPTION } from "./change_config.ts";
@@ -16,7 +16,7 @@ import {
   appendSetOptionEdits,
   buildAddResourceOrFenceEdit,
   defineEditCommand,
-  keyValueSetOption,
+  defineSetKeyValueOption,
   type PreparedConfigEdit,
 } from "./edit_command.ts";
 
@@ -35,10 +35,10 @@ function joinGroup(
   const [before, after] = [values.get("before"), values.get("after")];
   return before !== undefined && after !== undefined
     ? refuse("specify either --before or --after")
-    : ok(addToGroup(group, members, { before, after }));
+    : ok(addResourcesToGroup(group, members, { before, after }));
 }
 
-const cloneOf = (of: string, name: string, { flags }: ParsedArgs): ConfigEdit =>
+const cloneOf = (of: string, name: string, { flags }: ParsedArgs): ConfigTextTransform =>
   addCloneToConfig(name, of, flags.has("promotable") ? { promotable: true } : {});
 
 /** Puts a new resource into the group or clone that the options request. */
@@ -71,7 +71,7 @@ export const resourceAddCommand: Command = defineEditCommand({
     { args: "nginx systemd:nginx --group web --set monitor=5s", purpose: "Add nginx to a group" },
   ],
   options: [
-    keyValueSetOption("resource"),
+    defineSetKeyValueOption("resource"),
     { name: "group", value: "GROUP", help: "Add it to this group, which is created if necessary" },
     ...POSITION,
     { name: "clone", help: "Run it on all nodes, as the clone NAME-clone" },
@@ -109,7 +109,7 @@ export const groupAddCommand: Command = defineEditCommand({
     { args: "web vip nginx", purpose: "Group two resources" },
     { args: "web disk --before nginx", purpose: "Start disk before nginx" },
   ],
-  options: [...POSITION, keyValueSetOption("group")],
+  options: [...POSITION, defineSetKeyValueOption("group")],
   prepare: (given) => {
     const [group = "", ...members] = given.operands;
     const joined = joinGroup(group, members, given);
@@ -133,7 +133,7 @@ export const groupRemoveCommand: Command = defineEditCommand({
     ok(
       members.length === 0
         ? dissolveGroupOrClone(group, ["group"])
-        : removeFromGroup(group, members),
+        : removeResourcesFromGroup(group, members),
     ),
 });
 
@@ -146,7 +146,7 @@ export const cloneAddCommand: Command = defineEditCommand({
     { args: "nginx", purpose: "Run nginx on all nodes" },
     { args: "db --promotable --set notify=true", purpose: "Create a promotable clone" },
   ],
-  options: [PROMOTABLE, keyValueSetOption("clone")],
+  options: [PROMOTABLE, defineSetKeyValueOption("clone")],
   prepare: (given) => {
     const [of = "", name = `${of}-clone`] = given.operands;
     return appendSetOptionEdits(cloneOf(of, name, given), "clone", name, given);

@@ -11,7 +11,7 @@ import {
  * introduces. Existing conflicts are ignored, so that an administrator can repair them one at a
  * time.
  */
-export function newFenceConflicts(
+export function describeIntroducedFenceConflicts(
   before: ClusterConfig | null,
   after: ClusterConfig,
 ): readonly string[] {

@@ -2,7 +2,7 @@
 import { structuredPatch } from "diff";
 import { parseConfig, redactToml } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { nodeName } from "../../model/mod.ts";
+import { asNodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { ParsedArgs } from "../command.ts";
 import { SHOW_SECRETS_OPTION } from "./config.ts";
@@ -79,7 +79,7 @@ async function redacted(
   }
   const facts = world.hostFacts(config.keysFile);
   return ok(
-    redactToml(text, await queryAgentMetadata(config, nodeName(world.hostname()), facts, world)),
+    redactToml(text, await queryAgentMetadata(config, asNodeName(world.hostname()), facts, world)),
   );
 }
 

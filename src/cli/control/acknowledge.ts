@@ -1,8 +1,8 @@
 /** `hb acknowledge`: clears the warning about a past split brain. */
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
   defineStatusBasedCommandRunner,
-  WAIT_OPTIONS,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
@@ -16,7 +16,7 @@ export const acknowledgeCommand: Command = {
     "repair data, so check file systems and replication first. By default, the command clears\n" +
     "the warnings of all resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: defineStatusBasedCommandRunner(({ operands: [resource = null] }, before) => {
     const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
       splitBrains.filter(({ unit }) => unit === (resource ?? unit))

@@ -15,8 +15,8 @@ import {
 import {
   type CommandFailure,
   CONTROL_SOCKET_OPTION,
-  fetchClusterState,
   fetchDaemonStatus,
+  fetchPlannerClusterState,
   postToDaemon,
   printCommandFailure,
 } from "../daemon_client.ts";
@@ -31,7 +31,7 @@ import type { World } from "../world.ts";
 const DEFAULT_TIMEOUT = "60s";
 
 /** The options of all commands that send a request and wait for its effect. */
-export const WAIT_OPTIONS: readonly CommandOption[] = [
+export const AWAIT_REQUEST_CLI_OPTIONS: readonly CommandOption[] = [
   {
     name: "timeout",
     value: "TIME",
@@ -51,7 +51,7 @@ const POLL: Millis = 50;
 const FAST_PATH: Millis = 250;
 
 /** The progress of a request, as derived from the cluster status. */
-export type RequestProgress =
+export type ControlRequestProgress =
   /**
    * Success. The output is `text`, then the elapsed time ("after 0.4 s"), then the notes in `more`.
    */
@@ -60,11 +60,11 @@ export type RequestProgress =
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
-export const WAITING_FOR_REQUEST_PROPAGATION: RequestProgress = {
+export const WAITING_FOR_REQUEST_PROPAGATION: ControlRequestProgress = {
   kind: "waiting",
   what: "the request has not propagated yet",
 };
-export const FAILED_BECAUSE_RESOURCE_REMOVED: RequestProgress = {
+export const FAILED_BECAUSE_RESOURCE_REMOVED: ControlRequestProgress = {
   kind: "failed",
   text: "it is no longer in the configuration",
 };
@@ -77,7 +77,7 @@ export function waitingIfResourceStateUnknown(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
   node?: NodeName,
-): RequestProgress | null {
+): ControlRequestProgress | null {
   const unknown = nodesWithUnknownResourceState(resources, snapshot).filter((one) =>
     one === (node ?? one)
   );
@@ -159,7 +159,7 @@ export interface ControlRequestToAwait {
    * Derives the request's progress from a cluster status. It is called for each polled status in
    * order, so it may keep state.
    */
-  readonly judge: (document: StatusDocument) => RequestProgress;
+  readonly judge: (document: StatusDocument) => ControlRequestProgress;
 }
 
 /** Builds the request that applies `verb` to a resource, group or clone, e.g. `stop web`. */
@@ -190,7 +190,7 @@ async (given, world) => {
   if (typeof order === "number") return order;
   return "code" in order
     ? await printResultIfQuorate(order, before.value, given, world)
-    : await requestAndWait(order, given, world);
+    : await sendControlRequestAndAwaitEffect(order, given, world);
 };
 
 /** Parses --timeout. Prints an error and returns null if the value is invalid. */
@@ -204,7 +204,7 @@ export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | nu
 }
 
 /** Sends a request to the daemon and, unless --no-wait is set, waits for its effect. */
-export async function requestAndWait(
+export async function sendControlRequestAndAwaitEffect(
   order: ControlRequestToAwait,
   given: ParsedArgs,
   world: World,
@@ -237,7 +237,7 @@ async function awaitEffect(
     const pendingCheck = effect.kind === "done" && needsChecks
       ? describeFirstHealthCheckInState("pending", affects, document.value)
       : null;
-    const progress: RequestProgress = pendingCheck === null
+    const progress: ControlRequestProgress = pendingCheck === null
       ? effect
       : { kind: "waiting", what: pendingCheck };
     const passed = world.now() - start;
@@ -277,7 +277,7 @@ async function isIdle(
   world: World,
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
-  const answer = await fetchClusterState(given, world);
+  const answer = await fetchPlannerClusterState(given, world);
   // Treat the cluster state as unknown if this node has no quorum, because it is then stale. Do the
   // same if the fetch failed. The next status query will report an unreachable daemon.
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
@@ -318,7 +318,7 @@ function explainIdle(
 function progressOf(
   { judge, isLocal }: ControlRequestToAwait,
   document: StatusDocument,
-): RequestProgress {
+): ControlRequestProgress {
   const isolated = describeMissingQuorum(document.snapshot);
   if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
   const progress = judge(document);

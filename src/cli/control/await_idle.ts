@@ -1,9 +1,9 @@
 /** Waits until the cluster has no running or planned actions, for `pcs --wait`. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
+import { fetchDaemonStatus, fetchPlannerClusterState } from "../daemon_client.ts";
 import { describeFirstPendingOperation } from "./pending_work.ts";
-import { nodesRunningTarget, resolveCommandTarget } from "../target.ts";
+import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 200;
@@ -19,15 +19,16 @@ export async function waitUntilClusterIsIdle(
   world: World,
 ): Promise<string | null> {
   for (const end = world.now() + timeout;; await world.pause(POLL)) {
-    const picture = await fetchClusterState(given, world);
+    const picture = await fetchPlannerClusterState(given, world);
     if (!picture.ok) return picture.problem.text;
     const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return status.problem.text;
     const document = status.value;
     const pending = describeFirstPendingOperation({ document, state: picture.value });
     if (pending === null) {
-      const target = started === undefined ? null : resolveCommandTarget(started, document);
-      const isDown = target !== null && nodesRunningTarget(target, document).length === 0 &&
+      const target = started === undefined ? null : resolveResourceOperand(started, document);
+      const isDown = target !== null &&
+        nodesRunningResourceOperand(target, document).length === 0 &&
         [target.unit, ...target.resources].every(({ targetRole }) => targetRole !== "stopped");
       return isDown ? `${started} is not running on any node; see hb explain ${started}` : null;
     }

@@ -1,14 +1,14 @@
 /** `hb ban` and `hb clear`: keep a resource off a node, and lift such bans. */
 import { ok, refuse } from "../../base/mod.ts";
 import {
+  asNodeName,
   describeBan,
   explainWhyBansAreUnsupported,
   type NodeName,
-  nodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
 import {
-  bansIncludingMembersOf,
+  bansOfUnitAndItsMembers,
   chooseDefaultNodeToBan,
   describeAllNodesBanned,
   describeBanWithClearCommand,
@@ -18,11 +18,11 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
+  type ControlRequestProgress,
   defineStatusBasedCommandRunner,
   FAILED_BECAUSE_RESOURCE_REMOVED,
-  requestAndWait,
-  type RequestProgress,
-  WAIT_OPTIONS,
+  sendControlRequestAndAwaitEffect,
   waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
@@ -30,12 +30,17 @@ import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import { describeNewResourceLocation } from "../format.ts";
-import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
+import {
+  parseSettingLifetimeOption,
+  SETTING_LIFETIME_OPTION,
+  settingLifetimeRequestField,
+  withSettingExpiryMessage,
+} from "./for_option.ts";
 import {
   describeFailedStop,
+  describeOperationsInProgress,
   explainWhyUnmanaged,
-  operationsInProgress,
-  resolveCommandTarget,
+  resolveResourceOperand,
 } from "../target.ts";
 
 export const banCommand: Command = {
@@ -51,15 +56,15 @@ export const banCommand: Command = {
     { args: "db --promoted", purpose: "Demote db, and promote it on another node" },
   ],
   options: [
-    FOR_OPTION,
+    SETTING_LIFETIME_OPTION,
     { name: "promoted", help: "Ban only the promoted role" },
     FORCE_MOVE_OPTION,
-    ...WAIT_OPTIONS,
+    ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: defineStatusBasedCommandRunner((given, before, world) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
-    const lasts = parseForOption(given);
+    const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("ban", lasts.problem, world);
     const cannot = (why: string): ExitCode =>
       printCommandFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
@@ -69,11 +74,11 @@ export const banCommand: Command = {
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = explainWhyBansAreUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);
-    const unit = resolveCommandTarget(name, before)?.unit;
+    const unit = resolveResourceOperand(name, before)?.unit;
     const current = unit === undefined
       ? refuse(`there is no resource, group or clone ${name}`)
       : chooseDefaultNodeToBan(unit, before.snapshot);
-    const chosen = named === undefined ? current : ok(nodeName(named));
+    const chosen = named === undefined ? current : ok(asNodeName(named));
     if (!chosen.ok) return cannot(chosen.problem);
     const node = chosen.value;
     const promoted = given.flags.has("promoted");
@@ -87,12 +92,12 @@ export const banCommand: Command = {
         resource: name,
         nodes: [node],
         promoted,
-        ...expiryRequestField(lasts.value),
+        ...settingLifetimeRequestField(lasts.value),
         ...forceMoveRequestField(given, before),
       },
       asked: `ban from ${node} requested for ${name}`,
       affects: [name],
-      judge: (document) => withExpiryNote(judgeBan(awaited, document), lasts.value),
+      judge: (document) => withSettingExpiryMessage(judgeBan(awaited, document), lasts.value),
     };
   }),
 };
@@ -107,7 +112,7 @@ export const clearBansCommand: Command = {
   options: [
     { name: "promoted", help: "Lift only bans of the promoted role" },
     { name: "id", value: "ID", help: "Lift the ban that a program created with this ID" },
-    ...WAIT_OPTIONS,
+    ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: async (given, world) => {
     const [name = "", node = null] = given.operands;
@@ -122,14 +127,14 @@ export const clearBansCommand: Command = {
       path: "/control/clear",
       body: { resource: name, node, promoted, id },
       asked: `cleared ${what}`,
-      judge: (document: StatusDocument): RequestProgress => {
-        const unit = resolveCommandTarget(stripInstanceSuffix(name), document)?.unit;
-        const left = unit === undefined ? [] : bansIncludingMembersOf(unit, document.snapshot);
+      judge: (document: StatusDocument): ControlRequestProgress => {
+        const unit = resolveResourceOperand(stripInstanceSuffix(name), document)?.unit;
+        const left = unit === undefined ? [] : bansOfUnitAndItsMembers(unit, document.snapshot);
         const more = left.map((one) => `a ban remains: ${describeBanWithClearCommand(one)}`);
         return { kind: "done", text: `cleared ${what}`, more };
       },
     };
-    return await requestAndWait(order, given, world);
+    return await sendControlRequestAndAwaitEffect(order, given, world);
   },
 };
 
@@ -144,15 +149,15 @@ interface AwaitedBan {
 function judgeBan(
   { name, node, promoted, moves }: AwaitedBan,
   document: StatusDocument,
-): RequestProgress {
+): ControlRequestProgress {
   const { snapshot } = document;
-  const target = resolveCommandTarget(name, document);
+  const target = resolveResourceOperand(name, document);
   if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   const { unit, resources } = target;
-  if (!bansIncludingMembersOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
+  if (!bansOfUnitAndItsMembers(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
     return { kind: "failed", text: "the ban has already expired or been lifted" };
   }
-  const done = (...more: readonly string[]): RequestProgress => ({
+  const done = (...more: readonly string[]): ControlRequestProgress => ({
     kind: "done",
     text: describeBan(name, { nodes: [node], except: false, promoted }),
     more: [
@@ -173,7 +178,7 @@ function judgeBan(
   if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
   const holder = firstActiveNodeOf(unit, snapshot);
   if (holder !== null) return done(describeNewResourceLocation(unit, holder));
-  const [busy] = operationsInProgress(unit.resources, document);
+  const [busy] = describeOperationsInProgress(unit.resources, document);
   return busy === undefined && unit.blocked !== null
     ? done(`no other node has taken over: ${unit.blocked}`)
     : { kind: "waiting", what: busy ?? "no other node has taken over yet" };

@@ -4,7 +4,7 @@
  */
 import type { HealthCheckStatus } from "../../model/mod.ts";
 import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
-import { resolveCommandTarget } from "../target.ts";
+import { resolveResourceOperand } from "../target.ts";
 
 /**
  * Describes the first health check of the named resources and units that is in the state `wanted`.
@@ -17,7 +17,9 @@ export function describeFirstHealthCheckInState(
 ): string | null {
   const up = upNodeNames(document.snapshot);
   const verb = wanted === "failing" ? "fails" : "has not passed yet";
-  const resources = names.flatMap((name) => resolveCommandTarget(name, document)?.resources ?? []);
+  const resources = names.flatMap((name) =>
+    resolveResourceOperand(name, document)?.resources ?? []
+  );
   return resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, check }) =>
       up.has(node) && check?.state === wanted

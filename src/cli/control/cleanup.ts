@@ -3,9 +3,9 @@ import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import { allReportedResources, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
+  type ControlRequestProgress,
   defineStatusBasedCommandRunner,
-  type RequestProgress,
-  WAIT_OPTIONS,
 } from "./await_effect.ts";
 
 export const cleanupCommand: Command = {
@@ -18,7 +18,7 @@ export const cleanupCommand: Command = {
   examples: [{ args: "nginx --node node1", purpose: "Clear the failures of nginx on node1" }],
   options: [
     { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
-    ...WAIT_OPTIONS,
+    ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: defineStatusBasedCommandRunner(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
@@ -42,7 +42,7 @@ function judgeCleanup(
   node: string | null,
   forgotten: string,
   document: StatusDocument,
-): RequestProgress {
+): ControlRequestProgress {
   const up = upNodeNames(document.snapshot);
   const more = document.snapshot.nodes.filter(({ name }) =>
     !up.has(name) && name === (node ?? name)

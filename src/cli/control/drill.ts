@@ -4,12 +4,12 @@ import { type Millis, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
   firstActiveNodeOf,
-  FRESH_STATUS_URL_PATH,
   nagiosResultOf,
+  RECHECK_FAILOVER_STATUS_URL_PATH,
   type StatusDocument,
   supportsReadinessVerification,
 } from "../../views/status/mod.ts";
-import { WAIT_OPTIONS } from "./await_effect.ts";
+import { AWAIT_REQUEST_CLI_OPTIONS } from "./await_effect.ts";
 import {
   DowntimeMeter,
   findUnitByName,
@@ -54,7 +54,7 @@ export const drillCommand: Command = {
   options: [
     { name: "yes", help: "Skip the confirmation prompt (required without a terminal)" },
     { name: "port", value: "PORT", help: "TCP port of the service" },
-    ...WAIT_OPTIONS.filter(({ name }) => name !== "no-wait"),
+    ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name !== "no-wait"),
   ],
   run: async (given, world, commands) => {
     const port = given.values.get("port");
@@ -102,7 +102,9 @@ async function verifiedStatus(
     given,
     world,
   );
-  return verified.ok ? await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH) : verified;
+  return verified.ok
+    ? await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH)
+    : verified;
 }
 
 function refused(why: string, world: World): ExitCode {

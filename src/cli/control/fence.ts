@@ -4,20 +4,20 @@
  */
 import * as v from "valibot";
 import { FENCE_ACTION_SCHEMA, type NodeName } from "../../model/mod.ts";
-import { filterFencingByNode, renderFencing } from "../../views/status/mod.ts";
+import { filterFencingByNode, renderFencingStatusSections } from "../../views/status/mod.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, postToDaemon, printCommandFailure } from "../daemon_client.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
   defineStatusBasedCommandRunner,
   parseTimeoutOption,
-  requestAndWait,
-  WAIT_OPTIONS,
+  sendControlRequestAndAwaitEffect,
 } from "./await_effect.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import {
   formatFenceConfirmWarning,
   hasCallableFenceAgent,
-  trackFenceConfirmation,
+  trackFenceConfirmProgress,
   trackFenceRequestProgress,
 } from "./fence_effect.ts";
 import { jsonLines } from "../format.ts";
@@ -61,7 +61,7 @@ export const fenceCommand: Command = {
       value: "FILE",
       help: `With test: configuration file (default: ${DEFAULT_CONFIG_PATH})`,
     },
-    ...WAIT_OPTIONS,
+    ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
   run: async (given, world) => {
     const [first = "", ...names] = given.operands;
@@ -111,7 +111,9 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
     );
     return ExitCode.done;
   }
-  world.draw(renderFencing(document.value, node as NodeName | null, { colour: world.colour }));
+  world.draw(
+    renderFencingStatusSections(document.value, node as NodeName | null, { colour: world.colour }),
+  );
   return ExitCode.done;
 }
 
@@ -171,7 +173,7 @@ async function confirm(
       nodes.length === 1 ? "is" : "are"
     } off`,
     isLocal: true,
-    judge: trackFenceConfirmation(nodes),
+    judge: trackFenceConfirmProgress(nodes),
   };
-  return await requestAndWait(order, given, world);
+  return await sendControlRequestAndAwaitEffect(order, given, world);
 }

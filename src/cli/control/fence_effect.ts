@@ -3,18 +3,22 @@ import type { TextLines } from "../../base/mod.ts";
 import {
   compareEpochs,
   describeFenceConflict,
+  type DispatchedActionId,
   type FenceAction,
   type FenceAgentRef,
   type FenceAttempt,
   type Millis,
   type NodeName,
-  type OrderId,
 } from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
-import { partlyActiveNodesOf, type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import {
+  nodesWithAnyResourceActive,
+  type StatusDocument,
+  upNodeNames,
+} from "../../views/status/mod.ts";
+import {
+  type ControlRequestProgress,
   FAILED_BECAUSE_RESOURCE_REMOVED,
-  type RequestProgress,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { formatElapsed } from "../format.ts";
@@ -39,7 +43,7 @@ export function trackFenceRequestProgress(
   node: NodeName,
   action: FenceAction,
   before: StatusDocument,
-): (document: StatusDocument) => RequestProgress {
+): (document: StatusDocument) => ControlRequestProgress {
   const latest = latestFor(node, before);
   return (document) => {
     const attempt = latestFor(node, document);
@@ -79,7 +83,7 @@ function latestFor(node: NodeName, { snapshot }: StatusDocument): FenceAttempt |
   );
 }
 
-const isLater = (one: OrderId, other: OrderId | null): boolean =>
+const isLater = (one: DispatchedActionId, other: DispatchedActionId | null): boolean =>
   other === null || (compareEpochs(one.epoch, other.epoch) || one.serial - other.serial) > 0;
 
 function describeAttempt(attempt: FenceAttempt | null): string {
@@ -101,7 +105,7 @@ export function formatFenceConfirmWarning(node: NodeName, document: StatusDocume
   const last = heardAgo === null ? "never" : `${formatElapsed(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
     upNodeNames(snapshot).has(node)
-      ? partlyActiveNodesOf(unit, snapshot).includes(node)
+      ? nodesWithAnyResourceActive(unit, snapshot).includes(node)
       : unit.resources.some(({ id, on }) =>
         view?.mayRun?.includes(id) || on.some((one) => one.node === node && one.state !== "stopped")
       )
@@ -121,14 +125,14 @@ export function formatFenceConfirmWarning(node: NodeName, document: StatusDocume
  * Returns a function that derives the progress of `hb fence confirm` from the status. The command
  * is done once the DC has accepted that the nodes are off and none of them is unclean.
  */
-export const trackFenceConfirmation =
-  (nodes: readonly NodeName[]) => (document: StatusDocument): RequestProgress => {
+export const trackFenceConfirmProgress =
+  (nodes: readonly NodeName[]) => (document: StatusDocument): ControlRequestProgress => {
     const [obstacle] = nodes.flatMap((node) => obstacleTo(node, document) ?? []);
     const text = `${nodes.join(", ")} ${nodes.length === 1 ? "is" : "are"} confirmed off`;
     return obstacle ?? { kind: "done", text };
   };
 
-function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgress | null {
+function obstacleTo(node: NodeName, { snapshot }: StatusDocument): ControlRequestProgress | null {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined) return FAILED_BECAUSE_RESOURCE_REMOVED;
   if (view.because === "heard") {

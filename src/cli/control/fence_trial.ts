@@ -2,7 +2,7 @@
  * `hb fence test`: checks that this host can reach a fence device and that the device knows its
  * target nodes.
  */
-import type { FenceAgentOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../engine/fencing/mod.ts";
 import {
   type ClusterConfig,
   type FenceDeviceConfig,
@@ -10,7 +10,7 @@ import {
   type NodeName,
   reasonToRefuseFencing,
 } from "../../model/mod.ts";
-import { readConfig } from "../config_file.ts";
+import { readAndParseConfigFile } from "../config_file.ts";
 import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { hasCallableFenceAgent } from "./fence_effect.ts";
@@ -25,7 +25,7 @@ interface Row {
 }
 
 export async function testFenceDevice(name: string, file: string, world: World): Promise<ExitCode> {
-  const config = await readConfig(file, world);
+  const config = await readAndParseConfigFile(file, world);
   if (!config.ok) return printCommandFailure(config.problem, world);
   const { devices } = config.value.fencing;
   const device = devices.find((each) => each.name as string === name);
@@ -100,7 +100,7 @@ async function runStep(
   const refusal = target === null
     ? null
     : reasonToRefuseFencing(config.fencing, device.name, target);
-  const outcome: FenceOutcome = refusal === null
+  const outcome: FenceAgentResult = refusal === null
     ? await world.runFence(operation, config.name)
     : { kind: "failed", why: refusal };
   return {
@@ -111,7 +111,10 @@ async function runStep(
   };
 }
 
-function describeOutcome({ action, device }: FenceAgentOperation, outcome: FenceOutcome): string {
+function describeOutcome(
+  { action, device }: FenceAgentOperation,
+  outcome: FenceAgentResult,
+): string {
   switch (outcome.kind) {
     case "done":
       if (device.unfencing) return "has storage access";

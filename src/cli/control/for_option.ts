@@ -2,10 +2,10 @@
 import { parseDurationMillis } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { formatMillis, type Millis } from "../../model/mod.ts";
-import type { RequestProgress } from "./await_effect.ts";
+import type { ControlRequestProgress } from "./await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 
-export const FOR_OPTION: CommandOption = {
+export const SETTING_LIFETIME_OPTION: CommandOption = {
   name: "for",
   value: "TIME",
   help: "Revert after TIME, e.g. 30m or 2h; the timer survives restarts",
@@ -15,7 +15,7 @@ export const FOR_OPTION: CommandOption = {
  * Parses --for. Returns the duration, null if the option is absent, or the reason why the value is
  * invalid.
  */
-export function parseForOption({ values }: ParsedArgs): Result<Millis | null, string> {
+export function parseSettingLifetimeOption({ values }: ParsedArgs): Result<Millis | null, string> {
   const typed = values.get("for");
   if (typed === undefined) return ok(null);
   const length = parseDurationMillis(typed);
@@ -30,11 +30,14 @@ export function parseForOption({ values }: ParsedArgs): Result<Millis | null, st
  * Returns the part of a request that tells the daemon how long a runtime setting lasts. It is empty
  * if --for was not given, because an older daemon does not know the `lasts` field.
  */
-export const expiryRequestField = (lasts: Millis | null): { readonly lasts?: Millis } =>
+export const settingLifetimeRequestField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };
 
 /** Adds the expiry time to the message of a completed request. */
-export function withExpiryNote(progress: RequestProgress, lasts: Millis | null): RequestProgress {
+export function withSettingExpiryMessage(
+  progress: ControlRequestProgress,
+  lasts: Millis | null,
+): ControlRequestProgress {
   if (lasts === null || progress.kind !== "done") return progress;
   return {
     ...progress,

@@ -9,16 +9,21 @@ import {
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
   buildResourceControlRequest,
+  type ControlRequestProgress,
   FAILED_BECAUSE_RESOURCE_REMOVED,
-  requestAndWait,
-  type RequestProgress,
-  WAIT_OPTIONS,
+  sendControlRequestAndAwaitEffect,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
 import { printUsageError } from "../exit_code.ts";
-import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
-import { operationsInProgress, resolveCommandTarget } from "../target.ts";
+import {
+  parseSettingLifetimeOption,
+  SETTING_LIFETIME_OPTION,
+  settingLifetimeRequestField,
+  withSettingExpiryMessage,
+} from "./for_option.ts";
+import { describeOperationsInProgress, resolveResourceOperand } from "../target.ts";
 
 export const unmanageCommand: Command = {
   name: "unmanage",
@@ -29,12 +34,12 @@ export const unmanageCommand: Command = {
     "running and report failures, but hb does not recover the resource. For manual work,\n" +
     "consider hb maintenance, which also pauses the monitors.",
   examples: [{ args: "nginx", purpose: "Prevent the cluster from starting or stopping nginx" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: (given, world) => {
     const name = given.operands[0] ?? "";
     const asked = `unmanaged mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, false, document);
-    return requestAndWait(
+    return sendControlRequestAndAwaitEffect(
       { ...buildResourceControlRequest(name, "unmanage"), asked, judge },
       given,
       world,
@@ -49,12 +54,12 @@ export const manageCommand: Command = {
   details: "A group or clone name selects all of its members. This command also overrides the\n" +
     "setting managed = false in cluster.toml.",
   examples: [{ args: "nginx", purpose: "Return nginx to cluster control" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: (given, world) => {
     const name = given.operands[0] ?? "";
     const asked = `managed mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, true, document);
-    return requestAndWait(
+    return sendControlRequestAndAwaitEffect(
       { ...buildResourceControlRequest(name, "manage"), asked, judge },
       given,
       world,
@@ -76,26 +81,27 @@ export const maintenanceCommand: Command = {
     { args: "on --for 2h", purpose: "Put the cluster in maintenance mode for two hours" },
     { args: "off node1", purpose: "End maintenance mode on node1" },
   ],
-  options: [FOR_OPTION, ...WAIT_OPTIONS],
+  options: [SETTING_LIFETIME_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: async (given, world) => {
     const [how, node = null] = given.operands;
     if (how !== "on" && how !== "off") {
       return printUsageError("maintenance", `expected on or off, not ${how}`, world);
     }
     const on = how === "on";
-    const lasts = parseForOption(given);
+    const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("maintenance", lasts.problem, world);
     if (!on && lasts.value !== null) {
       return printUsageError("maintenance", "--for is valid only with hb maintenance on", world);
     }
     const what = node ?? "the cluster";
-    return await requestAndWait(
+    return await sendControlRequestAndAwaitEffect(
       {
         what: `${on ? "put" : "take"} ${what} ${on ? "into" : "out of"} maintenance`,
         path: "/control/maintenance",
-        body: { on, node, ...expiryRequestField(lasts.value) },
+        body: { on, node, ...settingLifetimeRequestField(lasts.value) },
         asked: `${on ? "maintenance" : "end of maintenance"} requested for ${what}`,
-        judge: (document) => withExpiryNote(judgeMaintenance(node, on, document), lasts.value),
+        judge: (document) =>
+          withSettingExpiryMessage(judgeMaintenance(node, on, document), lasts.value),
       },
       given,
       world,
@@ -103,7 +109,7 @@ export const maintenanceCommand: Command = {
   },
 };
 
-function awaitingPeers({ snapshot }: StatusDocument): RequestProgress | null {
+function awaitingPeers({ snapshot }: StatusDocument): ControlRequestProgress | null {
   const what = describeUnacknowledgedMaintenance(snapshot);
   return what === null ? null : { kind: "waiting", what };
 }
@@ -111,8 +117,12 @@ function awaitingPeers({ snapshot }: StatusDocument): RequestProgress | null {
 const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
   warnOfResourcesOnOfflineNodes(snapshot).map(({ text }) => text);
 
-function judgeManaged(name: string, managed: boolean, document: StatusDocument): RequestProgress {
-  const target = resolveCommandTarget(name, document);
+function judgeManaged(
+  name: string,
+  managed: boolean,
+  document: StatusDocument,
+): ControlRequestProgress {
+  const target = resolveResourceOperand(name, document);
   if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
@@ -123,7 +133,7 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
   }
-  const [busy] = operationsInProgress(resources, document);
+  const [busy] = describeOperationsInProgress(resources, document);
   if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
   return awaitingPeers(document) ??
     { kind: "done", text: `${name} is unmanaged`, more: ["its monitors keep running"] };
@@ -133,7 +143,7 @@ function judgeMaintenance(
   node: string | null,
   on: boolean,
   document: StatusDocument,
-): RequestProgress {
+): ControlRequestProgress {
   const { nodes, units, maintenance } = document.snapshot;
   const view = nodes.find(({ name }) => name as string === node);
   const set = node === null ? maintenance : view?.maintenance;
@@ -142,7 +152,7 @@ function judgeMaintenance(
     ...resource,
     on: resource.on.filter((one) => node === null || one.node as string === node),
   }));
-  const [busy] = operationsInProgress(here, document);
+  const [busy] = describeOperationsInProgress(here, document);
   if (busy !== undefined) return { kind: "waiting", what: `${busy} is in progress` };
   const what = node ?? "the cluster";
   if (on) {

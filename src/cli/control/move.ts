@@ -3,16 +3,16 @@ import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
   firstActiveNodeOf,
-  partlyActiveNodesOf,
+  nodesWithAnyResourceActive,
   promotedNodesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
+  type ControlRequestProgress,
   defineStatusBasedCommandRunner,
   FAILED_BECAUSE_RESOURCE_REMOVED,
-  type RequestProgress,
-  WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
@@ -28,7 +28,7 @@ export const moveCommand: Command = {
     "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
-  options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
+  options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: defineStatusBasedCommandRunner((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
@@ -60,7 +60,9 @@ const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView
  * returns the nodes with a promoted instance instead.
  */
 const nodesRunning = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
-  unit.clone?.promotable ? promotedNodesOf(unit, snapshot) : partlyActiveNodesOf(unit, snapshot);
+  unit.clone?.promotable
+    ? promotedNodesOf(unit, snapshot)
+    : nodesWithAnyResourceActive(unit, snapshot);
 
 /**
  * Returns a function that derives the progress of a resource move from the cluster status. That
@@ -72,7 +74,7 @@ function judgeMove(
   name: UnitName,
   from: NodeName | null,
   to: NodeName | undefined,
-): (document: StatusDocument) => RequestProgress {
+): (document: StatusDocument) => ControlRequestProgress {
   let hasLeft = from === null;
   let isTried = hasLeft;
   const asked = before.snapshot.units.find((one) => one.name === name);

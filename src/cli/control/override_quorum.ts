@@ -6,13 +6,17 @@ import {
   quorumOverrideCommand,
   type StatusDocument,
 } from "../../views/status/mod.ts";
-import { parseTimeoutOption, requestAndWait, type RequestProgress } from "./await_effect.ts";
+import {
+  type ControlRequestProgress,
+  parseTimeoutOption,
+  sendControlRequestAndAwaitEffect,
+} from "./await_effect.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { trackFenceConfirmation } from "./fence_effect.ts";
+import { trackFenceConfirmProgress } from "./fence_effect.ts";
 import { formatElapsed } from "../format.ts";
-import { hasTargetRoleStopped, resourceStartProgress } from "./start_stop.ts";
+import { hasTargetRoleStopped, startRequestProgressOf } from "./start_stop.ts";
 import type { World } from "../world.ts";
 
 export async function overrideQuorum(
@@ -50,7 +54,7 @@ export async function overrideQuorum(
     affects: units.map(({ name }) => name),
     judge: (document: StatusDocument) => judgeOverride(nodes, document),
   };
-  const code = await requestAndWait(order, given, world);
+  const code = await sendControlRequestAndAwaitEffect(order, given, world);
   const after = await fetchDaemonStatus(given, world);
   const override = after.ok ? after.value.snapshot.quorum.override : undefined;
   if (override !== undefined) {
@@ -72,9 +76,12 @@ const risks = (proxy: NodeName): TextLines => [
  * Derives the progress of a quorum override from the status. The override is done once the
  * partition has quorum, the nodes are confirmed off, and the resources have started.
  */
-function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): RequestProgress {
+function judgeOverride(
+  nodes: readonly NodeName[],
+  document: StatusDocument,
+): ControlRequestProgress {
   const { snapshot } = document;
-  const confirmed = trackFenceConfirmation(nodes)(document);
+  const confirmed = trackFenceConfirmProgress(nodes)(document);
   if (confirmed.kind === "failed") return confirmed;
   const isolated = describeMissingQuorum(snapshot);
   if (isolated !== null) return { kind: "waiting", what: isolated };
@@ -83,7 +90,7 @@ function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): Re
   for (const unit of snapshot.units) {
     const { name, resources, lacks } = unit;
     if (lacks !== null || hasTargetRoleStopped({ name, unit, resources })) continue;
-    const started = resourceStartProgress(name, document);
+    const started = startRequestProgressOf(name, document);
     if (started.kind === "done") more.push(started.text, ...started.more ?? []);
     else {
       const why = started.kind === "waiting" ? started.what : started.text;

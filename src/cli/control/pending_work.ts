@@ -9,17 +9,17 @@ import {
   resourcesLinkedByConstraints,
 } from "../../engine/scheduler/mod.ts";
 import {
-  partlyActiveNodesOf,
+  nodesWithAnyResourceActive,
   promotedNodesOf,
   type StatusDocument,
 } from "../../views/status/mod.ts";
-import { operationsInProgress } from "../target.ts";
+import { describeOperationsInProgress } from "../target.ts";
 
 /**
  * The cluster at one moment, in two forms. `document` is its status, and `state` is the input for
  * the planner. `state` is null in Heartbeat 3 mode, which has no planner.
  */
-export interface ClusterStatusAndState {
+export interface StatusAndPlannerInput {
   readonly document: StatusDocument;
   readonly state: ClusterState | null;
 }
@@ -32,13 +32,13 @@ export interface ClusterStatusAndState {
  * @param related the resources and units to consider (default: all).
  */
 export function describeFirstPendingOperation(
-  { document, state: picture }: ClusterStatusAndState,
+  { document, state: picture }: StatusAndPlannerInput,
   related?: ReadonlySet<string>,
 ): string | null {
   const { units } = document.snapshot;
   const matters = (name: string): boolean => related?.has(stripInstanceSuffix(name)) ?? true;
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
-  const [operation] = operationsInProgress(resources, document);
+  const [operation] = describeOperationsInProgress(resources, document);
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
   const { actions, fences, blocked } = computePlan(initialScheduleInput(picture));
@@ -81,7 +81,7 @@ export class ClusterIdleDetector {
     return now - this.#checkedAt >= SETTLE_TIME / 2;
   }
 
-  isIdle(state: ClusterStatusAndState, now: Millis): boolean {
+  isIdle(state: StatusAndPlannerInput, now: Millis): boolean {
     const { document: { snapshot }, state: picture } = state;
     const wasIdle = this.#busyAt < this.#checkedAt;
     this.#checkedAt = now;
@@ -97,7 +97,7 @@ export class ClusterIdleDetector {
 }
 
 /** True if a node is about to join or to be declared dead, which will change the plan. */
-const isMembershipChanging = ({ document: { snapshot } }: ClusterStatusAndState): boolean =>
+const isMembershipChanging = ({ document: { snapshot } }: StatusAndPlannerInput): boolean =>
   snapshot.nodes.some(({ late, state, stopEvidence }) =>
     late || state === "joining" || (state === "silent" && stopEvidence === undefined)
   );
@@ -108,12 +108,13 @@ const isMembershipChanging = ({ document: { snapshot } }: ClusterStatusAndState)
  * Otherwise it is 0.
  */
 function promotionDelay(
-  { document: { snapshot }, state: picture }: ClusterStatusAndState,
+  { document: { snapshot }, state: picture }: StatusAndPlannerInput,
   related: ReadonlySet<string>,
 ): Millis {
   const unpromoted = snapshot.units.filter((unit) =>
     related.has(unit.name) && unit.clone?.promotable === true &&
-    promotedNodesOf(unit, snapshot).length === 0 && partlyActiveNodesOf(unit, snapshot).length > 0
+    promotedNodesOf(unit, snapshot).length === 0 &&
+    nodesWithAnyResourceActive(unit, snapshot).length > 0
   );
   const ids = new Set(
     unpromoted.flatMap(({ resources }) => resources.map(({ id }) => stripInstanceSuffix(id))),

@@ -13,7 +13,7 @@ import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { formatElapsed } from "../format.ts";
-import { nodesRunningTarget, resolveCommandTarget } from "../target.ts";
+import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
 
 export const reloadCommand: Command = {
   name: "reload",
@@ -37,7 +37,7 @@ export const reloadCommand: Command = {
     if (!status.ok) return printCommandFailure(status.problem, world);
     const resources = active.value?.resources ?? [];
     const resource = resources.find(({ id }) => id as string === name);
-    const target = resolveCommandTarget(name, status.value);
+    const target = resolveResourceOperand(name, status.value);
     if (resource === undefined || target === null) {
       return cannot(
         `there is no such resource; the resources are ${
@@ -47,7 +47,7 @@ export const reloadCommand: Command = {
     }
     if (isVirtualIp(resource.agent)) return cannot("a virtual IP does not support reload");
     const { madeBy } = status.value;
-    const places = nodesRunningTarget(target, status.value);
+    const places = nodesRunningResourceOperand(target, status.value);
     const others = places.filter((node) => node !== madeBy);
     if (!places.includes(madeBy)) {
       return cannot(

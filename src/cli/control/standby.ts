@@ -7,7 +7,7 @@ import type { StatusDocument } from "../../views/status/mod.ts";
 import {
   describeMissingQuorum,
   firstActiveNodeOf,
-  partlyActiveNodesOf,
+  nodesWithAnyResourceActive,
   promotedNodesOf,
   unmanagedLabelOf,
 } from "../../views/status/mod.ts";
@@ -15,13 +15,18 @@ import type { Command, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
+  type ControlRequestProgress,
   defineStatusBasedCommandRunner,
-  type RequestProgress,
-  WAIT_OPTIONS,
   WAITING_FOR_REQUEST_PROPAGATION,
   waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
-import { expiryRequestField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
+import {
+  parseSettingLifetimeOption,
+  SETTING_LIFETIME_OPTION,
+  settingLifetimeRequestField,
+  withSettingExpiryMessage,
+} from "./for_option.ts";
 import { describeNewResourceLocation, groupMembersSuffix } from "../format.ts";
 
 export const standbyCommand: Command = {
@@ -36,21 +41,26 @@ export const standbyCommand: Command = {
     { args: "", purpose: "Put this node in standby" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
-  options: [FOR_OPTION, FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
+  options: [SETTING_LIFETIME_OPTION, FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: defineStatusBasedCommandRunner((given, before, world) => {
     const node = nodeOf(given, before);
-    const lasts = parseForOption(given);
+    const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("standby", lasts.problem, world);
     const moving = before.snapshot.units.filter((unit) => isToMove(unit, node, before));
     const names = new Set(moving.map(({ name }) => name));
     return {
       what: `set ${node} to standby`,
       path: "/control/standby",
-      body: { node, ...expiryRequestField(lasts.value), ...forceMoveRequestField(given, before) },
+      body: {
+        node,
+        ...settingLifetimeRequestField(lasts.value),
+        ...forceMoveRequestField(given, before),
+      },
       isLocal: node === before.madeBy,
       asked: `standby requested for ${node}`,
       affects: unitsOn(node, before).map(({ name }) => name),
-      judge: (document) => withExpiryNote(judgeStandby(node, names, document), lasts.value),
+      judge: (document) =>
+        withSettingExpiryMessage(judgeStandby(node, names, document), lasts.value),
     };
   }),
 };
@@ -63,7 +73,7 @@ export const onlineCommand: Command = {
     "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: defineStatusBasedCommandRunner((given, before) => {
     const node = nodeOf(given, before);
     return {
@@ -81,7 +91,7 @@ const nodeOf = (given: ParsedArgs, document: StatusDocument): NodeName =>
   given.operands[0] as NodeName | undefined ?? document.madeBy;
 
 const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
-  snapshot.units.filter((unit) => partlyActiveNodesOf(unit, snapshot).includes(node));
+  snapshot.units.filter((unit) => nodesWithAnyResourceActive(unit, snapshot).includes(node));
 
 /**
  * True if putting `node` in standby will move this resource or group to another node. For a clone,
@@ -89,14 +99,14 @@ const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
  */
 const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   unit.clone === null
-    ? partlyActiveNodesOf(unit, snapshot).includes(node)
+    ? nodesWithAnyResourceActive(unit, snapshot).includes(node)
     : unit.clone.promotable && promotedNodesOf(unit, snapshot).includes(node);
 
 function judgeStandby(
   node: NodeName,
   moving: ReadonlySet<UnitName>,
   document: StatusDocument,
-): RequestProgress {
+): ControlRequestProgress {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view?.standby !== true) return WAITING_FOR_REQUEST_PROPAGATION;
@@ -136,7 +146,7 @@ function judgeStandby(
 const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node], snapshot) !== null);
 
-function judgeOnline(node: NodeName, { snapshot }: StatusDocument): RequestProgress {
+function judgeOnline(node: NodeName, { snapshot }: StatusDocument): ControlRequestProgress {
   const view = snapshot.nodes.find(({ name }) => name === node);
   if (view === undefined || view.standby || view.standing === "standby") {
     return WAITING_FOR_REQUEST_PROPAGATION;

@@ -7,24 +7,24 @@ import {
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
 import {
+  AWAIT_REQUEST_CLI_OPTIONS,
   buildResourceControlRequest,
+  type ControlRequestProgress,
   defineStatusBasedCommandRunner,
   FAILED_BECAUSE_RESOURCE_REMOVED,
-  type RequestProgress,
-  WAIT_OPTIONS,
   WAITING_FOR_REQUEST_PROPAGATION,
   waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import {
-  type CommandTarget,
   describeFailedStop,
+  describeOperationsInProgress,
   explainWhyUnmanaged,
-  nodesRunningTarget,
-  operationsInProgress,
+  formatResourceListSuffix,
+  nodesRunningResourceOperand,
   otherNewlyStoppedUnits,
-  resolveCommandTarget,
-  targetMembersSuffix,
+  resolveResourceOperand,
+  type ResourceOperand,
 } from "../target.ts";
 
 export const stopCommand: Command = {
@@ -34,7 +34,7 @@ export const stopCommand: Command = {
   details: "hb also stops the resources that depend on it. The resource stays stopped across\n" +
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => ({
     ...buildResourceControlRequest(name, "stop"),
     asked: `stop requested for ${name}`,
@@ -50,12 +50,12 @@ export const startCommand: Command = {
   details: "A group or clone name selects all of its members. This command also overrides the\n" +
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => {
-    const target = resolveCommandTarget(name, before);
+    const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
-      nodesRunningTarget(target, before).length > 0
+      nodesRunningResourceOperand(target, before).length > 0
     ) {
       // The resource is already running, but send the start request anyway. An unreachable node may
       // have stored an earlier `hb stop`, which this request overrides.
@@ -70,7 +70,7 @@ export const startCommand: Command = {
       asked: `start requested for ${name}`,
       affects: [name],
       needsChecks: true,
-      judge: (document) => resourceStartProgress(name, document),
+      judge: (document) => startRequestProgressOf(name, document),
     };
   }),
 };
@@ -81,12 +81,12 @@ export const restartCommand: Command = {
   summary: "Restart a resource, group or clone in place",
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
-  options: WAIT_OPTIONS,
+  options: AWAIT_REQUEST_CLI_OPTIONS,
   run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => {
-    const target = resolveCommandTarget(name, before);
+    const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
-      nodesRunningTarget(target, before).length === 0
+      nodesRunningResourceOperand(target, before).length === 0
     ) {
       const why = target.unit.blocked === null ? "" : ` (${target.unit.blocked})`;
       const text = `Cannot restart ${name}: it is not running${why}`;
@@ -103,15 +103,15 @@ export const restartCommand: Command = {
 };
 
 /** True if the unit or any of the selected resources has the target role stopped. */
-export const hasTargetRoleStopped = ({ unit, resources }: CommandTarget): boolean =>
+export const hasTargetRoleStopped = ({ unit, resources }: ResourceOperand): boolean =>
   unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
 
 function judgeStop(
   name: string,
   before: StatusDocument,
   document: StatusDocument,
-): RequestProgress {
-  const target = resolveCommandTarget(name, document);
+): ControlRequestProgress {
+  const target = resolveResourceOperand(name, document);
   if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   if (!hasTargetRoleStopped(target)) return WAITING_FOR_REQUEST_PROPAGATION;
   const places = possiblyActiveNodesOf(target, document.snapshot);
@@ -119,7 +119,7 @@ function judgeStop(
     const besides = otherNewlyStoppedUnits(target, before, document);
     return waitingIfResourceStateUnknown(target.resources, document) ?? {
       kind: "done",
-      text: `${name} is stopped${targetMembersSuffix(target)}`,
+      text: `${name} is stopped${formatResourceListSuffix(target)}`,
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],
     };
   }
@@ -130,8 +130,11 @@ function judgeStop(
   return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
 }
 
-export function resourceStartProgress(name: string, document: StatusDocument): RequestProgress {
-  const target = resolveCommandTarget(name, document);
+export function startRequestProgressOf(
+  name: string,
+  document: StatusDocument,
+): ControlRequestProgress {
+  const target = resolveResourceOperand(name, document);
   if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   if (target.resources.every(({ targetRole }) => targetRole === "stopped")) {
     return WAITING_FOR_REQUEST_PROPAGATION;
@@ -152,12 +155,12 @@ function judgeRestart(
   name: string,
   before: StatusDocument,
   document: StatusDocument,
-): RequestProgress {
-  const target = resolveCommandTarget(name, document);
+): ControlRequestProgress {
+  const target = resolveResourceOperand(name, document);
   if (target === null) return FAILED_BECAUSE_RESOURCE_REMOVED;
   const stuck = describeFailedStop(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
-  const old = resolveCommandTarget(name, before);
+  const old = resolveResourceOperand(name, before);
   if (document.snapshot.wishes.restarting.includes(name)) {
     const what = target.unit.blocked ??
       `it runs on ${possiblyActiveNodesOf(target, document.snapshot).join(", ")}`;
@@ -178,7 +181,7 @@ function judgeRestart(
  * Serializes the times at which the target's resources started. Comparing two results shows whether
  * a restart has happened.
  */
-const startsOf = ({ resources }: CommandTarget): string =>
+const startsOf = ({ resources }: ResourceOperand): string =>
   resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, history }) =>
       history.filter(({ action }) => action === "start")
@@ -187,21 +190,22 @@ const startsOf = ({ resources }: CommandTarget): string =>
   ).join();
 
 /** True if the target is running and, for a clone, no instance has an operation in progress. */
-const isSettled = (target: CommandTarget, document: StatusDocument): boolean =>
-  nodesRunningTarget(target, document).length > 0 &&
-  (target.unit.clone === null || operationsInProgress(target.resources, document).length === 0);
+const isSettled = (target: ResourceOperand, document: StatusDocument): boolean =>
+  nodesRunningResourceOperand(target, document).length > 0 &&
+  (target.unit.clone === null ||
+    describeOperationsInProgress(target.resources, document).length === 0);
 
-const busyText = ({ resources }: CommandTarget, document: StatusDocument): string =>
-  operationsInProgress(resources, document)[0] ?? "it has not started yet";
+const busyText = ({ resources }: ResourceOperand, document: StatusDocument): string =>
+  describeOperationsInProgress(resources, document)[0] ?? "it has not started yet";
 
 /**
  * Describes where the target runs, e.g. `web runs on n1 (vip, nginx)` or `dbs runs on n1, n2,
  * promoted on n1`.
  */
-function describeRunning(target: CommandTarget, document: StatusDocument): string {
+function describeRunning(target: ResourceOperand, document: StatusDocument): string {
   const promoted = promotedNodesOf(target, document.snapshot);
   const role = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;
-  return `${target.name} runs on ${nodesRunningTarget(target, document).join(", ")}${role}${
-    targetMembersSuffix(target)
-  }`;
+  return `${target.name} runs on ${
+    nodesRunningResourceOperand(target, document).join(", ")
+  }${role}${formatResourceListSuffix(target)}`;
 }

@@ -1,6 +1,6 @@
 /** `hb takeover`: moves groups to this node with `hb move`, like Heartbeat's hb_takeover. */
 import { firstActiveNodeOf } from "../../views/status/mod.ts";
-import { printResultIfQuorate, WAIT_OPTIONS } from "./await_effect.ts";
+import { AWAIT_REQUEST_CLI_OPTIONS, printResultIfQuorate } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -12,7 +12,7 @@ export const takeoverCommand: Command = {
   summary: "Move the named groups, or all groups, to this node",
   details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
   examples: [{ args: "web", purpose: "Move the group web to this node" }],
-  options: [FORCE_MOVE_OPTION, ...WAIT_OPTIONS],
+  options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
   run: async (given, world, { run }) => {
     const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return printCommandFailure(status.problem, world);

@@ -3,15 +3,15 @@
  * during failovers.
  */
 import {
-  checkLabSupport,
+  DemoLabError,
+  explainWhyHostCannotRunDemo,
   type HbCommandLine,
   type HttpProbe,
   Lab,
   labClusterToml,
   labNow,
-  LabProblem,
-  pause,
   runLabChildProgram,
+  sleepMillis,
   until,
 } from "./lab/mod.ts";
 import { BUILD } from "../build_info.ts";
@@ -49,7 +49,7 @@ export const demoCommand: Command = {
  */
 async function runDemo(isKept: boolean): Promise<ExitCode> {
   if (await runLabChildProgram()) return ExitCode.done;
-  const problem = await checkLabSupport();
+  const problem = await explainWhyHostCannotRunDemo();
   if (problem !== null) {
     console.error(`Cannot run the demo: ${problem}.`);
     return ExitCode.couldNot;
@@ -71,7 +71,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
     if (isKept) await keepDemoRunning(lab, screen, ADDRESS, interrupted.promise);
     return ExitCode.done;
   } catch (cause) {
-    if (!(cause instanceof LabProblem)) throw cause;
+    if (!(cause instanceof DemoLabError)) throw cause;
     console.error(`\nThe demo failed: ${cause.message}`);
     return ExitCode.couldNot;
   } finally {
@@ -184,7 +184,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
       const died = labNow();
       n1.killService();
       await until("the client receives a response again", STEP_TIMEOUT, async () => {
-        await pause(300);
+        await sleepMillis(300);
         return (probe.last?.at ?? 0) > died + 200 && probe.longestGap(labNow() - 200) < 200;
       });
     }),
@@ -202,12 +202,12 @@ async function watch(
   what: string,
   event: () => Promise<void>,
 ): Promise<Measured> {
-  await pause(OBSERVATION_TIME);
+  await sleepMillis(OBSERVATION_TIME);
   const live = screen.live(() => probe.answers, labNow);
   const since = labNow();
   try {
     await event();
-    await pause(OBSERVATION_TIME);
+    await sleepMillis(OBSERVATION_TIME);
   } finally {
     live.stop();
   }

@@ -4,10 +4,10 @@
  */
 import {
   buildConfigKeyReference,
+  type ConfigKeyDocumentation,
+  type ConfigTableDocumentation,
   equivalentConfigKeyHint,
-  type KeyReference,
-  type TableReference,
-  tomlValue,
+  formatTomlValue,
 } from "../../config/mod.ts";
 import { formatSpellingSuggestion, ok, refuse, type Result } from "../../base/mod.ts";
 import { wrapWords } from "./help.ts";
@@ -45,7 +45,9 @@ export function configKeyHelp(topic: string): Result<readonly string[], string> 
  * Returns the help lines for a configuration key: its description, then its type with either its
  * default or the condition under which it is required.
  */
-export function describeConfigKey({ about, form, usual, needed }: KeyReference): readonly string[] {
+export function describeConfigKey(
+  { about, form, usual, needed }: ConfigKeyDocumentation,
+): readonly string[] {
   const kind = `${form.slice(0, 1).toUpperCase()}${form.slice(1)}.`;
   if (needed !== null) return [about, `${kind} Required: ${needed}`];
   return [about, usual === null ? kind : `${kind} Default: ${usual.text}`];
@@ -56,7 +58,7 @@ export function describeConfigKey({ about, form, usual, needed }: KeyReference):
  * Each pair holds the earlier table's header and the comma-separated key names.
  */
 export function keysDocumentedInEarlierTables(
-  { keys }: TableReference,
+  { keys }: ConfigTableDocumentation,
 ): readonly (readonly [string, string])[] {
   const headers = new Set(keys.flatMap(({ like }) => like ?? []));
   return [...headers].map((header) =>
@@ -64,7 +66,7 @@ export function keysDocumentedInEarlierTables(
   );
 }
 
-const tableLines = (table: TableReference): readonly string[] => [
+const tableLines = (table: ConfigTableDocumentation): readonly string[] => [
   table.header,
   ...wrapped(table.about, "  "),
   ...table.keys.filter(({ like }) => like === null).flatMap(keyLines),
@@ -73,7 +75,7 @@ const tableLines = (table: TableReference): readonly string[] => [
   ),
 ];
 
-const keyLines = (key: KeyReference): readonly string[] => [
+const keyLines = (key: ConfigKeyDocumentation): readonly string[] => [
   `  ${key.key}`,
   ...describeConfigKey(key).flatMap((sentence) => wrapped(sentence, "      ")),
 ];
@@ -82,12 +84,14 @@ const keyLines = (key: KeyReference): readonly string[] => [
  * Returns an example `key = value` line for a configuration key, or null if it has no example or
  * its description already shows a value.
  */
-export const configKeyExample = ({ key, needed, usual, example }: KeyReference): string | null =>
+export const configKeyExample = (
+  { key, needed, usual, example }: ConfigKeyDocumentation,
+): string | null =>
   needed !== null || usual?.isValue || example === undefined
     ? null
-    : `${key} = ${tomlValue(example)}`;
+    : `${key} = ${formatTomlValue(example)}`;
 
-function exampleLines(key: KeyReference): readonly string[] {
+function exampleLines(key: ConfigKeyDocumentation): readonly string[] {
   const example = configKeyExample(key);
   return example === null ? [] : [`      Example: ${example}`];
 }
@@ -100,7 +104,7 @@ const apart = (parts: readonly (readonly string[])[]): readonly string[] =>
 
 const nameOf = (header: string): string => header.replaceAll(/[[\]]/g, "");
 
-function unknown(topic: string, tables: readonly TableReference[]): string {
+function unknown(topic: string, tables: readonly ConfigTableDocumentation[]): string {
   const known = tables.flatMap(({ header, keys }) => [
     nameOf(header),
     ...keys.map(({ key }) => key),

@@ -2,7 +2,7 @@
  * Generates the man pages in groff_man(7) format: hb(8) from the command definitions, and
  * cluster.toml(5) from the configuration schema.
  */
-import { buildConfigKeyReference, type TableReference } from "../../config/mod.ts";
+import { buildConfigKeyReference, type ConfigTableDocumentation } from "../../config/mod.ts";
 import type { Command, CommandWithHeading } from "../command.ts";
 import { describeConfigKey, keysDocumentedInEarlierTables } from "./config_help.ts";
 import {
@@ -58,7 +58,7 @@ export const renderConfigManPage = (version: string): string =>
     "",
   ].join("\n");
 
-const describeTable = (table: TableReference): readonly string[] => [
+const describeTable = (table: ConfigTableDocumentation): readonly string[] => [
   `.SS ${plain(table.header)}`,
   plain(table.about),
   ...table.keys.filter(({ like }) => like === null).flatMap((key) => [

@@ -2,14 +2,14 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";
 import {
-  buildTimeline,
+  buildClusterEventTimeline,
   type ClusterEventTimeline,
   EVENTS_PATH,
   formatElapsedTime,
   type LocalEventHistory,
   mergeRecentHistoryLines,
+  type NodeTimelineCoverage,
   type PeerEventHistory,
-  type TimelineSource,
 } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonJson } from "../daemon_client.ts";
@@ -73,16 +73,21 @@ export async function readClusterEventTimeline(
     }
     : own.value;
   return ok(
-    await buildTimeline(self, history, given.flags.has("local") ? [] : peers, async (node) => {
-      const what = `include the events of ${node}`;
-      const peer = await fetchDaemonJson<PeerEventHistory>(
-        what,
-        `${EVENTS_PATH}/${node}`,
-        given,
-        world,
-      );
-      return peer.ok ? peer : refuse(peer.problem.text);
-    }),
+    await buildClusterEventTimeline(
+      self,
+      history,
+      given.flags.has("local") ? [] : peers,
+      async (node) => {
+        const what = `include the events of ${node}`;
+        const peer = await fetchDaemonJson<PeerEventHistory>(
+          what,
+          `${EVENTS_PATH}/${node}`,
+          given,
+          world,
+        );
+        return peer.ok ? peer : refuse(peer.problem.text);
+      },
+    ),
   );
 }
 
@@ -102,7 +107,7 @@ export function warnOfTimelineGaps(
   }
 }
 
-function describeTruncation({ node, completeSince }: TimelineSource): string {
+function describeTruncation({ node, completeSince }: NodeTimelineCoverage): string {
   const range = completeSince === Infinity
     ? ""
     : ` before ${formatEventTime(completeSince).slice(0, 19)}`;
@@ -110,6 +115,6 @@ function describeTruncation({ node, completeSince }: TimelineSource): string {
     `this command as root on ${node}`;
 }
 
-const describeOffset = ({ node, clockOffset }: TimelineSource): string =>
+const describeOffset = ({ node, clockOffset }: NodeTimelineCoverage): string =>
   `Clock offset: ${node} is ${formatElapsedTime(Math.abs(clockOffset))} ` +
   `${clockOffset > 0 ? "ahead" : "behind"}. Its events are ordered by this node's clock`;

@@ -21,7 +21,7 @@ import {
 } from "../../engine/scheduler/mod.ts";
 import { simulateHbCluster, type Simulation } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { readConfig } from "../config_file.ts";
+import { readAndParseConfigFile } from "../config_file.ts";
 import type { CommandFailure } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
@@ -51,7 +51,7 @@ export async function readSimulatedCluster(
   document: StatusDocument | null,
   world: World,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
-  const config = await readConfig(file, world);
+  const config = await readAndParseConfigFile(file, world);
   return config.ok
     ? ok(
       simulatedClusterFromState(clusterStateFromStatus(config.value, document, world.wallClock())),

@@ -4,8 +4,8 @@
  */
 import { parseDurationMillis } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
-import { formatLocalTime, type NodeName, nodeName, type WallTime } from "../../model/mod.ts";
-import { parseEventHistoryLines, type StoredEvent } from "../../views/status/mod.ts";
+import { asNodeName, formatLocalTime, type NodeName, type WallTime } from "../../model/mod.ts";
+import { type ParsedHistoryFileEvent, parseEventHistoryLines } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
@@ -29,7 +29,7 @@ export async function readStoredEvents(
   { values }: ParsedArgs,
   world: World,
   daemonState?: string,
-): Promise<Result<readonly StoredEvent[], string>> {
+): Promise<Result<readonly ParsedHistoryFileEvent[], string>> {
   // $STATE_DIRECTORY may list several directories, separated by colons. Use the first one, as the
   // daemon does.
   const [ofUnit] = world.environment("STATE_DIRECTORY")?.split(":") ?? [];
@@ -46,14 +46,16 @@ export async function readStoredEvents(
 }
 
 /** Returns the node that recorded the events. Its name can differ from the host name. */
-export const nodeThatRecordedEvents = (events: readonly StoredEvent[], world: World): NodeName =>
-  events.at(-1)?.node ?? nodeName(world.hostname());
+export const nodeThatRecordedEvents = (
+  events: readonly ParsedHistoryFileEvent[],
+  world: World,
+): NodeName => events.at(-1)?.node ?? asNodeName(world.hostname());
 
 /**
  * Parses a time argument: `2h` (two hours ago), `03:10` (within the last 24 hours) or a date.
  * Returns null for any other text.
  */
-export function parseTimeArgument(typed: string, now: WallTime): WallTime | null {
+export function parseTimestampOrAgeArgument(typed: string, now: WallTime): WallTime | null {
   const ago = parseDurationMillis(typed);
   if (ago !== null) return now - ago;
   if (/^\d\d?:\d\d(:\d\d)?$/.test(typed)) {

@@ -13,7 +13,7 @@ import { CONTROL_SOCKET_OPTION, printCommandFailure } from "../daemon_client.ts"
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import {
-  readSimulationSource,
+  prepareSimulation,
   SIMULATED_EVENT_OPTIONS,
   SIMULATION_SOURCE_OPTIONS,
   unknownNodeError,
@@ -45,7 +45,7 @@ export const explainCommand: Command = {
   run: async (given, world) => {
     const [resource = "", node] = given.operands;
     const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
-    const source = await readSimulationSource(given, world, { file, running: true });
+    const source = await prepareSimulation(given, world, { file, running: true });
     if (!source.ok) return printCommandFailure(source.problem, world);
     const { plan } = source.value.simulate(true);
     const stranger = node === undefined ? null : unknownNodeError(plan.input, node);

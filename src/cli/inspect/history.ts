@@ -7,7 +7,7 @@ import {
   warnOfTimelineGaps,
 } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
-import { formatEventTime, parseTimeArgument } from "./event_file.ts";
+import { formatEventTime, parseTimestampOrAgeArgument } from "./event_file.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 
 export const historyCommand: Command = {
@@ -31,7 +31,9 @@ export const historyCommand: Command = {
   ],
   run: async (given, world) => {
     const typed = given.values.get("since");
-    const since = typed === undefined ? 0 : parseTimeArgument(typed, world.wallClock() * 1000);
+    const since = typed === undefined
+      ? 0
+      : parseTimestampOrAgeArgument(typed, world.wallClock() * 1000);
     if (since === null) return printUsageError("history", `${typed} is not a valid time`, world);
     const timeline = await readClusterEventTimeline(given, world);
     if (!timeline.ok) {

@@ -4,8 +4,8 @@
  */
 import type { TextLines } from "../../base/mod.ts";
 import { formatAgentRef } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
-import { partlyActiveNodesOf } from "../../views/status/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { nodesWithAnyResourceActive } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -18,7 +18,7 @@ interface Listing<Row> extends Pick<Command, "summary" | "details"> {
   readonly noun: string;
   /** The column heading for each field of a row. */
   readonly columns: Readonly<Record<keyof Row, string>>;
-  readonly rowsOf: (snapshot: Snapshot) => readonly Row[];
+  readonly rowsOf: (snapshot: ClusterStatusSnapshot) => readonly Row[];
   readonly jsonOf: (rows: readonly Row[]) => TextLines;
 }
 
@@ -60,7 +60,7 @@ export const resourceListCommand: Command = listCommand({
         name: resource.id,
         agent: formatAgentRef(resource.agent),
         parent: isGroup || clone !== null ? name : null,
-        activeOn: partlyActiveNodesOf({ resources: [resource] }, snapshot),
+        activeOn: nodesWithAnyResourceActive({ resources: [resource] }, snapshot),
       }))
     ),
   jsonOf: (resources) => jsonLines({ resources }),

@@ -5,7 +5,7 @@
 import { ok, refuse } from "../../base/mod.ts";
 import { allocationScoreLinesOf } from "../../engine/scheduler/mod.ts";
 import {
-  buildSimulationDocument,
+  buildSimulationResultJson,
   describeOrderingCycle,
   renderSimulationLines,
 } from "../../views/simulation/mod.ts";
@@ -15,7 +15,7 @@ import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import {
-  readSimulationSource,
+  prepareSimulation,
   SIMULATED_EVENT_OPTIONS,
   SIMULATION_SOURCE_OPTIONS,
 } from "./simulation_source.ts";
@@ -44,13 +44,13 @@ export const simulateCommand: Command = {
   run: async (given, world) => {
     const [file] = given.operands;
     const cluster = file === undefined ? null : { file, running: file === AGAINST_RUNNING_KEYWORD };
-    const source = await readSimulationSource(given, withRunning(given, world), cluster);
+    const source = await prepareSimulation(given, withRunning(given, world), cluster);
     if (!source.ok) return printCommandFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
     const detailed = given.flags.has("json") || given.flags.has("scores");
     const simulation = source.value.simulate(detailed);
     if (given.flags.has("json")) {
-      world.print(jsonLines(buildSimulationDocument(simulation)));
+      world.print(jsonLines(buildSimulationResultJson(simulation)));
     } else {
       const scores = given.flags.has("scores")
         ? { scores: allocationScoreLinesOf(simulation.plan) }

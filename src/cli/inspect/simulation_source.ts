@@ -15,10 +15,14 @@ import {
   simulatedClusterFromState,
 } from "./cluster_source.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import { failWithBadConfigStatus } from "../config_file.ts";
-import { type CommandFailure, fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
+import { failWithBadConfigExitCode } from "../config_file.ts";
+import {
+  type CommandFailure,
+  fetchDaemonStatus,
+  fetchPlannerClusterState,
+} from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { parseSavedStatus } from "./state_file.ts";
+import { parseSavedStatusJson } from "./state_file.ts";
 import type { World } from "../world.ts";
 
 /** The options that select the cluster state to simulate. */
@@ -59,7 +63,7 @@ export const SIMULATED_EVENT_OPTIONS: readonly CommandOption[] = [
  */
 export const MAX_CIB_MIB = 128;
 
-export interface SimulationSource {
+export interface PreparedSimulation {
   /**
    * Runs the simulation. If `explain` is true, it also records which constraints and settings
    * contribute to each score.
@@ -76,11 +80,11 @@ export interface SimulationSource {
  * Loads the input of a simulation: the Pacemaker CIB that --cib names, or else the hb configuration
  * and state that `cluster` specifies. Fails if there is neither.
  */
-export async function readSimulationSource(
+export async function prepareSimulation(
   given: ParsedArgs,
   world: World,
   cluster: SimulationConfigSource | null,
-): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
+): Promise<Result<PreparedSimulation, CommandFailure<TextLines>>> {
   const at = given.values.get("at");
   const moment = at === undefined ? null : parseIsoDateTime(at);
   if (at !== undefined && moment === null) {
@@ -93,9 +97,9 @@ export async function readSimulationSource(
       : await readOwn(cluster, given, world);
   }
   const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB_MIB);
-  if (!text.ok) return failWithBadConfigStatus(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) return failWithBadConfigExitCode(`Cannot read ${file}: ${text.problem}`);
   const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
-  if (!read.ok) return failWithBadConfigStatus(problemLines(file, read.problem));
+  if (!read.ok) return failWithBadConfigExitCode(problemLines(file, read.problem));
   const { supposing, warnings, ...input } = read.value;
   if (warnings.length > 0) world.printError(problemLines(file, warnings));
   const supposed = suppose({
@@ -117,7 +121,7 @@ async function readOwn(
   { file, running }: SimulationConfigSource,
   given: ParsedArgs,
   world: World,
-): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
+): Promise<Result<PreparedSimulation, CommandFailure<TextLines>>> {
   const cluster = running && !given.values.has("state")
     ? await fetchCluster(file, given, world)
     : await readSavedCluster(file, given, world);
@@ -136,7 +140,7 @@ async function fetchCluster(
   given: ParsedArgs,
   world: World,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
-  const picture = await fetchClusterState(given, world);
+  const picture = await fetchPlannerClusterState(given, world);
   if (!picture.ok) return picture;
   if (picture.value !== null) return ok(simulatedClusterFromState(picture.value));
   const document = await fetchDaemonStatus(given, world);
@@ -157,10 +161,10 @@ async function readSavedCluster(
   const text = state === undefined
     ? null
     : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB_MIB);
-  if (text?.ok === false) return failWithBadConfigStatus(`Cannot read ${state}: ${text.problem}`);
-  const document = text === null ? null : parseSavedStatus(text.value);
+  if (text?.ok === false) return failWithBadConfigExitCode(`Cannot read ${state}: ${text.problem}`);
+  const document = text === null ? null : parseSavedStatusJson(text.value);
   if (text !== null && document === null) {
-    return failWithBadConfigStatus(
+    return failWithBadConfigExitCode(
       `Cannot use ${state} as the cluster state: expected the output of hb status --json`,
     );
   }
@@ -215,7 +219,7 @@ function dateText(at: string | undefined, xml: string): string | null {
 function suppose(
   { input, simulate }: SimulatedCluster,
   given: ParsedArgs,
-): Result<SimulationSource["simulate"], CommandFailure<TextLines>> {
+): Result<PreparedSimulation["simulate"], CommandFailure<TextLines>> {
   const changes: SimulatedEvent[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {

@@ -2,9 +2,9 @@
 import * as v from "valibot";
 import {
   HISTORY_ENTRY_SCHEMA,
-  OVERRIDES_SCHEMA,
   RESOURCE_BAN_SCHEMA,
   RESOURCE_REPORT_SCHEMA,
+  RUNTIME_RESOURCE_OVERRIDES_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
@@ -14,7 +14,7 @@ import { parseStatusDocument } from "../daemon_client.ts";
  * Parses the saved output of `hb status --json`. Returns null if the text is not a valid status
  * document.
  */
-export function parseSavedStatus(json: string): StatusDocument | null {
+export function parseSavedStatusJson(json: string): StatusDocument | null {
   const document = parseStatusDocument(json);
   return v.is(STATE, document) ? document : null;
 }
@@ -65,7 +65,7 @@ const STATE = v.object({
     units: v.array(
       v.object({ resources: v.array(v.object({ id: v.string(), on: v.array(onNode) })) }),
     ),
-    wishes: OVERRIDES_SCHEMA,
+    wishes: RUNTIME_RESOURCE_OVERRIDES_SCHEMA,
     bans: v.optional(v.array(RESOURCE_BAN_SCHEMA)),
   }),
 });

@@ -1,9 +1,9 @@
 /** `hb status`: shows the cluster status, with crm_mon's layout and short options. */
 import {
   formatElapsedTime,
-  FRESH_STATUS_URL_PATH,
+  nagiosResultForMissingStatus,
   nagiosResultOf,
-  nagiosUnavailableResult,
+  RECHECK_FAILOVER_STATUS_URL_PATH,
   renderStatusText,
   type StatusDisplayFlags,
 } from "../../views/status/mod.ts";
@@ -63,7 +63,7 @@ export const statusCommand: Command = {
 };
 
 async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
-  const document = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
+  const document = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
   if (!document.ok) {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
     return printCommandFailure(document.problem, world);
@@ -91,7 +91,7 @@ async function showLast(given: ParsedArgs, world: World): Promise<void> {
 }
 
 async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
-  const body = await fetchDaemonText(FRESH_STATUS_URL_PATH, given, world);
+  const body = await fetchDaemonText(RECHECK_FAILOVER_STATUS_URL_PATH, given, world);
   if (!body.ok) return printCommandFailure(body.problem, world);
   world.print(jsonLines(JSON.parse(body.value)));
   return ExitCode.done;
@@ -102,10 +102,10 @@ async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
  * output.
  */
 async function showNagios(given: ParsedArgs, world: World): Promise<number> {
-  const document = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
+  const document = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
   const { code, line } = document.ok
     ? nagiosResultOf(document.value)
-    : nagiosUnavailableResult(document.problem.text);
+    : nagiosResultForMissingStatus(document.problem.text);
   world.print(line);
   return code;
 }

@@ -12,7 +12,7 @@ import {
   warnOfTimelineGaps,
 } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
-import { formatEventTime, parseTimeArgument } from "./event_file.ts";
+import { formatEventTime, parseTimestampOrAgeArgument } from "./event_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 
@@ -90,7 +90,7 @@ function choose(
 ): IncidentNarrative | undefined {
   if (typed === undefined) return stories.at(-1);
   const ofName = stories.findLast(({ about }) => about.includes(typed));
-  const moment = ofName === undefined ? parseTimeArgument(typed, now) : null;
+  const moment = ofName === undefined ? parseTimestampOrAgeArgument(typed, now) : null;
   if (moment === null) return ofName;
   const distance = ({ from, to }: IncidentNarrative) => Math.max(0, from - moment, moment - to);
   return stories.toSorted((one, other) => distance(one) - distance(other))[0];

@@ -13,10 +13,10 @@ import {
   heartbeatFirewallPorts,
   parseConfig,
 } from "../../config/mod.ts";
-import { firewallCmd, readFirewall } from "../../host/mod.ts";
-import { nodeName } from "../../model/mod.ts";
+import { readFirewalldRulesLazily, runFirewallCmdLazily } from "../../host/mod.ts";
+import { asNodeName } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import { type InstallJob, type InstallStepError, reportInstallChange } from "./job.ts";
+import { type InstallJob, type InstallStepError, printAndRecordInstallChange } from "./job.ts";
 import type { World } from "../world.ts";
 
 const DEFAULT_PORT = 694;
@@ -30,7 +30,7 @@ const RECORD = "/etc/hb/firewall-ports";
 const describe = ({ zone, port }: FirewallZonePort): string => `${port}/udp in zone ${zone}`;
 
 export async function openHeartbeatPortsInFirewall(job: InstallJob): Promise<InstallStepError> {
-  const firewall = await readFirewall(job.world, "udp");
+  const firewall = await readFirewalldRulesLazily(job.world, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
@@ -40,7 +40,7 @@ export async function openHeartbeatPortsInFirewall(job: InstallJob): Promise<Ins
       (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
     if (problem !== null) return problem;
     if (closed.length === 0) job.world.print(`already open: firewalld: ${name}`);
-    else reportInstallChange(job, "opened", `firewalld: ${name}`);
+    else printAndRecordInstallChange(job, "opened", `firewalld: ${name}`);
   }
   return null;
 }
@@ -57,7 +57,7 @@ async function neededPorts(
     ? null
     : await world.readFile(DEFAULT_CONFIG_PATH);
   const config = text?.ok ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config : null;
-  const node = nodeName(world.hostname());
+  const node = asNodeName(world.hostname());
   return config?.nodes.some(({ name }) => name === node)
     ? heartbeatFirewallPorts(firewall, config, node, world.hostFacts(config.keysFile))
     : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
@@ -65,7 +65,10 @@ async function neededPorts(
 
 export async function closeFirewall(job: InstallJob): Promise<InstallStepError> {
   const { world, isTrial } = job;
-  const [firewall, opened] = [await readFirewall(world, "udp"), await recordedPorts(world)];
+  const [firewall, opened] = [
+    await readFirewalldRulesLazily(world, "udp"),
+    await recordedPorts(world),
+  ];
   if (firewall === null) {
     for (const port of opened) world.print(`kept (firewalld is not running): ${describe(port)}`);
     return null;
@@ -82,7 +85,7 @@ export async function closeFirewall(job: InstallJob): Promise<InstallStepError> 
       for (const { what, options } of rules) {
         const problem = await change(job, [scope], options);
         if (problem !== null) return problem;
-        reportInstallChange(job, "closed", `firewalld: ${what} (${scope})`);
+        printAndRecordInstallChange(job, "closed", `firewalld: ${what} (${scope})`);
       }
     }
   }
@@ -96,7 +99,7 @@ async function change(
   options: readonly string[],
 ): Promise<InstallStepError> {
   for (const scope of isTrial ? [] : scopes) {
-    const changed = await firewallCmd(world, scope, ...options);
+    const changed = await runFirewallCmdLazily(world, scope, ...options);
     if (!changed.ok) return `Cannot change the firewall: ${changed.problem}`;
   }
   return null;

@@ -1,6 +1,6 @@
 /** `hb install`: installs or removes this executable, its systemd units and its support files. */
-import { AGENT_TOOLS_FALLBACK_DIRECTORY } from "../../daemon/mod.ts";
-import type { InstalledFile } from "../../host/mod.ts";
+import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "../../daemon/mod.ts";
+import type { FileToInstall } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { type Command, type CommandRegistry, DEFAULT_CONFIG_PATH } from "../command.ts";
 import { CHECK_FOR_CHANGES_OPTION, ExitCode } from "../exit_code.ts";
@@ -10,8 +10,8 @@ import {
   type InstallJob,
   installPathExists,
   type InstallStepError,
+  printAndRecordInstallChange,
   removeInstalledFile,
-  reportInstallChange,
 } from "./job.ts";
 import { createCommandSymlinks, removeCommandSymlinks } from "./links.ts";
 import {
@@ -25,7 +25,7 @@ import {
   buildAuxiliaryInstallFiles,
   exampleConfigFile,
   INSTALLED_EXECUTABLE,
-  PACKAGED_LAYOUT,
+  RPM_DEB_INSTALL_LAYOUT,
   STANDALONE_LAYOUT,
 } from "./installed_files.ts";
 import type { World } from "../world.ts";
@@ -66,7 +66,7 @@ export const installCommand: Command = {
       world.printError("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
-    const layout = await isHbPackageInstalled(world) ? PACKAGED_LAYOUT : STANDALONE_LAYOUT;
+    const layout = await isHbPackageInstalled(world) ? RPM_DEB_INSTALL_LAYOUT : STANDALONE_LAYOUT;
     const isCheck = given.flags.has("check");
     const isTrial = isCheck || given.flags.has("dry-run");
     const job: InstallJob = { world, layout, isTrial, changed: [], hasChanges: false };
@@ -83,7 +83,7 @@ async function runForAdministrator(
   commands: CommandRegistry,
   isRemoval: boolean,
 ): Promise<InstallStepError> {
-  const conflict = job.layout === PACKAGED_LAYOUT
+  const conflict = job.layout === RPM_DEB_INSTALL_LAYOUT
     ? await describePackageConflict(job.world, isRemoval)
     : null;
   return conflict ?? await (isRemoval ? uninstallAll : installAll)(job, commands);
@@ -98,7 +98,7 @@ async function runForPackage(
   commands: CommandRegistry,
   isRemoval: boolean,
 ): Promise<InstallStepError> {
-  if (job.layout !== PACKAGED_LAYOUT) {
+  if (job.layout !== RPM_DEB_INSTALL_LAYOUT) {
     return "Cannot use --from-package: the hb package is not installed";
   }
   if (isRemoval) {
@@ -122,7 +122,7 @@ async function prepareHost(job: InstallJob, commands: CommandRegistry): Promise<
   const example = await installPathExists(DEFAULT_CONFIG_PATH, job.world)
     ? []
     : [exampleConfigFile(DEFAULT_CONFIG_PATH)];
-  const placed = job.layout === PACKAGED_LAYOUT
+  const placed = job.layout === RPM_DEB_INSTALL_LAYOUT
     ? await replaceStandaloneInstall(job, files)
     : await putFiles(job, [INSTALLED_EXECUTABLE, ...files]);
   const problem = placed ?? await putFiles(job, example) ?? await makeGroup(job) ??
@@ -150,7 +150,7 @@ async function installAll(job: InstallJob, commands: CommandRegistry): Promise<I
   const config = await world.whatIsInPlace(exampleConfigFile(DEFAULT_CONFIG_PATH));
   world.print([
     "",
-    ...job.layout === PACKAGED_LAYOUT ? [] : await fapolicydAdvice(world),
+    ...job.layout === RPM_DEB_INSTALL_LAYOUT ? [] : await fapolicydAdvice(world),
     ...await nextSteps(job, config.ok && config.value === "same"),
   ]);
   return null;
@@ -185,7 +185,7 @@ async function uninstallAll(job: InstallJob, commands: CommandRegistry): Promise
 const filesOf = async (
   { world }: InstallJob,
   { all }: CommandRegistry,
-): Promise<readonly InstalledFile[]> =>
+): Promise<readonly FileToInstall[]> =>
   buildAuxiliaryInstallFiles(
     STANDALONE_LAYOUT,
     await all(),
@@ -195,7 +195,7 @@ const filesOf = async (
 
 async function putFiles(
   job: InstallJob,
-  files: readonly InstalledFile[],
+  files: readonly FileToInstall[],
 ): Promise<InstallStepError> {
   const { world, isTrial, changed } = job;
   for (const file of files) {
@@ -211,7 +211,7 @@ async function putFiles(
       await world.putInPlace(file);
     if (problem !== null) return `Cannot write ${path}: ${problem}`;
     changed.push(path);
-    reportInstallChange(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
+    printAndRecordInstallChange(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
   }
   return null;
 }
@@ -227,7 +227,7 @@ async function makeGroup(job: InstallJob): Promise<InstallStepError> {
     if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
   }
   if (groupExists) world.print(`unchanged: group ${GROUP}`);
-  else reportInstallChange(job, "created", `group ${GROUP}`);
+  else printAndRecordInstallChange(job, "created", `group ${GROUP}`);
   return null;
 }
 
@@ -260,9 +260,9 @@ async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<I
  * writes them to this directory if /run is mounted `noexec`.
  */
 async function removeToolClients(job: InstallJob): Promise<InstallStepError> {
-  const names = await job.world.namesIn(AGENT_TOOLS_FALLBACK_DIRECTORY);
+  const names = await job.world.namesIn(CRM_COMMANDS_FALLBACK_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
-    const path = `${AGENT_TOOLS_FALLBACK_DIRECTORY}/${name}`;
+    const path = `${CRM_COMMANDS_FALLBACK_DIRECTORY}/${name}`;
     const problem = await removeInstalledFile(job, path);
     if (problem !== null) return problem;
   }

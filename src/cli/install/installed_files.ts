@@ -3,7 +3,7 @@ import exampleConfig from "../../../config/cluster.toml" with { type: "text" };
 import cleanupUnit from "../../../config/hb-cleanup.service" with { type: "text" };
 import sbdUnit from "../../../config/hb-sbd.service" with { type: "text" };
 import unit from "../../../config/hb.service" with { type: "text" };
-import type { InstalledFile } from "../../host/mod.ts";
+import type { FileToInstall } from "../../host/mod.ts";
 import type { CommandWithHeading } from "../command.ts";
 import { bashCompletion } from "../help/completion.ts";
 import { renderCommandManPage, renderConfigManPage } from "../help/man_page.ts";
@@ -26,7 +26,7 @@ export const STANDALONE_LAYOUT: InstallLayout = {
 /**
  * The paths that the RPM and the deb use. SELinux's default file contexts cover these directories.
  */
-export const PACKAGED_LAYOUT: InstallLayout = {
+export const RPM_DEB_INSTALL_LAYOUT: InstallLayout = {
   executable: "/usr/bin/hb",
   units: "/usr/lib/systemd/system",
   share: "/usr/share",
@@ -40,7 +40,7 @@ export const PACKAGED_LAYOUT: InstallLayout = {
 export const resourcesTargetUnitPath = ({ units }: InstallLayout): string =>
   `${units}/hb-resources.target`;
 
-export const INSTALLED_EXECUTABLE: InstalledFile = {
+export const INSTALLED_EXECUTABLE: FileToInstall = {
   path: STANDALONE_LAYOUT.executable,
   mode: 0o755,
   text: null,
@@ -50,7 +50,7 @@ export const INSTALLED_EXECUTABLE: InstalledFile = {
  * The example configuration, which is installed if none exists. It is not world-readable because it
  * may later contain fence passwords.
  */
-export const exampleConfigFile = (path: string): InstalledFile => ({
+export const exampleConfigFile = (path: string): FileToInstall => ({
   path,
   mode: 0o640,
   text: exampleConfig,
@@ -69,7 +69,7 @@ export async function buildAuxiliaryInstallFiles(
   commands: readonly CommandWithHeading[],
   version: string,
   isThere: (directory: string) => Promise<boolean>,
-): Promise<readonly InstalledFile[]> {
+): Promise<readonly FileToInstall[]> {
   const { executable, units, share, firewalld } = layout;
   const relocate = (text: string): string =>
     text.replaceAll(STANDALONE_LAYOUT.executable, executable);

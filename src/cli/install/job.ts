@@ -23,7 +23,7 @@ export type InstallStepError = string | null;
  * Prints and records a change. Every step calls this for each change that it makes, or would make
  * in a dry run.
  */
-export function reportInstallChange(job: InstallJob, done: string, what: string): void {
+export function printAndRecordInstallChange(job: InstallJob, done: string, what: string): void {
   job.hasChanges = true;
   job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
@@ -41,7 +41,7 @@ export async function removeInstalledFile(
   const problem = job.isTrial ? null : await job.world.removeFile(path);
   if (problem !== null) return `Cannot remove ${path}: ${problem}`;
   job.changed.push(path);
-  reportInstallChange(job, "removed", path);
+  printAndRecordInstallChange(job, "removed", path);
   return null;
 }
 

@@ -2,16 +2,16 @@
  * Symlinks to hb in /usr/sbin. /usr/local is on neither RHEL's sudo path nor the PATH that the
  * kernel gives to DRBD's handlers.
  */
-import { COMMAND_PATH } from "../../host/mod.ts";
-import { TOOL_NAMES } from "../../interop/tools/mod.ts";
+import { CHILD_PROCESS_PATH_DIRS } from "../../host/mod.ts";
+import { IMITATED_TOOL_NAMES } from "../../interop/tools/mod.ts";
 import {
   type InstallJob,
   installPathExists,
   type InstallStepError,
+  printAndRecordInstallChange,
   removeInstalledFile,
-  reportInstallChange,
 } from "./job.ts";
-import { PACKAGED_LAYOUT } from "./installed_files.ts";
+import { RPM_DEB_INSTALL_LAYOUT } from "./installed_files.ts";
 
 const DIRECTORY = "/usr/sbin";
 
@@ -21,7 +21,10 @@ const DIRECTORY = "/usr/sbin";
  * as proof that Pacemaker is installed.
  */
 const NOT_LINKED = /^(cl_status|haresources2cib|hb_.*|heartbeat|pacemakerd)$/;
-const NAMES: readonly string[] = ["hb", ...TOOL_NAMES.filter((name) => !NOT_LINKED.test(name))];
+const NAMES: readonly string[] = [
+  "hb",
+  ...IMITATED_TOOL_NAMES.filter((name) => !NOT_LINKED.test(name)),
+];
 
 /**
  * Creates symlinks to hb in /usr/sbin for hb itself and the emulated commands. A failure is only a
@@ -32,7 +35,7 @@ export async function createCommandSymlinks(job: InstallJob): Promise<void> {
   const linked: string[] = [];
   const taken: string[] = [];
   for (const name of NAMES) {
-    if (name === "hb" && job.layout === PACKAGED_LAYOUT) continue;
+    if (name === "hb" && job.layout === RPM_DEB_INSTALL_LAYOUT) continue;
     const path = `${DIRECTORY}/${name}`;
     if (await isHb(path, job)) continue;
     if (await hasOtherProgram(name, job)) {
@@ -43,7 +46,9 @@ export async function createCommandSymlinks(job: InstallJob): Promise<void> {
     if (problem === null) linked.push(name);
     else world.printError(`warning: Cannot link ${path} to ${executable}: ${problem}`);
   }
-  if (linked.length > 0) reportInstallChange(job, `linked in ${DIRECTORY}`, linked.join(", "));
+  if (linked.length > 0) {
+    printAndRecordInstallChange(job, `linked in ${DIRECTORY}`, linked.join(", "));
+  }
   if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
@@ -66,7 +71,7 @@ const isHb = async (
  * /usr/sbin could hide it.
  */
 async function hasOtherProgram(name: string, job: InstallJob): Promise<boolean> {
-  for (const directory of COMMAND_PATH) {
+  for (const directory of CHILD_PROCESS_PATH_DIRS) {
     const path = `${directory}/${name}`;
     if (await installPathExists(path, job.world) && !await isHb(path, job)) return true;
   }

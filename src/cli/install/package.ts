@@ -1,24 +1,24 @@
 /** The steps of `hb install` on a host that has the RPM or the deb. */
-import type { InstalledFile } from "../../host/mod.ts";
+import type { FileToInstall } from "../../host/mod.ts";
 import {
   backUpFile,
   type InstallJob,
   installPathExists,
   type InstallStepError,
+  printAndRecordInstallChange,
   removeInstalledFile,
-  reportInstallChange,
 } from "./job.ts";
 import {
   INSTALLED_EXECUTABLE,
-  PACKAGED_LAYOUT,
   resourcesTargetUnitPath,
+  RPM_DEB_INSTALL_LAYOUT,
   STANDALONE_LAYOUT,
 } from "./installed_files.ts";
 import type { World } from "../world.ts";
 
 export const isHbPackageInstalled = async (world: World): Promise<boolean> =>
-  await installPathExists(PACKAGED_LAYOUT.executable, world) &&
-  await installPathExists(resourcesTargetUnitPath(PACKAGED_LAYOUT), world);
+  await installPathExists(RPM_DEB_INSTALL_LAYOUT.executable, world) &&
+  await installPathExists(resourcesTargetUnitPath(RPM_DEB_INSTALL_LAYOUT), world);
 
 /**
  * Checks `hb install` on a host where hb comes from an RPM or deb, which only the package manager
@@ -29,7 +29,7 @@ export async function describePackageConflict(
   world: World,
   isRemoval: boolean,
 ): Promise<InstallStepError> {
-  const path = PACKAGED_LAYOUT.executable;
+  const path = RPM_DEB_INSTALL_LAYOUT.executable;
   if (isRemoval) {
     return `Cannot uninstall hb: ${path} belongs to a package; run dnf remove hb or apt remove hb`;
   }
@@ -49,13 +49,15 @@ export async function describePackageConflict(
  */
 export async function replaceStandaloneInstall(
   job: InstallJob,
-  files: readonly InstalledFile[],
+  files: readonly FileToInstall[],
 ): Promise<InstallStepError> {
   const { world } = job;
   const [old, target] = [STANDALONE_LAYOUT.executable, resourcesTargetUnitPath(STANDALONE_LAYOUT)];
   if (!await installPathExists(old, world) || await isRedirected(world)) return null;
   if (!await installPathExists(target, world)) {
-    world.printError(`warning: ${old} hides ${PACKAGED_LAYOUT.executable}; remove or rename it`);
+    world.printError(
+      `warning: ${old} hides ${RPM_DEB_INSTALL_LAYOUT.executable}; remove or rename it`,
+    );
     return null;
   }
   // Keep the firewalld service file, because firewalld may drop the service from its zones if the
@@ -64,8 +66,8 @@ export async function replaceStandaloneInstall(
     isUnit(path) || path.startsWith(STANDALONE_LAYOUT.share)
   );
   return await removeFiles(job, obsolete.filter(({ path }) => path !== target)) ??
-    await redirectLinks(job, "/usr/sbin", old, PACKAGED_LAYOUT.executable) ??
-    await redirect(job, old, PACKAGED_LAYOUT.executable) ??
+    await redirectLinks(job, "/usr/sbin", old, RPM_DEB_INSTALL_LAYOUT.executable) ??
+    await redirect(job, old, RPM_DEB_INSTALL_LAYOUT.executable) ??
     await removeFiles(job, obsolete.filter(({ path }) => path === target));
 }
 
@@ -76,13 +78,13 @@ export const removeExecutableSymlink = async (job: InstallJob): Promise<InstallS
     : null;
 
 const isRedirected = async (world: World): Promise<boolean> =>
-  await world.readLink(STANDALONE_LAYOUT.executable) === PACKAGED_LAYOUT.executable;
+  await world.readLink(STANDALONE_LAYOUT.executable) === RPM_DEB_INSTALL_LAYOUT.executable;
 
 const isUnit = (path: string): boolean => path.startsWith(STANDALONE_LAYOUT.units);
 
 async function removeFiles(
   job: InstallJob,
-  files: readonly InstalledFile[],
+  files: readonly FileToInstall[],
 ): Promise<InstallStepError> {
   for (const file of files) {
     const { path } = file;
@@ -101,15 +103,15 @@ async function removeFiles(
  * Prepares to remove a systemd unit file that the package replaces. It backs up a modified file,
  * and points the symlinks that enable the unit at the packaged file.
  */
-async function preserveUnit(job: InstallJob, file: InstalledFile): Promise<InstallStepError> {
+async function preserveUnit(job: InstallJob, file: FileToInstall): Promise<InstallStepError> {
   const { path } = file;
   const found = await job.world.whatIsInPlace(file);
   if (!found.ok || found.value !== "same") {
     const problem = job.isTrial ? null : await backUpFile(path, job.world);
     if (problem !== null) return `Cannot back up ${path}: ${problem}`;
-    reportInstallChange(job, "saved", `${path}.old`);
+    printAndRecordInstallChange(job, "saved", `${path}.old`);
   }
-  const packaged = path.replace(STANDALONE_LAYOUT.units, PACKAGED_LAYOUT.units);
+  const packaged = path.replace(STANDALONE_LAYOUT.units, RPM_DEB_INSTALL_LAYOUT.units);
   return await redirectLinks(job, STANDALONE_LAYOUT.units, path, packaged);
 }
 
@@ -133,7 +135,7 @@ async function redirect(job: InstallJob, path: string, to: string): Promise<Inst
     if (status !== 0) return `Cannot link ${path} to ${to}: ${output}`;
   }
   job.changed.push(path);
-  reportInstallChange(job, "replaced", `${path} (by a link to ${to})`);
+  printAndRecordInstallChange(job, "replaced", `${path} (by a link to ${to})`);
   return null;
 }
 

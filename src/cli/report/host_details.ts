@@ -42,14 +42,16 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
   "space.txt": [["df", "--human-readable", "/var/lib/hb", "/run", "/var/log"], ["free", "--mega"]],
 };
 
-export const collectHostFiles = (world: World): Promise<readonly (readonly [string, string])[]> =>
+export const collectDiagnosticCommandOutputs = (
+  world: World,
+): Promise<readonly (readonly [string, string])[]> =>
   Promise.all(
     Object.entries(FILES).map(async ([name, lines]) =>
       [name, await outputsOf(lines, world)] as const
     ),
   );
 
-export async function collectHostVersions(world: World): Promise<string> {
+export async function collectOsAndSystemdVersions(world: World): Promise<string> {
   const release = await world.readFile("/etc/os-release");
   const kernel = await outputsOf([["uname", "-a"], ["systemctl", "--version"]], world);
   return `\n${kernel}\n${release.ok ? release.value : `/etc/os-release: ${release.problem}`}`;

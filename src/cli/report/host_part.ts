@@ -1,5 +1,5 @@
 /** Transfers the diagnostic files of one node to the node that runs `hb report`, over ssh. */
-import { redactText } from "../../config/mod.ts";
+import { redactSecretsInFreeText } from "../../config/mod.ts";
 import * as v from "valibot";
 import { ok, refuse, type Result, toEscapedJson } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
@@ -13,10 +13,10 @@ const PART = v.object({ hbReport: v.record(v.string(), v.string()) });
 const MAX_BYTES = 64 * 1024 * 1024;
 
 /** Redacts the files and serializes them as one line of JSON, the output of `hb report --here`. */
-export const serializeHostReport = (files: Files, secrets: readonly string[]): string =>
+export const serializeNodeDiagnostics = (files: Files, secrets: readonly string[]): string =>
   toEscapedJson({
     hbReport: Object.fromEntries(
-      [...files].map(([path, text]) => [path, redactText(text, secrets)]),
+      [...files].map(([path, text]) => [path, redactSecretsInFreeText(text, secrets)]),
     ),
   });
 
@@ -24,7 +24,7 @@ export const serializeHostReport = (files: Files, secrets: readonly string[]): s
  * Runs `hb report --here` on the node over non-interactive ssh. Returns the node's diagnostic
  * files, or the reason for the failure.
  */
-export async function fetchHostReport(
+export async function fetchNodeDiagnosticsOverSsh(
   node: NodeName,
   world: World,
 ): Promise<Result<Files, string>> {

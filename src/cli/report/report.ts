@@ -1,7 +1,11 @@
 /** `hb report`: collects the diagnostic data of all nodes into one archive. */
-import { parseConfig, redactForDiagnosticReport, redactText } from "../../config/mod.ts";
+import {
+  parseConfig,
+  redactForDiagnosticReport,
+  redactSecretsInFreeText,
+} from "../../config/mod.ts";
 import { refuse, type Result, type TextLines } from "../../base/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
+import { asNodeName, type ClusterConfig, type NodeName } from "../../model/mod.ts";
 import { countWithNoun, renderStatusText } from "../../views/status/mod.ts";
 import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import {
@@ -16,8 +20,8 @@ import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonText, parseStatusDocument } from "../daemon_client.ts";
 import { formatEventTime, readStoredEvents, STATE_DIR_OPTION } from "../inspect/event_file.ts";
 import { ExitCode } from "../exit_code.ts";
-import { fetchHostReport, serializeHostReport } from "./host_part.ts";
-import { collectHostFiles, collectHostVersions } from "./host_details.ts";
+import { fetchNodeDiagnosticsOverSsh, serializeNodeDiagnostics } from "./host_part.ts";
+import { collectDiagnosticCommandOutputs, collectOsAndSystemdVersions } from "./host_details.ts";
 import { collectConfiguredSecrets, redactConfigErrors } from "./secrets.ts";
 import { createTarGz } from "./tar.ts";
 import type { World } from "../world.ts";
@@ -62,7 +66,7 @@ export const reportCommand: Command = {
     CONTROL_SOCKET_OPTION,
   ],
   run: async (given, world, commands) => {
-    const self = nodeName(world.hostname());
+    const self = asNodeName(world.hostname());
     const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
     const text = await world.readFile(file);
     const config = text.ok ? parseConfig(text.value, file).config : null;
@@ -74,7 +78,10 @@ export const reportCommand: Command = {
       ["README.txt", README.join("\n")],
       ["why.txt", await output(["why", ...formatForwardedOptions(given, "state"), ...socket])],
       ["config/check.txt", await output(["check", file, "--verbose", ...socket])],
-      ["host/versions.txt", `${await output(["version"])}${await collectHostVersions(world)}`],
+      [
+        "host/versions.txt",
+        `${await output(["version"])}${await collectOsAndSystemdVersions(world)}`,
+      ],
     ]);
     // If the active configuration is unavailable, store the output of `hb config`, which gives the
     // reason.
@@ -89,7 +96,9 @@ export const reportCommand: Command = {
         formatConfigLines(redactForDiagnosticReport(each, agents)).join("\n"),
       );
     }
-    for (const [name, facts] of await collectHostFiles(world)) files.set(`host/${name}`, facts);
+    for (const [name, facts] of await collectDiagnosticCommandOutputs(world)) {
+      files.set(`host/${name}`, facts);
+    }
     const isAll = !given.flags.has("here");
     const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
     for (const [path, content] of files) {
@@ -101,7 +110,7 @@ export const reportCommand: Command = {
     }
     if (isAll) return await write(files, secrets, nodes, given, world);
     if (nodes.missing.length > 0) files.set("missing.txt", nodes.missing.join("\n"));
-    world.print(serializeHostReport(files, secrets));
+    world.print(serializeNodeDiagnostics(files, secrets));
     return ExitCode.done;
   },
 };
@@ -164,7 +173,7 @@ async function addOther(
   config: ClusterConfig | null,
   world: World,
 ): Promise<string | null> {
-  const part = await fetchHostReport(node, world);
+  const part = await fetchNodeDiagnosticsOverSsh(node, world);
   if (!part.ok) {
     const why = await addStatus(files, node, (path) => getFrom(node, path, config, world));
     return why === null ? null : `${part.problem}: ${why}`;
@@ -233,7 +242,7 @@ async function write(
   const path = given.values.get("output") ?? `${name}.tar.gz`;
   if (missing.length > 0) files.set("missing.txt", missing.join("\n"));
   const clean = new Map(
-    [...files].map(([file, text]) => [`${name}/${file}`, redactText(text, secrets)]),
+    [...files].map(([file, text]) => [`${name}/${file}`, redactSecretsInFreeText(text, secrets)]),
   );
   const problem = await world.writeBytes(path, createTarGz(clean, now));
   if (problem !== null) {

@@ -1,5 +1,5 @@
 /** The errors and error helpers of `hb setup` and `hb node`. */
-import { formatProblem, parseConfig } from "../../config/mod.ts";
+import { formatConfigProblem, parseConfig } from "../../config/mod.ts";
 import type { Result } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
@@ -37,8 +37,9 @@ export function parseConfigOrAbort(text: string): ClusterConfig {
   const errors = problems.filter(({ severity }) => severity === "error");
   return config ??
     abortSetup(
-      ["The configuration would be invalid:", ...errors.map((one) => formatProblem(one))].join(
-        "\n",
-      ),
+      ["The configuration would be invalid:", ...errors.map((one) => formatConfigProblem(one))]
+        .join(
+          "\n",
+        ),
     );
 }

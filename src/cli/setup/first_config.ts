@@ -1,6 +1,6 @@
 /** The cluster.toml that `hb setup` writes. */
-import { type NodeLinkAddress, tomlValue } from "../../config/mod.ts";
-import type { SetupRequest } from "./request.ts";
+import { formatTomlValue, type NodeLinkAddress } from "../../config/mod.ts";
+import type { SetupCommandOptions } from "./request.ts";
 
 export interface InitialConfigNode extends NodeLinkAddress {
   readonly name: string;
@@ -15,14 +15,14 @@ export interface InitialConfigNode extends NodeLinkAddress {
 const HEALTHY: readonly number[] = [200, 204, 301, 302, 303, 307, 308, 401, 403, 404];
 
 export function generateInitialConfig(
-  request: SetupRequest,
+  request: SetupCommandOptions,
   members: readonly InitialConfigNode[],
   pingNode: string | null,
 ): string {
   const { name, vip, prefix, service } = request;
   const [first] = members as readonly [InitialConfigNode];
   const byNode = (some: readonly InitialConfigNode[], key: keyof NodeLinkAddress): string =>
-    tomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
+    formatTomlValue(Object.fromEntries(some.map((member) => [member.name, member[key]])));
   const different = members.filter((member) => member.interface !== first.interface);
   const id = service?.replaceAll(/[@:]/g, "-") ?? "";
   const resource = [name, "vip"].includes(id) ? `${id}-service` : id;
@@ -30,7 +30,7 @@ export function generateInitialConfig(
     "# Change this file on all nodes with `hb config edit`. See `man cluster.toml`.",
     "",
     "[cluster]",
-    `name = ${tomlValue(name)}`,
+    `name = ${formatTomlValue(name)}`,
     "# A failover begins after deadtime without a heartbeat. Raise deadtime if a virtual machine can",
     "# pause for longer, or if a resource must stop before a takeover and needs over a quarter of it.",
     'keepalive = "250ms"',
@@ -38,38 +38,38 @@ export function generateInitialConfig(
     ...members.flatMap((member) => [
       "",
       "[[node]]",
-      `name = ${tomlValue(member.name)}`,
+      `name = ${formatTomlValue(member.name)}`,
       ...member.witness ? ["witness = true # votes, but runs no resources"] : [],
     ]),
     "",
     "# Carries the heartbeats. Add a second link on another network for redundancy.",
     "[[link]]",
     'kind = "ucast"',
-    `interface = ${tomlValue(first.interface)}`,
+    `interface = ${formatTomlValue(first.interface)}`,
     ...different.length === 0 ? [] : [`interfaces = ${byNode(different, "interface")}`],
     `addresses = ${byNode(members, "address")}`,
     ...pingNode === null ? [] : [
       "",
       "# Resources move away from a node that cannot reach the gateway.",
       "[[ping]]",
-      `address = ${tomlValue(pingNode)}`,
+      `address = ${formatTomlValue(pingNode)}`,
     ],
     "",
     "# The members run on the same node and start in this order.",
     "[[group]]",
-    `name = ${tomlValue(name)}`,
-    `prefer = ${tomlValue([first.name])}`,
-    `members = ${tomlValue(service === null ? ["vip"] : ["vip", resource])}`,
+    `name = ${formatTomlValue(name)}`,
+    `prefer = ${formatTomlValue([first.name])}`,
+    `members = ${formatTomlValue(service === null ? ["vip"] : ["vip", resource])}`,
     "",
     "[[resource]]",
     'name = "vip"',
     'agent = "hb:vip"',
-    `params = ${tomlValue({ address: `${vip}/${prefix ?? first.prefix}` })}`,
+    `params = ${formatTomlValue({ address: `${vip}/${prefix ?? first.prefix}` })}`,
     ...service === null ? [] : [
       "",
       "[[resource]]",
-      `name = ${tomlValue(resource)}`,
-      `agent = ${tomlValue(`systemd:${service}`)}`,
+      `name = ${formatTomlValue(resource)}`,
+      `agent = ${formatTomlValue(`systemd:${service}`)}`,
       ...service === "nginx"
         ? ['preflight = ["nginx", "-t"] # finds a broken nginx.conf on a standby']
         : [],
@@ -79,7 +79,7 @@ export function generateInitialConfig(
   ].join("\n");
 }
 
-function checkLines({ vip, check }: SetupRequest): readonly string[] {
+function checkLines({ vip, check }: SetupCommandOptions): readonly string[] {
   if (check === null) return [];
   const endpoint = `${vip.includes(":") ? `[${vip}]` : vip}:${check.port}`;
   return [
@@ -87,9 +87,9 @@ function checkLines({ vip, check }: SetupRequest): readonly string[] {
     "# If this check fails twice in a row, hb moves the service to another node. If it fails on",
     "# every node, the service keeps running on one of them.",
     "[resource.check]",
-    ...check.kind === "tcp" ? [`tcp = ${tomlValue(endpoint)}`, 'interval = "1s"'] : [
-      `http = ${tomlValue(new URL(`http://${endpoint}`).href)}`,
-      `status = ${tomlValue(HEALTHY)}`,
+    ...check.kind === "tcp" ? [`tcp = ${formatTomlValue(endpoint)}`, 'interval = "1s"'] : [
+      `http = ${formatTomlValue(new URL(`http://${endpoint}`).href)}`,
+      `status = ${formatTomlValue(HEALTHY)}`,
       'interval = "500ms"',
       "# If this page can be slower, check a faster URL or raise the timeout.",
       'timeout = "750ms"',

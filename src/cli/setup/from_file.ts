@@ -1,29 +1,29 @@
 /** `hb setup --config`: deploys an existing configuration file. */
-import { formatProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
+import { formatConfigProblem, guaranteesOf, parseConfig, parseKeysFile } from "../../config/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { nagiosResultOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
   abortIfHbHasRun,
   collectHostInventory,
-  type HostInventory,
+  type HostInspectionResult,
   inspectSetupHost,
 } from "./inventory.ts";
 import { addressInSubnetOf, requireUnusedAddresses } from "./network.ts";
 import { pollUntilNoProblem, type SetupPlan, type SetupStep } from "./procedure.ts";
 import {
-  chooseClusterKeys,
   groupStepsIntoPhases,
   isWitnessHost,
   planHbInstallation,
   planHostProvisioning,
+  reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { configuredVirtualIps, virtualIpCheckEndpoint } from "./services.ts";
+import { configuredVirtualIps, healthCheckEndpointOnVirtualIp } from "./services.ts";
 import {
   awaitNodesJoined,
   awaitServiceResponding,
@@ -37,10 +37,10 @@ import {
  * @param starts false if --no-start was given. The hosts are then only prepared. hb is not started,
  * and existing services and other cluster software keep running.
  */
-export async function planSetupFromFile(
+export async function planSetupFromClusterToml(
   file: string,
   starts: boolean,
-  connect: () => Promise<readonly SetupHost[]>,
+  connect: () => Promise<readonly RootShellHost[]>,
   world: World,
 ): Promise<SetupPlan> {
   const { text, config } = await readConfigFile(file, world);
@@ -50,7 +50,7 @@ export async function planSetupFromFile(
   const all = await runConcurrently(hosts, starts ? inspectSetupHost : collectHostInventory);
   const copies = (await runConcurrently(all, (one) => planReplacement(one, all, text, config)))
     .flat();
-  const keys = await chooseClusterKeys(hosts, config.keysFile, world, supplied);
+  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world, supplied);
   const files = { text, config, keys };
   if (!starts) {
     const stopped = all.filter(({ isRunning }) => !isRunning);
@@ -80,7 +80,7 @@ async function readConfigFile(
   const text = await world.readFile(file);
   if (!text.ok) abortSetup(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
-  const lines = problems.map((problem) => formatProblem(problem));
+  const lines = problems.map((problem) => formatConfigProblem(problem));
   if (config === null) abortSetup(lines.join("\n"));
   lines.forEach((line) => world.printError(line));
   return { text: text.value, config };
@@ -107,7 +107,7 @@ async function readKeysBeside(
   const text = await world.readFile(path);
   if (!text.ok) abortSetup(`Cannot read ${path}: ${text.problem}`);
   const { keys, problems } = parseKeysFile(text.value, path);
-  if (keys === null) abortSetup(problems.map((problem) => formatProblem(problem)).join("\n"));
+  if (keys === null) abortSetup(problems.map((problem) => formatConfigProblem(problem)).join("\n"));
   world.print(`Using the keys in ${path}`);
   return text.value;
 }
@@ -117,7 +117,7 @@ async function readKeysBeside(
  * its nodes could fence that node, or run resources that the node still runs.
  */
 function requireAllNodes(
-  hosts: readonly SetupHost[],
+  hosts: readonly RootShellHost[],
   { nodes }: ClusterConfig,
   file: string,
 ): void {
@@ -137,8 +137,8 @@ function requireAllNodes(
  * the new one. A corrected file can then replace it. Aborts if hb has already run on any node.
  */
 function planReplacement(
-  inventory: HostInventory,
-  all: readonly HostInventory[],
+  inventory: HostInspectionResult,
+  all: readonly HostInspectionResult[],
   text: string,
   { name }: ClusterConfig,
 ): readonly SetupStep[] {
@@ -161,7 +161,7 @@ function planReplacement(
  * from the first node if no node is in that subnet.
  */
 async function requireFreeAddresses(
-  nodes: readonly HostInventory[],
+  nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
 ): Promise<void> {
   const vips = configuredVirtualIps(config);
@@ -180,13 +180,13 @@ async function requireFreeAddresses(
 }
 
 async function warnOfClosedPorts(
-  nodes: readonly HostInventory[],
+  nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
   world: World,
 ): Promise<void> {
   const vips = configuredVirtualIps(config);
   const unknown = config.resources.filter((resource) =>
-    resource.agent.class === "systemd" && virtualIpCheckEndpoint(resource, vips) === null
+    resource.agent.class === "systemd" && healthCheckEndpointOnVirtualIp(resource, vips) === null
   );
   if (unknown.length === 0) return;
   const firewalls = await runConcurrently(nodes, ({ host }) => host.unit("firewalld"));
@@ -198,13 +198,13 @@ async function warnOfClosedPorts(
 }
 
 async function verify(
-  nodes: readonly HostInventory[],
+  nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
   timeout: Millis,
   world: World,
 ): Promise<void> {
   const hosts = nodes.map(({ host }) => host);
-  const [observer] = hosts as [SetupHost];
+  const [observer] = hosts as [RootShellHost];
   await awaitNodesJoined(
     config.nodes.map(({ name }) => name),
     () => fetchHostSnapshot(observer),
@@ -224,7 +224,7 @@ async function verify(
     .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
   const vips = configuredVirtualIps(config);
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
-    const endpoint = virtualIpCheckEndpoint(resource, vips);
+    const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     if (endpoint !== null) {
       await awaitServiceResponding(endpoint.host, [resource], hosts, timeout, world);
     }

@@ -10,7 +10,7 @@ export const sh = (parts: TemplateStringsArray, ...values: readonly (string | nu
 
 const SSH_FAILED = 255;
 
-export class SetupHost {
+export class RootShellHost {
   constructor(readonly name: NodeName, readonly shell: RootShell) {}
 
   fail(problem: string): never {

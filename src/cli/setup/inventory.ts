@@ -1,7 +1,7 @@
 /** Inspects a host without changing it. */
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
-import { type SetupHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 
 const STATE_DIRECTORY = "/var/lib/hb";
 
@@ -15,8 +15,8 @@ export interface InspectedHostAddress {
   readonly isDynamic: boolean;
 }
 
-export interface HostInventory {
-  readonly host: SetupHost;
+export interface HostInspectionResult {
+  readonly host: RootShellHost;
   readonly addresses: readonly InspectedHostAddress[];
   /** The text of the host's cluster.toml. Null if there is none, or only the unedited example. */
   readonly configText: string | null;
@@ -43,14 +43,14 @@ const NO_OTHER_CLUSTER = `for unit in pacemaker corosync heartbeat 'hb@*'; do
   fi
 done`;
 
-export async function inspectSetupHost(host: SetupHost): Promise<HostInventory> {
+export async function inspectSetupHost(host: RootShellHost): Promise<HostInspectionResult> {
   const inventory = await collectHostInventory(host);
   await host.run(NO_OTHER_CLUSTER);
   return inventory;
 }
 
 /** Like `inspectSetupHost`, but accepts a host that still runs other cluster software. */
-export async function collectHostInventory(host: SetupHost): Promise<HostInventory> {
+export async function collectHostInventory(host: RootShellHost): Promise<HostInspectionResult> {
   await host.run(REQUIREMENTS);
   const text = await host.read(DEFAULT_CONFIG_PATH);
   return {
@@ -76,14 +76,14 @@ const parseAddresses = (listing: string): readonly InspectedHostAddress[] =>
  * Aborts if hb is running on the host or has saved state there. It is called for hosts without a
  * cluster.toml.
  */
-export function abortIfHbHasRun(inventory: HostInventory): void {
+export function abortIfHbHasRun(inventory: HostInspectionResult): void {
   if (inventory.isRunning) abortForExistingCluster(inventory, "hb is running");
   if (inventory.hasState) {
     abortForExistingCluster(inventory, `${STATE_DIRECTORY} contains saved state`);
   }
 }
 
-export const abortForExistingCluster = ({ host }: HostInventory, reason: string): never =>
+export const abortForExistingCluster = ({ host }: HostInspectionResult, reason: string): never =>
   host.fail(
     `existing cluster found: ${reason}. Change it with hb config edit or hb node add. To ` +
       `discard it, stop hb on all its nodes and remove /etc/hb, ${STATE_DIRECTORY} and /run/hb`,

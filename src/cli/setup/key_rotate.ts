@@ -8,7 +8,7 @@ import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, runConcurrently } from "./failure.ts";
-import type { SetupHost } from "./host.ts";
+import type { RootShellHost } from "./host.ts";
 import {
   pollUntilNoProblem,
   runSetupProcedure,
@@ -20,7 +20,7 @@ import {
   keyRotationRoundToResume,
   keysFileAfterRound,
   LAST_ROTATION_ROUND,
-  pendingRotationKey,
+  newKeyOfUnfinishedRotation,
   rotationRoundOf,
 } from "./rotation_rounds.ts";
 import { fetchHostStatus, isClusterMember } from "./verify.ts";
@@ -55,7 +55,7 @@ export const keyRotateCommand: Command = {
 };
 
 interface KeysFile {
-  readonly host: SetupHost;
+  readonly host: RootShellHost;
   readonly path: string;
   readonly text: string;
   readonly keys: ClusterKeys;
@@ -69,12 +69,12 @@ const ROUNDS: readonly string[] = [
 ];
 
 async function planRotation(
-  hosts: readonly SetupHost[],
+  hosts: readonly RootShellHost[],
   timeout: Millis,
   world: World,
 ): Promise<SetupPlan> {
   const files = await runConcurrently(hosts, (host) => readKeysFile(host, hosts));
-  const [marked] = files.flatMap(({ text }) => pendingRotationKey(text) ?? []);
+  const [marked] = files.flatMap(({ text }) => newKeyOfUnfinishedRotation(text) ?? []);
   const newKey = marked ?? generateClusterKey(world.randomBytes);
   world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
   const first = keyRotationRoundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
@@ -114,7 +114,10 @@ const textAfter = (round: number, { keys, text }: KeysFile, newKey: ClusterKey):
  * Reads a node's keys file. Aborts the key rotation if it is not safe to reload that node's daemon
  * now.
  */
-async function readKeysFile(host: SetupHost, hosts: readonly SetupHost[]): Promise<KeysFile> {
+async function readKeysFile(
+  host: RootShellHost,
+  hosts: readonly RootShellHost[],
+): Promise<KeysFile> {
   if (!(await host.unit("hb")).isActive) {
     host.fail("hb is not running. Start it, or remove the node with hb node remove");
   }

@@ -4,41 +4,43 @@
  */
 import { diffConfigs, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
-import { FRESH_STATUS_URL_PATH, type StatusDocument } from "../../views/status/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { RECHECK_FAILOVER_STATUS_URL_PATH, type StatusDocument } from "../../views/status/mod.ts";
 import { changeConfig } from "../config/change_config.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { newFenceConflicts } from "../config/fence_guard.ts";
+import { describeIntroducedFenceConflicts } from "../config/fence_guard.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort } from "./failure.ts";
 import type { SetupStep } from "./procedure.ts";
-import type { ClusterFiles } from "./provision.ts";
+import type { ClusterConfigAndKeys } from "./provision.ts";
 
-export interface RunningClusterInfo extends ClusterFiles {
-  readonly snapshot: Snapshot;
+export interface RunningClusterInfo extends ClusterConfigAndKeys {
+  readonly snapshot: ClusterStatusSnapshot;
 }
 
 export async function fetchLocalStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
-  const status = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
+  const status = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
   return status.ok
     ? status.value
     : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
 
-export const fetchLocalSnapshot = async (given: ParsedArgs, world: World): Promise<Snapshot> =>
-  (await fetchLocalStatus(given, world)).snapshot;
+export const fetchLocalStatusSnapshot = async (
+  given: ParsedArgs,
+  world: World,
+): Promise<ClusterStatusSnapshot> => (await fetchLocalStatus(given, world)).snapshot;
 
 /**
  * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
  * commit a change now.
  */
-export async function readRunningCluster(
+export async function fetchClusterStatusConfigAndKeys(
   given: ParsedArgs,
   world: World,
 ): Promise<RunningClusterInfo> {
-  const snapshot = await fetchLocalSnapshot(given, world);
+  const snapshot = await fetchLocalStatusSnapshot(given, world);
   if (!snapshot.quorum.held) {
     abortSetup(
       "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
@@ -74,7 +76,7 @@ export function prepareConfigCommitStep(
   const config = parseConfigOrAbort(text);
   const { problem, together, atOnce } = diffConfigs(cluster.config, config);
   if (problem !== null) abortSetup(problem);
-  const conflicts = newFenceConflicts(cluster.config, config);
+  const conflicts = describeIntroducedFenceConflicts(cluster.config, config);
   if (conflicts.length > 0) abortSetup(conflicts.join("\n"));
   const warningsOf = (one: string): ReadonlySet<string> =>
     new Set(parseConfig(one, "").problems.map(({ message }) => message));

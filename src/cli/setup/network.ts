@@ -1,22 +1,22 @@
 /** Discovers and tests the network of the hosts. */
-import { isInNetwork, parseNetwork } from "../../config/mod.ts";
+import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { runConcurrently } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
-import type { HostInventory, InspectedHostAddress } from "./inventory.ts";
+import { type RootShellHost, sh } from "./host.ts";
+import type { HostInspectionResult, InspectedHostAddress } from "./inventory.ts";
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
 export const addressInSubnetOf = (
-  { addresses }: HostInventory,
+  { addresses }: HostInspectionResult,
   other: string,
 ): InspectedHostAddress | undefined =>
   addresses.find(({ address, prefix }) => {
-    const network = parseNetwork(`${address}/${prefix}`);
+    const network = parseIpNetwork(`${address}/${prefix}`);
     return address !== other && network !== null && isInNetwork(other, network);
   });
 
 export function requireAddressInSubnet(
-  inventory: HostInventory,
+  inventory: HostInspectionResult,
   other: string,
 ): InspectedHostAddress {
   const found = inventory.addresses.map((one) =>
@@ -30,7 +30,7 @@ export function requireAddressInSubnet(
 
 /** The address from which the host reaches `peer`, possibly through a router. */
 export async function sourceAddressForPeer(
-  inventory: HostInventory,
+  inventory: HostInspectionResult,
   peer: string,
 ): Promise<InspectedHostAddress> {
   const { host, addresses } = inventory;
@@ -40,7 +40,7 @@ export async function sourceAddressForPeer(
   return addresses.find(({ address }) => address === source) ?? host.fail(`no route to ${peer}`);
 }
 
-export const canPingAddress = (from: SetupHost, address: string): Promise<boolean> =>
+export const canPingAddress = (from: RootShellHost, address: string): Promise<boolean> =>
   from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
 
 /**
@@ -57,7 +57,7 @@ const PROBE_ADDRESS = `probe() {
 
 export async function requireUnusedAddresses(
   addresses: readonly string[],
-  from: SetupHost,
+  from: RootShellHost,
 ): Promise<void> {
   const probes = addresses.map((address) => sh`probe ${address} &`);
   const answers = await from.run([PROBE_ADDRESS, ...probes, "wait"].join("\n"));
@@ -72,9 +72,9 @@ export async function requireUnusedAddresses(
 }
 
 /** Returns the first host's default gateway, or the reason why it cannot be the ping node. */
-export async function findPingNode(
-  first: HostInventory,
-  all: readonly HostInventory[],
+export async function findGatewayToUseAsPingNode(
+  first: HostInspectionResult,
+  all: readonly HostInspectionResult[],
   vip: string,
 ): Promise<Result<string, string>> {
   const device = requireAddressInSubnet(first, vip).interface;
@@ -101,7 +101,7 @@ export async function findPingNode(
 
 /** The local addresses of the sockets that listen on a port. */
 export async function listeningAddressesOnPort(
-  host: SetupHost,
+  host: RootShellHost,
   protocol: "tcp" | "udp",
   port: number,
 ): Promise<readonly string[]> {

@@ -13,23 +13,23 @@ import {
   type LinkConfig,
   linkInterfaceOnNode,
 } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, runConcurrently, valueOrAbort } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
   DELETE_HB_STATE_SCRIPT,
-  type HostInventory,
+  type HostInspectionResult,
   type InspectedHostAddress,
   inspectSetupHost,
 } from "./inventory.ts";
 import {
-  fetchLocalSnapshot,
+  fetchClusterStatusConfigAndKeys,
+  fetchLocalStatusSnapshot,
   prepareConfigCommitStep,
-  readRunningCluster,
   type RunningClusterInfo,
 } from "./local_cluster.ts";
 import {
@@ -66,8 +66,8 @@ export const nodeAddCommand: Command = {
       "node add",
       given.operands,
       async (connect) => {
-        const cluster = await readRunningCluster(given, world);
-        const [host] = await connect() as readonly [SetupHost];
+        const cluster = await fetchClusterStatusConfigAndKeys(given, world);
+        const [host] = await connect() as readonly [RootShellHost];
         return await planAddition(cluster, await inspectSetupHost(host), given, world);
       },
       given,
@@ -77,7 +77,7 @@ export const nodeAddCommand: Command = {
 
 async function planAddition(
   cluster: RunningClusterInfo,
-  inventory: HostInventory,
+  inventory: HostInspectionResult,
   given: ParsedArgs,
   world: World,
 ): Promise<SetupPlan> {
@@ -137,14 +137,19 @@ async function planAddition(
   return {
     phases: [reset, prepare, release, ...joining],
     finish: async (timeout) => {
-      await awaitNodesJoined([host.name], () => fetchLocalSnapshot(given, world), timeout, world);
+      await awaitNodesJoined(
+        [host.name],
+        () => fetchLocalStatusSnapshot(given, world),
+        timeout,
+        world,
+      );
       world.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
         ...splitBrainProtectionLines(guaranteesOf(config)),
       ]);
       warnOfManualFencing();
-      warnOfRestrictions(host.name, await fetchLocalSnapshot(given, world), world);
+      warnOfRestrictions(host.name, await fetchLocalStatusSnapshot(given, world), world);
     },
   };
 }
@@ -154,7 +159,7 @@ async function planAddition(
  * configuration. By default the node is added first, so that a failed configuration change leaves
  * no daemon running.
  */
-function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
+function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): boolean {
   // In a two-node cluster, commit the configuration before starting the new node. If the commit
   // failed after the start, the new node would gain quorum alone and could fence the existing node.
   if (isTwoNodeCluster(config)) return false;
@@ -170,7 +175,7 @@ function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
  * Warns if the added node is in standby or maintenance mode. These settings are stored by node
  * name, so a replacement host inherits them.
  */
-function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): void {
+function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, world: World): void {
   const node = nodes.find((one) => one.name === name);
   if (node?.standby) world.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);
   if (node?.maintenance) {
@@ -180,7 +185,7 @@ function warnOfRestrictions(name: string, { nodes }: Snapshot, world: World): vo
 
 async function findEnd(
   link: LinkConfig,
-  inventory: HostInventory,
+  inventory: HostInspectionResult,
   { config, snapshot: { node } }: RunningClusterInfo,
   world: World,
 ): Promise<InspectedHostAddress | null> {
@@ -209,7 +214,7 @@ async function findEnd(
  * host belongs to another cluster.
  */
 async function planReset(
-  inventory: HostInventory,
+  inventory: HostInspectionResult,
   { config, keys }: RunningClusterInfo,
   text: string,
 ): Promise<readonly SetupStep[]> {

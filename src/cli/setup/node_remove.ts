@@ -1,9 +1,9 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
-import { guaranteesOf, parseConfig, removeNode } from "../../config/mod.ts";
+import { guaranteesOf, parseConfig, removeNodeFromConfig } from "../../config/mod.ts";
 import { formatSpellingSuggestion } from "../../base/mod.ts";
 import { isUnitUnableToFailOver, type NodeView } from "../../engine/node/mod.ts";
 import {
-  partlyActiveNodesOf,
+  nodesWithAnyResourceActive,
   type StatusDocument,
   unmanagedLabelOf,
 } from "../../views/status/mod.ts";
@@ -13,13 +13,13 @@ import { isNodeKnownStopped } from "../check/against.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, parseConfigOrAbort, SetupFailure, valueOrAbort } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import {
-  fetchLocalSnapshot,
+  fetchClusterStatusConfigAndKeys,
   fetchLocalStatus,
+  fetchLocalStatusSnapshot,
   prepareConfigCommitStep,
-  readRunningCluster,
   type RunningClusterInfo,
 } from "./local_cluster.ts";
 import {
@@ -68,13 +68,13 @@ export const nodeRemoveCommand: Command = {
 
 async function planRemoval(
   name: string,
-  connect: () => Promise<readonly SetupHost[]>,
+  connect: () => Promise<readonly RootShellHost[]>,
   given: ParsedArgs,
   world: World,
 ): Promise<SetupPlan> {
-  const cluster = await readRunningCluster(given, world);
+  const cluster = await fetchClusterStatusConfigAndKeys(given, world);
   const node = requireRemovable(name, await fetchLocalStatus(given, world));
-  const text = valueOrAbort(removeNode(name)(cluster.text));
+  const text = valueOrAbort(removeNodeFromConfig(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
     if (!(error instanceof SetupFailure && isNodeKnownStopped(node))) throw error;
     return abortSetup(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
@@ -148,7 +148,9 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
     abortSetup(`The cluster would lose quorum without ${name}; bring the other nodes online first`);
   }
   for (
-    const unit of units.filter((one) => partlyActiveNodesOf(one, snapshot).includes(node.name))
+    const unit of units.filter((one) =>
+      nodesWithAnyResourceActive(one, snapshot).includes(node.name)
+    )
   ) {
     if (
       [unit, ...unit.resources].some((one) => unmanagedLabelOf(one, [node.name], snapshot) !== null)
@@ -176,7 +178,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
  * have deleted them.
  */
 async function requireIdentity(
-  host: SetupHost,
+  host: RootShellHost,
   node: NodeView,
   { config, keys }: RunningClusterInfo,
 ): Promise<void> {
@@ -198,13 +200,13 @@ async function requireIdentity(
  * cluster.toml is committed, so a removed node can never start with its old configuration.
  */
 function retire(
-  host: SetupHost,
+  host: RootShellHost,
   { config }: RunningClusterInfo,
   given: ParsedArgs,
   world: World,
 ): readonly SetupStep[] {
   const hasNotLeft = async (): Promise<string | null> => {
-    const node = (await fetchLocalSnapshot(given, world)).nodes.find(({ name }) =>
+    const node = (await fetchLocalStatusSnapshot(given, world)).nodes.find(({ name }) =>
       name === host.name
     );
     return node !== undefined && isSafelyStopped(node)

@@ -1,17 +1,17 @@
 /** `pcs host auth`, and the `pcs cluster` commands that control hb's service on nodes. */
 import { parseConfig } from "../../config/mod.ts";
 import type { RootShell } from "../../host/mod.ts";
-import type { NodeAdminRequest } from "../../interop/tools/mod.ts";
+import type { PcsNodeActionRequest } from "../../interop/tools/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
-import { FRESH_STATUS_URL_PATH } from "../../views/status/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
+import { RECHECK_FAILOVER_STATUS_URL_PATH } from "../../views/status/mod.ts";
 import { DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently, SetupFailure } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import { requireMatchingHostName } from "./pcs_setup.ts";
 import { connectToHosts, pollUntilNoProblem } from "./procedure.ts";
@@ -28,26 +28,26 @@ const SERVICE = {
   disable: "Cluster Disabled",
 } as const;
 
-export async function runPcsNodesRequest(
-  request: NodeAdminRequest,
+export async function runPcsAuthOrServiceCommand(
+  request: PcsNodeActionRequest,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const shells: RootShell[] = [];
   const problems: string[] = [];
-  const record = (error: unknown): readonly SetupHost[] => {
+  const record = (error: unknown): readonly RootShellHost[] => {
     if (!(error instanceof SetupFailure)) throw error;
     problems.push(...error.message.split("\n"));
     return [];
   };
   try {
-    const status = await fetchDaemonStatus(given, world, FRESH_STATUS_URL_PATH);
+    const status = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
     const snapshot = status.ok ? status.value.snapshot : null;
     const members = snapshot?.nodes.map(({ name }) => name) ??
       (await localConfig(world))?.nodes.map(({ name }) => name) ?? [];
     const names = selectNodes(request, members, snapshot?.node ?? world.hostname());
     if (request.action === "stop" && !request.force) requireQuorumWithout(names, snapshot);
-    const hosts: SetupHost[] = [];
+    const hosts: RootShellHost[] = [];
     // As in pcs, an unreachable node is reported, and the command continues with the other nodes.
     for (const name of names) {
       if (request.action === "start" && isOnline(name, snapshot)) {
@@ -80,7 +80,7 @@ async function localConfig(world: World): Promise<ClusterConfig | null> {
 }
 
 function selectNodes(
-  { action, nodes }: NodeAdminRequest,
+  { action, nodes }: PcsNodeActionRequest,
   members: readonly string[],
   self: string,
 ): readonly string[] {
@@ -96,10 +96,13 @@ function selectNodes(
   return nodes.length === 0 ? [self] : [...new Set(nodes)];
 }
 
-const isOnline = (name: string, snapshot: Snapshot | null): boolean =>
+const isOnline = (name: string, snapshot: ClusterStatusSnapshot | null): boolean =>
   snapshot?.nodes.some((node) => node.name === name && isClusterMember(node)) ?? false;
 
-function requireQuorumWithout(names: readonly string[], snapshot: Snapshot | null): void {
+function requireQuorumWithout(
+  names: readonly string[],
+  snapshot: ClusterStatusSnapshot | null,
+): void {
   if (!snapshot?.quorum.held) return;
   const remaining = snapshot.nodes.filter((node) =>
     isClusterMember(node) && !names.includes(node.name)
@@ -110,10 +113,10 @@ function requireQuorumWithout(names: readonly string[], snapshot: Snapshot | nul
 
 async function reach(
   name: string,
-  { action }: NodeAdminRequest,
+  { action }: PcsNodeActionRequest,
   shells: RootShell[],
   world: World,
-): Promise<readonly SetupHost[]> {
+): Promise<readonly RootShellHost[]> {
   const hosts = await connectToHosts([name], shells, { ...world, print: () => {} });
   // Verify the host name, so that a wrong DNS or SSH entry cannot make the command stop the wrong
   // host.
@@ -123,8 +126,8 @@ async function reach(
 }
 
 async function perform(
-  { action }: NodeAdminRequest,
-  hosts: readonly SetupHost[],
+  { action }: PcsNodeActionRequest,
+  hosts: readonly RootShellHost[],
   world: World,
 ): Promise<void> {
   if (action === "auth") return;
@@ -139,7 +142,7 @@ async function perform(
  * Implements `pcs cluster destroy`. It stops hb on all hosts before it removes any file, and keeps
  * cluster.toml as a backup.
  */
-async function destroy(hosts: readonly SetupHost[], world: World): Promise<void> {
+async function destroy(hosts: readonly RootShellHost[], world: World): Promise<void> {
   await runConcurrently(
     hosts,
     async (host) =>
@@ -165,9 +168,9 @@ async function destroy(hosts: readonly SetupHost[], world: World): Promise<void>
  *   may be too few for quorum.
  */
 async function awaitStart(
-  { nodes, timeout }: NodeAdminRequest,
+  { nodes, timeout }: PcsNodeActionRequest,
   names: readonly string[],
-  observer: SetupHost,
+  observer: RootShellHost,
   world: World,
 ): Promise<void> {
   if (nodes === "all") {

@@ -1,16 +1,20 @@
 /** `pcs cluster setup`: creates a cluster without resources. */
-import { guaranteesOf, tomlValue } from "../../config/mod.ts";
+import { formatTomlValue, guaranteesOf } from "../../config/mod.ts";
 import type { ClusterSetupRequest } from "../../interop/tools/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { parseConfigOrAbort, runConcurrently } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
-import { type HostInventory, type InspectedHostAddress, inspectSetupHost } from "./inventory.ts";
+import { type RootShellHost, sh } from "./host.ts";
+import {
+  type HostInspectionResult,
+  type InspectedHostAddress,
+  inspectSetupHost,
+} from "./inventory.ts";
 import { dynamicAddressWarnings } from "./network.ts";
 import { runSetupProcedure, type SetupPlan } from "./procedure.ts";
-import { chooseClusterKeys, planHostProvisioning } from "./provision.ts";
+import { planHostProvisioning, reuseOrGenerateKeysFile } from "./provision.ts";
 import { awaitNodesJoined, fetchHostSnapshot } from "./verify.ts";
 
 export const runPcsClusterSetup = (request: ClusterSetupRequest, world: World): Promise<ExitCode> =>
@@ -26,7 +30,7 @@ export const runPcsClusterSetup = (request: ClusterSetupRequest, world: World): 
  * Aborts unless `name` is the host name. hb names a node after its host, so later commands would
  * fail otherwise.
  */
-export function requireMatchingHostName(host: SetupHost, name: string): void {
+export function requireMatchingHostName(host: RootShellHost, name: string): void {
   if (host.name === name) return;
   host.fail(
     `the node name ${name} is not the host name. Use ${host.name}, or run there: ` +
@@ -36,13 +40,13 @@ export function requireMatchingHostName(host: SetupHost, name: string): void {
 
 async function planCluster(
   request: ClusterSetupRequest,
-  hosts: readonly SetupHost[],
+  hosts: readonly RootShellHost[],
   world: World,
 ): Promise<SetupPlan> {
   const all = await runConcurrently(
     [...request.nodes.entries()],
     async ([at, { name, addresses }]) => {
-      const host = hosts[at] as SetupHost;
+      const host = hosts[at] as RootShellHost;
       requireMatchingHostName(host, name);
       const inventory = await inspectSetupHost(host);
       const ends = await runConcurrently(
@@ -62,7 +66,7 @@ async function planCluster(
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
     }
   });
-  const keys = await chooseClusterKeys(hosts, config.keysFile, world);
+  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world);
   const provisions = await runConcurrently(
     all,
     (one) => planHostProvisioning(one, { text, config, keys }),
@@ -77,7 +81,7 @@ async function planCluster(
     phases: [provisions.flatMap(({ prepare }) => prepare), systemctl("enable"), systemctl("start")],
     finish: async (timeout) => {
       if (request.start) {
-        const observe = () => fetchHostSnapshot(hosts[0] as SetupHost);
+        const observe = () => fetchHostSnapshot(hosts[0] as RootShellHost);
         await awaitNodesJoined(
           hosts.map(({ name }) => name),
           observe,
@@ -100,8 +104,8 @@ async function planCluster(
  */
 async function resolve(
   name: string,
-  { host, addresses }: HostInventory,
-  hosts: readonly SetupHost[],
+  { host, addresses }: HostInspectionResult,
+  hosts: readonly RootShellHost[],
 ): Promise<InspectedHostAddress> {
   const answers = await runConcurrently(
     hosts,
@@ -116,7 +120,7 @@ async function resolve(
 }
 
 interface Member {
-  readonly host: SetupHost;
+  readonly host: RootShellHost;
   /** The host's address on each link. */
   readonly ends: readonly InspectedHostAddress[];
 }
@@ -133,22 +137,24 @@ function emptyCluster(
       "",
       "[[link]]",
       'kind = "ucast"',
-      `interface = ${tomlValue(first.interface)}`,
-      ...different.length === 0 ? [] : [`interfaces = ${tomlValue(Object.fromEntries(different))}`],
-      `addresses = ${tomlValue(Object.fromEntries(valuesOf("address")))}`,
+      `interface = ${formatTomlValue(first.interface)}`,
+      ...different.length === 0
+        ? []
+        : [`interfaces = ${formatTomlValue(Object.fromEntries(different))}`],
+      `addresses = ${formatTomlValue(Object.fromEntries(valuesOf("address")))}`,
     ];
   });
   return [
     "# Change this file on all nodes with pcs or `hb config edit`. See `man cluster.toml`.",
     "",
     "[cluster]",
-    `name = ${tomlValue(name)}`,
+    `name = ${formatTomlValue(name)}`,
     `keepalive = "${formatMillis(Math.min(1000, Math.floor(deadtime / 5)))}"`,
     `deadtime = "${formatMillis(deadtime)}"`,
     "encrypt = true",
     "auto_failback = true # as in Pacemaker, only scores such as stickiness control failback",
     ...waitForAll === null ? [] : [`wait_for_all = ${waitForAll}`],
-    ...members.flatMap(({ host }) => ["", "[[node]]", `name = ${tomlValue(host.name)}`]),
+    ...members.flatMap(({ host }) => ["", "[[node]]", `name = ${formatTomlValue(host.name)}`]),
     ...links,
     "",
   ].join("\n");

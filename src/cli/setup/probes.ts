@@ -1,11 +1,11 @@
 /** Connects to a service from a host. bash is the client, because the host may lack hb and curl. */
 import type { HealthCheck, HealthCheckEndpoint } from "../../model/mod.ts";
-import { type SetupHost, sh } from "./host.ts";
+import { type RootShellHost, sh } from "./host.ts";
 
 const CONNECT = 'exec 3<>"/dev/tcp/$0/$1"';
 
-export const acceptsConnection = (
-  client: SetupHost,
+export const canConnectOverTcp = (
+  client: RootShellHost,
   { host, port }: HealthCheckEndpoint,
 ): Promise<boolean> => client.succeeds(sh`timeout 10 bash -c ${CONNECT} ${host} ${port}`);
 
@@ -14,7 +14,7 @@ export const acceptsConnection = (
  * HTTPS and other kinds of check.
  */
 export async function probeHttp(
-  client: SetupHost,
+  client: RootShellHost,
   target: HealthCheckEndpoint,
   check: HealthCheck,
 ): Promise<{ readonly passed: boolean; readonly result: string } | null> {

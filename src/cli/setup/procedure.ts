@@ -1,17 +1,17 @@
 /** The flow that `hb setup` and `hb node` share: connect, plan, confirm, execute. */
 import type { RootShell } from "../../host/mod.ts";
-import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
-import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
+import { asNodeName, formatMillis, type Millis } from "../../model/mod.ts";
+import { AWAIT_REQUEST_CLI_OPTIONS, parseTimeoutOption } from "../control/await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently, SetupFailure, SetupUsageError } from "./failure.ts";
-import { SetupHost } from "./host.ts";
+import { RootShellHost } from "./host.ts";
 
 export const SETUP_PROCEDURE_OPTIONS: readonly CommandOption[] = [
   { name: "yes", help: "Do not ask for confirmation" },
   { name: "dry-run", help: "Check the hosts and show the plan without changing anything" },
-  ...WAIT_OPTIONS.filter(({ name }) => name === "timeout"),
+  ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name === "timeout"),
 ];
 
 export interface SetupStep {
@@ -46,7 +46,7 @@ const INTERRUPTED = "Interrupted";
 export async function runSetupProcedure(
   command: string,
   destinations: readonly string[],
-  makePlan: (connect: () => Promise<readonly SetupHost[]>) => Promise<SetupPlan>,
+  makePlan: (connect: () => Promise<readonly RootShellHost[]>) => Promise<SetupPlan>,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
@@ -108,8 +108,8 @@ export async function connectToHosts(
   destinations: readonly string[],
   opened: RootShell[],
   world: World,
-): Promise<readonly SetupHost[]> {
-  const hosts: SetupHost[] = [];
+): Promise<readonly RootShellHost[]> {
+  const hosts: RootShellHost[] = [];
   const ownNames = [world.hostname(), world.hostname().split(".")[0]];
   for (const destination of destinations) {
     const isLocal = ownNames.includes(destination);
@@ -117,14 +117,15 @@ export async function connectToHosts(
     const shell = await world.openRootShell(isLocal ? null : destination);
     if (!shell.ok) abortSetup(`${destination}: ${shell.problem}`);
     opened.push(shell.value);
-    const name = (await new SetupHost(nodeName(destination), shell.value).run("uname -n")).trim();
+    const name = (await new RootShellHost(asNodeName(destination), shell.value).run("uname -n"))
+      .trim();
     if (/^localhost(\.|$)/.test(name) || hosts.some((host) => host.name === name)) {
       abortSetup(
         `${destination}: the host name ${name} is not unique. List each host once, or run ` +
           "there: hostnamectl set-hostname NAME",
       );
     }
-    hosts.push(new SetupHost(nodeName(name), shell.value));
+    hosts.push(new RootShellHost(asNodeName(name), shell.value));
   }
   return hosts;
 }

@@ -10,17 +10,17 @@ import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
 import type { World } from "../world.ts";
 import { abortSetup, runConcurrently } from "./failure.ts";
-import { type SetupHost, sh } from "./host.ts";
-import type { HostInventory } from "./inventory.ts";
+import { type RootShellHost, sh } from "./host.ts";
+import type { HostInspectionResult } from "./inventory.ts";
 import { listeningAddressesOnPort } from "./network.ts";
 import type { SetupPlan, SetupStep } from "./procedure.ts";
 import {
   planDisablingSystemdUnits,
-  planOpeningServicePorts,
+  planOpeningVipFirewallPorts,
   planSystemdKillSignalOverrides,
 } from "./services.ts";
 
-export interface ClusterFiles {
+export interface ClusterConfigAndKeys {
   readonly text: string;
   readonly config: ClusterConfig;
   readonly keys: string;
@@ -40,8 +40,8 @@ export interface HostProvisioningSteps {
 const UPLOAD = "/usr/local/bin/hb-setup";
 
 export async function planHostProvisioning(
-  inventory: HostInventory,
-  files: ClusterFiles,
+  inventory: HostInspectionResult,
+  files: ClusterConfigAndKeys,
 ): Promise<HostProvisioningSteps> {
   const { host, isRunning } = inventory;
   if (isRunning) return { prepare: [], release: [], start: [] };
@@ -68,7 +68,7 @@ export const groupStepsIntoPhases = (
     provisions.flatMap((one) => one[phase])
   );
 
-export const isWitnessHost = (host: SetupHost, { nodes }: ClusterConfig): boolean =>
+export const isWitnessHost = (host: RootShellHost, { nodes }: ClusterConfig): boolean =>
   nodes.some(({ name, witness }) => name === host.name && witness);
 
 /**
@@ -76,8 +76,8 @@ export const isWitnessHost = (host: SetupHost, { nodes }: ClusterConfig): boolea
  * or other cluster software.
  */
 export async function planHbInstallation(
-  inventory: HostInventory,
-  { text, config, keys }: ClusterFiles,
+  inventory: HostInspectionResult,
+  { text, config, keys }: ClusterConfigAndKeys,
 ): Promise<readonly SetupStep[]> {
   const { host, configText } = inventory;
   const step = (what: string, run: SetupStep["run"]): SetupStep => ({
@@ -104,13 +104,13 @@ export async function planHbInstallation(
         await host.run(sh`trap 'rm -f ${UPLOAD}' EXIT; ${UPLOAD} install`);
       })
       : step(`use the installed hb${firewall}`, () => host.run("hb install")),
-    ...isWitnessHost(host, config) ? [] : await planOpeningServicePorts(inventory, config),
+    ...isWitnessHost(host, config) ? [] : await planOpeningVipFirewallPorts(inventory, config),
     ...await planSystemdKillSignalOverrides(host, config),
     step("run hb check", () => host.run("hb check >&2")),
   ];
 }
 
-const requireFreePorts = (host: SetupHost, { links }: ClusterConfig): Promise<unknown> =>
+const requireFreePorts = (host: RootShellHost, { links }: ClusterConfig): Promise<unknown> =>
   runConcurrently(links.filter((link) => link.kind !== "serial"), async ({ port }) => {
     if ((await listeningAddressesOnPort(host, "udp", port)).length > 0) {
       host.fail(`another program uses the heartbeat port ${port}/udp`);
@@ -122,7 +122,7 @@ const requireFreePorts = (host: SetupHost, { links }: ClusterConfig): Promise<un
  * each heartbeat port, e.g. `694/udp for eth0`.
  */
 const checkLinks = (
-  { host, addresses }: HostInventory,
+  { host, addresses }: HostInspectionResult,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
   runConcurrently(links.filter((link) => link.kind !== "serial"), (link) => {
@@ -134,7 +134,7 @@ const checkLinks = (
     return `${link.port}/udp for ${linkInterfaceOnNode(link, host.name)}`;
   });
 
-async function needsExecutable(host: SetupHost): Promise<boolean> {
+async function needsExecutable(host: RootShellHost): Promise<boolean> {
   const installed = (await host.run("hb version || true")).trim();
   const [, version, commit] = /^hb (\S+) \(commit ([^,]+),/.exec(installed) ?? [];
   if (version === BUILD.version && commit === BUILD.commit) return false;
@@ -164,8 +164,8 @@ async function needsExecutable(host: SetupHost): Promise<boolean> {
  * Returns the text of the keys file to install on all hosts. It uses `supplied` if given. Otherwise
  * it reuses a keys file that an interrupted setup left on the hosts, or generates a new key.
  */
-export async function chooseClusterKeys(
-  hosts: readonly SetupHost[],
+export async function reuseOrGenerateKeysFile(
+  hosts: readonly RootShellHost[],
   path: string,
   world: World,
   supplied: string | null = null,

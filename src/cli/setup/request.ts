@@ -1,9 +1,9 @@
 /** The options of `hb setup`. */
-import { canonicalIpv6, parseNetwork } from "../../config/mod.ts";
+import { canonicalIpv6, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 
-export interface SetupRequest {
+export interface SetupCommandOptions {
   /** The name of the cluster, which is also used for its resource group. */
   readonly name: string;
   readonly vip: string;
@@ -33,11 +33,11 @@ export const KNOWN_WEB_SERVER_SERVICES: readonly string[] = [
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
   { values, lists }: ParsedArgs,
-): Result<SetupRequest, string | MissingPortError> {
+): Result<SetupCommandOptions, string | MissingPortError> {
   const repeated = [...lists].find(([, all]) => all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
-  if (parseNetwork(typed) === null || typed.includes("%")) {
+  if (parseIpNetwork(typed) === null || typed.includes("%")) {
     return refuse("specify the virtual IP, as in --vip 192.168.1.100");
   }
   const [address = "", prefix] = typed.split("/");
@@ -60,7 +60,7 @@ function readCheck(
   service: string | null,
   typedKind: string | undefined,
   typedPort: string | undefined,
-): Result<SetupRequest["check"], string | MissingPortError> {
+): Result<SetupCommandOptions["check"], string | MissingPortError> {
   if (service === null) {
     return (typedKind ?? typedPort) === undefined
       ? ok(null)

@@ -17,7 +17,7 @@ const MARK = "# new key; run hb key rotate to finish the rotation";
 export const LAST_ROTATION_ROUND = 3;
 
 /** Returns the key that a keys file marks as the new key of an unfinished rotation, if any. */
-export const pendingRotationKey = (text: string): ClusterKey | undefined =>
+export const newKeyOfUnfinishedRotation = (text: string): ClusterKey | undefined =>
   parseKeysFile(splitKeysFileIntoLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys
     ?.[0];
 

@@ -6,7 +6,7 @@ import {
   firewallRuleSetsBlockingPort,
   resourceAddressesOf,
 } from "../../config/mod.ts";
-import { readFirewall, type ShellScriptResult } from "../../host/mod.ts";
+import { readFirewalldRulesLazily, type ShellScriptResult } from "../../host/mod.ts";
 import { formatSpellingSuggestion, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -16,8 +16,8 @@ import {
 } from "../../model/mod.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
 import { runConcurrently } from "./failure.ts";
-import { type SetupHost, sh, type SystemdUnitState } from "./host.ts";
-import type { HostInventory } from "./inventory.ts";
+import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
+import type { HostInspectionResult } from "./inventory.ts";
 import { addressInSubnetOf, listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
@@ -30,7 +30,7 @@ export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly str
  * Returns the address and port of the resource's health check if the address is a virtual IP, and
  * null otherwise.
  */
-export function virtualIpCheckEndpoint(
+export function healthCheckEndpointOnVirtualIp(
   { check }: ResourceConfig,
   vips: readonly string[],
 ): HealthCheckEndpoint | null {
@@ -38,7 +38,10 @@ export function virtualIpCheckEndpoint(
   return endpoint && vips.includes(endpoint.host) ? endpoint : null;
 }
 
-export async function requireSystemdUnit(host: SetupHost, name: string): Promise<SystemdUnitState> {
+export async function getLoadedSystemdUnitOrFail(
+  host: RootShellHost,
+  name: string,
+): Promise<SystemdUnitState> {
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
@@ -53,7 +56,7 @@ export async function requireSystemdUnit(host: SetupHost, name: string): Promise
  * them.
  */
 export async function planDisablingSystemdUnits(
-  host: SetupHost,
+  host: RootShellHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
   const vips = configuredVirtualIps(config);
@@ -65,8 +68,8 @@ export async function planDisablingSystemdUnits(
           "an SSH or SFTP service, give it a separate unit",
       );
     }
-    const unit = await requireSystemdUnit(host, resource.agent.type);
-    const endpoint = virtualIpCheckEndpoint(resource, vips);
+    const unit = await getLoadedSystemdUnitOrFail(host, resource.agent.type);
+    const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     if (endpoint !== null) await checkPort(host, unit, endpoint);
     if (unit.isActive) await checkRestart(host, resource, endpoint);
     return unit;
@@ -93,7 +96,7 @@ KillSignal=SIGTERM
  * waits for its clients when it stops, which causes an outage during a move.
  */
 export async function planSystemdKillSignalOverrides(
-  host: SetupHost,
+  host: RootShellHost,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
   const run = (argv: readonly string[]) => host.run(argv.map(quoteShellArgument).join(" "));
@@ -115,7 +118,7 @@ export async function planSystemdKillSignalOverrides(
  * setup` would stop a working service that hb cannot start again.
  */
 async function checkRestart(
-  host: SetupHost,
+  host: RootShellHost,
   { id, preflight, check }: ResourceConfig,
   endpoint: HealthCheckEndpoint | null,
 ): Promise<void> {
@@ -142,7 +145,7 @@ async function checkRestart(
 }
 
 async function checkPort(
-  host: SetupHost,
+  host: RootShellHost,
   unit: SystemdUnitState,
   { host: vip, port }: HealthCheckEndpoint,
 ): Promise<void> {
@@ -162,14 +165,14 @@ async function checkPort(
  * Returns the steps that open the services' TCP ports in firewalld. The heartbeat ports are opened
  * by `hb install`.
  */
-export async function planOpeningServicePorts(
-  inventory: HostInventory,
+export async function planOpeningVipFirewallPorts(
+  inventory: HostInspectionResult,
   config: ClusterConfig,
 ): Promise<readonly SetupStep[]> {
   const { host } = inventory;
   const vips = configuredVirtualIps(config);
   const endpoints = config.resources.flatMap((resource) =>
-    virtualIpCheckEndpoint(resource, vips) ?? []
+    healthCheckEndpointOnVirtualIp(resource, vips) ?? []
   );
   const firewall = endpoints.length === 0 ? null : await firewallOf(host);
   if (firewall === null) return [];
@@ -199,9 +202,9 @@ export async function planOpeningServicePorts(
  * Reads the host's firewalld configuration. It caches the service definition files, because many
  * zones list the same services.
  */
-function firewallOf({ shell }: SetupHost): ReturnType<typeof readFirewall> {
+function firewallOf({ shell }: RootShellHost): ReturnType<typeof readFirewalldRulesLazily> {
   const files = new Map<string, Promise<ShellScriptResult>>();
-  return readFirewall({
+  return readFirewalldRulesLazily({
     runTool: async (argv) => {
       const { status, stdout, stderr } = await shell.run(argv.map(quoteShellArgument).join(" "));
       return { status, output: (status === 0 ? stdout : stderr).trim() };

@@ -7,25 +7,29 @@ import { type ExitCode, printUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { parseConfigOrAbort, runConcurrently, SetupUsageError } from "./failure.ts";
 import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
-import { planSetupFromFile } from "./from_file.ts";
-import type { SetupHost } from "./host.ts";
+import { planSetupFromClusterToml } from "./from_file.ts";
+import type { RootShellHost } from "./host.ts";
 import {
   abortForExistingCluster,
   abortIfHbHasRun,
-  type HostInventory,
+  type HostInspectionResult,
   inspectSetupHost,
 } from "./inventory.ts";
 import {
   dynamicAddressWarnings,
-  findPingNode,
+  findGatewayToUseAsPingNode,
   requireAddressInSubnet,
   requireUnusedAddresses,
   sourceAddressForPeer,
 } from "./network.ts";
 import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
-import { chooseClusterKeys, groupStepsIntoPhases, planHostProvisioning } from "./provision.ts";
-import { type MissingPortError, parseSetupRequest, type SetupRequest } from "./request.ts";
-import { requireSystemdUnit } from "./services.ts";
+import {
+  groupStepsIntoPhases,
+  planHostProvisioning,
+  reuseOrGenerateKeysFile,
+} from "./provision.ts";
+import { type MissingPortError, parseSetupRequest, type SetupCommandOptions } from "./request.ts";
+import { getLoadedSystemdUnitOrFail } from "./services.ts";
 import { awaitNodesJoined, awaitServiceResponding, fetchHostSnapshot } from "./verify.ts";
 
 export const setupCommand: Command = {
@@ -119,8 +123,8 @@ function rejectRequest(
 ): ExitCode | Promise<ExitCode> {
   if (typeof problem === "string") return printUsageError("setup", problem, world);
   const { service } = problem;
-  const checkUnit = async (connect: () => Promise<readonly SetupHost[]>): Promise<never> => {
-    await runConcurrently(await connect(), (host) => requireSystemdUnit(host, service));
+  const checkUnit = async (connect: () => Promise<readonly RootShellHost[]>): Promise<never> => {
+    await runConcurrently(await connect(), (host) => getLoadedSystemdUnitOrFail(host, service));
     throw new SetupUsageError(
       `specify the TCP port of ${service} with --port, or use --check none`,
     );
@@ -142,23 +146,23 @@ function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | P
   return runSetupProcedure(
     "setup",
     given.operands,
-    (connect) => planSetupFromFile(file, !given.flags.has("no-start"), connect, world),
+    (connect) => planSetupFromClusterToml(file, !given.flags.has("no-start"), connect, world),
     given,
     world,
   );
 }
 
 async function planSetup(
-  request: SetupRequest,
-  hosts: readonly SetupHost[],
-  witness: SetupHost | undefined,
+  request: SetupCommandOptions,
+  hosts: readonly RootShellHost[],
+  witness: RootShellHost | undefined,
   world: World,
 ): Promise<SetupPlan> {
   const all = await runConcurrently(hosts, inspectSetupHost);
   const existing = await existingConfig(request, all, witness);
   const text = existing ?? await discoverConfig(request, all, witness, world);
   const config = parseConfigOrAbort(text);
-  const keys = await chooseClusterKeys(hosts, config.keysFile, world);
+  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world);
   const provisions = await runConcurrently(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
       await requireUnusedAddresses([request.vip], inventory.host);
@@ -177,7 +181,7 @@ async function planSetup(
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),
-        () => fetchHostSnapshot(hosts[0] as SetupHost),
+        () => fetchHostSnapshot(hosts[0] as RootShellHost),
         timeout,
         world,
       );
@@ -211,7 +215,7 @@ async function planSetup(
  * one of them.
  */
 function requestedResources(
-  { vip, service, check }: SetupRequest,
+  { vip, service, check }: SetupCommandOptions,
   { resources }: ClusterConfig,
 ): readonly ResourceConfig[] | null {
   const isService = ({ agent, check: actual }: ResourceConfig): boolean =>
@@ -232,9 +236,9 @@ function requestedResources(
  * null if there is none. Aborts if a host has any other configuration.
  */
 async function existingConfig(
-  request: SetupRequest,
-  all: readonly HostInventory[],
-  witness: SetupHost | undefined,
+  request: SetupCommandOptions,
+  all: readonly HostInspectionResult[],
+  witness: RootShellHost | undefined,
 ): Promise<string | null> {
   const source = all.find(({ configText }) => configText !== null);
   const isRequested = (config: ClusterConfig | null): boolean =>
@@ -258,9 +262,9 @@ async function existingConfig(
 }
 
 async function discoverConfig(
-  request: SetupRequest,
-  all: readonly HostInventory[],
-  witness: SetupHost | undefined,
+  request: SetupCommandOptions,
+  all: readonly HostInspectionResult[],
+  witness: RootShellHost | undefined,
   world: World,
 ): Promise<string> {
   const { vip } = request;
@@ -275,7 +279,7 @@ async function discoverConfig(
     dynamicAddressWarnings(host.name, [end]).forEach((line) => world.printError(line));
     return { ...end, name: host.name, witness: host === witness };
   });
-  const pingNode = await findPingNode(all[0] as HostInventory, all, vip);
+  const pingNode = await findGatewayToUseAsPingNode(all[0] as HostInspectionResult, all, vip);
   if (!pingNode.ok) {
     world.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }

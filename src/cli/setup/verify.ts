@@ -6,23 +6,23 @@ import {
   type Millis,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 import type { World } from "../world.ts";
-import type { SetupHost } from "./host.ts";
+import type { RootShellHost } from "./host.ts";
 import { canPingAddress } from "./network.ts";
-import { acceptsConnection, probeHttp } from "./probes.ts";
+import { canConnectOverTcp, probeHttp } from "./probes.ts";
 import { pollUntilNoProblem } from "./procedure.ts";
 
 export const isClusterMember = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
-export const fetchHostStatus = async (host: SetupHost): Promise<StatusDocument> =>
+export const fetchHostStatus = async (host: RootShellHost): Promise<StatusDocument> =>
   parseStatusDocument(await host.run("hb status --json")) ??
     host.fail("hb status --json printed no status");
 
-export const fetchHostSnapshot = async (host: SetupHost): Promise<Snapshot> =>
+export const fetchHostSnapshot = async (host: RootShellHost): Promise<ClusterStatusSnapshot> =>
   (await fetchHostStatus(host)).snapshot;
 
 /**
@@ -31,7 +31,7 @@ export const fetchHostSnapshot = async (host: SetupHost): Promise<Snapshot> =>
  */
 export async function awaitNodesJoined(
   names: readonly string[],
-  observe: () => Promise<Snapshot>,
+  observe: () => Promise<ClusterStatusSnapshot>,
   timeout: Millis,
   world: World,
 ): Promise<void> {
@@ -68,11 +68,11 @@ export async function awaitNodesJoined(
 export async function awaitServiceResponding(
   vip: string,
   resources: readonly ResourceConfig[],
-  hosts: readonly SetupHost[],
+  hosts: readonly RootShellHost[],
   timeout: Millis,
   world: World,
 ): Promise<void> {
-  const [observer] = hosts as readonly [SetupHost];
+  const [observer] = hosts as readonly [RootShellHost];
   world.print("Waiting for the resources to start");
   await pollUntilNoProblem(
     async () => {
@@ -109,7 +109,7 @@ export async function awaitServiceResponding(
 }
 
 async function probe(
-  client: SetupHost,
+  client: RootShellHost,
   vip: string,
   resources: readonly ResourceConfig[],
 ): Promise<Result<string, string>> {
@@ -124,7 +124,7 @@ async function probe(
   const target = { host: vip, port };
   const http = await probeHttp(client, target, check);
   if (http === null) {
-    return await acceptsConnection(client, target)
+    return await canConnectOverTcp(client, target)
       ? ok(`${vip} port ${port} accepts a connection`)
       : refuse(`cannot connect to ${vip} port ${port}`);
   }

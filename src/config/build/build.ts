@@ -1,11 +1,11 @@
 /** Builds the `ClusterConfig` from a parsed, error-free cluster.toml, and fills in all defaults. */
 import {
+  asLinkName,
+  asNodeName,
+  asResourceId,
+  asUnitName,
   type ClusterConfig,
   type LinkConfig,
-  linkName,
-  nodeName,
-  resourceId,
-  unitName,
 } from "../../model/mod.ts";
 import {
   assertNoInvalidValues,
@@ -13,7 +13,12 @@ import {
   tomlTableToConfigFields,
   type WithoutInvalidValues,
 } from "./accepted.ts";
-import { buildFencing, buildWatchdog, defaultPriorityDelay, defaultWaitForAll } from "./fencing.ts";
+import {
+  buildFencingConfig,
+  buildWatchdogConfig,
+  defaultPriorityDelay,
+  defaultWaitForAll,
+} from "./fencing.ts";
 import {
   buildArbiterConfig,
   buildHeartbeatCompat,
@@ -30,11 +35,11 @@ import {
 } from "../schema/resource_schema.ts";
 import { DEFAULT_MULTICAST_GROUP } from "../schema/link_values.ts";
 import {
-  CLUSTER_OPTIONS_SCHEMA,
   CLUSTER_TABLE_SCHEMA,
-  type ConfigDraft,
-  type LinkDraft,
   NODE_TABLE_SCHEMA,
+  PACEMAKER_CLUSTER_OPTIONS_SCHEMA,
+  type ParsedConfigTables,
+  type ParsedLinkTable,
 } from "../schema/cluster_schema.ts";
 import { heartbeatTimesOf } from "./times.ts";
 
@@ -43,7 +48,7 @@ import { heartbeatTimesOf } from "./times.ts";
  * must have been built from it.
  */
 export function buildConfig(
-  draft: ConfigDraft,
+  draft: ParsedConfigTables,
   directory: ConfigNameIndex,
   constraints: ConstraintsByKind,
 ): ClusterConfig {
@@ -51,24 +56,24 @@ export function buildConfig(
   const times = assertNoInvalidValues(heartbeatTimesOf(cluster));
   const nodes = file.node.map((node) => ({
     ...tomlTableToConfigFields(NODE_TABLE_SCHEMA, node),
-    name: nodeName(node.name),
+    name: asNodeName(node.name),
   }));
   const arbiter = buildArbiterConfig(file.arbiter, cluster.name, times.deadtime);
   const voters = { nodes, hasArbiter: arbiter !== null };
-  const fencing = buildFencing(file.fencing, file.fence, nodes, {
+  const fencing = buildFencingConfig(file.fencing, file.fence, nodes, {
     priorityDelay: defaultPriorityDelay(voters, times),
   });
   return {
     ...tomlTableToConfigFields(CLUSTER_TABLE_SCHEMA, cluster),
     ...times,
     waitForAll: cluster.wait_for_all ?? defaultWaitForAll(fencing, voters),
-    options: tomlTableToConfigFields(CLUSTER_OPTIONS_SCHEMA, cluster),
+    options: tomlTableToConfigFields(PACEMAKER_CLUSTER_OPTIONS_SCHEMA, cluster),
     nodes,
     links: file.link.map((link) => buildLink(link, file, cluster.udpport)),
     groups: file.group.map((group) => ({
-      name: unitName(group.name),
-      prefer: group.prefer.map(nodeName),
-      members: group.members.map(resourceId),
+      name: asUnitName(group.name),
+      prefer: group.prefer.map(asNodeName),
+      members: group.members.map(asResourceId),
       meta: toConfigFieldsOmittingUnset(
         { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA },
         group,
@@ -78,9 +83,9 @@ export function buildConfig(
       buildResourceConfig(each, defaults, directory)
     ),
     clones: file.clone.map((clone) => ({
-      name: unitName(clone.name),
-      of: resourceId(clone.of),
-      prefer: clone.prefer.map(nodeName),
+      name: asUnitName(clone.name),
+      of: asResourceId(clone.of),
+      prefer: clone.prefer.map(asNodeName),
       meta: toConfigFieldsOmittingUnset({
         ...FAILURE_HANDLING_SCHEMA,
         ...META_ATTRIBUTES_SCHEMA,
@@ -90,7 +95,7 @@ export function buildConfig(
     ...withoutPaths(constraints),
     defaults: toConfigFieldsOmittingUnset(META_ATTRIBUTES_SCHEMA, defaults),
     fencing,
-    watchdog: buildWatchdog(file.watchdog, times.deadtime),
+    watchdog: buildWatchdogConfig(file.watchdog, times.deadtime),
     arbiter,
     pings: file.ping.map((each) => buildPingConfig(each, times)),
     alerts: file.alert,
@@ -119,8 +124,8 @@ export function buildConfig(
 const DEFAULT_BAUD = 19200;
 
 function buildLink(
-  link: WithoutInvalidValues<LinkDraft>,
-  { link: links, node: nodes }: Pick<WithoutInvalidValues<ConfigDraft>, "link" | "node">,
+  link: WithoutInvalidValues<ParsedLinkTable>,
+  { link: links, node: nodes }: Pick<WithoutInvalidValues<ParsedConfigTables>, "link" | "node">,
   udpport: number,
 ): LinkConfig {
   const { kind, addresses, device } = link;
@@ -128,17 +133,17 @@ function buildLink(
     const devices = link.devices ??
       Object.fromEntries(nodes.map(({ name }) => [name, device ?? ""]));
     const [line = ""] = Object.values(devices);
-    const name = linkName(`serial:${line.replace(/^\/dev\//, "")}`);
+    const name = asLinkName(`serial:${line.replace(/^\/dev\//, "")}`);
     return { kind, name, devices, baud: link.baud ?? DEFAULT_BAUD };
   }
   const port = link.port ?? udpport;
-  const defaultInterface = (each: WithoutInvalidValues<LinkDraft>): string =>
+  const defaultInterface = (each: WithoutInvalidValues<ParsedLinkTable>): string =>
     each.interface ?? nodes.map(({ name }) => each.interfaces?.[name])[0] ?? "";
   const name = defaultInterface(link);
   const alike = links.filter((other) => other.kind === kind && defaultInterface(other) === name);
   const short = `${kind}:${name}`;
   const base = {
-    name: linkName(alike.length > 1 ? `${short}:${port}` : short),
+    name: asLinkName(alike.length > 1 ? `${short}:${port}` : short),
     interface: name,
     ...link.interfaces === null ? {} : { interfaces: link.interfaces },
     port,

@@ -7,7 +7,7 @@ import type {
   ColocationSetConstraint,
   LocationConstraint,
   OrderConstraint,
-  OrderedAction,
+  OrderConstraintAction,
   OrderSetConstraint,
   ResourceSet,
 } from "../../model/mod.ts";
@@ -17,9 +17,9 @@ import type {
   ParsedOrderTable,
 } from "../schema/constraint_schema.ts";
 import { hasInvalidValue } from "./accepted.ts";
-import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
+import type { ConstraintTarget, ParsedConstraintResourceSet } from "../schema/constraint_values.ts";
 import type { ConfigNameIndex } from "./directory.ts";
-import type { ConfigDraft } from "../schema/cluster_schema.ts";
+import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 /** A constraint, with the path of the TOML table that defines it. */
@@ -40,7 +40,10 @@ export interface ConstraintsByKind {
  * Builds the constraints, and skips those whose table contains an invalid value. It does not check
  * that the resources they name exist.
  */
-export function readConstraints(draft: ConfigDraft, directory: ConfigNameIndex): ConstraintsByKind {
+export function readConstraints(
+  draft: ParsedConfigTables,
+  directory: ConfigNameIndex,
+): ConstraintsByKind {
   const names = new ConstraintNames(draft);
   const each = <Value, Constraint>(
     kind: "location" | "colocation" | "order",
@@ -71,7 +74,7 @@ export function readConstraints(draft: ConfigDraft, directory: ConfigNameIndex):
 class ConstraintNames {
   readonly #taken: Set<string>;
 
-  constructor({ location, colocation, order }: ConfigDraft) {
+  constructor({ location, colocation, order }: ParsedConfigTables) {
     const named = [...location ?? [], ...colocation ?? [], ...order ?? []];
     this.#taken = new Set(named.flatMap((each) => each?.name ?? []));
   }
@@ -196,7 +199,10 @@ function readOrder(
  * Returns the default of an order constraint's `then_action`, which is its `first_action`. If the
  * `then` resource is not promotable, promote becomes start and demote becomes stop.
  */
-function defaultThenAction(first: OrderedAction, isPromotable: boolean): OrderedAction {
+function defaultThenAction(
+  first: OrderConstraintAction,
+  isPromotable: boolean,
+): OrderConstraintAction {
   if (isPromotable) return first;
   return first === "promote" ? "start" : first === "demote" ? "stop" : first;
 }
@@ -207,7 +213,7 @@ const isTagOrTemplate = ({ name }: ConstraintTarget<string>, directory: ConfigNa
 
 const readSets = (
   id: string,
-  sets: readonly (Partial<ResourceSetDraft> | undefined)[],
+  sets: readonly (Partial<ParsedConstraintResourceSet> | undefined)[],
   directory: ConfigNameIndex,
 ): readonly ResourceSet[] =>
   sets.flatMap((set, index) =>
@@ -226,7 +232,7 @@ const readSets = (
  * Returns "FIRST-to-LAST", from the first and last resource in the sets, for use in a generated
  * constraint name.
  */
-function labelOf(sets: readonly (ResourceSetDraft | undefined)[]): string {
+function labelOf(sets: readonly (ParsedConstraintResourceSet | undefined)[]): string {
   const resources = sets.flatMap((set) => set?.resources ?? []);
   return `${resources[0] ?? "nothing"}-to-${resources.at(-1) ?? "nothing"}`;
 }

@@ -4,7 +4,7 @@
  */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
 import type { ParsedCloneTable, ParsedGroupTable } from "../schema/resource_schema.ts";
-import type { ConfigDraft } from "../schema/cluster_schema.ts";
+import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { mergeWithTemplate, type ResourceWithTemplate } from "./templates.ts";
 
@@ -37,7 +37,7 @@ export class ConfigNameIndex {
   readonly #cloneOf = new Map<string, ParsedCloneTable>();
   readonly #membersOf = new Map<string, readonly string[]>();
 
-  constructor(draft: ConfigDraft) {
+  constructor(draft: ParsedConfigTables) {
     const templates = draft.template ?? [];
     this.resources = (draft.resource ?? []).map((each) =>
       each && mergeWithTemplate(each, templates)

@@ -3,27 +3,27 @@
  * defaults.
  */
 import {
+  asFenceDeviceName,
+  asNodeName,
   type FenceAgentRef,
   type FenceDeviceConfig,
-  fenceDeviceName,
   type FencingConfig,
   isFencingEnabled,
   type Millis,
   type NodeName,
-  nodeName,
   usesScsiReservations,
   type WatchdogConfig,
 } from "../../model/mod.ts";
 import { tomlTableToConfigFields, type WithoutInvalidValues } from "./accepted.ts";
 import {
   FENCE_DEVICE_SCHEMA,
-  type FenceDeviceDraft,
   FENCING_SCHEMA,
-  type FencingDraft,
+  type ParsedFenceDeviceTable,
+  type ParsedFencingTable,
+  type ParsedWatchdogTable,
   WATCHDOG_SCHEMA,
-  type WatchdogDraft,
 } from "../schema/fence_schema.ts";
-import type { HeartbeatTimes } from "./times.ts";
+import type { HeartbeatTimingSettings } from "./times.ts";
 
 type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
 
@@ -33,9 +33,9 @@ type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
  * @param nodes all nodes of the cluster. They are the default for a fence device's `nodes` and
  * `from` keys.
  */
-export function buildFencing(
-  draft: WithoutInvalidValues<FencingDraft>,
-  devices: readonly WithoutInvalidValues<FenceDeviceDraft>[],
+export function buildFencingConfig(
+  draft: WithoutInvalidValues<ParsedFencingTable>,
+  devices: readonly WithoutInvalidValues<ParsedFenceDeviceTable>[],
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
@@ -48,7 +48,7 @@ export function buildFencing(
 }
 
 function buildDevice(
-  draft: WithoutInvalidValues<FenceDeviceDraft>,
+  draft: WithoutInvalidValues<ParsedFenceDeviceTable>,
   all: Nodes,
   timeout: Millis,
 ): FenceDeviceConfig {
@@ -60,14 +60,14 @@ function buildDevice(
   const targets = fenceTargetsOf(draft, nodes);
   return {
     ...device,
-    name: fenceDeviceName(draft.name),
+    name: asFenceDeviceName(draft.name),
     agent: draft.agent.kind === "command"
       ? { ...draft.agent, command: command ?? [] }
       : draft.agent,
     targets,
     unfencing,
     timeout: draft.timeout ?? timeout,
-    from: draft.from?.map(nodeName) ?? nodes,
+    from: draft.from?.map(asNodeName) ?? nodes,
     delay: delaysOf(draft, Object.keys(targets)),
     // By default, hb confirms a fencing with a status query, except for fence_scsi and fence_mpath,
     // which check the reservation keys themselves.
@@ -81,7 +81,7 @@ function buildDevice(
  * targets every node under the node's own name.
  */
 export function fenceTargetsOf(
-  { nodes: written }: Pick<FenceDeviceDraft, "nodes">,
+  { nodes: written }: Pick<ParsedFenceDeviceTable, "nodes">,
   nodes: readonly string[],
 ): FenceDeviceConfig["targets"] {
   if (written?.kind === "plugs") return written.plugs as Readonly<Record<string, string>>;
@@ -91,7 +91,7 @@ export function fenceTargetsOf(
 
 /** Returns the fencing delay of each target node, and omits nodes without a delay. */
 function delaysOf(
-  { delay }: FenceDeviceDraft,
+  { delay }: ParsedFenceDeviceTable,
   targets: readonly string[],
 ): FenceDeviceConfig["delay"] {
   const each = typeof delay === "object"
@@ -110,8 +110,8 @@ const canVerify = ({ kind }: FenceAgentRef): boolean => kind === "fence";
 const defaultMonitorInterval = ({ kind }: FenceAgentRef): Millis =>
   kind === "fence" || kind === "stonith" ? 60_000 : 0;
 
-export const buildWatchdog = (
-  draft: WithoutInvalidValues<WatchdogDraft> | null,
+export const buildWatchdogConfig = (
+  draft: WithoutInvalidValues<ParsedWatchdogTable> | null,
   deadtime: Millis,
 ): WatchdogConfig | null =>
   draft && {
@@ -162,7 +162,7 @@ const DELAY_FRACTION_OF_DEADTIME = 0.2;
  */
 export const defaultPriorityDelay = (
   voters: Voters,
-  { keepalive, deadtime }: WithoutInvalidValues<HeartbeatTimes>,
+  { keepalive, deadtime }: WithoutInvalidValues<HeartbeatTimingSettings>,
 ): Millis =>
   isFenceRacePossible(voters)
     ? Math.ceil(

@@ -1,11 +1,11 @@
 /** Builds a health check from its parsed table, and fills in the default interval and timeout. */
 import type { HealthCheck, MonitorConfig } from "../../model/mod.ts";
-import { HEALTH_CHECK_SCHEMA, type HealthCheckDraft } from "../schema/check_schema.ts";
+import { HEALTH_CHECK_SCHEMA, type ParsedHealthCheckTable } from "../schema/check_schema.ts";
 import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
 import { toConfigFieldsOmittingUnset, type WithoutInvalidValues } from "./accepted.ts";
 
 export function buildHealthCheck(
-  draft: WithoutInvalidValues<HealthCheckDraft>,
+  draft: WithoutInvalidValues<ParsedHealthCheckTable>,
   monitors: readonly MonitorConfig[],
 ): HealthCheck {
   const interval = draft.interval ?? monitors[0]?.interval ?? DEFAULT_MONITOR_INTERVAL;

@@ -4,31 +4,31 @@
  */
 import {
   type ArbiterConfig,
+  asPingNodeName,
   type HeartbeatConfig,
   type Millis,
   type PingConfig,
-  pingName,
 } from "../../model/mod.ts";
 import { tomlTableToConfigFields, type WithoutInvalidValues } from "./accepted.ts";
 import {
   ARBITER_SCHEMA,
-  type ArbiterDraft,
   HEARTBEAT_COMPAT_SCHEMA,
-  type HeartbeatCompatDraft,
-  type PingDraft,
-  type SupervisedProgramDraft,
+  type ParsedArbiterTable,
+  type ParsedHeartbeatCompatTable,
+  type ParsedPingTable,
+  type ParsedSupervisedProgramTable,
 } from "../schema/integration_schema.ts";
-import type { HeartbeatTimes } from "./times.ts";
+import type { HeartbeatTimingSettings } from "./times.ts";
 
 export const buildArbiterConfig = (
-  draft: WithoutInvalidValues<ArbiterDraft> | null,
+  draft: WithoutInvalidValues<ParsedArbiterTable> | null,
   cluster: string,
   deadtime: Millis,
 ): ArbiterConfig | null =>
   draft && {
     ...tomlTableToConfigFields(ARBITER_SCHEMA, draft),
     key: draft.key ?? `/hb/${cluster}`,
-    ...arbiterTimesWithDefaults(draft, deadtime),
+    ...resolveArbiterTtlAndTimeout(draft, deadtime),
   };
 
 /**
@@ -39,24 +39,27 @@ export const buildArbiterConfig = (
  * resources after losing the vote. The default is rounded up because etcd accepts only whole
  * seconds.
  */
-export function arbiterTimesWithDefaults(
-  { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,
+export function resolveArbiterTtlAndTimeout(
+  { ttl, timeout }: Pick<ParsedArbiterTable, "ttl" | "timeout">,
   deadtime: Millis,
 ): { readonly ttl: Millis; readonly timeout: Millis } {
   const length = ttl ?? Math.max(5000, Math.ceil(deadtime / 1000) * 1000);
   return { ttl: length, timeout: timeout ?? Math.round(length / 4) };
 }
 
-export function buildPingConfig(draft: PingDraft, times: HeartbeatTimes): PingConfig {
+export function buildPingConfig(
+  draft: ParsedPingTable,
+  times: HeartbeatTimingSettings,
+): PingConfig {
   const addresses = pingAddressesOf(draft);
   return {
-    name: pingName(draft.name ?? addresses[0] ?? ""),
+    name: asPingNodeName(draft.name ?? addresses[0] ?? ""),
     addresses,
-    ...pingTimesWithDefaults(draft, times),
+    ...resolvePingIntervalAndDeadping(draft, times),
   };
 }
 
-export const pingAddressesOf = ({ address, addresses }: PingDraft): readonly string[] =>
+export const pingAddressesOf = ({ address, addresses }: ParsedPingTable): readonly string[] =>
   address ? [address] : (addresses ?? []).flatMap((each) => each ?? []);
 
 /**
@@ -64,20 +67,20 @@ export const pingAddressesOf = ({ address, addresses }: PingDraft): readonly str
  * - `interval` is keepalive, but at least 1 s, to limit the load on hosts outside the cluster.
  * - `deadping` is deadtime, but at least three intervals, because a reply may be lost.
  */
-export function pingTimesWithDefaults(
-  draft: Pick<PingDraft, "interval" | "deadping">,
-  { keepalive = 0, deadtime = 0 }: HeartbeatTimes,
+export function resolvePingIntervalAndDeadping(
+  draft: Pick<ParsedPingTable, "interval" | "deadping">,
+  { keepalive = 0, deadtime = 0 }: HeartbeatTimingSettings,
 ): { readonly interval: Millis; readonly deadping: Millis } {
   const interval = draft.interval ?? Math.max(1000, keepalive);
   return { interval, deadping: draft.deadping ?? Math.max(deadtime, 3 * interval) };
 }
 
 /** Returns the name of a [[run]] program. The default is the base name of its executable. */
-export const supervisedProgramName = ({ name, command }: SupervisedProgramDraft): string =>
+export const supervisedProgramName = ({ name, command }: ParsedSupervisedProgramTable): string =>
   name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
 
 export function buildHeartbeatCompat(
-  draft: WithoutInvalidValues<HeartbeatCompatDraft> | null,
+  draft: WithoutInvalidValues<ParsedHeartbeatCompatTable> | null,
 ): HeartbeatConfig | null {
   if (draft === null) return null;
   const { heartbeat3, ...heartbeat } = tomlTableToConfigFields(HEARTBEAT_COMPAT_SCHEMA, draft);

@@ -1,7 +1,12 @@
 /** Builds a resource's recurring monitors, including those that hb adds by default. */
-import type { ActionWithTimeout, Millis, MonitorConfig, OnFail } from "../../model/mod.ts";
+import type {
+  ActionWithConfigurableTimeout,
+  Millis,
+  MonitorConfig,
+  OnFail,
+} from "../../model/mod.ts";
 import type { ParsedOperationTable } from "../schema/resource_schema.ts";
-import { isPlainMonitor, type ResourceWithTemplate } from "./templates.ts";
+import { isDepthZeroMonitorWithoutRole, type ResourceWithTemplate } from "./templates.ts";
 
 /** The monitor settings from [defaults]. An invalid value is undefined. */
 export interface MonitorDefaults {
@@ -27,8 +32,8 @@ export function buildMonitors(
   const drafts = (resource.operation ?? []).flatMap((each) =>
     each?.name === "monitor" && (isPromotable || each.role === null) ? each : []
   );
-  const plainDraft = drafts.find(isPlainMonitor);
-  const others = drafts.filter((each) => !isPlainMonitor(each)).flatMap((each) =>
+  const plainDraft = drafts.find(isDepthZeroMonitorWithoutRole);
+  const others = drafts.filter((each) => !isDepthZeroMonitorWithoutRole(each)).flatMap((each) =>
     each.interval ? [buildMonitor(each, each.interval, each.role ?? null, defaults)] : []
   );
   const plain = plainInterval(resource, plainDraft, others, defaults.interval ?? 0);
@@ -67,7 +72,9 @@ function buildMonitor(
   const onFail = draft?.on_fail ?? (isOnFailValidForAction("monitor", role, usual) ? usual : null);
   // The basic monitor (depth 0, no role) uses the same timeout as probes. That value is stored in
   // the resource's `timeouts` field, so do not store it on the monitor.
-  const timeout = draft !== undefined && isPlainMonitor(draft) ? null : draft?.timeout;
+  const timeout = draft !== undefined && isDepthZeroMonitorWithoutRole(draft)
+    ? null
+    : draft?.timeout;
   return {
     interval,
     depth: draft?.depth ?? 0,
@@ -85,7 +92,7 @@ function buildMonitor(
  * promote and to monitors of the promoted role.
  */
 export function isOnFailValidForAction(
-  action: ActionWithTimeout,
+  action: ActionWithConfigurableTimeout,
   role: MonitorConfig["role"],
   onFail: OnFail | null | undefined,
 ): boolean {

@@ -3,13 +3,13 @@
  * inherits from its group, its clone and [defaults].
  */
 import {
-  ACTIONS_WITH_TIMEOUT,
-  type ActionWithTimeout,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
+  type ActionWithConfigurableTimeout,
+  asNodeName,
+  asResourceId,
   type Millis,
-  nodeName,
   type OnFail,
   type ResourceConfig,
-  resourceId,
 } from "../../model/mod.ts";
 import type { ConfigNameIndex } from "./directory.ts";
 import { toConfigFieldsOmittingUnset, type WithoutInvalidValues } from "./accepted.ts";
@@ -35,10 +35,10 @@ export function buildResourceConfig(
     onFail: defaults.operation.on_fail,
   });
   return {
-    id: resourceId(name),
+    id: asResourceId(name),
     agent,
     params,
-    prefer: prefer.map(nodeName),
+    prefer: prefer.map(asNodeName),
     monitors,
     timeouts: buildTimeouts(resource, defaults, applicable),
     onFail: buildOnFail(resource, defaults, applicable),
@@ -62,9 +62,11 @@ export function buildResourceConfig(
 function buildTimeouts(
   resource: ResourceWithTemplate,
   defaults: ParsedDefaultsTable,
-  applicable: ReadonlySet<ActionWithTimeout>,
+  applicable: ReadonlySet<ActionWithConfigurableTimeout>,
 ): ResourceConfig["timeouts"] {
-  const usual = defaults.timeouts as Readonly<Partial<Record<ActionWithTimeout, Millis | null>>>;
+  const usual = defaults.timeouts as Readonly<
+    Partial<Record<ActionWithConfigurableTimeout, Millis | null>>
+  >;
   return mapActions((action) =>
     plainOperation(resource, action, applicable)?.timeout ??
       (applicable.has(action) ? usual[action] ?? defaults.operation?.timeout : null)
@@ -74,7 +76,7 @@ function buildTimeouts(
 const buildOnFail = (
   resource: ResourceWithTemplate,
   { operation: usual }: ParsedDefaultsTable,
-  applicable: ReadonlySet<ActionWithTimeout>,
+  applicable: ReadonlySet<ActionWithConfigurableTimeout>,
 ): ResourceConfig["onFail"] =>
   mapActions<OnFail>((action) =>
     plainOperation(resource, action, applicable)?.on_fail ??
@@ -91,12 +93,12 @@ function applicableActions(
   resource: ResourceWithTemplate,
   defaults: ParsedDefaultsTable,
   directory: ConfigNameIndex,
-): ReadonlySet<ActionWithTimeout> {
+): ReadonlySet<ActionWithConfigurableTimeout> {
   const name = resource.name ?? "";
   const [group, clone] = [directory.groupOf(name), directory.enclosingClone(name)];
   const migrates = resource.allow_migrate ?? group?.allow_migrate ?? clone?.allow_migrate ??
     defaults.allow_migrate;
-  return new Set(ACTIONS_WITH_TIMEOUT.filter((action) => {
+  return new Set(ACTIONS_WITH_CONFIGURABLE_TIMEOUT.filter((action) => {
     switch (action) {
       case "promote":
       case "demote":
@@ -117,8 +119,8 @@ function applicableActions(
 
 function plainOperation(
   { operation }: ResourceWithTemplate,
-  action: ActionWithTimeout,
-  applicable: ReadonlySet<ActionWithTimeout>,
+  action: ActionWithConfigurableTimeout,
+  applicable: ReadonlySet<ActionWithConfigurableTimeout>,
 ) {
   // Ignore promote and demote settings if the resource is not promotable. It may have inherited
   // them from a template that it shares with promotable resources.
@@ -128,9 +130,9 @@ function plainOperation(
 
 /** Maps each action to the value that `read` returns for it, and omits actions without a value. */
 const mapActions = <Value>(
-  read: (action: ActionWithTimeout) => Value | null | undefined,
-): Readonly<Partial<Record<ActionWithTimeout, Value>>> =>
-  Object.fromEntries(ACTIONS_WITH_TIMEOUT.flatMap((action) => {
+  read: (action: ActionWithConfigurableTimeout) => Value | null | undefined,
+): Readonly<Partial<Record<ActionWithConfigurableTimeout, Value>>> =>
+  Object.fromEntries(ACTIONS_WITH_CONFIGURABLE_TIMEOUT.flatMap((action) => {
     const value = read(action);
     return value === null || value === undefined ? [] : [[action, value]];
   }));

@@ -62,7 +62,7 @@ function completeOperations(
   // If the resource has a `monitor` key, clear the interval of the plain monitor operation (depth
   // 0, no role). The resource's key then takes precedence over the template's interval.
   return [...completed, ...added].map((operation) =>
-    operation && monitor !== null && isPlainMonitor(operation)
+    operation && monitor !== null && isDepthZeroMonitorWithoutRole(operation)
       ? { ...operation, interval: null }
       : operation
   );
@@ -74,8 +74,9 @@ const isSame = (one: ParsedOperationTable, other: ParsedOperationTable): boolean
 /**
  * Returns true for the plain monitor, which has depth 0 and no role. Probes use its settings too.
  */
-export const isPlainMonitor = ({ name, depth, role }: ParsedOperationTable): boolean =>
-  name === "monitor" && depth === 0 && role === null;
+export const isDepthZeroMonitorWithoutRole = (
+  { name, depth, role }: ParsedOperationTable,
+): boolean => name === "monitor" && depth === 0 && role === null;
 
 const mergeOperation = (
   below: ParsedOperationTable,

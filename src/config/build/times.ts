@@ -1,11 +1,11 @@
 /** Resolves keepalive, warntime, deadtime and initdead, whose defaults depend on each other. */
 import type { Millis } from "../../model/mod.ts";
-import type { ConfigDraft } from "../schema/cluster_schema.ts";
+import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
 
 /**
  * The heartbeat timing. A value is undefined if it is invalid or is derived from an invalid one.
  */
-export interface HeartbeatTimes {
+export interface HeartbeatTimingSettings {
   readonly keepalive: Millis | undefined;
   readonly warntime: Millis | undefined;
   readonly deadtime: Millis | undefined;
@@ -30,8 +30,8 @@ export const MIN_KEEPALIVES_PER_DEADTIME = 3;
  * 12 s.
  */
 export function heartbeatTimesOf(
-  cluster: Pick<NonNullable<ConfigDraft["cluster"]>, keyof HeartbeatTimes>,
-): HeartbeatTimes {
+  cluster: Pick<NonNullable<ParsedConfigTables["cluster"]>, keyof HeartbeatTimingSettings>,
+): HeartbeatTimingSettings {
   const { keepalive, deadtime, warntime, initdead } = cluster;
   const fromDeadtime = (derive: (deadtime: Millis) => Millis) =>
     deadtime === undefined ? undefined : derive(deadtime);

@@ -6,7 +6,7 @@ import { ok } from "../../base/mod.ts";
 import { arrayItemsOf, isTable } from "../toml/document.ts";
 import { composeTomlEdits, setTomlValue, unsetTomlValue } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
-import type { ConfigEdit } from "./config_edit.ts";
+import type { ConfigTextTransform } from "./config_edit.ts";
 import {
   addConfigObject,
   type ConfigObject,
@@ -18,7 +18,7 @@ import {
 import { dissolveGroupOrClone } from "./remove_object.ts";
 
 export const addCloneToConfig =
-  (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
+  (name: string, of: string, settings: TomlTable): ConfigTextTransform => (text) => {
     const child = findConfigObject(listConfigObjects(text), of, ["resource", "group"]);
     if (!child.ok) return child;
     return composeTomlEdits([
@@ -28,7 +28,7 @@ export const addCloneToConfig =
   };
 
 /** Moves the constraints and the preferred nodes of a clone's resource or group to the clone. */
-export const moveConstraintsToClone = (name: string): ConfigEdit =>
+export const moveConstraintsToClone = (name: string): ConfigTextTransform =>
   withClone(name, (clone, child, objects) =>
     composeTomlEdits([
       movePrefer(child, clone),
@@ -45,7 +45,7 @@ export const moveConstraintsToClone = (name: string): ConfigEdit =>
 export const removeCloneFromConfig = (
   name: string,
   constraints: "move" | "remove" = "move",
-): ConfigEdit =>
+): ConfigTextTransform =>
   withClone(name, (clone, child, objects) => {
     const moved = objects.filter(({ table }) =>
       constraints === "move" && !needsPromotion(table, clone.name)
@@ -63,14 +63,18 @@ export const removeCloneFromConfig = (
   });
 
 /** Rewrites every constraint that refers to one of `names` so that it refers to `target`. */
-export const redirectConstraints =
-  (names: readonly string[], target: string): ConfigEdit => (text) =>
+export const replaceResourcesInConstraints =
+  (names: readonly string[], target: string): ConfigTextTransform => (text) =>
     redirect(listConfigObjects(text), names, target)(text);
 
 const withClone = (
   name: string,
-  edit: (clone: ConfigObject, child: ConfigObject, objects: readonly ConfigObject[]) => ConfigEdit,
-): ConfigEdit =>
+  edit: (
+    clone: ConfigObject,
+    child: ConfigObject,
+    objects: readonly ConfigObject[],
+  ) => ConfigTextTransform,
+): ConfigTextTransform =>
 (text) => {
   const objects = listConfigObjects(text);
   const cloneName = objects.find(({ table }) => table.of === name)?.name ?? name;
@@ -80,7 +84,10 @@ const withClone = (
   return child.ok ? edit(clone.value, child.value, objects)(text) : child;
 };
 
-const movePrefer = ({ path, table: { prefer } }: ConfigObject, to: ConfigObject): ConfigEdit =>
+const movePrefer = (
+  { path, table: { prefer } }: ConfigObject,
+  to: ConfigObject,
+): ConfigTextTransform =>
   prefer === undefined ? ok : composeTomlEdits([
     setTomlValue([...to.path, "prefer"], prefer),
     unsetTomlValue([...path, "prefer"]),
@@ -90,7 +97,7 @@ const movePrefer = ({ path, table: { prefer } }: ConfigObject, to: ConfigObject)
  * Removes a resource's promote, demote and role-specific operations. The monitor of the unpromoted
  * role is kept without its role if the resource has no ordinary monitor.
  */
-function removeRoleOperations({ path, table }: ConfigObject): ConfigEdit {
+function removeRoleOperations({ path, table }: ConfigObject): ConfigTextTransform {
   const operations = arrayItemsOf(table.operation).filter(isTable);
   const hasBasicMonitor = (table.monitor ?? "off") !== "off" ||
     operations.some(({ name, depth, role }) => name === "monitor" && !depth && role === undefined);
@@ -153,7 +160,7 @@ const redirect = (
   objects: readonly ConfigObject[],
   names: readonly string[],
   target: string,
-): ConfigEdit =>
+): ConfigTextTransform =>
   composeTomlEdits(
     objects.filter(isConstraintObject).map(({ path, table }) => {
       const changed = withTarget(table, names, target);

@@ -7,7 +7,7 @@ import {
   type ClusterConfig,
   formatAgentRef,
   formatMillis,
-  incompatibleLinks,
+  linksWithChangedEndpoints,
   type NodeName,
   QUORUM_CONFIG_KEYS,
   quorumDigestInput,
@@ -63,14 +63,17 @@ export function reasonToRefuseLiveConfigChange(
   if (before.heartbeat === null && after.heartbeat !== null) {
     return "enabling heartbeat3 in [compat] requires a restart: systemctl restart hb";
   }
-  const [moved] = incompatibleLinks(before.links, after.links);
+  const [moved] = linksWithChangedEndpoints(before.links, after.links);
   if (moved === undefined) return null;
   return `the port and the addresses of link ${moved} cannot be changed while it is in use: add ` +
     "another link first, or stop hb on all nodes";
 }
 
 /** Returns the keys of the quorum configuration that change, by their names in cluster.toml. */
-export function changedQuorumKeys(before: ClusterConfig, after: ClusterConfig): readonly string[] {
+export function changedQuorumTomlKeys(
+  before: ClusterConfig,
+  after: ClusterConfig,
+): readonly string[] {
   const [one, other] = [quorumDigestInput(before), quorumDigestInput(after)];
   return QUORUM_CONFIG_KEYS.filter((key) => !same(one[key], other[key])).map(tomlKeyOfField);
 }

@@ -15,7 +15,7 @@ import {
   type ClusterKey,
   type ClusterKeys,
   DEFAULT_FENCING_CONFIG,
-  DIGEST_SEPARATOR,
+  DIGEST_LIST_SEPARATOR,
   formatAgentRef,
   PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   quorumDigestInput,
@@ -52,7 +52,7 @@ export class ConfigDigests {
 
   /**
    * Returns a digest of the configuration that does not depend on the file's layout: 16 hexadecimal
-   * digits for each key. Compare two digests with `sameDigest`.
+   * digits for each key. Compare two digests with `digestListsOverlap`.
    */
   ofConfig(config: ClusterConfig): string {
     return getOrInsertComputed(this.#configDigests, config, () => {
@@ -86,7 +86,7 @@ export class ConfigDigests {
     const text = canonical(value);
     return this.#keys.map((key) =>
       createHmac("sha256", key).update(text).digest("hex").slice(0, 16)
-    ).join(DIGEST_SEPARATOR);
+    ).join(DIGEST_LIST_SEPARATOR);
   }
 }
 

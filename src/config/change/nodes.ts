@@ -11,7 +11,7 @@ import {
 } from "../toml/edits.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import type { ConfigEdit } from "./config_edit.ts";
+import type { ConfigTextTransform } from "./config_edit.ts";
 
 /** A node's interface and address on one heartbeat link. */
 export interface NodeLinkAddress {
@@ -23,14 +23,16 @@ export interface NodeLinkAddress {
  * Applies `edit` to every table of a kind, from last to first, so that a removal does not shift the
  * remaining indices.
  */
-const editTables =
-  (kind: string, edit: (table: TomlTable, path: readonly [string, number]) => ConfigEdit) =>
-  (text: string): ReturnType<ConfigEdit> =>
-    composeTomlEdits(
-      readTomlTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse(),
-    )(
-      text,
-    );
+const editTables = (
+  kind: string,
+  edit: (table: TomlTable, path: readonly [string, number]) => ConfigTextTransform,
+) =>
+(text: string): ReturnType<ConfigTextTransform> =>
+  composeTomlEdits(
+    readTomlTables(text, [kind]).map((table, at) => edit(table, [kind, at])).reverse(),
+  )(
+    text,
+  );
 
 const nodeNames = (text: string): readonly string[] =>
   readTomlTables(text, ["node"]).map(({ name }) => String(name));
@@ -39,37 +41,40 @@ const nodeNames = (text: string): readonly string[] =>
  * Adds a [[node]] to cluster.toml, and updates the links and fence devices for it.
  * @param ends the new node's interface and address on each link; null for a serial link.
  */
-export const addNodeToConfig =
-  (name: string, witness: boolean, ends: readonly (NodeLinkAddress | null)[]): ConfigEdit =>
-  (text) =>
-    composeTomlEdits([
-      insertTomlItem(["node"], witness ? { name, witness } : { name }),
-      // If a fence device's `from` list allows every node except the device's own target, add the
-      // new node to that list.
-      editTables("fence", ({ nodes, from }, path) => {
-        const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
-        const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
-        return from !== undefined && avoidsTarget && !witness
-          ? insertTomlItem([...path, "from"], name)
-          : ok;
-      }),
-      editTables("link", ({ kind, device, interface: usual }, path) => {
-        if (device !== undefined) {
-          // A serial link's single `device` key is valid only in a two-node cluster. Replace it
-          // with a `devices` table that gives the same device for each existing node.
-          const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
-          return composeTomlEdits([
-            setTomlValue([...path, "devices"], devices),
-            unsetTomlValue([...path, "device"]),
-          ]);
-        }
-        const end = ends[path[1]];
-        return !end ? ok : composeTomlEdits([
-          kind === "ucast" ? setTomlValue([...path, "addresses", name], end.address) : ok,
-          usual === end.interface ? ok : setTomlValue([...path, "interfaces", name], end.interface),
+export const addNodeToConfig = (
+  name: string,
+  witness: boolean,
+  ends: readonly (NodeLinkAddress | null)[],
+): ConfigTextTransform =>
+(text) =>
+  composeTomlEdits([
+    insertTomlItem(["node"], witness ? { name, witness } : { name }),
+    // If a fence device's `from` list allows every node except the device's own target, add the
+    // new node to that list.
+    editTables("fence", ({ nodes, from }, path) => {
+      const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
+      const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
+      return from !== undefined && avoidsTarget && !witness
+        ? insertTomlItem([...path, "from"], name)
+        : ok;
+    }),
+    editTables("link", ({ kind, device, interface: usual }, path) => {
+      if (device !== undefined) {
+        // A serial link's single `device` key is valid only in a two-node cluster. Replace it
+        // with a `devices` table that gives the same device for each existing node.
+        const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
+        return composeTomlEdits([
+          setTomlValue([...path, "devices"], devices),
+          unsetTomlValue([...path, "device"]),
         ]);
-      }),
-    ])(text);
+      }
+      const end = ends[path[1]];
+      return !end ? ok : composeTomlEdits([
+        kind === "ucast" ? setTomlValue([...path, "addresses", name], end.address) : ok,
+        usual === end.interface ? ok : setTomlValue([...path, "interfaces", name], end.interface),
+      ]);
+    }),
+  ])(text);
 
 /**
  * Returns an unused name for a manual fence device for a new node. Returns null if none is needed,
@@ -89,15 +94,19 @@ export function nameOfNeededManualFenceDevice(node: string, text: string): strin
  * Adds a manual fence device for the node at the last fencing level, 9. This keeps it apart from
  * devices that are added later. In a shared level, all devices would have to succeed.
  */
-export const addManualFencing = (name: string, node: string): ConfigEdit =>
+export const addManualFencing = (name: string, node: string): ConfigTextTransform =>
   insertTomlItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
 
 const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
   isTable(value) ? Object.keys(value) : arrayItemsOf(value);
 
-export function removeNode(name: string): ConfigEdit {
+export function removeNodeFromConfig(name: string): ConfigTextTransform {
   const isAlone = (value: TomlValue | undefined): boolean => namesIn(value).join() === name;
-  const prune = (table: TomlTable, path: TomlPath, ...keys: readonly string[]): ConfigEdit =>
+  const prune = (
+    table: TomlTable,
+    path: TomlPath,
+    ...keys: readonly string[]
+  ): ConfigTextTransform =>
     composeTomlEdits(
       keys.filter((key) => namesIn(table[key]).includes(name)).map((key) => {
         if (isAlone(table[key])) return unsetTomlValue([...path, key]);
@@ -150,7 +159,7 @@ export function removeNode(name: string): ConfigEdit {
  * Keeps the link's name unchanged when a node is removed, by setting the link's `interface` key.
  * Without that key, a link is named after the interface of the first node.
  */
-const keepLinkName = (link: TomlTable, path: TomlPath): ConfigEdit => (text) => {
+const keepLinkName = (link: TomlTable, path: TomlPath): ConfigTextTransform => (text) => {
   const first = isTable(link.interfaces)
     ? getOwnProperty(link.interfaces, nodeNames(text)[0] ?? "")
     : undefined;
@@ -159,7 +168,7 @@ const keepLinkName = (link: TomlTable, path: TomlPath): ConfigEdit => (text) => 
     : setTomlValue([...path, "interface"], first)(text);
 };
 
-const pruneVip = (name: string, resource: TomlPath): ConfigEdit => (text) => {
+const pruneVip = (name: string, resource: TomlPath): ConfigTextTransform => (text) => {
   const path = [...resource, "params", "interfaces"];
   const all = parseNodeInterfaces([readTomlValue(text, path) ?? []].flat().join(" "));
   if (!all.has(name)) return ok(text);

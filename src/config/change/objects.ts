@@ -5,10 +5,10 @@ import { ConfigNameIndex, RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts
 import { decodeConfigFile } from "../schema/cluster_schema.ts";
 import { arrayItemsOf, isTable, readTomlValue } from "../toml/document.ts";
 import { insertTomlItem } from "../toml/edits.ts";
-import { ProblemList } from "../toml/problem.ts";
+import { ConfigProblemList } from "../toml/problem.ts";
 import { parseTomlWithRecovery } from "../toml/syntax.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
-import type { ConfigEdit } from "./config_edit.ts";
+import type { ConfigTextTransform } from "./config_edit.ts";
 
 export const CONSTRAINT_KINDS = ["location", "colocation", "order"] as const;
 const OBJECT_KINDS = [...RESOURCE_NAMESPACE_KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
@@ -46,7 +46,7 @@ export function listConfigObjects(text: string): readonly ConfigObject[] {
 
 /** Maps each table's path to the name of the first constraint that it produces. */
 function constraintNames(text: string): ReadonlyMap<string, string> {
-  const problems = new ProblemList("");
+  const problems = new ConfigProblemList("");
   const tree = parseTomlWithRecovery(text, problems);
   const draft = tree && decodeConfigFile(tree, { what: "", problems });
   if (!draft) return new Map();
@@ -86,12 +86,13 @@ export function findConfigObject(
  * Adds a table to cluster.toml after the other tables of its kind. It fails if the name is already
  * in use.
  */
-export const addConfigObject = (kind: ConfigObjectKind, table: TomlTable): ConfigEdit => (text) => {
-  const taken = listConfigObjects(text).find(({ name }) => name === table.name);
-  return taken === undefined
-    ? insertTomlItem([kind], table)(text)
-    : refuse(`${taken.kind} ${taken.name} already exists`);
-};
+export const addConfigObject =
+  (kind: ConfigObjectKind, table: TomlTable): ConfigTextTransform => (text) => {
+    const taken = listConfigObjects(text).find(({ name }) => name === table.name);
+    return taken === undefined
+      ? insertTomlItem([kind], table)(text)
+      : refuse(`${taken.kind} ${taken.name} already exists`);
+  };
 
 /** Returns the members of a group, or the resource or group that a clone contains. */
 export function memberNamesOfGroupOrClone({ kind, table }: ConfigObject): readonly string[] {

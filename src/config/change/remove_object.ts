@@ -1,9 +1,9 @@
 /** Removes an object from cluster.toml, together with the references to it, as pcs does. */
 import { ok, refuse } from "../../base/mod.ts";
-import { arrayItemsOf, isArray, isTable } from "../toml/document.ts";
+import { arrayItemsOf, isTable, isTomlArray } from "../toml/document.ts";
 import { composeTomlEdits, removeTomlItems, setTomlValue, unsetTomlValue } from "../toml/edits.ts";
 import type { TomlValue } from "../toml/toml_text.ts";
-import type { ConfigEdit } from "./config_edit.ts";
+import type { ConfigTextTransform } from "./config_edit.ts";
 import {
   type ConfigObject,
   type ConfigObjectKind,
@@ -21,7 +21,7 @@ const REFERENCE_KEYS: readonly string[] = ["resource", "with", "first", "then"];
  * Groups, clones and tags that become empty are removed too.
  */
 export const removeConfigObject =
-  (name: string, kinds?: readonly ConfigObjectKind[]): ConfigEdit => (text) => {
+  (name: string, kinds?: readonly ConfigObjectKind[]): ConfigTextTransform => (text) => {
     const objects = listConfigObjects(text);
     const found = findConfigObject(objects, name, kinds);
     if (!found.ok) return found;
@@ -49,7 +49,10 @@ export const removeConfigObject =
  * already deleted is skipped.
  */
 export const removeConfigObjects =
-  (names: readonly string[], kinds?: readonly ConfigObjectKind[]): ConfigEdit => (text) => {
+  (names: readonly string[], kinds?: readonly ConfigObjectKind[]): ConfigTextTransform =>
+  (
+    text,
+  ) => {
     const objects = listConfigObjects(text);
     return names.map((name) => findConfigObject(objects, name, kinds)).find((found) => !found.ok) ??
       composeTomlEdits(
@@ -63,7 +66,7 @@ export const removeConfigObjects =
 
 /** Removes a group or a clone and its constraints, but keeps its resources. */
 export const dissolveGroupOrClone =
-  (name: string, kinds: readonly ("group" | "clone")[] = ["group", "clone"]): ConfigEdit =>
+  (name: string, kinds: readonly ("group" | "clone")[] = ["group", "clone"]): ConfigTextTransform =>
   (text) => {
     const objects = listConfigObjects(text);
     const found = findConfigObject(objects, name, kinds);
@@ -79,7 +82,7 @@ export const dissolveGroupOrClone =
  * generates names for unnamed constraints and numbers similar ones, so removing one can rename
  * others. The edit prevents that by writing the old name into each affected table.
  */
-const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
+const keepNames = (before: readonly ConfigObject[]): ConfigTextTransform => (text) =>
   composeTomlEdits(
     listConfigObjects(text).map(({ name, path }, index) => {
       const old = before[index]?.name ?? name;
@@ -87,12 +90,15 @@ const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
     }),
   )(text);
 
-function removeNames(objects: readonly ConfigObject[], names: ReadonlySet<string>): ConfigEdit {
+function removeNames(
+  objects: readonly ConfigObject[],
+  names: ReadonlySet<string>,
+): ConfigTextTransform {
   const isRemoved = (value: TomlValue | undefined): boolean =>
     typeof value === "string" && names.has(value.replace(/:.*/, ""));
   const emptied = objects.filter(({ name, table: { of, members } }) =>
     !names.has(name) &&
-    (isRemoved(of) || (isArray(members) && members.length > 0 && members.every(isRemoved)))
+    (isRemoved(of) || (isTomlArray(members) && members.length > 0 && members.every(isRemoved)))
   );
   if (emptied.length > 0) {
     return removeNames(objects, new Set([...names, ...emptied.map(({ name }) => name)]));
@@ -113,7 +119,7 @@ function removeNames(objects: readonly ConfigObject[], names: ReadonlySet<string
 function pruneConstraint(
   { name, path, table }: ConfigObject,
   isRemoved: (value: TomlValue | undefined) => boolean,
-): ConfigEdit {
+): ConfigTextTransform {
   if (REFERENCE_KEYS.some((key) => isRemoved(table[key]))) return unsetTomlValue(path);
   const sets = arrayItemsOf(table.sets).map((set, index) =>
     isTable(set)

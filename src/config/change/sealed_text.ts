@@ -14,7 +14,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { ClusterKey, ClusterKeys } from "../../model/mod.ts";
 
 /** The maximum length, in characters, of a cluster.toml that can be distributed to the nodes. */
-export const MAX_DISTRIBUTED_FILE_LENGTH = 1024 * 1024;
+export const MAX_DISTRIBUTED_CONFIG_CHARS = 1024 * 1024;
 
 const CIPHER = "aes-256-gcm";
 const NONCE_LENGTH = 12;

@@ -9,37 +9,37 @@
  * The schema decides where a name with dots ends, and which type the value has.
  */
 import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
-import { ACTIONS_WITH_TIMEOUT } from "../../model/mod.ts";
+import { ACTIONS_WITH_CONFIGURABLE_TIMEOUT } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
-import { CONFIG_FILE_FORMAT } from "../schema/cluster_schema.ts";
+import { CLUSTER_TOML_SCHEMA } from "../schema/cluster_schema.ts";
 import type { TableSchema, TomlValueReader } from "../schema/decode.ts";
-import { parseDocument, readTomlTables, readTomlValue } from "../toml/document.ts";
+import { parseTomlDocument, readTomlTables, readTomlValue } from "../toml/document.ts";
 import {
   composeTomlEdits,
-  explainUnknownName,
+  explainNameNotDefinedInToml,
   insertTomlItem,
   setTomlValue,
   unsetTomlValue,
 } from "../toml/edits.ts";
-import { ProblemList } from "../toml/problem.ts";
+import { ConfigProblemList } from "../toml/problem.ts";
 import { parseTomlWithRecovery } from "../toml/syntax.ts";
-import { type TomlValue, tomlValue } from "../toml/toml_text.ts";
+import { formatTomlValue, type TomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import type { ConfigEdit } from "./config_edit.ts";
+import type { ConfigTextTransform } from "./config_edit.ts";
 import { listConfigObjects } from "./objects.ts";
 
 interface Target {
   readonly path: TomlPath;
   readonly accepts: (value: TomlValue) => boolean;
   /** An edit that must run first, to create the missing table that will contain the key. */
-  readonly prepare?: ConfigEdit;
+  readonly prepare?: ConfigTextTransform;
 }
 
 /** @param typed the value as the administrator entered it, or null to remove the key. */
 export const setConfigValueFromText =
-  (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
+  (words: readonly string[], typed: string | null): ConfigTextTransform => (text) => {
     if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
-    const target = locate(text, CONFIG_FILE_FORMAT.keys ?? {}, [], words);
+    const target = locate(text, CLUSTER_TOML_SCHEMA.keys ?? {}, [], words);
     if (!target.ok) return target;
     const { path, accepts, prepare = ok } = target.value;
     if (typed === null) {
@@ -61,7 +61,7 @@ const isOperation = (path: TomlPath): boolean =>
  * Removes a resource's `operation` table if `name` is its only remaining key, because such a table
  * is invalid.
  */
-const removeEmptyOperation = (path: TomlPath): ConfigEdit => (text) => {
+const removeEmptyOperation = (path: TomlPath): ConfigTextTransform => (text) => {
   if (!isOperation(path) || Object.keys(readTomlValue(text, path) ?? {}).join() !== "name") {
     return ok(text);
   }
@@ -118,8 +118,11 @@ function locateItem(
   }
   const [name = "", ...rest] = words;
   if (Number(name) - 1 in names) return locate(text, schema, [...path, Number(name) - 1], rest);
-  if (path.at(-1) !== "operation" || !ACTIONS_WITH_TIMEOUT.some((action) => action === name)) {
-    return refuse(explainUnknownName(String(path.at(-1)), name, names));
+  if (
+    path.at(-1) !== "operation" ||
+    !ACTIONS_WITH_CONFIGURABLE_TIMEOUT.some((action) => action === name)
+  ) {
+    return refuse(explainNameNotDefinedInToml(String(path.at(-1)), name, names));
   }
   const target = locate(text, schema, [...path, names.length], rest);
   return target.ok ? ok({ ...target.value, prepare: insertTomlItem(path, { name }) }) : target;
@@ -131,15 +134,17 @@ function locateItem(
  */
 function literalOf(typed: string): TomlValue | undefined {
   const source = `value=${typed}`;
-  const document = parseDocument(source);
+  const document = parseTomlDocument(source);
   if (!document.ok || typed !== typed.trim()) return undefined;
   const { definitions: [first], root } = document.value;
   return first?.node.range[1] === source.length ? root.value : undefined;
 }
 
 function isValid(read: TomlValueReader<unknown>, value: TomlValue): boolean {
-  const problems = new ProblemList("");
-  const tree = parseTomlWithRecovery(`value=${tomlValue(value)}`, problems)?.entries.get("value")
+  const problems = new ConfigProblemList("");
+  const tree = parseTomlWithRecovery(`value=${formatTomlValue(value)}`, problems)?.entries.get(
+    "value",
+  )
     ?.value;
   return tree !== undefined && read(tree, { what: "", problems }) !== undefined &&
     !problems.hasErrors;

@@ -2,7 +2,7 @@
 import { isVirtualIp } from "../../model/mod.ts";
 import { formatSpellingSuggestion, getOwnProperty } from "../../base/mod.ts";
 import { canonicalIpv6, isIpv6, isLinkLocalIpv6 } from "../schema/address.ts";
-import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
 import type { ResourceWithTemplate } from "../build/templates.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { equivalentConfigKeyHint } from "../schema/foreign_names.ts";
@@ -12,7 +12,7 @@ import { parseNodeInterfaces, splitListParam, VIP_PARAMS } from "../schema/vip_p
  * Validates the parameters of hb:vip as strictly as configuration keys, because the agent is built
  * in.
  */
-export const checkVipParams: ConfigCheck = (checking) => {
+export const checkVipParams: ConfigValidationRule = (checking) => {
   for (const { index, value: resource } of validEntriesWithIndex(checking.directory.resources)) {
     const { agent, params } = resource;
     if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
@@ -47,7 +47,7 @@ export const checkVipParams: ConfigCheck = (checking) => {
 };
 
 /** Rejects an address that two resources use, or that is also a node's link address. */
-export const checkDuplicateAddresses: ConfigCheck = (checking) => {
+export const checkDuplicateAddresses: ConfigValidationRule = (checking) => {
   const owners = new Map<string, string>();
   for (const { value: { addresses } } of validEntriesWithIndex(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {

@@ -1,9 +1,13 @@
 /** Checks that each [[alert]] has a unique name and exactly one destination. */
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
 
 const DESTINATIONS = ["command", "webhook", "mail"] as const;
 
-export const checkAlerts: ConfigCheck = (checking) => {
+export const checkAlerts: ConfigValidationRule = (checking) => {
   const lines = new Map<string, number>();
   for (const { index, value: alert } of validEntriesWithIndex(checking.draft.alert)) {
     const path = ["alert", index];
@@ -38,7 +42,7 @@ export const checkAlerts: ConfigCheck = (checking) => {
 };
 
 function checkDestination(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: readonly (string | number)[],
   [first, second]: readonly string[],
 ): void {

@@ -4,28 +4,28 @@
  */
 import { type ConstraintsByKind, readConstraints } from "../build/constraints.ts";
 import { ConfigNameIndex } from "../build/directory.ts";
-import type { ProblemList } from "../toml/problem.ts";
-import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import { sourcePositionOf, type TableTree, type TomlPath } from "../toml/tree.ts";
+import type { ConfigProblemList } from "../toml/problem.ts";
+import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
+import { sourcePositionOf, type TomlPath, type TomlTableTree } from "../toml/tree.ts";
 
 /**
  * A validation rule that relates several values. It skips undefined values, which have already been
  * reported as invalid, so that each mistake is reported once.
  */
-export type ConfigCheck = (checking: ConfigCheckContext) => void;
+export type ConfigValidationRule = (checking: ConfigValidationContext) => void;
 
-export class ConfigCheckContext {
-  readonly draft: ConfigDraft;
+export class ConfigValidationContext {
+  readonly draft: ParsedConfigTables;
   readonly directory: ConfigNameIndex;
   /**
    * The constraints whose values are all valid. They may still refer to resources that do not
    * exist.
    */
   readonly constraints: ConstraintsByKind;
-  readonly #root: TableTree;
-  readonly #problems: ProblemList;
+  readonly #root: TomlTableTree;
+  readonly #problems: ConfigProblemList;
 
-  constructor(draft: ConfigDraft, root: TableTree, problems: ProblemList) {
+  constructor(draft: ParsedConfigTables, root: TomlTableTree, problems: ConfigProblemList) {
     this.draft = draft;
     this.directory = new ConfigNameIndex(draft);
     this.constraints = readConstraints(draft, this.directory);

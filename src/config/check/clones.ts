@@ -9,11 +9,15 @@ import {
   MAX_TESTED_RESOURCE_INSTANCES,
   supportsUniqueClones,
 } from "../../model/mod.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
 import type { ParsedCloneTable } from "../schema/resource_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export const checkClones: ConfigCheck = (checking) => {
+export const checkClones: ConfigValidationRule = (checking) => {
   checkInstances(checking);
   for (const { index, value: clone } of validEntriesWithIndex(checking.draft.clone)) {
     const path = ["clone", index];
@@ -29,7 +33,7 @@ export const checkClones: ConfigCheck = (checking) => {
  * Checks the total number of resources and clone instances against hb's limits, and reports the
  * problem at the line of the largest clone.
  */
-function checkInstances(checking: ConfigCheckContext): void {
+function checkInstances(checking: ConfigValidationContext): void {
   const { directory, draft } = checking;
   const clones = validEntriesWithIndex(draft.clone).map(
     ({ index, value: { of, max, ...clone } }) => {
@@ -63,7 +67,7 @@ function checkInstances(checking: ConfigCheckContext): void {
 }
 
 function explainCloned(
-  { directory }: ConfigCheckContext,
+  { directory }: ConfigValidationContext,
   of: string,
   clone: ParsedCloneTable,
 ): string | null {
@@ -89,7 +93,7 @@ function explainCloned(
 
 /** Checks that the agent of each cloned resource supports cloning, `promotable` and `unique`. */
 function checkAgents(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
   of: string,
   { promotable, unique }: ParsedCloneTable,
@@ -122,7 +126,11 @@ function checkAgents(
 
 const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max"] as const;
 
-function checkNumbers(checking: ConfigCheckContext, path: TomlPath, clone: ParsedCloneTable): void {
+function checkNumbers(
+  checking: ConfigValidationContext,
+  path: TomlPath,
+  clone: ParsedCloneTable,
+): void {
   const refuse = (key: keyof ParsedCloneTable, reason: string) =>
     checking.error([...path, key], `Cannot use ${key} = ${clone[key]}: ${reason}`);
   const exceeds = (key: keyof ParsedCloneTable, limit: keyof ParsedCloneTable) => {

@@ -1,6 +1,6 @@
 /** Finds the units that mandatory colocations (±INFINITY) keep together or apart. */
 import { INFINITY, type ResourceSet, type Role, type Score } from "../../model/mod.ts";
-import type { ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext } from "./checking.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 export class ColocatedUnits {
@@ -81,7 +81,7 @@ export interface ColocationSide {
  * are skipped, because their effect is known only at run time.
  */
 export function colocationPairsOf(
-  { constraints, directory }: ConfigCheckContext,
+  { constraints, directory }: ConfigValidationContext,
 ): readonly ColocationPair[] {
   const side = (name: string, role: Role | null): ColocationSide => ({
     name,

@@ -2,9 +2,9 @@
  * Checks that the configuration can join a Heartbeat 3 cluster: it must have two nodes, and only
  * features that Heartbeat and haresources support.
  */
-import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
 
-export const checkHeartbeat3Compatibility: ConfigCheck = (checking) => {
+export const checkHeartbeat3Compatibility: ConfigValidationRule = (checking) => {
   const { draft } = checking;
   const { compat, node, group, clone } = draft;
   if (compat?.heartbeat3 !== true) return;

@@ -3,12 +3,16 @@
  * roles and actions.
  */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
-import type { ConstraintTarget, ResourceSetDraft } from "../schema/constraint_values.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
+import type { ConstraintTarget, ParsedConstraintResourceSet } from "../schema/constraint_values.ts";
 import { nodeNamesInRule } from "../rule/static_evaluation.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export const checkLocationConstraints: ConfigCheck = (checking) => {
+export const checkLocationConstraints: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   for (const { index, value: location } of validEntriesWithIndex(checking.draft.location)) {
     const path = ["location", index];
@@ -47,7 +51,7 @@ export const checkLocationConstraints: ConfigCheck = (checking) => {
   }
 };
 
-export const checkColocationConstraints: ConfigCheck = (checking) => {
+export const checkColocationConstraints: ConfigValidationRule = (checking) => {
   for (const { index, value } of validEntriesWithIndex(checking.draft.colocation)) {
     const path = ["colocation", index];
     const { resource, with: other, sets, role, with_role, node_attribute } = value;
@@ -61,7 +65,7 @@ export const checkColocationConstraints: ConfigCheck = (checking) => {
   }
 };
 
-export const checkOrderConstraints: ConfigCheck = (checking) => {
+export const checkOrderConstraints: ConfigValidationRule = (checking) => {
   for (const { index, value } of validEntriesWithIndex(checking.draft.order)) {
     const path = ["order", index];
     const { first, then, sets, kind, symmetrical, first_action, then_action, require_all } = value;
@@ -84,7 +88,7 @@ export const checkOrderConstraints: ConfigCheck = (checking) => {
   }
 };
 
-const refuseBeside = (checking: ConfigCheckContext, path: TomlPath, key: string): void =>
+const refuseBeside = (checking: ConfigValidationContext, path: TomlPath, key: string): void =>
   checking.error(
     [...path, key],
     `Cannot use ${key} together with sets; put options inside each set: sets = [{ ` +
@@ -95,13 +99,13 @@ type SomeTarget = ConstraintTarget<string> | null | undefined;
 
 /** Checks that a constraint names either two different resources or resource sets, but not both. */
 function checkSides(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
   oneKey: string,
   one: SomeTarget,
   otherKey: string,
   other: SomeTarget,
-  sets: readonly (ResourceSetDraft | undefined)[] | null | undefined,
+  sets: readonly (ParsedConstraintResourceSet | undefined)[] | null | undefined,
 ): void {
   const title = `[[${path[0]}]]`;
   if (sets !== null) {
@@ -148,7 +152,7 @@ function checkSides(
 }
 
 function checkTarget(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
   target: SomeTarget,
   key: string | null | undefined,
@@ -164,7 +168,7 @@ function checkTarget(
 const written = ({ name, word }: ConstraintTarget<string>): string =>
   word === null ? name : `${name}:${word}`;
 
-function explainTarget({ directory }: ConfigCheckContext, name: string): string | null {
+function explainTarget({ directory }: ConfigValidationContext, name: string): string | null {
   const kind = directory.kindOf(name);
   if (kind === null) {
     if (!directory.knowsAllNames) return null;
@@ -188,7 +192,7 @@ function explainTarget({ directory }: ConfigCheckContext, name: string): string 
  * - It concerns promotion or demotion, but the resource is not promotable.
  */
 function explainRoleOrAction(
-  { directory }: ConfigCheckContext,
+  { directory }: ConfigValidationContext,
   { name, word }: ConstraintTarget<string>,
   key: string | null | undefined,
 ): string | null {
@@ -208,9 +212,9 @@ function explainRoleOrAction(
 }
 
 function checkSets(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
-  sets: readonly (ResourceSetDraft | undefined)[] | null | undefined,
+  sets: readonly (ParsedConstraintResourceSet | undefined)[] | null | undefined,
 ): void {
   if (sets?.length === 0) {
     checking.error(path, 'Cannot use sets: the list is empty; write sets = [["a", "b"], ["c"]]');

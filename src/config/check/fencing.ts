@@ -8,13 +8,17 @@ import {
   formatMillis,
 } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
-import { type FenceDeviceDraft, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
+import { type ParsedFenceDeviceTable, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
 import { equivalentConfigKeyHint } from "../schema/foreign_names.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { checkUnfencing } from "./unfencing.ts";
 
-export const checkFencing: ConfigCheck = (checking) => {
+export const checkFencing: ConfigValidationRule = (checking) => {
   for (const { index, value: device } of validEntriesWithIndex(checking.draft.fence)) {
     const path = ["fence", index];
     checkTargets(checking, path, device);
@@ -28,9 +32,9 @@ export const checkFencing: ConfigCheck = (checking) => {
 };
 
 function checkTargets(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
-  { nodes }: FenceDeviceDraft,
+  { nodes }: ParsedFenceDeviceTable,
 ): void {
   const here = [...path, "nodes"];
   if (!nodes) return;
@@ -49,7 +53,11 @@ function checkTargets(
   checking.refuseRepeated(here, "fence node", names);
 }
 
-function checkFrom(checking: ConfigCheckContext, path: TomlPath, device: FenceDeviceDraft): void {
+function checkFrom(
+  checking: ConfigValidationContext,
+  path: TomlPath,
+  device: ParsedFenceDeviceTable,
+): void {
   const { from, agent, name } = device;
   const here = [...path, "from"];
   if (!from) return;
@@ -71,15 +79,18 @@ function checkFrom(checking: ConfigCheckContext, path: TomlPath, device: FenceDe
 }
 
 /** Returns true for manual and watchdog fencing, which run no agent. */
-const runsNoAgent = (agent: FenceDeviceDraft["agent"]): boolean =>
+const runsNoAgent = (agent: ParsedFenceDeviceTable["agent"]): boolean =>
   agent?.kind === "manual" || agent?.kind === "watchdog";
 
 /** Returns the nodes that the device can fence. The list is empty if its `nodes` key is invalid. */
-const targetNames = (checking: ConfigCheckContext, device: FenceDeviceDraft): readonly string[] =>
+const targetNames = (
+  checking: ConfigValidationContext,
+  device: ParsedFenceDeviceTable,
+): readonly string[] =>
   device.nodes === undefined ? [] : Object.keys(fenceTargetsOf(device, checking.directory.nodes));
 
 function refuseUnknownNode(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
   verb: string,
   name: string | undefined,
@@ -88,7 +99,11 @@ function refuseUnknownNode(
   if (why !== null) checking.error(path, `Cannot ${verb} node "${name}": ${why}`);
 }
 
-function checkDelays(checking: ConfigCheckContext, path: TomlPath, device: FenceDeviceDraft): void {
+function checkDelays(
+  checking: ConfigValidationContext,
+  path: TomlPath,
+  device: ParsedFenceDeviceTable,
+): void {
   const { delay } = device;
   if (typeof delay !== "object" || device.nodes === undefined) return;
   const targets = targetNames(checking, device);
@@ -101,7 +116,11 @@ function checkDelays(checking: ConfigCheckContext, path: TomlPath, device: Fence
   }
 }
 
-function checkAgent(checking: ConfigCheckContext, path: TomlPath, device: FenceDeviceDraft): void {
+function checkAgent(
+  checking: ConfigValidationContext,
+  path: TomlPath,
+  device: ParsedFenceDeviceTable,
+): void {
   const { agent, command, verify, monitor } = device;
   if (agent === undefined) return;
   const isCommand = agent.kind === "command";
@@ -155,7 +174,7 @@ function checkAgent(checking: ConfigCheckContext, path: TomlPath, device: FenceD
  * why it would not, or null.
  */
 function explainWatchdog(
-  { draft: { watchdog, node, arbiter, cluster } }: ConfigCheckContext,
+  { draft: { watchdog, node, arbiter, cluster } }: ConfigValidationContext,
 ): string | null {
   if (watchdog === null) return "no watchdog is configured; add [watchdog]";
   if (arbiter === null && node?.length === 2 && node.every((each) => each?.votes === 1)) {
@@ -178,9 +197,9 @@ const AGENT_KIND_LABELS: Readonly<Record<FenceAgentRef["kind"], string>> = {
 };
 
 function checkParams(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
-  { agent, params }: FenceDeviceDraft,
+  { agent, params }: ParsedFenceDeviceTable,
 ): void {
   if (agent === undefined || params === undefined) return;
   for (const [name, value] of Object.entries(params)) {
@@ -218,7 +237,7 @@ function checkParams(
  * file must still load; the editing commands refuse to create a conflict.
  */
 export function checkFenceConflicts(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   { fencing }: ClusterConfig,
 ): void {
   for (const conflict of fenceConflicts(fencing)) {
@@ -234,7 +253,7 @@ export function checkFenceConflicts(
  * Checks that every node except a witness has a fence device, because an unclean node's resources
  * fail over only after it is fenced.
  */
-function checkCoverage(checking: ConfigCheckContext): void {
+function checkCoverage(checking: ConfigValidationContext): void {
   const { fence, fencing, node } = checking.draft;
   const isKnown = fence?.every((each) => each !== undefined && each.nodes !== undefined);
   if (!fence?.length || !isKnown || !checking.directory.knowsAllNodes) return;

@@ -6,9 +6,12 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 import { resourceAddressesOf } from "./addresses.ts";
-import type { ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext } from "./checking.ts";
 
-export function checkHealthChecks(checking: ConfigCheckContext, config: ClusterConfig): void {
+export function validateHealthCheckConfigs(
+  checking: ConfigValidationContext,
+  config: ClusterConfig,
+): void {
   for (const { name, members, clone } of unitsOf(config)) {
     for (const [position, resource] of members.entries()) {
       const { id, agent, check } = resource;

@@ -1,16 +1,20 @@
 /** Checks [watchdog], [arbiter] and [[ping]] for inconsistent keys. */
 import { formatMillis } from "../../model/mod.ts";
 import {
-  arbiterTimesWithDefaults,
   pingAddressesOf,
-  pingTimesWithDefaults,
+  resolveArbiterTtlAndTimeout,
+  resolvePingIntervalAndDeadping,
 } from "../build/integrations.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
-import type { PingDraft } from "../schema/integration_schema.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
+import type { ParsedPingTable } from "../schema/integration_schema.ts";
 import { heartbeatTimesOf } from "../build/times.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export const checkWatchdogConfig: ConfigCheck = (checking) => {
+export const checkWatchdogConfig: ConfigValidationRule = (checking) => {
   const timeout = checking.draft.watchdog?.timeout;
   if (timeout) refuseFractions(checking, "watchdog", "timeout", timeout);
 };
@@ -20,7 +24,7 @@ export const checkWatchdogConfig: ConfigCheck = (checking) => {
  * require.
  */
 function refuseFractions(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   table: string,
   key: string,
   millis: number,
@@ -33,7 +37,7 @@ function refuseFractions(
   );
 }
 
-export const checkArbiterConfig: ConfigCheck = (checking) => {
+export const checkArbiterConfig: ConfigValidationRule = (checking) => {
   const { arbiter, cluster } = checking.draft;
   if (!arbiter || !cluster) return;
   const { endpoints } = arbiter;
@@ -51,12 +55,12 @@ export const checkArbiterConfig: ConfigCheck = (checking) => {
   refuseAlone(checking, "key_file", "cert_file");
 };
 
-function checkLease(checking: ConfigCheckContext): void {
+function checkLease(checking: ConfigValidationContext): void {
   const { arbiter, cluster } = checking.draft;
   const deadtime = cluster?.deadtime;
   if (!arbiter || arbiter.ttl === undefined || arbiter.timeout === undefined) return;
   if (deadtime === undefined) return;
-  const { ttl, timeout } = arbiterTimesWithDefaults(arbiter, deadtime);
+  const { ttl, timeout } = resolveArbiterTtlAndTimeout(arbiter, deadtime);
   if (arbiter.ttl) refuseFractions(checking, "arbiter", "ttl", ttl);
   if (4 * timeout <= ttl) return;
   checking.error(
@@ -69,7 +73,7 @@ function checkLease(checking: ConfigCheckContext): void {
 
 type Paired = "username" | "password_file" | "cert_file" | "key_file";
 
-function refuseAlone(checking: ConfigCheckContext, key: Paired, other: Paired): void {
+function refuseAlone(checking: ConfigValidationContext, key: Paired, other: Paired): void {
   const { arbiter } = checking.draft;
   if (!arbiter?.[key] || arbiter[other] !== null) return;
   checking.error(
@@ -78,7 +82,7 @@ function refuseAlone(checking: ConfigCheckContext, key: Paired, other: Paired): 
   );
 }
 
-export const checkPingConfig: ConfigCheck = (checking) => {
+export const checkPingConfig: ConfigValidationRule = (checking) => {
   const own = new Map<string, string>();
   for (const { value: { addresses } } of validEntriesWithIndex(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
@@ -95,9 +99,9 @@ export const checkPingConfig: ConfigCheck = (checking) => {
 };
 
 function checkAddresses(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   index: number,
-  { address, addresses }: PingDraft,
+  { address, addresses }: ParsedPingTable,
   own: ReadonlyMap<string, string>,
   lines: Map<string, number>,
 ): void {
@@ -136,9 +140,9 @@ function checkAddresses(
 }
 
 function checkName(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   index: number,
-  ping: PingDraft,
+  ping: ParsedPingTable,
   lines: Map<string, number>,
 ): void {
   const name = ping.name ?? pingAddressesOf(ping)[0];
@@ -156,12 +160,16 @@ function checkName(
   lines.set(name, first ?? checking.line(path));
 }
 
-function checkPingTimes(checking: ConfigCheckContext, index: number, ping: PingDraft): void {
+function checkPingTimes(
+  checking: ConfigValidationContext,
+  index: number,
+  ping: ParsedPingTable,
+): void {
   const { cluster } = checking.draft;
   if (cluster === undefined || ping.interval === undefined || ping.deadping === undefined) return;
   const times = heartbeatTimesOf(cluster);
   if (times.keepalive === undefined || times.deadtime === undefined) return;
-  const { interval, deadping } = pingTimesWithDefaults(ping, times);
+  const { interval, deadping } = resolvePingIntervalAndDeadping(ping, times);
   if (deadping > 2 * interval) return;
   checking.error(
     ["ping", index, ping.deadping === null ? "interval" : "deadping"],

@@ -1,16 +1,20 @@
 /** Checks the nodes and the heartbeat links between them. */
 import { getOwnProperty } from "../../base/mod.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
-import { tomlValue } from "../toml/toml_text.ts";
-import type { LinkDraft } from "../schema/cluster_schema.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
+import { formatTomlValue } from "../toml/toml_text.ts";
+import type { ParsedLinkTable } from "../schema/cluster_schema.ts";
 
-export const checkHasNodes: ConfigCheck = (checking) => {
+export const checkHasNodes: ConfigValidationRule = (checking) => {
   if (checking.draft.node?.length === 0) {
     checking.error([], "Cannot form a cluster: no nodes are defined; add a [[node]] for each host");
   }
 };
 
-export const checkHeartbeatLinks: ConfigCheck = (checking) => {
+export const checkHeartbeatLinks: ConfigValidationRule = (checking) => {
   const links = checking.draft.link;
   const several = (checking.draft.node?.length ?? 0) > 1;
   if (several && links?.length === 0) {
@@ -39,7 +43,11 @@ const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   baud: ["serial"],
 };
 
-function checkAddresses(checking: ConfigCheckContext, index: number, link: LinkDraft): void {
+function checkAddresses(
+  checking: ConfigValidationContext,
+  index: number,
+  link: ParsedLinkTable,
+): void {
   const { kind, addresses } = link;
   const path = ["link", index];
   if (kind === undefined) return;
@@ -49,7 +57,7 @@ function checkAddresses(checking: ConfigCheckContext, index: number, link: LinkD
     checking.error(path, 'Cannot use this [[link]]: interface is missing; add interface = "eth0"');
   }
   for (const [foreign, kinds] of Object.entries(OWN_KEYS)) {
-    if (kinds.includes(kind) || !link[foreign as keyof LinkDraft]) continue;
+    if (kinds.includes(kind) || !link[foreign as keyof ParsedLinkTable]) continue;
     checking.error(
       [...path, foreign],
       `Cannot use ${foreign} on a ${kind} link: it applies only to ${kinds.join(", ")}; ` +
@@ -65,13 +73,19 @@ function checkAddresses(checking: ConfigCheckContext, index: number, link: LinkD
     checking.error(
       addresses === null ? path : [...path, "addresses"],
       `Cannot use this ucast link: it has no address for ${absent.join(", ")}; ` +
-        `write addresses = ${tomlValue(Object.fromEntries(nodes.map((node) => [node, "…"])))}`,
+        `write addresses = ${
+          formatTomlValue(Object.fromEntries(nodes.map((node) => [node, "…"])))
+        }`,
     );
   }
   checkEachAddress(checking, index, addresses ?? {});
 }
 
-function checkInterfaces(checking: ConfigCheckContext, index: number, link: LinkDraft): void {
+function checkInterfaces(
+  checking: ConfigValidationContext,
+  index: number,
+  link: ParsedLinkTable,
+): void {
   const { interfaces } = link;
   const path = ["link", index, "interfaces"];
   if (!interfaces) return;
@@ -92,9 +106,9 @@ function checkInterfaces(checking: ConfigCheckContext, index: number, link: Link
 
 /** Checks that a serial link connects exactly two nodes. */
 function checkSerialLink(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   index: number,
-  { device, devices }: LinkDraft,
+  { device, devices }: ParsedLinkTable,
 ): void {
   const path = ["link", index];
   const nodes = nodeNames(checking);
@@ -121,7 +135,7 @@ function checkSerialLink(
 }
 
 function checkEachAddress(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   index: number,
   addresses: Readonly<Record<string, string | undefined>>,
 ): void {
@@ -151,9 +165,9 @@ function checkEachAddress(
  * each other's datagrams.
  */
 function checkSocket(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   index: number,
-  link: LinkDraft,
+  link: ParsedLinkTable,
   lines: Map<string, number>,
 ): void {
   const port = link.port === null ? checking.draft.cluster?.udpport : link.port;
@@ -179,5 +193,5 @@ function checkSocket(
   }
 }
 
-const nodeNames = ({ draft }: ConfigCheckContext): readonly string[] =>
+const nodeNames = ({ draft }: ConfigValidationContext): readonly string[] =>
   validEntriesWithIndex(draft.node).flatMap(({ value: { name } }) => name ?? []);

@@ -1,9 +1,9 @@
 /** Warns of an NFS server whose clients cannot reclaim their locks (RFC 8881, section 8.4.2.1). */
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext } from "./checking.ts";
 
 export function warnOfMissingNfsServerScope(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   config: ClusterConfig,
 ): void {
   for (const [index, { id, agent, params }] of config.resources.entries()) {

@@ -2,9 +2,9 @@
  * Checks that each [[notify]] names a program, an uncloned resource or group, and existing nodes.
  */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
-import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
 
-export const checkNotifyScripts: ConfigCheck = (checking) => {
+export const checkNotifyScripts: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   for (const { index, value } of validEntriesWithIndex(checking.draft.notify)) {
     const { resource, command, on, nodes, priority } = value;

@@ -1,18 +1,22 @@
 /** Checks that each `[[resource.operation]]` has only keys that are valid for its action. */
 import { formatMillis } from "../../model/mod.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
 import { isOnFailValidForAction } from "../build/monitors.ts";
 import type {
   ParsedOperationTable,
   ParsedResourceTable,
   ParsedTemplateTable,
 } from "../schema/resource_schema.ts";
-import { isPlainMonitor } from "../build/templates.ts";
+import { isDepthZeroMonitorWithoutRole } from "../build/templates.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 type Owner = ParsedResourceTable | ParsedTemplateTable;
 
-export const checkResourceOperationTables: ConfigCheck = (checking) => {
+export const checkResourceOperationTables: ConfigValidationRule = (checking) => {
   for (const kind of ["template", "resource"] as const) {
     const list = checking.draft[kind];
     for (const { index, value: owner } of validEntriesWithIndex<Owner>(list)) {
@@ -25,7 +29,7 @@ export const checkResourceOperationTables: ConfigCheck = (checking) => {
 /** Pacemaker sets OCF_CHECK_LEVEL like a parameter; hb uses the operation's `depth` key instead. */
 const LEVEL = "OCF_CHECK_LEVEL";
 
-function checkLevel(checking: ConfigCheckContext, path: TomlPath, { name, params }: Owner) {
+function checkLevel(checking: ConfigValidationContext, path: TomlPath, { name, params }: Owner) {
   const level = params?.[LEVEL];
   if (level === undefined) return;
   checking.warning(
@@ -36,7 +40,7 @@ function checkLevel(checking: ConfigCheckContext, path: TomlPath, { name, params
   );
 }
 
-function checkEach(checking: ConfigCheckContext, path: TomlPath, owner: Owner): void {
+function checkEach(checking: ConfigValidationContext, path: TomlPath, owner: Owner): void {
   const lines = new Map<string, number>();
   for (const { index, value: operation } of validEntriesWithIndex(owner.operation)) {
     const here = [...path, index];
@@ -115,7 +119,7 @@ function explainMonitor(operation: ParsedOperationTable, owner: Owner): string |
  * Templates are exempt, because promotable and ordinary resources may share them.
  */
 function explainRole(
-  { directory }: ConfigCheckContext,
+  { directory }: ConfigValidationContext,
   { name, role }: ParsedOperationTable,
   owner: Owner,
 ): string | null {
@@ -152,7 +156,7 @@ function explainInterval(
 ): string | null {
   const { interval } = operation;
   if (!interval) return null;
-  const isKey = !isPlainMonitor(operation) && interval === monitor;
+  const isKey = !isDepthZeroMonitorWithoutRole(operation) && interval === monitor;
   const first = lines.get(intervalKeyOf(interval));
   if (first === undefined && !isKey) return null;
   const other = isKey ? "the monitor key" : `the monitor on line ${first}`;
@@ -161,7 +165,7 @@ function explainInterval(
 }
 
 function rememberLine(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   operation: ParsedOperationTable,
   path: TomlPath,
   lines: Map<string, number>,

@@ -2,15 +2,15 @@
  * Detects cycles of order constraints, in which each resource waits for the next and none can
  * start.
  */
-import type { ConfigCheck, ConfigCheckContext } from "./checking.ts";
-import type { OrderedAction } from "../../model/mod.ts";
+import type { ConfigValidationContext, ConfigValidationRule } from "./checking.ts";
+import type { OrderConstraintAction } from "../../model/mod.ts";
 import { adjacentPairs } from "./colocated_units.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 /** The maximum number of edges of a cycle that an error message lists. */
 const SHOWN = 6;
 
-export const checkOrderConstraintCycles: ConfigCheck = (checking) => {
+export const checkOrderConstraintCycles: ConfigValidationRule = (checking) => {
   let steps = pruneAcyclic(orderEdgesOf(checking));
   while (steps.length > 0) {
     const loop = findLoop(steps);
@@ -26,10 +26,14 @@ export const checkOrderConstraintCycles: ConfigCheck = (checking) => {
   }
 };
 
-const lineOf = (checking: ConfigCheckContext, { path }: OrderEdge): number =>
+const lineOf = (checking: ConfigValidationContext, { path }: OrderEdge): number =>
   checking.line(path ?? []);
 
-function report(checking: ConfigCheckContext, loop: readonly OrderEdge[], last: OrderEdge): void {
+function report(
+  checking: ConfigValidationContext,
+  loop: readonly OrderEdge[],
+  last: OrderEdge,
+): void {
   const start = loop.indexOf(last);
   const others = [...loop.slice(start + 1), ...loop.slice(0, start)];
   const reasons = others.flatMap((step) => {
@@ -116,15 +120,15 @@ export interface OrderEdge {
 }
 
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
-const ACTIONS: readonly OrderedAction[] = ["start", "stop", "promote", "demote"];
+const ACTIONS: readonly OrderConstraintAction[] = ["start", "stop", "promote", "demote"];
 
-function orderEdgesOf(checking: ConfigCheckContext): readonly OrderEdge[] {
+function orderEdgesOf(checking: ConfigValidationContext): readonly OrderEdge[] {
   const { constraints, directory } = checking;
   const steps: OrderEdge[] = [];
   const add = (
     path: TomlPath,
-    [first, firstAction]: readonly [string, OrderedAction],
-    [then, thenAction]: readonly [string, OrderedAction],
+    [first, firstAction]: readonly [string, OrderConstraintAction],
+    [then, thenAction]: readonly [string, OrderConstraintAction],
     symmetrical: boolean,
   ) => {
     // `checkOrderConstraints` already reports a resource that is ordered after itself.
@@ -167,7 +171,7 @@ function orderEdgesOf(checking: ConfigCheckContext): readonly OrderEdge[] {
  * - The members of a group start and stop in sequence.
  * - An action on a group or clone begins before the same action on its members, and ends after it.
  */
-function implicitEdges({ directory }: ConfigCheckContext): readonly OrderEdge[] {
+function implicitEdges({ directory }: ConfigValidationContext): readonly OrderEdge[] {
   const groups = directory.namesOf("group").flatMap((group) => {
     const members = directory.membersOf(group);
     return ACTIONS.flatMap((action) => {
@@ -201,7 +205,7 @@ function implicitEdges({ directory }: ConfigCheckContext): readonly OrderEdge[] 
 
 const stepsAround = (
   whole: string,
-  action: OrderedAction,
+  action: OrderConstraintAction,
   parts: readonly string[],
 ): readonly OrderEdge[] =>
   parts.flatMap((part) => [
@@ -211,10 +215,10 @@ const stepsAround = (
 
 const inner = (from: string, to: string): OrderEdge => ({ from, to, label: "", path: null });
 
-const begin = (name: string, action: OrderedAction): string => `${name} ${action} begins`;
-const end = (name: string, action: OrderedAction): string => `${name} ${action} ends`;
+const begin = (name: string, action: OrderConstraintAction): string => `${name} ${action} begins`;
+const end = (name: string, action: OrderConstraintAction): string => `${name} ${action} ends`;
 
-const isUp = (action: OrderedAction): boolean => action === "start" || action === "promote";
+const isUp = (action: OrderConstraintAction): boolean => action === "start" || action === "promote";
 
-const describe = (name: string, action: OrderedAction): string =>
+const describe = (name: string, action: OrderConstraintAction): string =>
   action === "start" ? name : `${name}:${action}`;

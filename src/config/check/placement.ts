@@ -3,7 +3,7 @@
  * together and apart.
  */
 import { formatScore, INFINITY, type LocationConstraint } from "../../model/mod.ts";
-import type { ConfigCheck, ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext, ConfigValidationRule } from "./checking.ts";
 import {
   ColocatedUnits,
   type ColocationPair,
@@ -14,7 +14,7 @@ import type { ConstraintWithTomlPath } from "../build/constraints.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { evaluateRuleStatically } from "../rule/static_evaluation.ts";
 
-export const checkPlacementIsPossible: ConfigCheck = (checking) => {
+export const checkPlacementIsPossible: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   // If any name is invalid, the allowed nodes cannot be determined.
   if (!directory.knowsAllNames || !directory.knowsAllNodes || directory.nodes.length === 0) return;
@@ -37,7 +37,11 @@ export const checkPlacementIsPossible: ConfigCheck = (checking) => {
   checkTogether(checking, pairs.filter(({ together }) => together), colocated, places);
 };
 
-function refuseNowhere(checking: ConfigCheckContext, unit: string, { bans }: AllowedNodes): void {
+function refuseNowhere(
+  checking: ConfigValidationContext,
+  unit: string,
+  { bans }: AllowedNodesAndBans,
+): void {
   const { nodes } = checking.directory;
   const last = bans.at(-1);
   if (last === undefined) {
@@ -61,7 +65,7 @@ function refuseNowhere(checking: ConfigCheckContext, unit: string, { bans }: All
  * Rejects scores of both INFINITY and -INFINITY for the same unit and node. -INFINITY would win, so
  * one of them is a mistake.
  */
-function checkAlwaysAndNever(checking: ConfigCheckContext): void {
+function checkAlwaysAndNever(checking: ConfigValidationContext): void {
   const seen = new Map<string, ConstraintWithTomlPath<LocationConstraint>>();
   for (const written of checking.constraints.locations) {
     const { resource, role, where } = written.it;
@@ -82,7 +86,7 @@ function checkAlwaysAndNever(checking: ConfigCheckContext): void {
 }
 
 function checkApart(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   { one, other, path }: ColocationPair,
   colocated: ColocatedUnits,
   pairs: readonly ColocationPair[],
@@ -110,7 +114,7 @@ function checkApart(
   );
 }
 
-const lineOf = (checking: ConfigCheckContext, path: TomlPath): string =>
+const lineOf = (checking: ConfigValidationContext, path: TomlPath): string =>
   ` (line ${checking.line(path)})`;
 
 /**
@@ -133,10 +137,10 @@ function covers(
  * colocated units, at the line of the set's last constraint.
  */
 function checkTogether(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   pairs: readonly ColocationPair[],
   colocated: ColocatedUnits,
-  places: ReadonlyMap<string, AllowedNodes>,
+  places: ReadonlyMap<string, AllowedNodesAndBans>,
 ): void {
   const pairsByComponent = Map.groupBy(pairs, ({ one }) => colocated.of(one.unit).join());
   for (const [, its] of pairsByComponent) {
@@ -162,13 +166,15 @@ function checkTogether(
 }
 
 /** The nodes on which a unit may run. */
-export interface AllowedNodes {
+export interface AllowedNodesAndBans {
   readonly nodes: ReadonlySet<string>;
   /** The location constraints that keep the unit off the other nodes. */
   readonly bans: readonly ConstraintWithTomlPath<LocationConstraint>[];
 }
 
-function allowedNodesByUnit(checking: ConfigCheckContext): ReadonlyMap<string, AllowedNodes> {
+function allowedNodesByUnit(
+  checking: ConfigValidationContext,
+): ReadonlyMap<string, AllowedNodesAndBans> {
   const { directory, constraints, draft } = checking;
   const ofUnit = new Map<string, ConstraintWithTomlPath<LocationConstraint>[]>();
   for (const written of constraints.locations) {
@@ -201,7 +207,9 @@ function allowedNodesByUnit(checking: ConfigCheckContext): ReadonlyMap<string, A
  * Maps each group, clone or standalone resource to the nodes that its `prefer` keys name. With
  * `symmetric_cluster = false`, naming a node there allows it to run on that node.
  */
-function preferences({ draft, directory }: ConfigCheckContext): Map<string, ReadonlySet<string>> {
+function preferences(
+  { draft, directory }: ConfigValidationContext,
+): Map<string, ReadonlySet<string>> {
   const preferred = new Map<string, Set<string>>();
   for (const kind of ["resource", "group", "clone"] as const) {
     for (const each of draft[kind] ?? []) {

@@ -5,11 +5,15 @@ import {
   isIpAddressAgent,
   membersAllowedToOverlapInMove,
   REDACTED,
-  serialTransmitTime,
+  serialTransmitDurationMs,
   unitsOf,
 } from "../../model/mod.ts";
 import { rewriteSensitiveValues } from "../secrets/redact_config.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
 import { warnOfAgentsNeedingCorosync } from "./corosync_agents.ts";
 import { warnOfMissingNfsServerScope } from "./nfs.ts";
 import { checkVirtualIpStopTime } from "./stop_time.ts";
@@ -19,7 +23,10 @@ import type { ParsedGroupTable } from "../schema/resource_schema.ts";
  * Warns of risky settings. Each warning states the possible consequence, because only the
  * administrator can decide to accept a risk.
  */
-export function warnOfRiskySettings(checking: ConfigCheckContext, config: ClusterConfig): void {
+export function warnOfRiskySettings(
+  checking: ConfigValidationContext,
+  config: ClusterConfig,
+): void {
   for (
     const check of [
       warnOfNoResources,
@@ -42,7 +49,7 @@ export function warnOfRiskySettings(checking: ConfigCheckContext, config: Cluste
  * Warns if a value contains the placeholder for a redacted secret. A file copied from redacted
  * output would give agents the wrong passwords.
  */
-function checkRedactedValues(checking: ConfigCheckContext, config: ClusterConfig): void {
+function checkRedactedValues(checking: ConfigValidationContext, config: ClusterConfig): void {
   const keys = new Set<string>();
   rewriteSensitiveValues(config, () => ({ name, words }) => {
     if (words.some((word) => word.includes(REDACTED))) keys.add(name);
@@ -56,7 +63,7 @@ function checkRedactedValues(checking: ConfigCheckContext, config: ClusterConfig
   );
 }
 
-const warnOfNoResources: ConfigCheck = (checking) => {
+const warnOfNoResources: ConfigValidationRule = (checking) => {
   if (checking.draft.resource?.length !== 0) return;
   checking.warning(
     [],
@@ -64,7 +71,7 @@ const warnOfNoResources: ConfigCheck = (checking) => {
   );
 };
 
-const warnOfSingleLink: ConfigCheck = (checking) => {
+const warnOfSingleLink: ConfigValidationRule = (checking) => {
   const { node, link } = checking.draft;
   if (link?.length !== 1 || (node?.length ?? 0) < 2) return;
   checking.warning(
@@ -82,17 +89,20 @@ const warnOfSingleLink: ConfigCheck = (checking) => {
 const [SHORT, LONG] = [130, 370];
 
 function warnOfSlowSerialLinks(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   { links, keepalive, deadtime }: ClusterConfig,
 ): void {
   for (const [index, link] of links.entries()) {
     if (link.kind !== "serial") continue;
     // Compute the minimum keepalive. Heartbeats may use at most half of the serial line's
     // bandwidth, to leave room for node reports and the DC's commands.
-    const beat = Math.max(keepalive, Math.ceil(serialTransmitTime(SHORT, link) * 2 / 100) * 100);
+    const beat = Math.max(
+      keepalive,
+      Math.ceil(serialTransmitDurationMs(SHORT, link) * 2 / 100) * 100,
+    );
     // Compute the minimum deadtime. A round trip must fit into two thirds of it. The round trip
     // lasts until a heartbeat has arrived and the peer's next heartbeat has acknowledged it.
-    const least = Math.ceil((beat + serialTransmitTime(LONG, link) * 2) * 1.5 / 100) * 100;
+    const least = Math.ceil((beat + serialTransmitDurationMs(LONG, link) * 2) * 1.5 / 100) * 100;
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(
       ["link", index],
@@ -104,7 +114,7 @@ function warnOfSlowSerialLinks(
 }
 
 function warnOfPermanentFailCounts(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   { resources }: ClusterConfig,
 ): void {
   let hasWarned = false;
@@ -122,7 +132,7 @@ function warnOfPermanentFailCounts(
   }
 }
 
-function warnOfUnusedOverlap(checking: ConfigCheckContext, config: ClusterConfig): void {
+function warnOfUnusedOverlap(checking: ConfigValidationContext, config: ClusterConfig): void {
   for (const unit of unitsOf(config)) {
     const overlapping = membersAllowedToOverlapInMove(unit, config);
     const bound = unit.members.find(({ agent, overlap }) => !overlap && !isIpAddressAgent(agent));
@@ -143,7 +153,7 @@ function warnOfUnusedOverlap(checking: ConfigCheckContext, config: ClusterConfig
   }
 }
 
-const warnOfDuplicateResources: ConfigCheck = (checking) => {
+const warnOfDuplicateResources: ConfigValidationRule = (checking) => {
   const lines = new Map<string, number>();
   for (
     const { index, value: { agent, params } } of validEntriesWithIndex(checking.directory.resources)
@@ -163,7 +173,7 @@ const warnOfDuplicateResources: ConfigCheck = (checking) => {
   }
 };
 
-const warnOfUnusedKeys: ConfigCheck = (checking) => {
+const warnOfUnusedKeys: ConfigValidationRule = (checking) => {
   const { draft: { cluster, group, clone, location }, directory } = checking;
   for (const kind of ["resource", "group"] as const) {
     const list = validEntriesWithIndex<Pick<ParsedGroupTable, "name" | "prefer">>(
@@ -210,7 +220,7 @@ const warnOfUnusedKeys: ConfigCheck = (checking) => {
  * Warns of notify operations that never run because the resource is not in a clone with `notify =
  * true`.
  */
-function warnOfUnusedOperations(checking: ConfigCheckContext): void {
+function warnOfUnusedOperations(checking: ConfigValidationContext): void {
   const { directory } = checking;
   for (
     const { index, value: { name, operation } } of validEntriesWithIndex(checking.draft.resource)
@@ -232,7 +242,7 @@ function warnOfUnusedOperations(checking: ConfigCheckContext): void {
  * Warns if the status port is reachable from other hosts and either has no access control or
  * receives its token unencrypted.
  */
-const warnOfOpenStatusPort: ConfigCheck = (checking) => {
+const warnOfOpenStatusPort: ConfigValidationRule = (checking) => {
   const { listen, allow, tls, token_file: token } = checking.draft.status ?? {};
   if (!listen || isLoopback(listen.hostname)) return;
   if (token === null && allow?.length === 0) {

@@ -1,9 +1,9 @@
 /** Checks that each [[run]] program has an absolute path and a unique name. */
 import { supervisedProgramName } from "../build/integrations.ts";
 import { explainInvalidName } from "../schema/cluster_values.ts";
-import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
 
-export const checkSupervisedPrograms: ConfigCheck = (checking) => {
+export const checkSupervisedPrograms: ConfigValidationRule = (checking) => {
   const lines = new Map<string, number>();
   for (const { index, value: run } of validEntriesWithIndex(checking.draft.run)) {
     const path = ["run", index];

@@ -3,10 +3,10 @@ import {
   type ClusterConfig,
   formatMillis,
   isFencingEnabled,
-  isSbdDevice,
   maxWatchdogResetDelay,
+  usesSbdFenceAgent,
 } from "../../model/mod.ts";
-import type { ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext } from "./checking.ts";
 import { type ConfigSafetyProperties, safetyPropertiesOf } from "../guarantees/safety_facts.ts";
 import {
   resourcesAtRiskFromSlowStop,
@@ -14,7 +14,7 @@ import {
 } from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   config: ClusterConfig,
   grounds: ConfigSafetyProperties,
 ) => void;
@@ -23,7 +23,10 @@ type SafetyCheck = (
  * Warns of unsafe settings, and states the possible consequence of each. `guaranteesOf` lists the
  * guarantees that still hold.
  */
-export function warnOfUnsafeSettings(checking: ConfigCheckContext, config: ClusterConfig): void {
+export function warnOfUnsafeClusterConfig(
+  checking: ConfigValidationContext,
+  config: ClusterConfig,
+): void {
   const grounds = safetyPropertiesOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
@@ -171,7 +174,7 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
 };
 
 const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } }) => {
-  if (devices.some(isSbdDevice) && /^\/dev\/watchdog0?$/.test(watchdog?.device ?? "")) {
+  if (devices.some(usesSbdFenceAgent) && /^\/dev\/watchdog0?$/.test(watchdog?.device ?? "")) {
     checking.warning(
       checking.firstSetPath("watchdog", "device"),
       "Watchdog conflict: sbd uses /dev/watchdog by default, and only one program can open it; " +
@@ -179,7 +182,7 @@ const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } })
     );
   }
   devices.forEach((device, index) => {
-    if (!isSbdDevice(device) || device.params["method"]?.toLowerCase() !== "onoff") return;
+    if (!usesSbdFenceAgent(device) || device.params["method"]?.toLowerCase() !== "onoff") return;
     checking.warning(
       ["fence", index, "params", "method"],
       'Unsafe SBD method: with "onoff", a retry can erase a poison pill before the target reads ' +

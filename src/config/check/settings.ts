@@ -1,9 +1,9 @@
 /** Rejects target roles that a resource cannot have, and utilization that no node can provide. */
-import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
 import type { ParsedResourceTable } from "../schema/resource_schema.ts";
 
 /** `target_role` must be a role that the resource can have. */
-export const checkTargetRoles: ConfigCheck = (checking) => {
+export const checkTargetRoles: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   if (!directory.knowsAllNames) return;
   for (const kind of ["resource", "group", "clone"] as const) {
@@ -28,7 +28,7 @@ export const checkTargetRoles: ConfigCheck = (checking) => {
 /**
  * With a capacity-based placement strategy, some node must have enough capacity for each resource.
  */
-export const checkUtilizationFitsNodes: ConfigCheck = (checking) => {
+export const checkUtilizationFitsNodes: ConfigValidationRule = (checking) => {
   const { draft, directory } = checking;
   const strategy = draft.cluster?.placement_strategy;
   if (strategy === undefined || draft.node?.some((node) => node?.utilization === undefined)) return;

@@ -1,10 +1,10 @@
 /** Limits the number of tables of each kind. A file that exceeds a limit gets no further checks. */
 import { MAX_NODES, MAX_RESOURCE_INSTANCES } from "../../model/mod.ts";
-import type { ProblemList } from "../toml/problem.ts";
-import type { ConfigDraft } from "../schema/cluster_schema.ts";
-import { sourcePositionOf, type TableTree } from "../toml/tree.ts";
+import type { ConfigProblemList } from "../toml/problem.ts";
+import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
+import { sourcePositionOf, type TomlTableTree } from "../toml/tree.ts";
 
-const MAX_TABLES: Readonly<Partial<Record<keyof ConfigDraft, number>>> = {
+const MAX_TABLES: Readonly<Partial<Record<keyof ParsedConfigTables, number>>> = {
   node: MAX_NODES,
   link: 64,
   ping: 64,
@@ -22,13 +22,13 @@ const MAX_TABLES: Readonly<Partial<Record<keyof ConfigDraft, number>>> = {
 /**
  * Reports each exceeded limit. Returns true if the file is small enough for the remaining checks.
  */
-export function checkTableCounts(
-  draft: ConfigDraft,
-  root: TableTree,
-  problems: ProblemList,
+export function checkTomlTableCountLimits(
+  draft: ParsedConfigTables,
+  root: TomlTableTree,
+  problems: ConfigProblemList,
 ): boolean {
   const excess = Object.entries(MAX_TABLES).flatMap(([name, most]) => {
-    const tables = draft[name as keyof ConfigDraft];
+    const tables = draft[name as keyof ParsedConfigTables];
     return Array.isArray(tables) && tables.length > most
       ? [{ name, most, all: tables.length }]
       : [];

@@ -1,7 +1,7 @@
 /** Warns if a node that loses quorum may not remove all virtual IPs before its peers take over. */
 import { type ClusterConfig, formatMillis, isVirtualIp, type Millis } from "../../model/mod.ts";
 import { splitListParam } from "../schema/vip_params.ts";
-import type { ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext } from "./checking.ts";
 
 /**
  * The deadtime needed for each virtual IP. Removing a virtual IP takes about 0.5 ms on a busy host,
@@ -10,7 +10,7 @@ import type { ConfigCheckContext } from "./checking.ts";
 const DEADTIME_PER_ADDRESS: Millis = 3;
 
 export function checkVirtualIpStopTime(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   { resources, deadtime }: ClusterConfig,
 ): void {
   const { length: count } = resources.filter(({ agent }) => isVirtualIp(agent))

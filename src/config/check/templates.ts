@@ -4,9 +4,13 @@
  */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
 
-export const checkTemplates: ConfigCheck = (checking) => {
+export const checkResourceTemplates: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   for (const { index, value: { template } } of validEntriesWithIndex(checking.draft.resource)) {
     const path = ["resource", index];
@@ -30,7 +34,7 @@ export const checkTemplates: ConfigCheck = (checking) => {
 };
 
 /** Rejects a monitor interval that a monitor from the resource's template already uses. */
-function checkIntervals(checking: ConfigCheckContext, index: number): void {
+function checkIntervals(checking: ConfigValidationContext, index: number): void {
   const { operation: own, monitor, template } = checking.draft.resource?.[index] ?? {};
   const whole = checking.directory.resources[index];
   const taken = [
@@ -53,7 +57,7 @@ function checkIntervals(checking: ConfigCheckContext, index: number): void {
 }
 
 /** Checks that either the resource or its template specifies an agent. */
-function checkAgent(checking: ConfigCheckContext, index: number): void {
+function checkAgent(checking: ConfigValidationContext, index: number): void {
   const { draft: { resource: resources, template: templates } } = checking;
   const resource = resources?.[index];
   if (resource?.agent !== null || resource.template === undefined) return;
@@ -73,7 +77,7 @@ function checkAgent(checking: ConfigCheckContext, index: number): void {
   );
 }
 
-export const checkResourceTags: ConfigCheck = (checking) => {
+export const checkResourceTags: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   for (const { index, value: tag } of validEntriesWithIndex(checking.draft.tag)) {
     const path = ["tag", index, "members"];

@@ -1,9 +1,9 @@
 /** Checks that keepalive, warntime, deadtime and initdead are consistent with each other. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "../build/times.ts";
-import type { ConfigCheck, ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext, ConfigValidationRule } from "./checking.ts";
 
-export const checkHeartbeatTimes: ConfigCheck = (checking) => {
+export const validateHeartbeatTimingConfig: ConfigValidationRule = (checking) => {
   const { cluster } = checking.draft;
   if (cluster === undefined) return;
   const { keepalive, warntime, deadtime, initdead } = heartbeatTimesOf(cluster);
@@ -52,7 +52,7 @@ export const checkHeartbeatTimes: ConfigCheck = (checking) => {
  * file sets. The message suggests a valid value for each.
  */
 function refuseLongKeepalive(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   keepalive: Millis,
   deadtime: Millis,
 ): void {

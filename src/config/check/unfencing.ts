@@ -1,14 +1,14 @@
 /** Checks `[[fence]]` devices that revoke storage access. */
 import { usesScsiReservations } from "../../model/mod.ts";
 import { fenceTargetsOf } from "../build/fencing.ts";
-import type { FenceDeviceDraft } from "../schema/fence_schema.ts";
+import type { ParsedFenceDeviceTable } from "../schema/fence_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import type { ConfigCheckContext } from "./checking.ts";
+import type { ConfigValidationContext } from "./checking.ts";
 
 export function checkUnfencing(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   path: TomlPath,
-  device: FenceDeviceDraft,
+  device: ParsedFenceDeviceTable,
 ): void {
   const { agent, unfencing, action, params } = device;
   if (agent === undefined || !(unfencing || usesScsiReservations(agent))) return;
@@ -58,7 +58,7 @@ const SET_KEYS = "copy each node's reservation_key from /etc/multipath.conf, as 
  * Validates the reservation keys of fence_mpath. The agent compares keys as text, so it would
  * report a node whose key has another format as already fenced.
  */
-function multipathKeyProblem(device: FenceDeviceDraft): string | null {
+function multipathKeyProblem(device: ParsedFenceDeviceTable): string | null {
   if (device.nodes === undefined) return null;
   if (device.nodes?.kind !== "plugs") return "the nodes have no reservation keys";
   const keys = Object.values(fenceTargetsOf(device, [])).filter((key) => key !== undefined);

@@ -1,6 +1,10 @@
 /** Checks that names are unique, and that group members and the nodes in `prefer` are valid. */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
-import { type ConfigCheck, type ConfigCheckContext, validEntriesWithIndex } from "./checking.ts";
+import {
+  type ConfigValidationContext,
+  type ConfigValidationRule,
+  validEntriesWithIndex,
+} from "./checking.ts";
 import { RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
 import type { ParsedGroupTable } from "../schema/resource_schema.ts";
 
@@ -32,7 +36,7 @@ const NAMED = [
   },
 ] as const;
 
-export const checkUniqueNames: ConfigCheck = (checking) => {
+export const checkUniqueNames: ConfigValidationRule = (checking) => {
   for (const { kinds, again } of NAMED) {
     const lines = new Map<string, number>();
     for (const kind of kinds) {
@@ -52,7 +56,7 @@ export const checkUniqueNames: ConfigCheck = (checking) => {
   }
 };
 
-export const checkGroupMembers: ConfigCheck = (checking) => {
+export const checkGroupMembers: ConfigValidationRule = (checking) => {
   const groupOf = new Map<string, ParsedGroupTable>();
   for (const { index, value: group } of validEntriesWithIndex(checking.draft.group)) {
     if (group.members?.length === 0) {
@@ -71,7 +75,7 @@ export const checkGroupMembers: ConfigCheck = (checking) => {
 };
 
 function explainMember(
-  checking: ConfigCheckContext,
+  checking: ConfigValidationContext,
   member: string,
   group: ParsedGroupTable,
   groupOf: ReadonlyMap<string, ParsedGroupTable>,
@@ -98,7 +102,7 @@ function explainMember(
  * Checks that each entry of `prefer` is an existing node, is not a witness, and is listed only
  * once.
  */
-export const checkPreferredNodes: ConfigCheck = (checking) => {
+export const checkPreferredNodes: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   for (const kind of ["group", "clone", "template", "resource"] as const) {
     const list = validEntriesWithIndex<{ prefer: ParsedGroupTable["prefer"] }>(

@@ -2,9 +2,9 @@
  * Checks votes and witnesses: some node must be able to run resources, and quorum must be possible.
  */
 import { formatScore } from "../../model/mod.ts";
-import { type ConfigCheck, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
 
-export const checkVotes: ConfigCheck = (checking) => {
+export const checkVotes: ConfigValidationRule = (checking) => {
   const { node } = checking.draft;
   if (!node?.length) return;
   if (node.every((each) => each?.witness === true)) {

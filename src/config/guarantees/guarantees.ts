@@ -5,10 +5,10 @@
 import {
   type ClusterConfig,
   formatMillis,
+  hasStorageOnlyFencingLevel,
   type Millis,
   MIN_ISOLATION_DEADTIME,
   powerFenceDevicesOf,
-  survivesFencing,
 } from "../../model/mod.ts";
 import {
   type ConfigSafetyProperties,
@@ -21,7 +21,7 @@ import { describeStopDeadlineCondition } from "./slow_stops.ts";
  * Descriptions of the node and network faults, in display order. A node that "resumes" does so
  * after a pause longer than deadtime.
  */
-export const FAULT_DESCRIPTIONS = {
+export const FAILURE_SCENARIO_DESCRIPTIONS = {
   crash: "a node crashes",
   hang: "a node or its daemon hangs, then resumes",
   vmPause: "a virtual machine pauses, then resumes",
@@ -33,8 +33,10 @@ export const FAULT_DESCRIPTIONS = {
   powerUp: "nodes boot during a network partition",
 } as const;
 
-export type FaultKind = keyof typeof FAULT_DESCRIPTIONS;
-export const FAULT_KINDS = Object.keys(FAULT_DESCRIPTIONS) as readonly FaultKind[];
+export type FailureScenarioKind = keyof typeof FAILURE_SCENARIO_DESCRIPTIONS;
+export const FAILURE_SCENARIO_KINDS = Object.keys(
+  FAILURE_SCENARIO_DESCRIPTIONS,
+) as readonly FailureScenarioKind[];
 
 /**
  * Bounds on the number of nodes that run an uncloned resource at the same time, during and after a
@@ -58,16 +60,17 @@ interface ActiveNodeBounds {
   readonly strengthen: readonly string[];
 }
 
-export type Guarantee = ActiveNodeBounds & { readonly fault: FaultKind };
+export type Guarantee = ActiveNodeBounds & { readonly fault: FailureScenarioKind };
 
 /**
- * Returns a guarantee for each fault that applies to this cluster, in the order of `FAULT_KINDS`.
+ * Returns a guarantee for each fault that applies to this cluster, in the order of
+ * `FAILURE_SCENARIO_KINDS`.
  */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
   const grounds = safetyPropertiesOf(config);
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
   const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
-  return FAULT_KINDS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
+  return FAILURE_SCENARIO_KINDS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
     .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, grounds, config) }))
     .map((row) =>
       row.atMostOne && (row.fault === "cut" || row.fault === "oneWayCut")
@@ -82,12 +85,12 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
  * node running.
  */
 function judge(
-  fault: FaultKind,
+  fault: FailureScenarioKind,
   grounds: ConfigSafetyProperties,
   { fencing }: ClusterConfig,
 ): ActiveNodeBounds {
   const fenced = JUDGES[fault](grounds);
-  const survivors = grounds.runners.filter((node) => survivesFencing(fencing, node));
+  const survivors = grounds.runners.filter((node) => hasStorageOnlyFencingLevel(fencing, node));
   if (grounds.fencing.kind === "none" || survivors.length === 0) return fenced;
   const why = "storage fencing leaves the node running";
   const remedy = "a power fence device on each fencing level";
@@ -122,7 +125,9 @@ export function summarizeGuarantee({ atMostOne, atLeastOne }: ActiveNodeBounds):
   return atLeastOne ? "split brain possible" : "split brain or outage possible";
 }
 
-const JUDGES: Readonly<Record<FaultKind, (grounds: ConfigSafetyProperties) => ActiveNodeBounds>> = {
+const JUDGES: Readonly<
+  Record<FailureScenarioKind, (grounds: ConfigSafetyProperties) => ActiveNodeBounds>
+> = {
   crash,
   hang,
   vmPause,
@@ -473,7 +478,7 @@ function powerUp(grounds: ConfigSafetyProperties): ActiveNodeBounds {
  */
 function heartbeat3Guarantees(
   deadtime: Millis,
-): Readonly<Partial<Record<FaultKind, ActiveNodeBounds>>> {
+): Readonly<Partial<Record<FailureScenarioKind, ActiveNodeBounds>>> {
   const silence = formatMillis(deadtime);
   const asleep = splitBrainPossible(
     `the peer takes over after ${silence} while the stalled node keeps its resources: ` +

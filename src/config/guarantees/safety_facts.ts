@@ -1,17 +1,17 @@
 /** Extracts the properties of a configuration that determine its guarantees. */
 import {
   type ClusterConfig,
-  configPartsByName,
-  effectiveMeta,
+  effectiveMetaAttributes,
   type FenceDeviceConfig,
-  isSbdDevice,
   isTwoNodeCluster,
   maxWatchdogResetDelay,
   type Millis,
   mustStopWithoutQuorum,
   NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
+  resourceHierarchyByName,
   usesPingsToDetectIsolation,
+  usesSbdFenceAgent,
 } from "../../model/mod.ts";
 
 export interface ConfigSafetyProperties {
@@ -209,11 +209,11 @@ function weakest(proofs: readonly FenceConfirmationMethod[]): FenceConfirmationM
  * `requires` setting. Returns null if there is none.
  */
 function startedUnfenced(config: ClusterConfig): string | null {
-  const parts = configPartsByName(config);
+  const parts = resourceHierarchyByName(config);
   const hasty = config.resources.find(({ id }) => {
     const part = parts.get(id);
     const requires = part &&
-      effectiveMeta(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).requires;
+      effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).requires;
     return requires === "nothing" || requires === "quorum";
   });
   return hasty?.id ?? null;
@@ -236,6 +236,6 @@ function proofsOf(
     if (kinds.includes("manual")) return "operator";
     const called = level.filter(({ agent }) => agent.kind !== "watchdog");
     if (called.length === 0) return "watchdog";
-    return called.every(isSbdDevice) ? "sbd" : "device";
+    return called.every(usesSbdFenceAgent) ? "sbd" : "device";
   });
 }

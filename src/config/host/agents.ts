@@ -14,7 +14,7 @@ import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 /** The part of an agent's meta-data that these checks use. */
-export interface AgentDescription {
+export interface AgentMetadataForValidation {
   readonly parameters: readonly {
     readonly name: string;
     readonly required: boolean;
@@ -43,12 +43,12 @@ export interface AgentDescription {
  * Maps each queried agent's name (`ocf:heartbeat:IPaddr2`, `fence_ipmilan`) to its meta-data, or to
  * the reason why the agent could not be run or its output could not be parsed.
  */
-export type AgentDescriptions = ReadonlyMap<string, Result<AgentDescription, string>>;
+export type AgentMetadataByName = ReadonlyMap<string, Result<AgentMetadataForValidation, string>>;
 
 export function checkAgainstAgentMetaData(
   { resources, clones, groups, fencing }: ClusterConfig,
   node: NodeName,
-  agents: AgentDescriptions,
+  agents: AgentMetadataByName,
 ): readonly HostPrerequisiteProblem[] {
   const promotableAt = new Map(clones.flatMap(({ of, meta }, index) => {
     const members: readonly string[] = groups.find(({ name }) => name === of)?.members ?? [of];
@@ -107,7 +107,7 @@ function checkParameters(
   path: TomlPath,
   id: string,
   params: Readonly<Record<string, string>>,
-  { parameters }: AgentDescription,
+  { parameters }: AgentMetadataForValidation,
   isElsewhere: (param: string) => boolean,
 ): readonly HostPrerequisiteProblem[] {
   const names = parameters.filter(({ deprecated }) => !deprecated).map(({ name }) => name);
@@ -145,7 +145,7 @@ function checkParameters(
 function checkTimes(
   path: TomlPath,
   { id, timeouts, monitors }: ResourceConfig,
-  { actions }: AgentDescription,
+  { actions }: AgentMetadataForValidation,
 ): readonly HostPrerequisiteProblem[] {
   const shorter = (what: string, given: Millis, advised: Millis): readonly string[] =>
     given < advised ? [`${what} ${formatMillis(given)} (${formatMillis(advised)})`] : [];
@@ -182,7 +182,7 @@ function checkTimes(
 function checkUnitTimeouts(
   path: TomlPath,
   { id, timeouts }: ResourceConfig,
-  { actions }: AgentDescription,
+  { actions }: AgentMetadataForValidation,
 ): readonly HostPrerequisiteProblem[] {
   return (["start", "stop"] as const).flatMap((action) => {
     const configured = timeouts[action];
@@ -201,7 +201,7 @@ function checkUnitTimeouts(
  * or 0 if it recommends none. An agent may list an action once for each role.
  */
 const minRecommended = (
-  actions: AgentDescription["actions"],
+  actions: AgentMetadataForValidation["actions"],
   key: "timeout" | "interval",
 ): Millis => {
   const advised = actions.flatMap((action) => action[key] ?? []);
@@ -218,7 +218,7 @@ const isDefaultInterval = (interval: Millis): boolean =>
 function checkPromotion(
   path: TomlPath | undefined,
   { id, agent }: ResourceConfig,
-  { actions }: AgentDescription,
+  { actions }: AgentMetadataForValidation,
 ): readonly HostPrerequisiteProblem[] {
   const names = [...new Set(actions.map(({ name }) => name))];
   if (path === undefined || names.includes("promote") && names.includes("demote")) return [];
@@ -232,7 +232,7 @@ function checkPromotion(
 function checkFencing(
   path: TomlPath,
   device: string,
-  { actions }: AgentDescription,
+  { actions }: AgentMetadataForValidation,
   unfencing: boolean,
 ): readonly HostPrerequisiteProblem[] {
   const here = [...path, "agent"];

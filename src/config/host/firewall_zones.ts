@@ -1,6 +1,6 @@
 /** firewalld's zones, and the ports that they accept for one protocol. */
 import { type ClusterConfig, linkInterfaceOnNode, type NodeName } from "../../model/mod.ts";
-import { isInNetwork, parseNetwork } from "../schema/address.ts";
+import { isInNetwork, parseIpNetwork } from "../schema/address.ts";
 import type { HostFacts } from "./host.ts";
 
 export type FirewallProtocol = "tcp" | "udp";
@@ -98,7 +98,7 @@ function zoneOf(
   const { runtime } = firewall;
   const matches = (source: string): boolean => senders.some((sender) => contains(source, sender));
   const mayMatch = (source: string): boolean =>
-    parseNetwork(source) === null || senders.some((sender) => contains(sender, source));
+    parseIpNetwork(source) === null || senders.some((sender) => contains(sender, source));
   const zone = runtime.find(({ sources }) => sources.some(matches)) ??
     runtime.find((one) => one.sources.some(mayMatch) && accepts(one, link.port));
   return zone?.name ?? interfaceZone(firewall, link.interface);
@@ -124,7 +124,7 @@ const interfaceZone = ({ runtime, defaultZone }: FirewalldRules, name: string): 
   runtime.find(({ interfaces }) => interfaces.includes(name))?.name ?? defaultZone;
 
 function contains(outer: string, inner: string): boolean {
-  const [network, part] = [parseNetwork(outer), parseNetwork(inner)];
+  const [network, part] = [parseIpNetwork(outer), parseIpNetwork(inner)];
   return network !== null && part !== null && network.prefix <= part.prefix &&
     isInNetwork(inner.replace(/\/.*/, ""), network);
 }

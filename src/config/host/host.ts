@@ -11,12 +11,12 @@ import {
 import { canonicalIpv6, isIpv6, parseIpv4Cidr } from "../schema/address.ts";
 import { configuredVipInterface, splitListParam } from "../schema/vip_params.ts";
 import { explainMissingAgent } from "./agent_files.ts";
-import { type AgentDescriptions, checkAgainstAgentMetaData } from "./agents.ts";
+import { type AgentMetadataByName, checkAgainstAgentMetaData } from "./agents.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
 import { checkHostPrerequisites, type HostPermissionFacts } from "./host_safety.ts";
-import { checkHostPermissions } from "./host_trust.ts";
+import { findInsecureFilePermissions } from "./host_trust.ts";
 import type { ParsedConfig } from "../parse.ts";
-import { type ConfigProblem, ProblemList } from "../toml/problem.ts";
+import { type ConfigProblem, ConfigProblemList } from "../toml/problem.ts";
 
 /** Facts about the local host, which the caller collects. */
 export interface HostFacts extends HostPermissionFacts {
@@ -25,7 +25,7 @@ export interface HostFacts extends HostPermissionFacts {
   readonly interfaces: readonly InterfaceFacts[];
   readonly keysFile: KeysFileFacts;
   /** The agents' meta-data. Absent if the agents were not queried. */
-  readonly agents?: AgentDescriptions;
+  readonly agents?: AgentMetadataByName;
 }
 
 export interface InterfaceFacts {
@@ -58,7 +58,7 @@ export function checkConfigAgainstHost(
 ): readonly ConfigProblem[] {
   const { config, locate } = parsed;
   if (config === null) return [];
-  const problems = new ProblemList(file);
+  const problems = new ConfigProblemList(file);
   const names = config.nodes.map(({ name }) => name);
   if (!names.includes(node)) {
     problems.error(locate(["node"]), explainUnlistedNode(node, names, facts.hostname));
@@ -69,7 +69,7 @@ export function checkConfigAgainstHost(
   const resources = isWitness ? [] : config.resources;
   const risks = [
     ...checkHostPrerequisites(config, node, facts),
-    ...checkHostPermissions(config, node, facts, file),
+    ...findInsecureFilePermissions(config, node, facts, file),
     ...checkAgainstAgentMetaData({ ...config, resources }, node, facts.agents ?? new Map()),
   ];
   for (const { severity, path, message } of risks) {
@@ -124,7 +124,7 @@ function checkLink(
   node: NodeName,
   { locate }: ParsedConfig,
   { interfaces, fileExists }: HostFacts,
-  problems: ProblemList,
+  problems: ConfigProblemList,
 ): void {
   if (link.kind === "serial") {
     const device = link.devices[node];

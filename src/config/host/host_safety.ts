@@ -112,7 +112,7 @@ export function fenceAgentPath(agent: FenceAgentRef, host: HostFileLookup): stri
         ? GLUE.map((folder) => `${folder}/${agent.name}`).find(host.fileExists) ?? null
         : host.commandPath("stonith");
     case "command":
-      return programPath(agent.command[0] ?? "", host);
+      return resolveProgramPath(agent.command[0] ?? "", host);
     case "manual":
     case "watchdog":
       return null;
@@ -134,13 +134,13 @@ function explainAbsent(agent: FenceAgentRef, host: HostFileLookup): string | nul
 }
 
 /** Resolves a program that the configuration names to its path, or to null if it does not exist. */
-export const programPath = (program: string, host: HostFileLookup): string | null => {
+export const resolveProgramPath = (program: string, host: HostFileLookup): string | null => {
   if (!program.includes("/")) return host.commandPath(program);
   return host.fileExists(program) ? program : null;
 };
 
 const explainProgram = (program: string, host: HostFileLookup): string | null =>
-  programPath(program, host) === null
+  resolveProgramPath(program, host) === null
     ? `cannot find ${program}; copy it to this host, or correct the name`
     : null;
 

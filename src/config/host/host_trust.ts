@@ -14,7 +14,7 @@ import {
   type HostPermissionFacts,
   type HostPrerequisiteProblem,
   hostPrerequisiteWarning,
-  programPath,
+  resolveProgramPath,
 } from "./host_safety.ts";
 import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
 import type { TomlPath } from "../toml/tree.ts";
@@ -23,7 +23,7 @@ import type { TomlPath } from "../toml/tree.ts";
  * Warns of programs and files that non-root users can modify, and of secrets that they can read.
  * @param file the path of the configuration file.
  */
-export function checkHostPermissions(
+export function findInsecureFilePermissions(
   config: ClusterConfig,
   node: NodeName,
   host: HostPermissionFacts,
@@ -45,7 +45,7 @@ export function checkHostPermissions(
       program === undefined ? [] : warnIfModifiable(
         ["resource", index, "preflight"],
         `the preflight command of ${id}`,
-        programPath(program, host),
+        resolveProgramPath(program, host),
         host,
       )
     ),
@@ -68,7 +68,7 @@ export function checkHostPermissions(
         ? warnIfModifiable(
           ["notify", index, "command"],
           "a notify script",
-          programPath(program, host),
+          resolveProgramPath(program, host),
           host,
         )
         : []
@@ -87,7 +87,7 @@ export function checkHostPermissions(
     ...typeof panic === "string" ? [] : warnIfModifiable(
       ["fencing", "panic", 0],
       "the panic command",
-      programPath(panic[0] ?? "", host),
+      resolveProgramPath(panic[0] ?? "", host),
       host,
     ),
     ...arbiter === null
@@ -132,7 +132,7 @@ function trustOfCheck(
   if (check === undefined) return [];
   const { command = [], user = "root", http = "", headers = {} } = check;
   const path = ["resource", index, "check"];
-  const program = command[0] && user === "root" ? programPath(command[0], host) : null;
+  const program = command[0] && user === "root" ? resolveProgramPath(command[0], host) : null;
   const hasSecrets = Object.keys(headers).length > 0 ||
     findSecretsInParams({ http, words: command.join(" ") }).length > 0;
   return [

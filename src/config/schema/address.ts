@@ -69,7 +69,7 @@ export interface IpNetwork {
  * Parses `10.0.0.1`, `10.0.0.0/24` or `fd00::/8`. It ignores an IPv6 zone, and converts an
  * IPv4-mapped address (`::ffff:10.0.0.1`) to IPv4.
  */
-export function parseNetwork(text: string): IpNetwork | null {
+export function parseIpNetwork(text: string): IpNetwork | null {
   const [host = ""] = text.split("/");
   const cidr = parseCidr(isIpv6(host) ? host.replace(/%.*/, "") + text.slice(host.length) : text);
   if (cidr === null) return null;
@@ -87,7 +87,7 @@ const unmapped = (address: IpAddress): IpAddress =>
 
 /** Whether `text` is a single address in the network. */
 export function isInNetwork(text: string, { address, prefix }: IpNetwork): boolean {
-  const host = text.includes("/") ? null : parseNetwork(text);
+  const host = text.includes("/") ? null : parseIpNetwork(text);
   return host !== null && haveSameNetworkPrefix(host.address, address, prefix);
 }
 

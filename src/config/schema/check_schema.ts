@@ -136,12 +136,12 @@ export const HEALTH_CHECK_SCHEMA = {
   ),
 };
 
-export type HealthCheckDraft = DecodedTable<typeof HEALTH_CHECK_SCHEMA>;
+export type ParsedHealthCheckTable = DecodedTable<typeof HEALTH_CHECK_SCHEMA>;
 
 const readKeys = tomlTableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
 
-export const healthCheckTomlReader: TomlValueReader<HealthCheckDraft> = withTomlEncoder(
+export const healthCheckTomlReader: TomlValueReader<ParsedHealthCheckTable> = withTomlEncoder(
   (check) => encodeTomlTable(HEALTH_CHECK_SCHEMA, check),
   (tree, reading) => {
     if (tree.kind === "unreadable") return undefined;
@@ -158,7 +158,9 @@ export const healthCheckTomlReader: TomlValueReader<HealthCheckDraft> = withToml
   { keys: HEALTH_CHECK_SCHEMA },
 );
 
-function* conflicts(check: HealthCheckDraft): Iterable<readonly [key: string, reason: string]> {
+function* conflicts(
+  check: ParsedHealthCheckTable,
+): Iterable<readonly [key: string, reason: string]> {
   const [kind, second] = (["http", "tcp", "command"] as const).filter((key) => check[key] !== null);
   if (kind === undefined) return yield ["http", `it needs http, tcp or command, e.g. ${EXAMPLE}`];
   if (second !== undefined) return yield [second, `it has both ${kind} and ${second}; remove one`];

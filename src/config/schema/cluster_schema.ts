@@ -90,7 +90,7 @@ const NODE_HEALTH = {
 };
 
 /** The minimum and maximum of each heartbeat timer. */
-export const CLUSTER_TIME_RANGES = {
+export const HEARTBEAT_TIMER_LIMITS = {
   keepalive: ["10ms", "1m"],
   deadtime: ["50ms", "1h"],
   warntime: ["20ms", "1h"],
@@ -104,24 +104,24 @@ export const CLUSTER_TABLE_SCHEMA = {
     "The cluster name. Nodes ignore messages from clusters with a different name.",
   ),
   keepalive: optionalKey(
-    tomlDurationReader(...CLUSTER_TIME_RANGES.keepalive),
+    tomlDurationReader(...HEARTBEAT_TIMER_LIMITS.keepalive),
     1000,
     "The interval between heartbeats. It must be at most a third of deadtime.",
   ),
   deadtime: optionalKey(
-    tomlDurationReader(...CLUSTER_TIME_RANGES.deadtime),
+    tomlDurationReader(...HEARTBEAT_TIMER_LIMITS.deadtime),
     10_000,
     "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
   warntime: optionalKey(
-    withConfigValueHelp(tomlDurationReader(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
+    withConfigValueHelp(tomlDurationReader(...HEARTBEAT_TIMER_LIMITS.warntime), { example: "2s" }),
     null,
     "hb logs a warning after this long without a heartbeat from a node. It must be between " +
       "keepalive and deadtime.",
     "half of deadtime",
   ),
   initdead: optionalKey(
-    withConfigValueHelp(tomlDurationReader(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
+    withConfigValueHelp(tomlDurationReader(...HEARTBEAT_TIMER_LIMITS.initdead), { example: "30s" }),
     null,
     "Replaces deadtime when hb starts, so that the other nodes have time to boot. It must " +
       "be at least deadtime.",
@@ -183,7 +183,7 @@ export const CLUSTER_TABLE_SCHEMA = {
 };
 
 /** Further keys of [cluster], which correspond to Pacemaker's cluster options. */
-export const CLUSTER_OPTIONS_SCHEMA = {
+export const PACEMAKER_CLUSTER_OPTIONS_SCHEMA = {
   symmetric_cluster: optionalKey(
     tomlBooleanReader,
     PACEMAKER_DEFAULT_CLUSTER_OPTIONS.symmetric,
@@ -402,7 +402,7 @@ const STATUS = {
 
 const FILE = {
   cluster: requiredKey(
-    tomlTableReader({ ...CLUSTER_TABLE_SCHEMA, ...CLUSTER_OPTIONS_SCHEMA }, "[cluster]"),
+    tomlTableReader({ ...CLUSTER_TABLE_SCHEMA, ...PACEMAKER_CLUSTER_OPTIONS_SCHEMA }, "[cluster]"),
     "[cluster]",
     "Cluster-wide settings: name, timers, quorum policy and scheduling.",
   ),
@@ -516,7 +516,7 @@ const FILE = {
 };
 
 /** The schema of all of cluster.toml, for generating the key reference and resolving key paths. */
-export const CONFIG_FILE_FORMAT: ConfigValueHelp = { keys: FILE };
+export const CLUSTER_TOML_SCHEMA: ConfigValueHelp = { keys: FILE };
 
 export const decodeConfigFile = tomlTableReader(FILE, "this file");
 export const encodeConfigTables = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
@@ -526,5 +526,5 @@ export const encodeConfigTables = (tables: Readonly<Partial<Record<keyof typeof 
  * The decoded values of cluster.toml. Each key has been validated on its own, but not yet against
  * other keys. An invalid value is undefined. An absent key without a default is null.
  */
-export type ConfigDraft = DecodedTable<typeof FILE>;
-export type LinkDraft = DecodedTable<typeof LINK>;
+export type ParsedConfigTables = DecodedTable<typeof FILE>;
+export type ParsedLinkTable = DecodedTable<typeof LINK>;

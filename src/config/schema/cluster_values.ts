@@ -18,8 +18,8 @@ import {
   withConfigValueHelp,
   withTomlEncoder,
 } from "./decode.ts";
-import type { ArrayTree } from "../toml/tree.ts";
-import { parseNetwork } from "./address.ts";
+import type { TomlArrayTree } from "../toml/tree.ts";
+import { parseIpNetwork } from "./address.ts";
 import { tomlStringReader } from "./values.ts";
 
 /**
@@ -99,7 +99,7 @@ export const hostNameReader = tomlStringReader(
 /** Reads a network or a single address, such as `10.0.0.0/24` or `fd00::/8`. */
 export const networkAddressReader = tomlStringReader(
   (value) =>
-    parseNetwork(value) === null
+    parseIpNetwork(value) === null
       ? 'it must be a network or an address, e.g. "10.0.0.0/24" or "fd00::/8"'
       : null,
   "network or address",
@@ -218,7 +218,7 @@ export const agentParamReader: TomlValueReader<string> = withConfigValueHelp((tr
 }, { is: PARAM, example: "value" });
 
 /** Joins a list into the space-separated string that agents expect. */
-function listParam(tree: ArrayTree, reading: TomlReadContext): string | undefined {
+function listParam(tree: TomlArrayTree, reading: TomlReadContext): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
       ? rejectTomlValue(item, reading, `a parameter must be ${PARAM}`)

@@ -3,7 +3,7 @@
  * rules.
  */
 import { isPrototypeKey } from "../../base/mod.ts";
-import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
+import type { OrderConstraintAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
   type DecodedTable,
   encodeTomlTable,
@@ -67,12 +67,12 @@ const part = (tree: TomlTree, value: string): TomlTree => ({
 });
 
 /** A resource set in a constraint. A plain list of names is a set with default options. */
-export interface ResourceSetDraft {
+export interface ParsedConstraintResourceSet {
   readonly resources: readonly (string | undefined)[] | undefined;
   readonly sequential: boolean | undefined;
   readonly require_all: boolean | undefined;
   readonly role: Role | null | undefined;
-  readonly action: OrderedAction | null | undefined;
+  readonly action: OrderConstraintAction | null | undefined;
   readonly score: Score | null | undefined;
   /** True if the set was written as a plain list and not as a table. */
   readonly isList: boolean;
@@ -80,14 +80,14 @@ export interface ResourceSetDraft {
 
 interface SetOptionReaders {
   readonly role: TomlValueReader<Role>;
-  readonly action?: TomlValueReader<OrderedAction>;
+  readonly action?: TomlValueReader<OrderConstraintAction>;
   readonly score?: TomlValueReader<Score>;
 }
 
 /** Reads resource sets, such as `[["a", "b"], { resources = ["c", "d"], sequential = false }]`. */
 export function resourceSetsReader(
   { role, action, score }: SetOptionReaders,
-): TomlValueReader<readonly (ResourceSetDraft | undefined)[]> {
+): TomlValueReader<readonly (ParsedConstraintResourceSet | undefined)[]> {
   const schema = {
     resources: requiredKey(
       tomlListReader(unitReferenceReader),
@@ -138,7 +138,7 @@ export function resourceSetsReader(
     });
     return Object.keys(written ?? {}).length > 1 ? written : set.resources;
   };
-  return tomlListReader(withTomlEncoder<ResourceSetDraft>(write, (tree, reading) => {
+  return tomlListReader(withTomlEncoder<ParsedConstraintResourceSet>(write, (tree, reading) => {
     if (tree.kind === "array") {
       const resources = names(tree, { ...reading, what: "a set's resources" });
       return { resources, sequential: true, require_all: true, ...NOTHING, isList: true };
@@ -147,7 +147,7 @@ export function resourceSetsReader(
       return rejectTomlValue(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
     }
     const read = asTable(tree, reading) as DecodedTable<typeof schema> | undefined;
-    return read && { ...NOTHING, ...read } as ResourceSetDraft;
+    return read && { ...NOTHING, ...read } as ParsedConstraintResourceSet;
   }, { is: "list of names, or a set table (see below)", example: ["web", "db"], keys: schema }));
 }
 

@@ -4,12 +4,12 @@
  * tables.
  */
 import { findClosestSpelling, formatSpellingSuggestion } from "../../base/mod.ts";
-import type { ProblemList } from "../toml/problem.ts";
+import type { ConfigProblemList } from "../toml/problem.ts";
 import { equivalentConfigKeyHint } from "./foreign_names.ts";
 import { configFieldOfTomlKey } from "./model_names.ts";
 import { isUnsupportedConfigKey } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
-import { type TableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
+import { type TomlTableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
 
 /** Decodes a TOML value. For an invalid value, it reports a problem and returns undefined. */
 export interface TomlValueReader<Value> {
@@ -70,7 +70,7 @@ export const withConfigValueHelp = <Value>(
 export interface TomlReadContext {
   /** The key or table header that is being read. */
   readonly what: string;
-  readonly problems: ProblemList;
+  readonly problems: ConfigProblemList;
 }
 
 export interface ConfigKeySchema<Value> {
@@ -327,7 +327,7 @@ export function tomlListReader<Value>(
   );
 }
 
-function refuseShape(tree: TomlTree, title: string, problems: ProblemList): undefined {
+function refuseShape(tree: TomlTree, title: string, problems: ConfigProblemList): undefined {
   if (tree.kind === "unreadable") return;
   const isTwice = tree.kind === "array" && tree.text.startsWith("[[");
   const reason = isTwice
@@ -339,10 +339,10 @@ function refuseShape(tree: TomlTree, title: string, problems: ProblemList): unde
 function refuseKey(
   key: string,
   value: TomlTree,
-  at: TableTree["at"],
+  at: TomlTableTree["at"],
   schema: TableSchema,
   title: string,
-  problems: ProblemList,
+  problems: ConfigProblemList,
 ): void {
   const isTable = value.kind !== "unreadable" && value.text.startsWith("[");
   const thing = isTable ? value.text : key;

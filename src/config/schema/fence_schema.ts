@@ -86,11 +86,11 @@ export const FENCING_SCHEMA = {
  * The targets of a fence device: a list of node names (`["n1", "n2"]`), or a map from node to plug
  * (`{ n1 = "3" }`).
  */
-export type FenceTargetsDraft =
+export type ParsedFenceTargets =
   | { readonly kind: "names"; readonly names: readonly (string | undefined)[] }
   | { readonly kind: "plugs"; readonly plugs: Readonly<Record<string, string | undefined>> };
 
-const fencedNodes: TomlValueReader<FenceTargetsDraft> = withConfigValueHelp((tree, reading) => {
+const fencedNodes: TomlValueReader<ParsedFenceTargets> = withConfigValueHelp((tree, reading) => {
   if (tree.kind === "table") {
     const plugs = freeFormTableReader(fencePlugReader, () => null)(tree, reading);
     return plugs && { kind: "plugs", plugs };
@@ -246,6 +246,6 @@ export const WATCHDOG_SCHEMA = {
 /** The parameters that hb itself passes in each call of a fence agent. */
 export const RESERVED_FENCE_PARAMS: readonly string[] = ["action", "nodename", "plug", "port"];
 
-export type FencingDraft = DecodedTable<typeof FENCING_SCHEMA>;
-export type FenceDeviceDraft = DecodedTable<typeof FENCE_DEVICE_SCHEMA>;
-export type WatchdogDraft = DecodedTable<typeof WATCHDOG_SCHEMA>;
+export type ParsedFencingTable = DecodedTable<typeof FENCING_SCHEMA>;
+export type ParsedFenceDeviceTable = DecodedTable<typeof FENCE_DEVICE_SCHEMA>;
+export type ParsedWatchdogTable = DecodedTable<typeof WATCHDOG_SCHEMA>;

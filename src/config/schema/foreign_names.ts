@@ -169,7 +169,7 @@ export function equivalentConfigKeyHint(word: string): string | null {
  * Translates a Heartbeat, Pacemaker or keepalived key to the matching key of cluster.toml. Returns
  * null if hb uses the same name, or has no single matching key.
  */
-export function equivalentKeyOf(
+export function tomlKeyForForeignKeyword(
   word: string,
 ): { readonly key: string; readonly table?: string } | null {
   const here = equivalentOf(word);

@@ -258,7 +258,7 @@ export const HEARTBEAT_COMPAT_SCHEMA = {
   ),
 };
 
-export type ArbiterDraft = DecodedTable<typeof ARBITER_SCHEMA>;
-export type PingDraft = DecodedTable<typeof PING_SCHEMA>;
-export type SupervisedProgramDraft = DecodedTable<typeof SUPERVISED_PROGRAM_SCHEMA>;
-export type HeartbeatCompatDraft = DecodedTable<typeof HEARTBEAT_COMPAT_SCHEMA>;
+export type ParsedArbiterTable = DecodedTable<typeof ARBITER_SCHEMA>;
+export type ParsedPingTable = DecodedTable<typeof PING_SCHEMA>;
+export type ParsedSupervisedProgramTable = DecodedTable<typeof SUPERVISED_PROGRAM_SCHEMA>;
+export type ParsedHeartbeatCompatTable = DecodedTable<typeof HEARTBEAT_COMPAT_SCHEMA>;

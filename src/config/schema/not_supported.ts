@@ -14,7 +14,7 @@ const NOT_SUPPORTED: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The unsupported values of each key. */
-export const UNSUPPORTED_VALUES = {
+export const UNSUPPORTED_CONFIG_VALUES = {
   requires: ["unfencing"],
 } as const;
 

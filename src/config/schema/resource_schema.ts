@@ -1,6 +1,6 @@
 /** The keys of resources, templates, groups, clones, tags and [defaults]. */
 import {
-  ACTIONS_WITH_TIMEOUT,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
   INFINITY,
   type Millis,
   type ResourceMetaAttributes,
@@ -20,7 +20,7 @@ import {
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
 import { healthCheckTomlReader } from "./check_schema.ts";
-import { UNSUPPORTED_VALUES } from "./not_supported.ts";
+import { UNSUPPORTED_CONFIG_VALUES } from "./not_supported.ts";
 import {
   tomlBooleanReader,
   tomlChoiceReader,
@@ -135,7 +135,7 @@ export const META_ATTRIBUTES_SCHEMA = {
   ),
   requires: optionalKey(
     withConfigValueHelp(
-      tomlChoiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires),
+      tomlChoiceReader(["nothing", "quorum", "fencing"], UNSUPPORTED_CONFIG_VALUES.requires),
       {
         example: "fencing",
       },
@@ -182,7 +182,7 @@ const OPERATION_DEFAULTS = {
   on_fail: optionalKey(ON_FAIL, null, ON_FAIL_HELP, AS_PACEMAKER),
 };
 
-const TIMEOUTS = Object.fromEntries(ACTIONS_WITH_TIMEOUT.map((action) => [
+const TIMEOUTS = Object.fromEntries(ACTIONS_WITH_CONFIGURABLE_TIMEOUT.map((action) => [
   action,
   optionalKey(
     OPERATION_TIME,
@@ -322,7 +322,7 @@ export const CLONE_SCHEMA = {
 
 const OPERATION = {
   name: requiredKey(
-    tomlChoiceReader(ACTIONS_WITH_TIMEOUT),
+    tomlChoiceReader(ACTIONS_WITH_CONFIGURABLE_TIMEOUT),
     'name = "monitor", "start" or another action',
     "The agent action that these settings apply to.",
   ),

@@ -71,7 +71,7 @@ export const VIP_PARAMS = {
     help: "The preferred lifetime of an IPv6 address in seconds. With 0, the host does not " +
       'select the virtual IP as the source of its own connections. Default: "forever".',
     explain: (text, { address = "" }) =>
-      parseLifetime(text) === null
+      parseIpv6PreferredLifetime(text) === null
         ? 'it must be a number of seconds or "forever"'
         : String(address).includes(":")
         ? null
@@ -151,7 +151,7 @@ export function parseGarpRefresh(text = "60s"): Millis | null {
  * Parses an IPv6 address's preferred lifetime into seconds. Returns Infinity for "forever", and
  * null for an invalid value.
  */
-export const parseLifetime = (text = "forever"): number | null =>
+export const parseIpv6PreferredLifetime = (text = "forever"): number | null =>
   text === "forever" ? Infinity : /^\d{1,9}$/.test(text) ? Number(text) : null;
 
 function oneOf(...words: readonly string[]): (text: string) => string | null {

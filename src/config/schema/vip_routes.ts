@@ -2,7 +2,7 @@
  * The `routes` parameter of `hb:vip`: routes in the syntax of `ip route add`, separated by commas.
  */
 import { hasHostBits, ok, refuse, type Result } from "../../base/mod.ts";
-import { parseNetwork } from "./address.ts";
+import { parseIpNetwork } from "./address.ts";
 
 const TYPES = ["unicast", "blackhole", "unreachable", "prohibit"] as const;
 const WITH_VALUE: readonly string[] = ["to", "via", "dev", "src", "metric", "table", "scope"];
@@ -42,11 +42,11 @@ function parseRoute(text: string): Result<VipRoute, string> {
   const [to, gateway = null, source = null] = ["to", "via", "src"].map((key) => options.get(key));
   if (to === undefined) return refuse('the destination is missing, such as "10.1.0.0/16"');
   const addresses = [gateway, source].filter((one) => one !== null);
-  const invalid = addresses.find((one) => one.includes("/") || parseNetwork(one) === null);
+  const invalid = addresses.find((one) => one.includes("/") || parseIpNetwork(one) === null);
   if (invalid !== undefined) return refuse(`${invalid} is not an IP address`);
   const anywhere = addresses[0]?.includes(":") ? "::/0" : "0.0.0.0/0";
   const destination = to === "default" ? anywhere : to;
-  const network = parseNetwork(destination);
+  const network = parseIpNetwork(destination);
   if (network === null) return refuse(`${to} is not a network`);
   if (hasHostBits(network.address, network.prefix)) {
     return refuse(`${to} has bits set beyond its prefix length`);

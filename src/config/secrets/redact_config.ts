@@ -8,7 +8,7 @@ import {
   type FenceDeviceConfig,
   formatAgentRef,
 } from "../../model/mod.ts";
-import type { AgentDescriptions } from "../host/agents.ts";
+import type { AgentMetadataByName } from "../host/agents.ts";
 import type { RedactionRule, TableSchema } from "../schema/decode.ts";
 import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA } from "../schema/fence_schema.ts";
 import { configFieldOfTomlKey } from "../schema/model_names.ts";
@@ -35,7 +35,7 @@ import {
  */
 export const redactConfig = (
   config: ClusterConfig,
-  agents: AgentDescriptions = new Map(),
+  agents: AgentMetadataByName = new Map(),
 ): ClusterConfig =>
   rewriteSensitiveValues(config, (values, agent) => {
     const privateNames = privateAgentParameterNames(agents, agent);

@@ -3,7 +3,7 @@
  * command arguments, because programs accept passwords in too many forms to recognize.
  */
 import { type ClusterConfig, findSecretsInParams, REDACTED } from "../../model/mod.ts";
-import type { AgentDescriptions } from "../host/agents.ts";
+import type { AgentMetadataByName } from "../host/agents.ts";
 import { redactConfig, rewriteSensitiveValues } from "./redact_config.ts";
 import {
   extractSecretStrings,
@@ -20,7 +20,7 @@ const PASSWORD_ARGUMENT =
 
 export const redactForDiagnosticReport = (
   config: ClusterConfig,
-  agents: AgentDescriptions,
+  agents: AgentMetadataByName,
 ): ClusterConfig =>
   rewriteSensitiveValues(redactConfig(config, agents), () => (value) => {
     const commands = commandsIn(value).map(withoutArguments);
@@ -33,7 +33,7 @@ export const redactForDiagnosticReport = (
  */
 export function secretsForDiagnosticReport(
   config: ClusterConfig,
-  agents: AgentDescriptions,
+  agents: AgentMetadataByName,
 ): readonly string[] {
   const secrets: string[] = [];
   rewriteSensitiveValues(config, (values, agent) => {

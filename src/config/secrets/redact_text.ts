@@ -1,5 +1,5 @@
 /** Redacts free text, such as a log or a comment: the known secrets, and whatever resembles one. */
-import { findSecretsInParams, isSecretName, redact } from "../../model/mod.ts";
+import { findSecretsInParams, isSecretName, redactSecretsInText } from "../../model/mod.ts";
 
 /**
  * Matches a key and its value in TOML (`passwd = "…"`) or JSON (`"token": "…"`), with any quoting.
@@ -12,14 +12,14 @@ const BEARER = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/gi;
 /** Matches the path and query of a URL, which for a webhook serve as the password. */
 const URL_PATH = /(\bhttps?:\/\/[^\s/?"'\\]+)[/?][^\s"'\\]+/g;
 
-export function redactText(text: string, secrets: readonly string[]): string {
+export function redactSecretsInFreeText(text: string, secrets: readonly string[]): string {
   // Redact the longest secrets first, because one may contain another.
-  return redact(text, secrets.toSorted((one, other) => other.length - one.length))
+  return redactSecretsInText(text, secrets.toSorted((one, other) => other.length - one.length))
     .replace(IN_ADDRESS, "$1****@")
     .replace(URL_PATH, "$1/****")
     .replace(BEARER, "$1 ****")
     .split("\n")
-    .map((line) => redact(line, findSecretsInParams({ line })))
+    .map((line) => redactSecretsInText(line, findSecretsInParams({ line })))
     .join("\n")
     .replace(SETTING, (whole, quote: string, name: string, sign: string, value: string) => {
       if (!isSecretName(name) || /^(null|true|false|\d{1,3})$/.test(value)) return whole;

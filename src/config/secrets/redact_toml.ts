@@ -1,13 +1,13 @@
 /** Redacts the source text of cluster.toml, which also has comments and templates. */
 import { assert, getOwnProperty } from "../../base/mod.ts";
-import type { AgentDescriptions } from "../host/agents.ts";
-import { CONFIG_FILE_FORMAT } from "../schema/cluster_schema.ts";
+import type { AgentMetadataByName } from "../host/agents.ts";
+import { CLUSTER_TOML_SCHEMA } from "../schema/cluster_schema.ts";
 import type { TableSchema } from "../schema/decode.ts";
 import { type TomlSpan, tomlSpansOf } from "../toml/spans.ts";
-import { tomlValue } from "../toml/toml_text.ts";
+import { formatTomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { rewriteSensitiveString } from "./redact_config.ts";
-import { redactText } from "./redact_text.ts";
+import { redactSecretsInFreeText } from "./redact_text.ts";
 import {
   createRedactor,
   extractSecretStrings,
@@ -16,7 +16,7 @@ import {
 } from "./rules.ts";
 
 /** Redacts the file and preserves its line numbers. `text` must be a valid configuration. */
-export function redactToml(text: string, agents: AgentDescriptions): string {
+export function redactToml(text: string, agents: AgentMetadataByName): string {
   const spans = tomlSpansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
   // If any agent declares a parameter private, treat that parameter name as secret in every table.
@@ -24,7 +24,7 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
   const privateNames = privateAgentParameterNames(agents);
   const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {
-    if (path === null) return redactText(value, secrets);
+    if (path === null) return redactSecretsInFreeText(value, secrets);
     const key = markedKey(path);
     return key
       ? rewriteSensitiveString(key.mark, key.name, value, createRedactor(secrets, privateNames))
@@ -36,7 +36,8 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
     if (redacted === span.value) continue;
     const [start, end] = span.range;
     const lineEnds = text.slice(start, end).replace(/[^\n]/g, "");
-    result += text.slice(position, start) + (span.path === null ? redacted : tomlValue(redacted)) +
+    result += text.slice(position, start) +
+      (span.path === null ? redacted : formatTomlValue(redacted)) +
       lineEnds;
     position = end;
   }
@@ -62,7 +63,7 @@ function markedValues(spans: readonly TomlSpan[]): readonly SensitiveConfigValue
 
 function markedKey(path: TomlPath): Omit<SensitiveConfigValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
-  let schema: TableSchema | undefined = CONFIG_FILE_FORMAT.keys;
+  let schema: TableSchema | undefined = CLUSTER_TOML_SCHEMA.keys;
   for (const name of names) {
     const field: TableSchema[string] | undefined = getOwnProperty(schema ?? {}, name);
     if (field?.mark !== undefined) return { mark: field.mark, name: names.at(-1) ?? name };

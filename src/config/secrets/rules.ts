@@ -2,8 +2,13 @@
  * The redaction rule for each kind of sensitive key (`RedactionRule`). Every output of the
  * configuration uses these rules.
  */
-import { findSecretsInParams, isSecretName, redact, REDACTED } from "../../model/mod.ts";
-import type { AgentDescriptions } from "../host/agents.ts";
+import {
+  findSecretsInParams,
+  isSecretName,
+  REDACTED,
+  redactSecretsInText,
+} from "../../model/mod.ts";
+import type { AgentMetadataByName } from "../host/agents.ts";
 import type { RedactionRule } from "../schema/decode.ts";
 
 /** The value of a key that the schema marks as sensitive, or one entry if that value is a table. */
@@ -26,7 +31,7 @@ export type SensitiveValueRewriter = (value: SensitiveConfigValue) => readonly s
  * those of all agents.
  */
 export const privateAgentParameterNames = (
-  agents: AgentDescriptions,
+  agents: AgentMetadataByName,
   agent?: string,
 ): readonly string[] =>
   (agent === undefined ? [...agents.values()] : [agents.get(agent)])
@@ -57,5 +62,5 @@ export const createRedactor =
       if (mark === "secret" || isPrivate) return REDACTED;
       if (mark === "url") return word.replace(/\?.*/, `?${REDACTED}`);
       const url = mark === "webhook" && /^https?:/i.test(word) ? URL.parse(word) : null;
-      return url === null ? redact(word, secrets) : `${url.origin}/${REDACTED}`;
+      return url === null ? redactSecretsInText(word, secrets) : `${url.origin}/${REDACTED}`;
     });

@@ -4,7 +4,13 @@ import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import { scanTomlOutline } from "./outline.ts";
 import { tryParseToml } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
-import { buildTomlTree, keyPartsOf, type TableTree, type TomlPath, type TomlTree } from "./tree.ts";
+import {
+  buildTomlTree,
+  dottedKeySegmentsOf,
+  type TomlPath,
+  type TomlTableTree,
+  type TomlTree,
+} from "./tree.ts";
 
 /** A table with a header, a key with its value, or an array element. */
 export interface TomlValueDefinition {
@@ -25,7 +31,7 @@ export interface TomlDocument {
   readonly definitions: readonly TomlValueDefinition[];
 }
 
-export function parseDocument(source: string): Result<TomlDocument, string> {
+export function parseTomlDocument(source: string): Result<TomlDocument, string> {
   const text = source.replace(/^\uFEFF/, "");
   const { excess } = scanTomlOutline(text.replaceAll("\r\n", "\n"));
   if (excess !== null) {
@@ -53,7 +59,7 @@ export const tomlDefinitionsOf = (program: AST.TOMLProgram): readonly TomlValueD
   );
 
 function inPair(parent: TomlPath, node: AST.TOMLKeyValue): readonly TomlValueDefinition[] {
-  const path = [...parent, ...keyPartsOf(node.key)];
+  const path = [...parent, ...dottedKeySegmentsOf(node.key)];
   return [{ path, node, depth: parent.length }, ...inValue(path, node.value)];
 }
 
@@ -66,7 +72,7 @@ function inValue(parent: TomlPath, value: AST.TOMLContentNode): readonly TomlVal
   ]);
 }
 
-const plainTable = ({ entries }: TableTree): TomlTable =>
+const plainTable = ({ entries }: TomlTableTree): TomlTable =>
   Object.fromEntries([...entries].map(([key, { value }]) => [key, plainValue(value)]));
 
 function plainValue(tree: TomlTree): TomlValue {
@@ -80,11 +86,11 @@ function plainValue(tree: TomlTree): TomlValue {
   return "value" in tree ? tree.value : tree.text;
 }
 
-export const isArray = (value: TomlValue | undefined): value is readonly TomlValue[] =>
+export const isTomlArray = (value: TomlValue | undefined): value is readonly TomlValue[] =>
   Array.isArray(value);
 
 export const isTable = (value: TomlValue | undefined): value is TomlTable =>
-  typeof value === "object" && !isArray(value);
+  typeof value === "object" && !isTomlArray(value);
 
 /**
  * The result of resolving a path: its longest existing prefix, the value there, and the missing
@@ -107,11 +113,11 @@ export function resolveTomlPath(root: TomlTable, wanted: TomlPath): TomlPathReso
   const path: (string | number)[] = [];
   let value: TomlValue = root;
   for (const step of wanted) {
-    const key: string | number = isArray(value) && typeof step === "string"
+    const key: string | number = isTomlArray(value) && typeof step === "string"
       ? value.findIndex((item) => isTable(item) && item.name === step)
       : step;
     const child: TomlValue | undefined = typeof key === "number"
-      ? (isArray(value) ? value[key] : undefined)
+      ? (isTomlArray(value) ? value[key] : undefined)
       : (isTable(value) ? getOwnProperty(value, key) : undefined);
     if (child === undefined) break;
     path.push(key);
@@ -121,7 +127,7 @@ export function resolveTomlPath(root: TomlTable, wanted: TomlPath): TomlPathReso
 }
 
 /** The definitions of the value at a resolved path and of everything inside it. */
-export const definitionsUnder = (
+export const tomlDefinitionsUnderPath = (
   document: TomlDocument,
   path: TomlPath,
 ): readonly TomlValueDefinition[] =>
@@ -129,14 +135,14 @@ export const definitionsUnder = (
 
 /** Returns the value at `path`, or undefined if it is absent or the text is not valid TOML. */
 export function readTomlValue(text: string, path: TomlPath): TomlValue | undefined {
-  const document = parseDocument(text);
+  const document = parseTomlDocument(text);
   if (!document.ok) return undefined;
   const { value, missing } = resolveTomlPath(document.value.root, path);
   return missing.length === 0 ? value : undefined;
 }
 
 export const arrayItemsOf = (value: TomlValue | undefined): readonly TomlValue[] =>
-  isArray(value) ? value : [];
+  isTomlArray(value) ? value : [];
 
 export const readTomlTables = (text: string, path: TomlPath): readonly TomlTable[] =>
   arrayItemsOf(readTomlValue(text, path)).filter(isTable);

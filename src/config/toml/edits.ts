@@ -9,18 +9,18 @@
 import { findClosestSpelling, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   arrayItemsOf,
-  definitionsUnder,
-  isArray,
   isTable,
-  parseDocument,
+  isTomlArray,
+  parseTomlDocument,
   readTomlValue,
   resolveTomlPath,
+  tomlDefinitionsUnderPath,
   type TomlDocument,
   type TomlPathResolution,
 } from "./document.ts";
 import { replaceTextRange } from "./layout.ts";
-import { addTomlArrayItem, addTomlKey, removeDefinition, tomlNodeAt } from "./structure.ts";
-import { type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
+import { addTomlArrayItem, addTomlKey, removeTomlDefinition, tomlNodeAt } from "./structure.ts";
+import { formatTomlValue, type TomlTable, type TomlValue } from "./toml_text.ts";
 import type { TomlPath } from "./tree.ts";
 
 type Edited = Result<string, string>;
@@ -37,14 +37,14 @@ const editAt =
   (
     text,
   ) => {
-    const document = parseDocument(text);
+    const document = parseTomlDocument(text);
     if (!document.ok) return document;
     const edited = edit(document.value, resolveTomlPath(document.value.root, path));
     return edited.ok && text.startsWith("\uFEFF") ? ok(`\uFEFF${edited.value}`) : edited;
   };
 
 const isEqual = (one: TomlValue | undefined, other: TomlValue): boolean =>
-  one !== undefined && tomlValue(one) === tomlValue(other);
+  one !== undefined && formatTomlValue(one) === formatTomlValue(other);
 
 /**
  * Sets a value and creates missing parent tables. In an existing table or array, it rewrites only
@@ -57,11 +57,11 @@ export const setTomlValue = (wanted: TomlPath, value: TomlValue): Edit =>
     if (missing.length > 0) return create(document, wanted, found, value);
     if (isEqual(old, value)) return ok(text);
     if (isTable(old) && isTable(value)) return updateTable(path, old, value)(text);
-    if (isArray(old) && isArray(value)) return updateArray(path, old, value)(text);
+    if (isTomlArray(old) && isTomlArray(value)) return updateArray(path, old, value)(text);
     const node = tomlNodeAt(document, path);
     return node === undefined || node.type === "TOMLTable"
       ? refuse(`${wanted.join(".")} is a table, not a value`)
-      : ok(replaceTextRange(text, ...node.range, tomlValue(value)));
+      : ok(replaceTextRange(text, ...node.range, formatTomlValue(value)));
   });
 
 function create(
@@ -72,11 +72,11 @@ function create(
 ): Edited {
   const parent = wanted.slice(0, found.path.length).join(".");
   const [key = "", ...rest] = found.missing.map(String);
-  if (isArray(found.value)) {
+  if (isTomlArray(found.value)) {
     const names = found.value.filter(isTable).flatMap(({ name }) =>
       typeof name === "string" ? name : []
     );
-    return refuse(explainUnknownName(parent, key, names));
+    return refuse(explainNameNotDefinedInToml(parent, key, names));
   }
   if (!isTable(found.value)) return refuse(`${parent} is a value, not a table`);
   if (found.missing.some((step) => typeof step === "number")) {
@@ -86,7 +86,11 @@ function create(
   return ok(addTomlKey(document, found.path, key, nested));
 }
 
-export function explainUnknownName(kind: string, name: string, names: readonly string[]): string {
+export function explainNameNotDefinedInToml(
+  kind: string,
+  name: string,
+  names: readonly string[],
+): string {
   const meant = findClosestSpelling(name, names);
   const known = names.length === 0 ? "" : `; the file defines ${names.join(", ")}`;
   return `there is no ${kind} ${name}${meant === null ? known : `; did you mean ${meant}?`}`;
@@ -126,12 +130,14 @@ function updateArray(path: TomlPath, old: readonly TomlValue[], items: readonly 
 /** Removes a key, a table or an array element, if it exists. */
 export const unsetTomlValue = (wanted: TomlPath): Edit =>
   editAt(wanted, (document, { path, missing }) => {
-    const outermost = definitionsUnder(document, path).filter(({ depth }) => depth < path.length);
+    const outermost = tomlDefinitionsUnderPath(document, path).filter(({ depth }) =>
+      depth < path.length
+    );
     const last = outermost.at(-1);
     if (missing.length > 0 || last === undefined) return ok(document.text);
     // Remove definitions from last to first, so that a table's sub-tables never attach to the
     // preceding table.
-    const text = removeDefinition(document.text, last);
+    const text = removeTomlDefinition(document.text, last);
     return outermost.length > 1 ? unsetTomlValue(path)(text) : ok(text);
   });
 
@@ -139,7 +145,7 @@ export const unsetTomlValue = (wanted: TomlPath): Edit =>
 export const insertTomlItem = (wanted: TomlPath, item: TomlValue, index: number = Infinity): Edit =>
   editAt(wanted, (document, found) => {
     if (found.missing.length > 0) return create(document, wanted, found, [item]);
-    if (!isArray(found.value)) return refuse(`${wanted.join(".")} is not a list`);
+    if (!isTomlArray(found.value)) return refuse(`${wanted.join(".")} is not a list`);
     const text = addTomlArrayItem(document, found.path, item, index);
     return text === null ? refuse(`${wanted.join(".")} can contain only tables`) : ok(text);
   });

@@ -6,7 +6,7 @@
  *
  * The scan recognizes only strings, comments and brackets, and leaves syntax errors to the parser.
  */
-import type { FilePosition } from "./problem.ts";
+import type { LineAndColumn } from "./problem.ts";
 
 /**
  * The maximum nesting depth of brackets, and the maximum number of parts in a dotted key.
@@ -25,7 +25,7 @@ export interface TomlOutline {
   /** The number of headers, keys and list items. */
   readonly values: number;
   /** The first exceeded limit, or null if the text is safe to parse. */
-  readonly excess: { readonly at: FilePosition; readonly reason: string } | null;
+  readonly excess: { readonly at: LineAndColumn; readonly reason: string } | null;
   /**
    * The keys that are set twice in one table, in file order. A duplicate whose value spans several
    * lines is not listed.

@@ -21,7 +21,7 @@ export interface ConfigProblem {
   readonly count?: number;
 }
 
-export interface FilePosition {
+export interface LineAndColumn {
   readonly line: number;
   readonly column: number;
 }
@@ -30,7 +30,7 @@ export interface FilePosition {
  * Formats a problem like a compiler diagnostic, so that editors can jump to it: `cluster.toml:12:7:
  * error: …`.
  */
-export function formatProblem(problem: ConfigProblem): string {
+export function formatConfigProblem(problem: ConfigProblem): string {
   const { file, line, column, severity, message } = problem;
   return `${file}:${line}:${column}: ${severity}: ${message}`;
 }
@@ -47,11 +47,11 @@ interface Kind {
    * The position of the first problem that was omitted because there were too many similar ones, or
    * null.
    */
-  more: FilePosition | null;
+  more: LineAndColumn | null;
 }
 
 /** Collects the problems of one file, and limits the number of similar ones. */
-export class ProblemList {
+export class ConfigProblemList {
   readonly #file: string;
   readonly #problems: ConfigProblem[] = [];
   readonly #kinds = new Map<string, Kind>();
@@ -61,11 +61,11 @@ export class ProblemList {
     this.#file = file;
   }
 
-  error(at: FilePosition, message: string): void {
+  error(at: LineAndColumn, message: string): void {
     this.#add("error", at, message);
   }
 
-  warning(at: FilePosition, message: string): void {
+  warning(at: LineAndColumn, message: string): void {
     this.#add("warning", at, message);
   }
 
@@ -92,7 +92,11 @@ export class ProblemList {
     );
   }
 
-  #add(severity: ConfigProblem["severity"], { line, column }: FilePosition, message: string): void {
+  #add(
+    severity: ConfigProblem["severity"],
+    { line, column }: LineAndColumn,
+    message: string,
+  ): void {
     if (severity === "error") this.#hasErrors = true;
     const kind = this.#kindOf(severity, message);
     kind.count += 1;

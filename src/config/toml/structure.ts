@@ -6,9 +6,9 @@
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
 import {
-  definitionsUnder,
-  isArray,
   isTable,
+  isTomlArray,
+  tomlDefinitionsUnderPath,
   type TomlDocument,
   type TomlValueDefinition,
 } from "./document.ts";
@@ -22,7 +22,7 @@ import {
   removeTomlTable,
   tomlTableTextRange,
 } from "./layout.ts";
-import { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
+import { formatTomlKey, formatTomlValue, type TomlTable, type TomlValue } from "./toml_text.ts";
 import type { TomlPath } from "./tree.ts";
 
 /** Returns the syntax node of the value at `path`, or undefined if no single node defines it. */
@@ -30,19 +30,21 @@ export function tomlNodeAt(
   document: TomlDocument,
   path: TomlPath,
 ): AST.TOMLTable | AST.TOMLContentNode | undefined {
-  const node = definitionsUnder(document, path).find((each) => each.path.length === path.length)
+  const node = tomlDefinitionsUnderPath(document, path).find((each) =>
+    each.path.length === path.length
+  )
     ?.node;
   return node?.type === "TOMLKeyValue" ? node.value : node;
 }
 
 const dotted = (path: TomlPath): string =>
-  path.filter((step) => typeof step === "string").map(tomlKey).join(".");
+  path.filter((step) => typeof step === "string").map(formatTomlKey).join(".");
 
 const pairText = (path: TomlPath, value: TomlValue): string =>
-  `${dotted(path)} = ${tomlValue(value)}`;
+  `${dotted(path)} = ${formatTomlValue(value)}`;
 
 const isTableArray = (value: TomlValue): value is readonly TomlTable[] =>
-  isArray(value) && value.length > 0 && value.every(isTable);
+  isTomlArray(value) && value.length > 0 && value.every(isTable);
 
 function sectionText(path: TomlPath, value: TomlTable | readonly TomlTable[]): string {
   if (!isTable(value)) return value.map((item) => sectionText([...path, 0], item)).join("\n\n");
@@ -63,7 +65,7 @@ function beside(
   path: TomlPath,
   lines: string,
 ): string {
-  const section = definitionsUnder(document, path).map(({ node }) => node)
+  const section = tomlDefinitionsUnderPath(document, path).map(({ node }) => node)
     .filter((node) => node.type === "TOMLTable").at(side === "before" ? 0 : -1);
   assert(section !== undefined, "a value that no key defines has a table header");
   const [start, end] = tomlTableTextRange(document.text, section);
@@ -91,7 +93,7 @@ export function addTomlKey(
       ? beside(document, "after", path, sectionText([...path, key], value))
       : insertLineAfterTomlNode(text, node.body.at(-1) ?? node.key, pair);
   }
-  const sibling = definitionsUnder(document, path)
+  const sibling = tomlDefinitionsUnderPath(document, path)
     .findLast(({ node, depth }) => node.type === "TOMLKeyValue" && depth < path.length);
   if (sibling === undefined) {
     return beside(document, "before", path, sectionText(path, { [key]: value }));
@@ -114,7 +116,7 @@ export function addTomlArrayItem(
 ): string | null {
   const node = tomlNodeAt(document, path);
   if (node?.type === "TOMLArray") {
-    return insertTomlElement(document.text, node, tomlValue(item), index);
+    return insertTomlElement(document.text, node, formatTomlValue(item), index);
   }
   if (!isTable(item)) return null;
   const lines = sectionText(path, [item]);
@@ -123,7 +125,7 @@ export function addTomlArrayItem(
     : beside(document, "before", [...path, index], lines);
 }
 
-export function removeDefinition(text: string, { node }: TomlValueDefinition): string {
+export function removeTomlDefinition(text: string, { node }: TomlValueDefinition): string {
   if (node.type === "TOMLTable") return removeTomlTable(text, node);
   const { parent } = node;
   return parent.type === "TOMLArray" || parent.type === "TOMLInlineTable"

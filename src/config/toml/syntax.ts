@@ -2,7 +2,7 @@
  * Parses TOML text into a tree, with error recovery: a line with a syntax error is reported and
  * skipped, and the rest is parsed.
  */
-import type { ProblemList } from "./problem.ts";
+import type { ConfigProblemList } from "./problem.ts";
 import { explainRepeatedKey, explainSyntaxError } from "./syntax_explanation.ts";
 import {
   isDuplicateKeyError,
@@ -11,7 +11,7 @@ import {
   tryParseToml,
 } from "./parser.ts";
 import { scanTomlOutline } from "./outline.ts";
-import { buildTomlTree, type TableTree } from "./tree.ts";
+import { buildTomlTree, type TomlTableTree } from "./tree.ts";
 
 /**
  * The maximum file length in characters, which is enough for 10,000 resources with one constraint
@@ -36,7 +36,10 @@ const SET_ASIDE = "set aside";
  * Returns the tree, or null if the file exceeds a limit or has a syntax error that parsing cannot
  * recover from.
  */
-export function parseTomlWithRecovery(text: string, problems: ProblemList): TableTree | null {
+export function parseTomlWithRecovery(
+  text: string,
+  problems: ConfigProblemList,
+): TomlTableTree | null {
   if (text.length > MAX_LENGTH) {
     problems.error(
       { line: 1, column: 1 },

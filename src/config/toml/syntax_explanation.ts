@@ -2,10 +2,10 @@
 import { isSecretName } from "../../model/mod.ts";
 import {
   buildTomlTree,
-  keyPartsOf,
+  dottedKeySegmentsOf,
   sourcePositionOf,
-  type TableTree,
   type TomlPath,
+  type TomlTableTree,
   type TomlTree,
   truncateForMessage,
 } from "./tree.ts";
@@ -172,8 +172,8 @@ function firstOf(line: string, before: string): number | null {
   const last = earlier.program.body[0].body.at(-1);
   const around = last?.type === "TOMLTable" ? last.resolvedKey : [];
   const path = statement.type === "TOMLTable"
-    ? inLastItems(root, keyPartsOf(statement.key))
-    : [...around, ...keyPartsOf(statement.key)];
+    ? inLastItems(root, dottedKeySegmentsOf(statement.key))
+    : [...around, ...dottedKeySegmentsOf(statement.key)];
   return sourcePositionOf(root, path).line;
 }
 
@@ -181,9 +181,9 @@ function firstOf(line: string, before: string): number | null {
  * Converts the dotted name in a table header to a path with array indexes. In TOML, a header refers
  * to the last element of each enclosing array of tables.
  */
-function inLastItems(root: TableTree, names: readonly string[]): TomlPath {
+function inLastItems(root: TomlTableTree, names: readonly string[]): TomlPath {
   const path: (string | number)[] = [];
-  let here: TableTree | null = root;
+  let here: TomlTableTree | null = root;
   for (const name of names) {
     path.push(name);
     const next: TomlTree | undefined = here?.entries.get(name)?.value;

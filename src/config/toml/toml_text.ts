@@ -23,10 +23,11 @@ export function formatTomlFile(tables: TomlTable): string {
  * Serializes a value on one line. It wraps the value in a nested array, which @std/toml always
  * writes inline.
  */
-export const tomlValue = (value: TomlValue): string =>
+export const formatTomlValue = (value: TomlValue): string =>
   spaced(stringify({ "": [[value]] }).trim().slice('"" = [['.length, -"]]".length));
 
-export const tomlKey = (key: string): string => /^[\w-]+$/.test(key) ? key : tomlValue(key);
+export const formatTomlKey = (key: string): string =>
+  /^[\w-]+$/.test(key) ? key : formatTomlValue(key);
 
 /**
  * Adds spaces after commas and inside braces, as in the example files, and escapes DEL, as TOML

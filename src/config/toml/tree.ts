@@ -1,21 +1,21 @@
 /** A parsed TOML file as a tree in which every node has its source position. */
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
-import type { FilePosition } from "./problem.ts";
+import type { LineAndColumn } from "./problem.ts";
 
-export type TomlTree = TableTree | ArrayTree | ScalarTree;
+export type TomlTree = TomlTableTree | TomlArrayTree | TomlScalarLeaf;
 
-export interface TableTree {
+export interface TomlTableTree {
   readonly kind: "table";
-  readonly at: FilePosition;
+  readonly at: LineAndColumn;
   /** The source text, for error messages. */
   readonly text: string;
   readonly entries: Map<string, TomlEntry>;
 }
 
-export interface ArrayTree {
+export interface TomlArrayTree {
   readonly kind: "array";
-  readonly at: FilePosition;
+  readonly at: LineAndColumn;
   readonly text: string;
   readonly items: TomlTree[];
 }
@@ -24,8 +24,8 @@ export interface ArrayTree {
  * A scalar value. The kind `unreadable` marks a value whose syntax error is already reported, so
  * later stages skip it.
  */
-export type ScalarTree =
-  & { readonly at: FilePosition; readonly text: string }
+export type TomlScalarLeaf =
+  & { readonly at: LineAndColumn; readonly text: string }
   & (
     | { readonly kind: "string"; readonly value: string }
     | { readonly kind: "number"; readonly value: number }
@@ -34,7 +34,7 @@ export type ScalarTree =
   );
 
 export interface TomlEntry {
-  readonly keyAt: FilePosition;
+  readonly keyAt: LineAndColumn;
   readonly value: TomlTree;
 }
 
@@ -49,7 +49,7 @@ export function buildTomlTree(
   program: AST.TOMLProgram,
   text: string,
   unreadable: ReadonlySet<number>,
-): TableTree {
+): TomlTableTree {
   const grower = new TreeBuilder(text, unreadable);
   for (const statement of program.body[0].body) {
     if (statement.type === "TOMLKeyValue") grower.addPair(grower.root, statement);
@@ -65,7 +65,7 @@ export function buildTomlTree(
  * Returns the position of the value at `path` or, if it is absent, of its nearest existing
  * ancestor.
  */
-export function sourcePositionOf(root: TableTree, path: TomlPath): FilePosition {
+export function sourcePositionOf(root: TomlTableTree, path: TomlPath): LineAndColumn {
   let here: TomlTree = root;
   for (const step of path) {
     const next = childOf(here, step);
@@ -81,12 +81,12 @@ function childOf(tree: TomlTree, step: string | number): TomlTree | null {
   return null;
 }
 
-const positionOf = (node: AST.TOMLNode): FilePosition => ({
+const positionOf = (node: AST.TOMLNode): LineAndColumn => ({
   line: node.loc.start.line,
   column: node.loc.start.column + 1,
 });
 
-export const keyPartsOf = (key: AST.TOMLKey): string[] =>
+export const dottedKeySegmentsOf = (key: AST.TOMLKey): string[] =>
   key.keys.map((part) => part.type === "TOMLBare" ? part.name : part.value);
 
 /** Truncates a text for an error message to its first line and at most 60 characters. */
@@ -96,7 +96,7 @@ export function truncateForMessage(text: string): string {
 }
 
 class TreeBuilder {
-  readonly root: TableTree = table({ line: 1, column: 1 }, "");
+  readonly root: TomlTableTree = table({ line: 1, column: 1 }, "");
   readonly #source: string;
   readonly #unreadable: ReadonlySet<number>;
 
@@ -109,7 +109,7 @@ class TreeBuilder {
    * Finds or creates the table that a header opens. A number in the path is an index into an array
    * of tables.
    */
-  open(path: TomlPath, at: FilePosition): TableTree {
+  open(path: TomlPath, at: LineAndColumn): TomlTableTree {
     let here: TomlTree = this.root;
     path.forEach((step, depth) => {
       const known: TomlTree | null = childOf(here, step);
@@ -131,8 +131,8 @@ class TreeBuilder {
     return here;
   }
 
-  addPair(into: TableTree, pair: AST.TOMLKeyValue): void {
-    const names = keyPartsOf(pair.key);
+  addPair(into: TomlTableTree, pair: AST.TOMLKeyValue): void {
+    const names = dottedKeySegmentsOf(pair.key);
     const keyAt = positionOf(pair.key);
     let here = into;
     for (const name of names.slice(0, -1)) {
@@ -167,7 +167,7 @@ class TreeBuilder {
   }
 }
 
-function scalar(node: AST.TOMLValue, at: FilePosition, text: string): ScalarTree {
+function scalar(node: AST.TOMLValue, at: LineAndColumn, text: string): TomlScalarLeaf {
   switch (node.kind) {
     case "string":
       return { kind: "string", value: node.value, at, text };
@@ -184,7 +184,7 @@ function scalar(node: AST.TOMLValue, at: FilePosition, text: string): ScalarTree
   }
 }
 
-const table = (at: FilePosition, text: string): TableTree => ({
+const table = (at: LineAndColumn, text: string): TomlTableTree => ({
   kind: "table",
   at,
   text,

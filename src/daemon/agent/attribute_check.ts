@@ -3,17 +3,17 @@
  * successes or `fall` failures. A state file holds the counter across daemon restarts.
  */
 import {
-  type AgentHostSettings,
+  type AgentExecutionEnvironment,
   agentInvocationOf,
-  type AgentOutcome,
   attributeNameOfCheckAgent,
-  checkAgentCommandTimeout,
-  checkAgentParamsProblem,
+  commandTimeoutOfCheckAgent,
+  explainInvalidCheckAgentParams,
   fileCheckWeightOf,
   type Operation,
+  type RawAgentRunResult,
 } from "../../engine/executor/mod.ts";
 import {
-  countHealthCheckResult,
+  advanceRiseFallCounter,
   type HealthCheckResult,
   type HealthCheckStatus,
   type ResourceConfig,
@@ -22,25 +22,25 @@ import {
 import { runHealthCheckOnce } from "../checks/probe/run_check.ts";
 import {
   checkTrackedFile,
-  failedTrackedFileResult,
+  failedTrackFileCheckResult,
   initializeTrackedFile,
 } from "../checks/probe/tracked_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 const OCF = { success: 0, unimplemented: 3, notInstalled: 5, notConfigured: 6, notRunning: 7 };
 
-const exited = (status: number, reason = ""): AgentOutcome & { kind: "exited" } => ({
+const exited = (status: number, reason = ""): RawAgentRunResult & { kind: "exited" } => ({
   kind: "exited",
   status,
   output: reason && `ocf-exit-reason:${reason}`,
   notes: [],
 });
 
-export async function runAttributeCheck(
+export async function runCheckAgentOperation(
   operation: Operation,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
   signal: AbortSignal,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   const { action, resource } = operation;
   const { params } = resource;
   const path = `${host.stateDir}/check-${resource.id}`;
@@ -75,7 +75,7 @@ export async function runAttributeCheck(
   }
   const countsImmediately = hasScore || (before === null && params["init_fail"] !== "true");
   const needed = (param: string): number => countsImmediately ? 1 : Number(params[param] || 1);
-  const count = countHealthCheckResult(
+  const count = advanceRiseFallCounter(
     before ?? { healthy: false, streak: 0 },
     // A check that cannot run counts as failed, so that the node does not stay eligible for
     // resources.
@@ -103,8 +103,8 @@ function statusOf(
 
 export async function validateAttributeCheck(
   { params }: ResourceConfig,
-): Promise<AgentOutcome & { kind: "exited" }> {
-  const problem = checkAgentParamsProblem(params);
+): Promise<RawAgentRunResult & { kind: "exited" }> {
+  const problem = explainInvalidCheckAgentParams(params);
   if (problem !== null) return exited(OCF.notConfigured, problem);
   const { user } = params;
   const lookup = user ? await lookUpUser(user) : null;
@@ -134,18 +134,18 @@ async function userOf({ action, resource: { params } }: Operation): Promise<stri
 
 async function attempt(
   operation: Operation,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
   signal: AbortSignal,
 ): Promise<{ readonly result: HealthCheckResult; readonly score?: number }> {
   const { params } = operation.resource;
-  const timeout = checkAgentCommandTimeout(operation);
+  const timeout = commandTimeoutOfCheckAgent(operation);
   if (params["file"]) {
     return await awaitWithTimeout(
       timeout,
       checkTrackedFile(params["file"], fileCheckWeightOf(params)),
       signal,
     ) ??
-      failedTrackedFileResult("reading the file timed out");
+      failedTrackFileCheckResult("reading the file timed out");
   }
   // The command is passed in the environment, because a `pgrep -f` check would otherwise match the
   // shell's own arguments.

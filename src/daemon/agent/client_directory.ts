@@ -8,4 +8,4 @@
  * used only if /run is mounted `noexec`. /var would not work, because hardened hosts mount it
  * `noexec` too.
  */
-export const AGENT_TOOLS_FALLBACK_DIRECTORY = "/usr/local/libexec/hb";
+export const CRM_COMMANDS_FALLBACK_DIRECTORY = "/usr/local/libexec/hb";

@@ -20,7 +20,7 @@ interface AgentProcessRecord {
 
 const POLL_INTERVAL_MS = 20;
 
-export class LeftoverAgents {
+export class OrphanedAgentProcessTracker {
   /** Resources that this daemon has already checked for a leftover agent. */
   readonly #settled = new Set<ResourceId>();
 

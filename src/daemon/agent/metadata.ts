@@ -8,13 +8,13 @@
  */
 import {
   AGENT_TRAITS_WITHOUT_METADATA,
-  type AgentHostSettings,
+  type AgentExecutionEnvironment,
   agentInvocationOf,
   agentProvidesMetadata,
   type AgentTraits,
+  agentTraitsFromInitScript,
   agentTraitsFromMetadata,
   type AgentTraitsMap,
-  agentTraitsOfScript,
   createOneOffOperation,
   METADATA_QUERY_TIMEOUT,
   parseMetadataQueryOutcome,
@@ -29,7 +29,7 @@ import {
 } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { queryAgent } from "./run_agent.ts";
+import { runAgentMetadataOrValidation } from "./run_agent.ts";
 import { areSameAgentTraits, readSavedAgentTraits, saveAgentTraits } from "./saved_traits.ts";
 
 /**
@@ -89,7 +89,7 @@ export class AgentTraitsCache {
    */
   async load(
     resources: readonly ResourceConfig[],
-    host: AgentHostSettings,
+    host: AgentExecutionEnvironment,
   ): Promise<AgentTraitsMap> {
     this.#isLoading = true;
     if (this.#disk === null) await (this.#disk = this.#restore());
@@ -119,7 +119,7 @@ export class AgentTraitsCache {
     }
   }
 
-  #repeat(resources: readonly ResourceConfig[], host: AgentHostSettings): void {
+  #repeat(resources: readonly ResourceConfig[], host: AgentExecutionEnvironment): void {
     clearInterval(this.#timer);
     if (this.#isClosed) return;
     let pending = new Set<ResourceConfig>();
@@ -138,7 +138,7 @@ export class AgentTraitsCache {
    * Queries the meta-data of each resource's agent, and removes the resource from `pending` when
    * its query has ended.
    */
-  async #queryAll(pending: Set<ResourceConfig>, host: AgentHostSettings): Promise<void> {
+  async #queryAll(pending: Set<ResourceConfig>, host: AgentExecutionEnvironment): Promise<void> {
     const queue = [...pending].values();
     const work = async (): Promise<void> => {
       for (const resource of queue) {
@@ -149,9 +149,14 @@ export class AgentTraitsCache {
     await Promise.all(Array.from({ length: MAX_CONCURRENT_QUERIES }, work));
   }
 
-  async #query(resource: ResourceConfig, host: AgentHostSettings): Promise<void> {
+  async #query(resource: ResourceConfig, host: AgentExecutionEnvironment): Promise<void> {
     const name = nameOf(resource);
-    const outcome = await queryAgent(resource, "meta-data", host, METADATA_QUERY_TIMEOUT);
+    const outcome = await runAgentMetadataOrValidation(
+      resource,
+      "meta-data",
+      host,
+      METADATA_QUERY_TIMEOUT,
+    );
     if (this.#isClosed) return;
     if (outcome === null) return this.#use(name, await readScript(resource, host));
     const metadata = parseMetadataQueryOutcome(resource.agent, outcome);
@@ -203,11 +208,14 @@ export class AgentTraitsCache {
 
 const nameOf = ({ agent }: ResourceConfig): string => formatAgentRef(agent);
 
-async function readScript(resource: ResourceConfig, host: AgentHostSettings): Promise<AgentTraits> {
+async function readScript(
+  resource: ResourceConfig,
+  host: AgentExecutionEnvironment,
+): Promise<AgentTraits> {
   const monitor = createOneOffOperation(resource, "monitor", METADATA_QUERY_TIMEOUT);
   for (const path of agentInvocationOf(monitor, host)?.programs ?? []) {
     const text = await readText(path);
-    if (text.ok) return agentTraitsOfScript(text.value);
+    if (text.ok) return agentTraitsFromInitScript(text.value);
   }
   return NONE;
 }

@@ -1,9 +1,8 @@
 /** Runs the operations of agents of all classes, and reports their results. */
 import {
-  type AgentHostSettings,
+  type AgentExecutionEnvironment,
   agentInvocationOf,
   type AgentLogMessage,
-  type AgentOutcome,
   AgentOutputLogFilter,
   type AgentQueryAction,
   agentQueryInvocationOf,
@@ -12,19 +11,20 @@ import {
   isCheckAgent,
   needsStatusCheckAfterStop,
   type Operation,
+  type RawAgentRunResult,
   type RefusedToolCall,
   reinterpretStopFromStatusCall,
 } from "../../engine/executor/mod.ts";
 import {
   type AgentAction,
   findSecretsInParams,
+  instantAfter,
   isInProcessAgent,
   isVirtualIp,
-  later,
   type Millis,
+  millisBetween,
   type ResourceConfig,
   type ResourceId,
-  since,
 } from "../../model/mod.ts";
 import type { SpawnedChild } from "../../host/process/child.ts";
 import {
@@ -35,18 +35,18 @@ import {
 import { runLocalHealthCheck } from "../checks/probe/local_check.ts";
 import { resumeSuspendedService } from "./resume_service.ts";
 import { bootNow, monotonicNow } from "../../host/system/clock.ts";
-import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
-import { LeftoverAgents } from "./leftovers.ts";
+import { runCheckAgentOperation, validateAttributeCheck } from "./attribute_check.ts";
+import { OrphanedAgentProcessTracker } from "./leftovers.ts";
 import { killProcessTreeById, newProcessTreeId } from "../../host/process/kill.ts";
 import { ServiceExitWatcher } from "./service_exit_watcher.ts";
-import { StartSequenceTracker } from "./start_sequence.ts";
+import { SystemdUnitAdoptionPolicy } from "./start_sequence.ts";
 import { queueVipAddressChanges, runVipAction } from "../vip/vip.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
 
 export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
-  readonly #leftovers: LeftoverAgents;
+  readonly #leftovers: OrphanedAgentProcessTracker;
   /**
    * For each resource, the markers of processes that timed-out agents left behind. A marker is the
    * value of an environment variable that those processes inherited. hb does not kill them yet,
@@ -55,7 +55,7 @@ export class AgentRunner {
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceExitWatcher;
-  readonly #starts = new StartSequenceTracker(monotonicNow);
+  readonly #starts = new SystemdUnitAdoptionPolicy(monotonicNow);
   readonly #output = new AgentOutputLogFilter();
   readonly #lastOperations = new Map<ResourceId, Operation>();
 
@@ -65,12 +65,12 @@ export class AgentRunner {
    * @param log receives the agent's output, before `finished` is called.
    */
   constructor(
-    private readonly host: AgentHostSettings,
-    private readonly finished: (id: number, outcome: AgentOutcome, took: Millis) => void,
+    private readonly host: AgentExecutionEnvironment,
+    private readonly finished: (id: number, outcome: RawAgentRunResult, took: Millis) => void,
     died: (id: ResourceId) => void = () => {},
     private readonly log: (message: AgentLogMessage) => void = () => {},
   ) {
-    this.#leftovers = new LeftoverAgents(host.stateDir);
+    this.#leftovers = new OrphanedAgentProcessTracker(host.stateDir);
     this.#services = new ServiceExitWatcher(died);
   }
 
@@ -97,7 +97,7 @@ export class AgentRunner {
     });
   }
 
-  async #execute(operation: Operation, signal: AbortSignal): Promise<AgentOutcome> {
+  async #execute(operation: Operation, signal: AbortSignal): Promise<RawAgentRunResult> {
     const { attempt, resource: { id } } = operation;
     if (attempt !== undefined) {
       const checkResult = await workQueue.run(
@@ -132,8 +132,9 @@ export class AgentRunner {
   async #runQueued(
     operation: Operation,
     options: RunOptions & { signal: AbortSignal },
-  ): Promise<AgentOutcome> {
-    const begin = (): Promise<AgentOutcome> => runAgentOperation(operation, this.host, options);
+  ): Promise<RawAgentRunResult> {
+    const begin = (): Promise<RawAgentRunResult> =>
+      runAgentOperation(operation, this.host, options);
     return await workQueue.run(workPriorityOfAction(operation.action), begin, options.signal) ??
       CANCELLED;
   }
@@ -142,13 +143,15 @@ export class AgentRunner {
    * Runs the operation after any agent that an earlier daemon left running for the resource has
    * exited.
    */
-  async #runAlone(operation: Operation, signal: AbortSignal): Promise<AgentOutcome> {
+  async #runAlone(operation: Operation, signal: AbortSignal): Promise<RawAgentRunResult> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newProcessTreeId() } : {};
     const changes = CHANGES_STATE.has(action);
     const spawned = (child: SpawnedChild) =>
-      changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
+      changes
+        ? this.#leftovers.note(id, child, instantAfter(bootNow(), operation.timeout))
+        : undefined;
     const outcome = await this.#runQueued(this.#starts.begin(operation), {
       signal,
       spawned,
@@ -210,18 +213,18 @@ const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
 /** Runs one operation to its end. Never rejects. */
 export const runAgentOperation = (
   operation: Operation,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
   options: RunOptions = {},
-): Promise<AgentOutcome> =>
+): Promise<RawAgentRunResult> =>
   retryTransientSpawn(() => runOnce(operation, host, options), operation.timeout, options.signal);
 
 type RunOptions = Pick<ProcessOptions, "signal" | "spawned" | "sparedMark">;
 
 async function runOnce(
   operation: Operation,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
   options: RunOptions,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   if (isVirtualIp(operation.resource.agent)) {
     return await runBuiltIn(
       operation,
@@ -232,7 +235,7 @@ async function runOnce(
   if (isCheckAgent(operation.resource.agent)) {
     return await runBuiltIn(
       operation,
-      (one, signal) => runAttributeCheck(one, host, signal),
+      (one, signal) => runCheckAgentOperation(one, host, signal),
       options.signal,
     );
   }
@@ -246,7 +249,7 @@ async function runOnce(
     ? agentInvocationOf({ ...operation, action: "probe" }, host)
     : null;
   if (question === null) return outcome;
-  const left = Math.max(0, timeout - since(start, bootNow()));
+  const left = Math.max(0, timeout - millisBetween(start, bootNow()));
   const { signal } = options;
   const answer = await runProgram(question, { timeout: left, secrets, signal });
   return reinterpretStopFromStatusCall(resource.agent, outcome, answer);
@@ -257,12 +260,12 @@ async function runOnce(
  * standard output is kept, up to 1 MiB.
  * @returns null if the agent's class does not support the query.
  */
-export async function queryAgent(
+export async function runAgentMetadataOrValidation(
   resource: ResourceConfig,
   inquiry: AgentQueryAction,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
   timeout: Millis,
-): Promise<AgentOutcome | null> {
+): Promise<RawAgentRunResult | null> {
   if (isCheckAgent(resource.agent)) {
     return inquiry === "meta-data"
       ? { kind: "exited", status: 0, output: CHECK_AGENT_METADATA_XML, notes: [] }
@@ -282,21 +285,21 @@ const secretsOf = ({ agent, params }: ResourceConfig, named: readonly string[] =
     named,
   );
 
-const CANCELLED: AgentOutcome = { kind: "timedOut", after: 0, output: "" };
-const DONE: AgentOutcome = { kind: "exited", status: 0, output: "", notes: [] };
+const CANCELLED: RawAgentRunResult = { kind: "timedOut", after: 0, output: "" };
+const DONE: RawAgentRunResult = { kind: "exited", status: 0, output: "", notes: [] };
 
 async function runBuiltIn(
   operation: Operation,
-  run: (operation: Operation, signal: AbortSignal) => Promise<AgentOutcome>,
+  run: (operation: Operation, signal: AbortSignal) => Promise<RawAgentRunResult>,
   signal?: AbortSignal,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   const controller = new AbortController();
   const start = bootNow();
   // Forward the abort synchronously. Otherwise the next task in the work queue could still run for
   // the cancelled operation.
   signal?.addEventListener("abort", () => controller.abort());
   const running = run(operation, controller.signal)
-    .catch((error): AgentOutcome => ({
+    .catch((error): RawAgentRunResult => ({
       kind: "exited",
       status: 1,
       output: String(error),

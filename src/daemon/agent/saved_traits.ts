@@ -1,7 +1,7 @@
 /** The agents' last valid meta-data, kept in the state directory across restarts and reboots. */
 import * as v from "valibot";
 import type { AgentTraits, AgentTraitsMap } from "../../engine/executor/mod.ts";
-import { ACTIONS_WITH_TIMEOUT } from "../../model/mod.ts";
+import { ACTIONS_WITH_CONFIGURABLE_TIMEOUT } from "../../model/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
@@ -10,7 +10,10 @@ const FILE = "agents.json";
 const NAMES = v.array(v.string());
 
 const TRAITS_SCHEMA = v.object({
-  timeouts: v.record(v.picklist(ACTIONS_WITH_TIMEOUT), v.pipe(v.number(), v.minValue(1))),
+  timeouts: v.record(
+    v.picklist(ACTIONS_WITH_CONFIGURABLE_TIMEOUT),
+    v.pipe(v.number(), v.minValue(1)),
+  ),
   reload: v.nullable(v.object({
     action: v.picklist(["reload", "reload-agent"]),
     parameters: v.pipe(NAMES, v.transform((names) => new Set(names))),

@@ -16,7 +16,7 @@ import type { Millis, ResourceId } from "../../model/mod.ts";
  */
 const MAX_PAUSE: Millis = 30_000;
 
-export class StartSequenceTracker {
+export class SystemdUnitAdoptionPolicy {
   /**
    * The resources that were stopped when last seen. If such a resource's systemd service is already
    * active at its start, hb may restart the service. Other resources are excluded, so that a

@@ -12,7 +12,7 @@
 import { createHash } from "node:crypto";
 import { TOOL_NAMES_FOR_AGENTS } from "../../interop/tools/mod.ts";
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
-import { AGENT_TOOLS_FALLBACK_DIRECTORY } from "./client_directory.ts";
+import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { cString, libc } from "../../host/system/libc.ts";
@@ -37,7 +37,7 @@ const X_OK = 1;
 const PERL = "/usr/bin/perl";
 
 /** The directories and the control socket that agents need. */
-export interface AgentPaths {
+export interface AgentRuntimePaths {
   readonly runtime: string;
   readonly agents: string;
   readonly tools: string;
@@ -53,7 +53,7 @@ export interface AgentPaths {
 export function installPacemakerToolsForAgents(
   directory: string,
   socket: string,
-  fallback: string = AGENT_TOOLS_FALLBACK_DIRECTORY,
+  fallback: string = CRM_COMMANDS_FALLBACK_DIRECTORY,
 ): readonly string[] {
   // The directory must also be accessible to agents that switch to another user.
   makeDirectory(directory, 0o755, true);
@@ -127,7 +127,7 @@ function replaceAtomically(path: string, create: (temporary: string) => void): v
 
 /** Creates the agents' directories and installs the tools. On success, returns any warnings. */
 export function makeAgentDirectories(
-  { runtime, agents, tools, socket }: AgentPaths,
+  { runtime, agents, tools, socket }: AgentRuntimePaths,
 ): Result<readonly string[], string> {
   try {
     makeDirectory(runtime, 0o755);
@@ -143,7 +143,7 @@ export function makeAgentDirectories(
  * Runs `crm_attribute --version` as an agent would, to detect a broken Perl or a security policy.
  * @returns a warning, or null.
  */
-export async function verifyAgentToolsRun(directory: string): Promise<string | null> {
+export async function verifyCrmAttributeIsRunnable(directory: string): Promise<string | null> {
   const command = [`${directory}/crm_attribute`, "--version"] as const;
   const { status, output } = await runHostUtility(command);
   if (status === 0) return null;

@@ -19,7 +19,7 @@ const UNITS = "/run/systemd/system";
  */
 const NAME = "zz-hb.conf";
 
-export class SystemdDropIns {
+export class SystemdDropInWriter {
   #units: readonly string[] = [];
 
   constructor(private readonly logError: (problem: string) => void) {}

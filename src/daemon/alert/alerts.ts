@@ -8,7 +8,7 @@ import { type Alert, formatAlertMail, formatAlertWebhookBody } from "../../views
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeProgramFailure, runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, WebhookSender } from "./webhook.ts";
-import { COMMAND_ENV } from "../../host/facts/host.ts";
+import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 
 /**
  * The maximum number of queued alerts per target and event kind. Kinds are counted separately, so
@@ -146,7 +146,7 @@ async function run(
   timeout: number,
   input?: string,
 ): Promise<string | null> {
-  const env = { ...COMMAND_ENV, ...variables };
+  const env = { ...CHILD_PROCESS_BASE_ENV, ...variables };
   const outcome = await runProgram({ programs: [program], args, env }, {
     timeout,
     ...input === undefined ? {} : { input },

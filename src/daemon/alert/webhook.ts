@@ -1,6 +1,12 @@
 /** Posts alerts to the webhooks of `[[alert]]`, and retries after transient failures. */
 import { getOrInsertComputed } from "../../base/mod.ts";
-import { type AlertConfig, type Instant, type Millis, redact, since } from "../../model/mod.ts";
+import {
+  type AlertConfig,
+  type Instant,
+  type Millis,
+  millisBetween,
+  redactSecretsInText,
+} from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
@@ -41,7 +47,7 @@ export class WebhookSender {
       const refusal = await this.#tryOnce(alert, body);
       if (refusal === null || !refusal.again) return refusal?.why ?? null;
       const pause = pauses[nth];
-      const isOld = since(happened, bootNow()) > OLD_AFTER;
+      const isOld = millisBetween(happened, bootNow()) > OLD_AFTER;
       if (pause === undefined || isOld || this.#end.signal.aborted) return refusal.why;
       await awaitWithTimeout(pause, new Promise(() => {}), this.#end.signal);
     }
@@ -80,7 +86,7 @@ export class WebhookSender {
       const why = signal.aborted
         ? `no response within ${timeout / 1000} s`
         : reasonOf(error as Error);
-      return { why: redact(why, secretsOf(alert)) + route, again: true };
+      return { why: redactSecretsInText(why, secretsOf(alert)) + route, again: true };
     }
   }
 }

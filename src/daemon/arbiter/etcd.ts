@@ -11,17 +11,17 @@
  * are linearizable. Source: etcd.io, "KV API guarantees" and "Lease API".
  */
 import type {
-  ArbiterRecord,
   ArbiterRequest,
   ArbiterResponse,
-  ArbiterStore,
+  ArbiterStoreClient,
+  ArbiterVoteState,
 } from "../../engine/arbiter/mod.ts";
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
-import type { ArbiterWriteCheck } from "../../views/status/mod.ts";
+import type { ArbiterWriteTestResult } from "../../views/status/mod.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
 import { type EtcdCall, EtcdGateway, isJsonFields, type JsonFields } from "./etcd_gateway.ts";
 
-export class EtcdStore implements ArbiterStore {
+export class EtcdArbiterVoteClient implements ArbiterStoreClient {
   readonly #gateway: EtcdGateway;
   readonly #key: string;
   readonly #turn: string;
@@ -45,7 +45,7 @@ export class EtcdStore implements ArbiterStore {
    * etcd still commits the transaction through Raft, and checks permissions and quota for both
    * branches.
    */
-  async checkWrite(): Promise<ArbiterWriteCheck | null> {
+  async checkWrite(): Promise<ArbiterWriteTestResult | null> {
     let isReadable = false;
     const result = await this.#gateway.within(async (call) => {
       await this.#fetchRecord(call);
@@ -105,7 +105,7 @@ export class EtcdStore implements ArbiterStore {
     return { kind: "found", record };
   }
 
-  async #fetchRecord(call: EtcdCall): Promise<ArbiterRecord> {
+  async #fetchRecord(call: EtcdCall): Promise<ArbiterVoteState> {
     return readRecord(await call("kv/txn", { success: this.#reads }));
   }
 
@@ -115,7 +115,7 @@ export class EtcdStore implements ArbiterStore {
    */
   async #writeAfter(after: string, writes: readonly unknown[], call: EtcdCall): Promise<{
     readonly revision: string;
-    readonly record: ArbiterRecord | null;
+    readonly record: ArbiterVoteState | null;
   }> {
     const compare = [{
       target: "MOD",
@@ -146,8 +146,8 @@ const revokeLease = (lease: string, call: EtcdCall): Promise<unknown> =>
   call("lease/revoke", { ID: lease }).catch(() => null);
 
 /** Sends the engine's requests to the configured arbiter. Does nothing if there is no arbiter. */
-export class ArbiterClient {
-  #store: EtcdStore | null;
+export class ArbiterRequestDispatcher {
+  #store: EtcdArbiterVoteClient | null;
 
   constructor(
     config: ArbiterConfig | null,
@@ -179,8 +179,8 @@ export class ArbiterClient {
   }
 }
 
-const openStore = (config: ArbiterConfig | null): EtcdStore | null =>
-  config === null ? null : new EtcdStore(config);
+const openStore = (config: ArbiterConfig | null): EtcdArbiterVoteClient | null =>
+  config === null ? null : new EtcdArbiterVoteClient(config);
 
 interface Turn {
   readonly by: string;
@@ -191,7 +191,7 @@ interface Turn {
  * Builds the state of the arbiter's vote from an etcd transaction that read KEY (the node that has
  * the vote) and KEY/turn (the last node that had it).
  */
-function readRecord(answer: JsonFields): ArbiterRecord {
+function readRecord(answer: JsonFields): ArbiterVoteState {
   const [held, turn] = readKeys(answer.responses);
   const revision = turn === undefined ? "0" : text(turn.mod_revision);
   if (held !== undefined) {

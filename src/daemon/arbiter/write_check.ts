@@ -3,8 +3,8 @@
  * an idle cluster only reads from etcd and would not notice that writes fail.
  */
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
-import { type ArbiterWriteCheck, describeUnwritableArbiter } from "../../views/status/mod.ts";
-import { EtcdStore } from "./etcd.ts";
+import { type ArbiterWriteTestResult, describeUnwritableArbiter } from "../../views/status/mod.ts";
+import { EtcdArbiterVoteClient } from "./etcd.ts";
 
 const CHECK_EVERY: Millis = 60_000;
 
@@ -17,9 +17,9 @@ const RETRY_AFTER: Millis = 5000;
 const FAILURES_REPORTED = 2;
 
 export class ArbiterWriteChecker {
-  #store: EtcdStore | null = null;
+  #store: EtcdArbiterVoteClient | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #result: ArbiterWriteCheck | null = null;
+  #result: ArbiterWriteTestResult | null = null;
 
   constructor(
     private readonly log: (level: "info" | "warning", text: string) => void,
@@ -30,7 +30,7 @@ export class ArbiterWriteChecker {
    * The result of the last test write to etcd. Null if there is no arbiter, it is unreachable, or
    * the first test has not finished.
    */
-  get result(): ArbiterWriteCheck | null {
+  get result(): ArbiterWriteTestResult | null {
     return this.#result;
   }
 
@@ -44,7 +44,7 @@ export class ArbiterWriteChecker {
       this.#result = null;
       return;
     }
-    this.#store = new EtcdStore(config);
+    this.#store = new EtcdArbiterVoteClient(config);
     void this.#check(this.#store, 1);
   }
 
@@ -55,7 +55,7 @@ export class ArbiterWriteChecker {
     await store?.close();
   }
 
-  async #check(store: EtcdStore, attempt: number): Promise<void> {
+  async #check(store: EtcdArbiterVoteClient, attempt: number): Promise<void> {
     const result = await store.checkWrite();
     if (store !== this.#store) return;
     const isRefused = result !== null && result.problem !== null;
@@ -64,7 +64,7 @@ export class ArbiterWriteChecker {
     this.#timer = setTimeout(() => void this.#check(store, isRefused ? attempt + 1 : 1), pause);
   }
 
-  #record(result: ArbiterWriteCheck | null): void {
+  #record(result: ArbiterWriteTestResult | null): void {
     const hadProblem = (this.#result?.problem ?? null) !== null;
     this.#result = result;
     // Log only if etcd became writable or unwritable. The engine already reports an unreachable

@@ -2,21 +2,26 @@
 import {
   checkConfigAgainstHost,
   type ConfigProblem,
-  formatProblem,
+  formatConfigProblem,
   parseConfig,
   type ParsedConfig,
   parseKeysFile,
   reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type ClusterConfig, type ClusterKeys, type NodeName, nodeName } from "../../model/mod.ts";
+import {
+  asNodeName,
+  type ClusterConfig,
+  type ClusterKeys,
+  type NodeName,
+} from "../../model/mod.ts";
 import { readPreviousDaemonState } from "../state/state.ts";
 import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
 import { type FileFingerprint, fileFingerprintOf } from "../../host/file/stat.ts";
 import { collectHostFacts, hostname } from "../../host/facts/host.ts";
 import { readText } from "../../host/file/text_file.ts";
 
-export interface ClusterFiles {
+export interface LoadedConfigAndKeys {
   readonly config: ClusterConfig;
   /** The text of cluster.toml. */
   readonly text: string;
@@ -26,12 +31,12 @@ export interface ClusterFiles {
   /** Non-fatal problems, one per line, in the style of compiler diagnostics. */
   readonly warnings: readonly string[];
   /** The metadata of both files from before they were read, for detecting later changes. */
-  readonly marks: ClusterFileMarks;
+  readonly marks: ConfigAndKeysFileFingerprints;
   /** True if cluster.toml is unusable, and `text` is the saved configuration instead. */
   readonly isFallback: boolean;
 }
 
-export interface ClusterFileMarks {
+export interface ConfigAndKeysFileFingerprints {
   readonly config: FileFingerprint;
   readonly keys: FileFingerprint;
 }
@@ -43,11 +48,11 @@ export interface ClusterFileMarks {
  * node with a failed network interface must still start. At `reload` it is an error, and the old
  * configuration stays active.
  */
-export async function readClusterFiles(
+export async function readConfigAndKeys(
   path: string,
   node: string | undefined,
   when: "start" | "reload",
-): Promise<Result<ClusterFiles, readonly string[]>> {
+): Promise<Result<LoadedConfigAndKeys, readonly string[]>> {
   const mark = fileFingerprintOf(path);
   const text = await readText(path);
   if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
@@ -59,12 +64,12 @@ export async function readClusterFiles(
  * the daemon must not fail to start. It then falls back to the saved configuration if cluster.toml
  * is invalid, or has a change that a running cluster cannot apply.
  */
-export async function readClusterFilesAtStartup(
+export async function readConfigAndKeysAtStartup(
   options: DaemonOptions,
-): Promise<Result<ClusterFiles, readonly string[]>> {
+): Promise<Result<LoadedConfigAndKeys, readonly string[]>> {
   const { config: path, node } = options;
   const paths = daemonPathsOf(options);
-  const files = await readClusterFiles(path, node, "start");
+  const files = await readConfigAndKeys(path, node, "start");
   if (!mayHaveRunningResources(paths)) return files;
   const { configText } = await readPreviousDaemonState(paths.state, paths.copies);
   if (configText === null || (files.ok && files.value.text === configText)) return files;
@@ -91,10 +96,10 @@ async function clusterFilesOf(
   path: string,
   node: string | undefined,
   when: "start" | "reload",
-): Promise<Result<ClusterFiles, readonly string[]>> {
+): Promise<Result<LoadedConfigAndKeys, readonly string[]>> {
   const parsed = parseConfig(text, path);
   if (parsed.config === null) return refuse(errorsOf(parsed.problems));
-  const self = nodeName(node ?? hostname());
+  const self = asNodeName(node ?? hostname());
   const found = checkConfigAgainstHost(
     parsed,
     self,
@@ -114,7 +119,7 @@ async function clusterFilesOf(
     text,
     keys: keys.value,
     self,
-    warnings: problems.map(formatProblem),
+    warnings: problems.map(formatConfigProblem),
     marks,
     isFallback: false,
   });
@@ -122,7 +127,7 @@ async function clusterFilesOf(
 
 /** Formats only the errors, so that warnings do not obscure why the file was rejected. */
 const errorsOf = (problems: readonly ConfigProblem[]): readonly string[] =>
-  problems.filter(({ severity }) => severity === "error").map(formatProblem);
+  problems.filter(({ severity }) => severity === "error").map(formatConfigProblem);
 
 /** Returns null if this host could reload the text as its cluster.toml, else the problem. */
 export async function validateConfigTextForReload(
@@ -151,5 +156,5 @@ async function readKeys(path: string): Promise<Result<ClusterKeys, readonly stri
   const text = await readText(path);
   if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
   const { keys, problems } = parseKeysFile(text.value, path);
-  return keys === null ? refuse(problems.map(formatProblem)) : ok(keys);
+  return keys === null ? refuse(problems.map(formatConfigProblem)) : ok(keys);
 }

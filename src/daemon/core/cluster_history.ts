@@ -1,18 +1,18 @@
 /** The event histories of all nodes, for `hb why`, `hb history` and the status page. */
 import { refuse, type Result } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, nodesLackingFeature } from "../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import {
-  buildTimeline,
+  buildClusterEventTimeline,
   type ClusterEventTimeline,
   type EventHistorySource,
   type LocalEventHistory,
   type PeerEventHistory,
 } from "../../views/status/mod.ts";
 import {
-  MAX_PEER_HISTORY_BYTES,
-  type PeerHistoryDependencies,
-  PeerHistoryTransfers,
+  type EventHistoryTransferDependencies,
+  EventHistoryTransfers,
+  MAX_EVENT_HISTORY_TRANSFER_BYTES,
 } from "./peer_events.ts";
 
 /**
@@ -21,19 +21,19 @@ import {
  */
 const PAGE_HISTORY = 128 * 1024;
 
-export interface ClusterHistoryDependencies extends PeerHistoryDependencies {
+export interface ClusterEventHistoryDependencies extends EventHistoryTransferDependencies {
   readonly config: () => ClusterConfig;
-  readonly snapshot: () => Snapshot;
+  readonly snapshot: () => ClusterStatusSnapshot;
 }
 
-export class ClusterHistory implements EventHistorySource {
-  readonly transfers: PeerHistoryTransfers;
+export class ClusterEventHistory implements EventHistorySource {
+  readonly transfers: EventHistoryTransfers;
 
   constructor(
     private readonly stateDirectory: string,
-    private readonly host: ClusterHistoryDependencies,
+    private readonly host: ClusterEventHistoryDependencies,
   ) {
-    this.transfers = new PeerHistoryTransfers(host);
+    this.transfers = new EventHistoryTransfers(host);
   }
 
   async own(bytes?: number): Promise<LocalEventHistory> {
@@ -44,7 +44,7 @@ export class ClusterHistory implements EventHistorySource {
 
   async ofPeer(
     node: NodeName,
-    bytes = MAX_PEER_HISTORY_BYTES,
+    bytes = MAX_EVENT_HISTORY_TRANSFER_BYTES,
   ): Promise<Result<PeerEventHistory, string>> {
     const peer = this.host.snapshot().nodes.find(({ name }) => name === node);
     const why = explainWhyPeerCannotSendEvents(peer, this.host.config());
@@ -54,7 +54,12 @@ export class ClusterHistory implements EventHistorySource {
   async recent(): Promise<ClusterEventTimeline> {
     const bytes = Math.floor(PAGE_HISTORY / this.host.config().nodes.length);
     const own = await this.own(bytes);
-    return await buildTimeline(own.node, own, own.peers, (peer) => this.ofPeer(peer, bytes));
+    return await buildClusterEventTimeline(
+      own.node,
+      own,
+      own.peers,
+      (peer) => this.ofPeer(peer, bytes),
+    );
   }
 }
 

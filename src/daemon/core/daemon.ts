@@ -13,27 +13,27 @@ import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
 import { describeBug } from "../../base/mod.ts";
 import type { ClusterConfig, LogConfig, NodeName } from "../../model/mod.ts";
 import {
+  chooseStartupConfig,
   type Effect,
   type EngineExitCode,
   type Event,
   Node,
-  resumeConfig,
 } from "../../engine/node/mod.ts";
 import {
   addConfigRevisionRoutes,
   addEventRoutes,
   createControlApp,
-  createStatusApp,
-  FRESH_STATUS_URL_PATH,
-  renderLiveUpdate,
+  createStatusHttpApp,
+  RECHECK_FAILOVER_STATUS_URL_PATH,
+  renderStatusPageUpdate,
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
-import { ExternalCheckMonitor } from "../checks/external/monitor.ts";
+import { ExternalCheckScheduler } from "../checks/external/monitor.ts";
 import { handleUncaughtErrors } from "../../host/system/own_process.ts";
 import type { DaemonSignals } from "../../host/system/signals.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
-import { type ClusterFiles, validateConfigTextForReload } from "./cluster_files.ts";
+import { type LoadedConfigAndKeys, validateConfigTextForReload } from "./cluster_files.ts";
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
   absolutePath,
@@ -42,8 +42,8 @@ import {
   type DaemonOptions,
   type DaemonPaths,
 } from "./paths.ts";
-import { NodeHistory } from "./node_history.ts";
-import { ClusterHistory } from "./cluster_history.ts";
+import { LocalEventAndStatusStore } from "./node_history.ts";
+import { ClusterEventHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
 import { FailoverReadinessMonitor } from "./failover_monitor.ts";
 import { runConfigFileTask } from "./file_task.ts";
@@ -52,46 +52,50 @@ import { LiveStatusFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
 import { logSummaryKeyOf, SummarizingEventLog } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
-import type { EarlyHeartbeat } from "./early_heartbeat.ts";
+import type { StateAfterStartupHeartbeat } from "./early_heartbeat.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 import { ConfigSourceTexts, SAVED_CONFIG_UNUSABLE_WARNING } from "../state/saved_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { LinkManager } from "../link/links.ts";
 import { NotifyScriptDispatcher } from "../notify/notifier.ts";
-import { makeEngine } from "./make_engine.ts";
+import { createClusterEngine } from "./make_engine.ts";
 import { ConfigReloader } from "./reloader.ts";
-import { awaitPendingDiskWrites, checkInPlaceUpgrade, checkSystemdRestart } from "./restart.ts";
+import {
+  awaitPendingDiskWrites,
+  checkResourcesSurviveDaemonRestart,
+  checkResourcesSurviveReexec,
+} from "./restart.ts";
 import { feedSystemdWatchdog, notifySystemd } from "../log/systemd.ts";
 import { createHostPowerControl, selfFenceHost } from "../fence/panic.ts";
 import { prefetchAndLockProgramPages } from "../../host/system/realtime.ts";
-import { verifyAgentToolsRun } from "../agent/tools.ts";
+import { verifyCrmAttributeIsRunnable } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
-import type { OpenedStateDirectory, StateStore } from "../state/state.ts";
+import type { OpenedStateDirectory, StateDirectoryWriter } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
-import { withToolEndpoint } from "../http/tool_endpoint.ts";
-import { vipRepairs } from "../vip/vip.ts";
+import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
+import { missingVipRestorer } from "../vip/vip.ts";
 import { changedHostName } from "./node_name.ts";
 import { RestartHintWriter } from "./restart_hint_writer.ts";
-import { DaemonServices } from "./services.ts";
-import { UnloadedConfigWatcher } from "./unloaded_file.ts";
+import { DaemonBackgroundServices } from "./services.ts";
+import { ConfigFileDriftWatcher } from "./unloaded_file.ts";
 
 /** The exit status after an internal error: EX_SOFTWARE of sysexits(3). */
 export const EXIT_INTERNAL_ERROR = 70;
 
 export class Daemon {
   readonly #self: NodeName;
-  readonly #store: StateStore;
+  readonly #store: StateDirectoryWriter;
   readonly #driver: Driver;
   readonly #catalog: AgentTraitsCache;
   readonly #runner: AgentRunner;
   readonly #links: LinkManager;
-  readonly #services: DaemonServices;
+  readonly #services: DaemonBackgroundServices;
   readonly #notifier: NotifyScriptDispatcher;
-  readonly #external: ExternalCheckMonitor | null;
+  readonly #external: ExternalCheckScheduler | null;
   /**
    * Monitors whether the resources could fail over. Null if this node is in a Heartbeat 3 cluster,
    * where hb does not plan resource placement.
@@ -100,11 +104,11 @@ export class Daemon {
   readonly #lease: LeaseFile;
   readonly #restartHint: RestartHintWriter;
   readonly #endpoint: StatusEndpoint;
-  readonly #nodeHistory: NodeHistory;
-  readonly #clusterHistory: ClusterHistory;
+  readonly #nodeHistory: LocalEventAndStatusStore;
+  readonly #clusterHistory: ClusterEventHistory;
   readonly #history: ConfigHistory;
   readonly #reloader: ConfigReloader;
-  readonly #unloadedFile: UnloadedConfigWatcher;
+  readonly #unloadedFile: ConfigFileDriftWatcher;
   readonly #events = new SummarizingEventLog((level, text) => {
     this.#logger[level](text);
     if (level !== "debug") notifySystemd("STATUS", text);
@@ -127,31 +131,31 @@ export class Daemon {
   constructor(
     private readonly options: DaemonOptions,
     private readonly paths: DaemonPaths,
-    private files: ClusterFiles,
+    private files: LoadedConfigAndKeys,
     { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
     private readonly signals: DaemonSignals,
-    earlyHeartbeat: EarlyHeartbeat | null,
+    earlyHeartbeat: StateAfterStartupHeartbeat | null,
     heartbeat: Heartbeat3Identity | null,
   ) {
     const { config: file, text, keys, self } = files;
     this.#self = self;
     this.#texts.note(file, text);
     const before = kept === null ? null : this.#texts.parse(kept, self);
-    const resumed = resumeConfig(file, before);
+    const resumed = chooseStartupConfig(file, before);
     const { config } = resumed;
     this.#config = config;
     this.#guarantees = guaranteesOf(config);
     this.#store = store;
     this.#logger = openLogger(config.log, self);
-    this.#nodeHistory = new NodeHistory(
+    this.#nodeHistory = new LocalEventAndStatusStore(
       paths,
       self,
       config,
       () => this.#document(),
       (warning) => this.#logger.warning(warning),
     );
-    this.#clusterHistory = new ClusterHistory(paths.state, {
+    this.#clusterHistory = new ClusterEventHistory(paths.state, {
       config: () => this.#config,
       snapshot: () => this.#driver.snapshot(),
       send: (to, message) => this.#driver.turn({ kind: "sendTransfer", to, message }),
@@ -165,7 +169,7 @@ export class Daemon {
     );
     if (kept !== null && before === null) this.#logger.warning(SAVED_CONFIG_UNUSABLE_WARNING);
     this.#links = earlyHeartbeat?.links ?? new LinkManager();
-    this.#services = new DaemonServices(
+    this.#services = new DaemonBackgroundServices(
       self,
       config,
       (input) => this.#driver.turn(input),
@@ -179,7 +183,7 @@ export class Daemon {
       () => this.#driver.snapshot(),
       (level, text) => this.#logger[level](text),
     );
-    vipRepairs.supervisor = {
+    missingVipRestorer.supervisor = {
       mayClaim: (resource) => this.#driver.mayClaimAddress(resource),
       hasOnlinePeer: () =>
         this.#driver.snapshot().nodes.some(({ name, standing }) =>
@@ -190,7 +194,7 @@ export class Daemon {
       log: (text, subject) => this.#events.log("warning", text, subject),
     };
     this.#links.watchInterfaces((interfaces) => this.#services.review(interfaces));
-    this.#external = heartbeat !== null ? null : new ExternalCheckMonitor(self, config, {
+    this.#external = heartbeat !== null ? null : new ExternalCheckScheduler(self, config, {
       snapshot: () => this.#driver.snapshot(),
       report: (report) => this.#driver.turn({ kind: "externalChecks", report }),
     });
@@ -218,8 +222,8 @@ export class Daemon {
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
       load: (files) => this.#load(files),
     });
-    this.#unloadedFile = new UnloadedConfigWatcher(options.config, () => this.files.text);
-    const engine = makeEngine({
+    this.#unloadedFile = new ConfigFileDriftWatcher(options.config, () => this.files.text);
+    const engine = createClusterEngine({
       resumed,
       text,
       self,
@@ -271,9 +275,12 @@ export class Daemon {
       onState: (link, state, why) => this.#driver.turn({ kind: "linkState", link, state, why }),
     });
     const incidents = new IncidentCache(() => this.#clusterHistory.recent());
-    const feed = new LiveStatusFeed(() => renderLiveUpdate(this.#document(), incidents.peek()));
+    const feed = new LiveStatusFeed(() =>
+      renderStatusPageUpdate(this.#document(), incidents.peek())
+    );
     this.#endpoint = new StatusEndpoint(
-      createStatusApp(() => this.#document(), [], () => feed.open(), () => incidents.get()).fetch,
+      createStatusHttpApp(() => this.#document(), [], () => feed.open(), () => incidents.get())
+        .fetch,
       (problem) => this.#logger.error(problem),
     );
   }
@@ -311,9 +318,9 @@ export class Daemon {
     );
     addConfigRevisionRoutes(app, this.#history, Deno.uid());
     addEventRoutes(app, this.#clusterHistory);
-    const handler = withToolEndpoint(
+    const handler = withPacemakerToolEndpoint(
       (request, asker) => {
-        if (request.url.endsWith(FRESH_STATUS_URL_PATH)) this.#failover?.refresh();
+        if (request.url.endsWith(RECHECK_FAILOVER_STATUS_URL_PATH)) this.#failover?.refresh();
         return app.fetch(request, asker);
       },
       () => this.#document(),
@@ -359,7 +366,7 @@ export class Daemon {
 
   async #testTools(): Promise<void> {
     if (!this.#config.resources.some(({ agent }) => agent.class === "ocf")) return;
-    const problem = await verifyAgentToolsRun(this.paths.tools);
+    const problem = await verifyCrmAttributeIsRunnable(this.paths.tools);
     if (problem !== null) this.#logger.warning(problem);
   }
 
@@ -386,7 +393,7 @@ export class Daemon {
       loopTurnedAgo: this.#driver.turnedAgo(),
       deadtime: this.#config.deadtime,
       promises: this.#guarantees,
-      addressRepairs: Object.fromEntries(vipRepairs.counts),
+      addressRepairs: Object.fromEntries(missingVipRestorer.counts),
       programs: this.#services.programs,
       rejected: this.#reloader.rejected,
       hasUnloadedFile: this.#unloadedFile.exists,
@@ -406,7 +413,11 @@ export class Daemon {
 
   async #leave(): Promise<void> {
     notifySystemd("STOPPING");
-    const restart = await checkSystemdRestart(this.options, this.#config, this.#lease.read());
+    const restart = await checkResourcesSurviveDaemonRestart(
+      this.options,
+      this.#config,
+      this.#lease.read(),
+    );
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
       if (why === null) Deno.exit(0);
@@ -433,12 +444,16 @@ export class Daemon {
   }
 
   async #upgrade(beforeExec: () => void): Promise<string | null> {
-    const update = await checkInPlaceUpgrade(this.options, this.#config, this.#lease.read());
+    const update = await checkResourcesSurviveReexec(
+      this.options,
+      this.#config,
+      this.#lease.read(),
+    );
     if (update === null) return null;
     return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
   }
 
-  async #load(files: ClusterFiles): Promise<string | null> {
+  async #load(files: LoadedConfigAndKeys): Promise<string | null> {
     const { config, text, keys, warnings } = files;
     this.#texts.note(config, text);
     const agents = await this.#askAgents(config);

@@ -18,19 +18,20 @@ import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import {
   type ClusterState,
   type ConfigRevision,
-  earliest,
+  earliestInstant,
   type InheritedLease,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   type NodeName,
   type ResourceConfig,
   type ResourceId,
-  since,
 } from "../../model/mod.ts";
 import type {
-  ConfigFileResult,
+  ClusterStatusSnapshot,
   ConfigFileTask,
+  ConfigFileTaskResult,
   Datagram,
   Effect,
   EngineExitCode,
@@ -38,10 +39,9 @@ import type {
   Event,
   Request,
   SavedState,
-  Snapshot,
 } from "../../engine/node/mod.ts";
-import type { ControlReply } from "../../views/status/mod.ts";
-import type { EventTransfer } from "../../engine/wire/mod.ts";
+import type { OperatorRequestReply } from "../../views/status/mod.ts";
+import type { EventHistoryMessage } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
 /** The kind of message in a datagram, if the engine specifies it. */
@@ -51,7 +51,7 @@ type MessageKind = (Effect & { kind: "send" })["messageKind"];
 export interface ClusterEngine {
   step(input: EngineInput, now: Instant): readonly Effect[];
   deadline(): Instant;
-  snapshot(now: Instant): Snapshot;
+  snapshot(now: Instant): ClusterStatusSnapshot;
   /**
    * True if this node may restore a resource's virtual IPs or send gratuitous ARP for them at this
    * instant.
@@ -81,7 +81,7 @@ export interface EngineEffectHandlers {
   ping(): void;
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[]): void;
-  transferReceived(from: NodeName, message: EventTransfer): void;
+  transferReceived(from: NodeName, message: EventHistoryMessage): void;
   /** Self-fences this host. Returns only if that fails. */
   panic(why: string): void;
   /** Saves the state. Resolves to null once it is on disk, or to the error. */
@@ -96,7 +96,7 @@ export interface EngineEffectHandlers {
    * error.
    */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
-  file(task: ConfigFileTask): Promise<ConfigFileResult>;
+  file(task: ConfigFileTask): Promise<ConfigFileTaskResult>;
   /**
    * Receives the revision and text of the loaded cluster.toml, at startup and after each change.
    */
@@ -146,9 +146,9 @@ export class Driver {
    * A cached snapshot of the engine's state. It is discarded whenever the engine processes an
    * input.
    */
-  #snapshot: Snapshot | null = null;
+  #snapshot: ClusterStatusSnapshot | null = null;
   readonly #queue: EngineInput[] = [];
-  readonly #waiting = new Map<number, (reply: ControlReply) => void>();
+  readonly #waiting = new Map<number, (reply: OperatorRequestReply) => void>();
   #requests = 0;
   /**
    * True while inputs are being processed. It is also true before `start`, so that early inputs are
@@ -204,7 +204,7 @@ export class Driver {
    * Passes an operator's request to the engine, and resolves to the reply.
    * @param by the operator, if known.
    */
-  request(request: Request, by: string | null): Promise<ControlReply> {
+  request(request: Request, by: string | null): Promise<OperatorRequestReply> {
     if (this.#isOver) return Promise.resolve("the daemon is shutting down");
     const id = ++this.#requests;
     return new Promise((resolve) => {
@@ -229,7 +229,7 @@ export class Driver {
     return !this.#isOver && this.engine.mayClaimAddress(id, this.world.now());
   }
 
-  snapshot(): Snapshot {
+  snapshot(): ClusterStatusSnapshot {
     return this.engine.snapshot(this.world.now());
   }
 
@@ -237,13 +237,13 @@ export class Driver {
    * Returns a snapshot of the engine's state, for use while the engine's effects are executed. The
    * snapshot is cached until the engine processes its next input.
    */
-  snapshotOfStep(): Snapshot {
+  snapshotOfStep(): ClusterStatusSnapshot {
     return this.#snapshot ??= this.snapshot();
   }
 
   /** How long ago the engine was last stepped. */
   turnedAgo(): Millis {
-    return since(this.#turnedAt, this.world.now());
+    return millisBetween(this.#turnedAt, this.world.now());
   }
 
   /** Stops passing inputs to the engine, and fails all pending requests. */
@@ -279,7 +279,7 @@ export class Driver {
   }
 
   #wake(): EngineInput {
-    const isLate = since(this.engine.deadline(), this.world.now()) > MAX_TIMER_DELAY;
+    const isLate = millisBetween(this.engine.deadline(), this.world.now()) > MAX_TIMER_DELAY;
     return isLate ? { kind: "wake", queued: this.world.waiting() } : { kind: "wake" };
   }
 
@@ -404,15 +404,15 @@ export class Driver {
    */
   #isStale(): boolean {
     const now = this.world.now();
-    return since(this.#turnedAt, now) > STALE_AFTER && now >= this.engine.deadline();
+    return millisBetween(this.#turnedAt, now) > STALE_AFTER && now >= this.engine.deadline();
   }
 
   /** Sets the timer, unless it already fires early enough. */
   #arm(): void {
     if (this.#isOver) return;
     const now = this.world.now();
-    const due = earliest(this.engine.deadline(), later(now, MAX_TIMER));
-    if (this.#timerDueAt !== null && this.#timerDueAt <= later(due, 1)) return;
+    const due = earliestInstant(this.engine.deadline(), instantAfter(now, MAX_TIMER));
+    if (this.#timerDueAt !== null && this.#timerDueAt <= instantAfter(due, 1)) return;
     clearTimeout(this.#timer);
     this.#timerDueAt = due;
     this.#timer = setTimeout(() => this.#onTimer(), Math.max(0, Math.ceil(due - now)));

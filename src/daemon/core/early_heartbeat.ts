@@ -14,7 +14,7 @@
  * - the host rebooted, the previous daemon shut down cleanly, or a later one has started;
  * - hb's version, the node's name, the configuration or the keys differ.
  */
-import { type ClusterKey, firstClusterKey, type Instant, nodeName } from "../../model/mod.ts";
+import { asNodeName, type ClusterKey, firstClusterKey, type Instant } from "../../model/mod.ts";
 import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow } from "../../host/system/clock.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
@@ -23,14 +23,14 @@ import { isReservedGeneration, lockStateDirectory } from "../state/own_directory
 import { hostname } from "../../host/facts/host.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { LinkManager } from "../link/links.ts";
-import { readAndDeleteRestartHint, type RestartHint } from "../state/restart_hint.ts";
+import { type EarlyHeartbeatData, readAndDeleteEarlyHeartbeatData } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /**
  * A restarted daemon sends its first heartbeat before the rest of its startup. This is what it
  * keeps from that step: its generation, the open links and the lock on the state directory.
  */
-export interface EarlyHeartbeat {
+export interface StateAfterStartupHeartbeat {
   /** This daemon's generation, which is already reserved on disk. */
   readonly generation: number;
   /** When the daemon sent its first heartbeat, which has the sequence number 1. */
@@ -45,11 +45,11 @@ export interface EarlyHeartbeat {
  * Sends one heartbeat from the data that the previous daemon left in /run (the restart hint).
  * Returns null and sends nothing if that data is missing or out of date.
  */
-export function sendEarlyHeartbeat(
+export function sendStartupHeartbeat(
   options: DaemonOptions,
   paths: DaemonPaths,
-): EarlyHeartbeat | null {
-  const taken = claimRestartHint(options, paths);
+): StateAfterStartupHeartbeat | null {
+  const taken = claimStartupHeartbeatData(options, paths);
   if (taken === null) return null;
   const { hint, key, unlock } = taken;
   const links = new LinkManager();
@@ -77,8 +77,8 @@ export function sendEarlyHeartbeat(
  * daemon left, and the signing key. It also holds the lock on the state directory, so no other
  * daemon can use that data.
  */
-export interface ClaimedRestartHint {
-  readonly hint: RestartHint;
+export interface ClaimedStartupHeartbeatData {
+  readonly hint: EarlyHeartbeatData;
   readonly key: ClusterKey;
   readonly unlock: () => void;
 }
@@ -88,13 +88,13 @@ export interface ClaimedRestartHint {
  * locks the state directory, then reads and deletes the data. Returns null if the lock fails, or if
  * the data is missing or out of date.
  */
-export function claimRestartHint(
+export function claimStartupHeartbeatData(
   options: DaemonOptions,
   paths: DaemonPaths,
-): ClaimedRestartHint | null {
+): ClaimedStartupHeartbeatData | null {
   const unlock = lockStateDirectory(paths.state);
   if (!unlock.ok) return null;
-  const left = readAndDeleteRestartHint(paths.runtime, options.version);
+  const left = readAndDeleteEarlyHeartbeatData(paths.runtime, options.version);
   const key = left !== null && isHintCurrent(left, options, paths) ? keyIn(left.keys.path) : null;
   if (left !== null && key !== null) return { hint: left, key, unlock: unlock.value };
   unlock.value();
@@ -102,14 +102,14 @@ export function claimRestartHint(
 }
 
 function isHintCurrent(
-  left: RestartHint,
+  left: EarlyHeartbeatData,
   options: DaemonOptions,
   { state, runtime }: DaemonPaths,
 ): boolean {
   const lease = new LeaseFile(runtime, bootId()).read();
   return lease?.generation === left.succeeds &&
     isReservedGeneration(state, left.generation) &&
-    left.self === nodeName(options.node ?? hostname()) &&
+    left.self === asNodeName(options.node ?? hostname()) &&
     left.config.path === options.config &&
     isSame(left.config) && isSame(left.keys);
 }
@@ -122,7 +122,7 @@ function keyIn(path: string): ClusterKey | null {
   return text.ok ? firstClusterKey(text.value) : null;
 }
 
-const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbeat => ({
+const keepaliveOf = ({ configDigest, succeeds, version }: EarlyHeartbeatData): Heartbeat => ({
   kind: "keepalive",
   phase: "starting",
   epoch: null,

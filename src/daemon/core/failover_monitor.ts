@@ -1,6 +1,6 @@
 /** Runs the assessment of failover readiness in the background, and reports its changes. */
 import { describeBug } from "../../base/mod.ts";
-import { type Event, type Millis, since } from "../../model/mod.ts";
+import { type Event, type Millis, millisBetween } from "../../model/mod.ts";
 import {
   type FailoverPredictionInput,
   type FailoverReadinessView,
@@ -21,7 +21,7 @@ const PAUSE_FACTOR = 4;
  */
 const MAX_IMMEDIATE_SIZE = 100;
 
-export interface FailoverMonitorCallbacks {
+export interface FailoverReadinessMonitorCallbacks {
   readonly input: () => FailoverPredictionInput;
   /**
    * Reports a change of failover readiness. It is called only on the DC, so that the cluster sends
@@ -37,7 +37,10 @@ export class FailoverReadinessMonitor {
   #isClosed = false;
   #lastBug: string | null = null;
 
-  constructor(private readonly self: string, private readonly host: FailoverMonitorCallbacks) {}
+  constructor(
+    private readonly self: string,
+    private readonly host: FailoverReadinessMonitorCallbacks,
+  ) {}
 
   get view(): FailoverReadinessView | null {
     return this.#tracker.view;
@@ -71,7 +74,7 @@ export class FailoverReadinessMonitor {
     if (this.#isClosed) return;
     const began = bootNow();
     const input = this.host.input();
-    if (this.#advance(input)) return this.#schedule(PAUSE_FACTOR * since(began, bootNow()));
+    if (this.#advance(input)) return this.#schedule(PAUSE_FACTOR * millisBetween(began, bootNow()));
     this.#schedule(POLL_INTERVAL);
     const event = this.#tracker.takeEvent(began);
     if (event !== null && input.cluster.coordinator === this.self) this.host.report(event);

@@ -1,6 +1,6 @@
 /** Executes the engine's operations on cluster.toml. */
 import { hashOfConfigText } from "../../config/mod.ts";
-import type { ConfigFileResult, ConfigFileTask } from "../../engine/node/mod.ts";
+import type { ConfigFileTask, ConfigFileTaskResult } from "../../engine/node/mod.ts";
 import { testRunHealthChecks } from "../checks/probe/try_checks.ts";
 import { TwoPhaseFileReplacement } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -16,7 +16,7 @@ export async function runConfigFileTask(
   task: ConfigFileTask,
   path: string,
   loader: ConfigLoader,
-): Promise<ConfigFileResult> {
+): Promise<ConfigFileTaskResult> {
   if (task.action === "discard") {
     await new TwoPhaseFileReplacement(path).discard();
     return { problem: null, found: null };

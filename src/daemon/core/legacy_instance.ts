@@ -9,13 +9,13 @@
 import { writeFilesAtomically } from "../../host/file/durable_file.ts";
 import { statOrNull } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { GENERATION_FILE } from "../state/own_directory.ts";
+import { GENERATION_FILE_NAME } from "../state/own_directory.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
 
 const OWNER = "instance";
 
 const hasState = (directory: string): boolean =>
-  statOrNull(`${directory}/${GENERATION_FILE}`) !== null;
+  statOrNull(`${directory}/${GENERATION_FILE_NAME}`) !== null;
 
 /**
  * Switches the daemon's options to /var/lib/hb and /run/hb if this hb@NAME instance used those
@@ -42,8 +42,8 @@ export async function withLegacyDirectories(
 
   // Imported lazily, because loading the configuration parser would delay the first heartbeat of
   // every restart.
-  const { likelyConfigsOfStateDirectory } = await import("../state/state_owner.ts");
-  const owners = likelyConfigsOfStateDirectory(state, [
+  const { guessConfigPathsForStateDirectory } = await import("../state/state_owner.ts");
+  const owners = guessConfigPathsForStateDirectory(state, [
     options.config,
     ...otherConfigs(options.config, state),
   ]);

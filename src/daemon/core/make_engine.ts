@@ -2,17 +2,17 @@
  * Creates the engine: either hb's native one, or one that acts as a member of a Heartbeat 3
  * cluster.
  */
-import { HeartbeatMember } from "../../interop/heartbeat3/member/mod.ts";
+import { Heartbeat3MemberEngine } from "../../interop/heartbeat3/member/mod.ts";
 import { Random } from "../../base/mod.ts";
 import type { ClusterKeys, InheritedLease, Instant, NodeName } from "../../model/mod.ts";
-import { Node, type resumeConfig, type SavedState } from "../../engine/node/mod.ts";
+import { type chooseStartupConfig, Node, type SavedState } from "../../engine/node/mod.ts";
 import { PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
 import type { ClusterEngine } from "./driver.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 
-export interface EngineOptions {
-  readonly resumed: ReturnType<typeof resumeConfig>;
+export interface ClusterEngineOptions {
+  readonly resumed: ReturnType<typeof chooseStartupConfig>;
   readonly text: string;
   readonly self: NodeName;
   readonly generation: number;
@@ -21,15 +21,15 @@ export interface EngineOptions {
   readonly saved: SavedState | null;
   readonly lease: InheritedLease | null;
   /**
-   * When this daemon sent its first heartbeat during startup (`sendEarlyHeartbeat`), or null if it
-   * did not.
+   * When this daemon sent its first heartbeat during startup (`sendStartupHeartbeat`), or null if
+   * it did not.
    */
   readonly earlyHeartbeatAt: Instant | null;
   /** Null unless this node is a member of a Heartbeat 3 cluster. */
   readonly heartbeat: Heartbeat3Identity | null;
 }
 
-export function makeEngine(needs: EngineOptions): ClusterEngine {
+export function createClusterEngine(needs: ClusterEngineOptions): ClusterEngine {
   const { resumed, heartbeat, version, earlyHeartbeatAt, saved, lease, ...identity } = needs;
   const common = {
     ...identity,
@@ -38,7 +38,7 @@ export function makeEngine(needs: EngineOptions): ClusterEngine {
     wall: wallNow(),
   };
   if (heartbeat !== null) {
-    return new HeartbeatMember({ ...common, ...heartbeat, config: resumed.config });
+    return new Heartbeat3MemberEngine({ ...common, ...heartbeat, config: resumed.config });
   }
   return new Node({
     ...{ ...resumed, ...common, saved, lease },

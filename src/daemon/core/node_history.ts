@@ -4,23 +4,23 @@
 import { baseResourceId } from "../../engine/executor/mod.ts";
 import {
   type ClusterConfig,
-  type ConfigPart,
-  configPartsByName,
   type NodeName,
+  resourceHierarchyByName,
+  type ResourceHierarchyEntry,
 } from "../../model/mod.ts";
-import type { Event, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, Event } from "../../engine/node/mod.ts";
 import type { EventDescription, EventHistoryTail, StatusDocument } from "../../views/status/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { ActivityLog } from "../log/activity_log.ts";
+import { ActiveNodeHistoryFile } from "../log/activity_log.ts";
 import { EventLog } from "../log/event_log.ts";
 import { LastStatusFile } from "../state/last_status.ts";
 import type { DaemonPaths } from "./paths.ts";
 
-export class NodeHistory {
+export class LocalEventAndStatusStore {
   readonly #events: EventLog;
-  readonly #activity: ActivityLog;
+  readonly #activity: ActiveNodeHistoryFile;
   readonly #last: LastStatusFile;
-  #parts: ReadonlyMap<string, ConfigPart>;
+  #parts: ReadonlyMap<string, ResourceHierarchyEntry>;
 
   constructor(
     { state, runtime }: DaemonPaths,
@@ -29,20 +29,20 @@ export class NodeHistory {
     document: () => StatusDocument,
     warn: (warning: string) => void,
   ) {
-    this.#parts = configPartsByName(config);
+    this.#parts = resourceHierarchyByName(config);
     this.#events = new EventLog(state, self, warn);
-    this.#activity = new ActivityLog(state);
+    this.#activity = new ActiveNodeHistoryFile(state);
     this.#last = new LastStatusFile(runtime, document);
   }
 
   /** Starts recording which nodes are active. */
-  follow(snapshot: () => Snapshot): void {
+  follow(snapshot: () => ClusterStatusSnapshot): void {
     this.#activity.follow(snapshot);
   }
 
   /** Applies a new active configuration. */
   configure(config: ClusterConfig): void {
-    this.#parts = configPartsByName(config);
+    this.#parts = resourceHierarchyByName(config);
   }
 
   /** Records an event, and returns its log level and text. */

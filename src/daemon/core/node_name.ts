@@ -16,7 +16,10 @@ import {
 } from "./paths.ts";
 
 /** Fixes the node's name for the lifetime of this process, unless --node has set it. */
-export function withResolvedNodeName(options: DaemonOptions, paths: DaemonPaths): DaemonOptions {
+export function daemonOptionsWithNodeName(
+  options: DaemonOptions,
+  paths: DaemonPaths,
+): DaemonOptions {
   if (options.node !== undefined) return options;
   const kept = mayHaveRunningResources(paths)
     ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`)

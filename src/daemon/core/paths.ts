@@ -2,9 +2,9 @@
  * The daemon's directories and sockets. Command-line options take precedence over systemd's
  * variables, and those over the defaults.
  */
-import type { AgentHostSettings } from "../../engine/executor/mod.ts";
+import type { AgentExecutionEnvironment } from "../../engine/executor/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import type { FenceAgentHostConfig } from "../fence/call.ts";
+import type { FenceAgentPathsAndNames } from "../fence/call.ts";
 import { statOrNull } from "../../host/file/stat.ts";
 
 export interface DaemonOptions {
@@ -91,7 +91,7 @@ export const buildAgentHostSettings = (
   cluster: string,
   node: NodeName,
   paths: DaemonPaths | null,
-): AgentHostSettings => ({
+): AgentExecutionEnvironment => ({
   cluster,
   node,
   stateDir: paths?.agents ?? "/run/resource-agents",
@@ -106,7 +106,7 @@ export const buildAgentHostSettings = (
 export const buildFenceAgentHostConfig = (
   cluster: string,
   node: NodeName,
-): FenceAgentHostConfig => ({
+): FenceAgentPathsAndNames => ({
   cluster,
   node,
   path: ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"],

@@ -13,13 +13,13 @@ import type { EventHistoryTail, PeerEventHistory } from "../../views/status/mod.
 import {
   EVENT_CHUNK_LENGTH,
   type EventChunk,
-  type EventTransfer,
+  type EventHistoryMessage,
   type GetEventsRequest,
 } from "../../engine/wire/mod.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
 /** The maximum bytes of history in one transfer: about 1,000 events, or 25 datagrams. */
-export const MAX_PEER_HISTORY_BYTES = 256 * 1024;
+export const MAX_EVENT_HISTORY_TRANSFER_BYTES = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
 /**
@@ -34,8 +34,8 @@ const ATTEMPTS = 8;
  */
 const TRANSFER_TIMEOUT: Millis = 7000;
 
-export interface PeerHistoryDependencies {
-  readonly send: (to: NodeName, message: EventTransfer) => void;
+export interface EventHistoryTransferDependencies {
+  readonly send: (to: NodeName, message: EventHistoryMessage) => void;
   readonly tail: (bytes?: number) => Promise<EventHistoryTail>;
   readonly wall: () => WallTime;
 }
@@ -51,7 +51,7 @@ interface Reply {
   readonly clockOffset: Millis;
 }
 
-export class PeerHistoryTransfers {
+export class EventHistoryTransfers {
   /**
    * The compressed history that was last sent to each peer, kept for the requests of its remaining
    * chunks.
@@ -61,9 +61,9 @@ export class PeerHistoryTransfers {
   /** For each peer, the promise of the last queued history fetch. A new fetch waits for it. */
   readonly #queues = new Map<NodeName, Promise<unknown>>();
 
-  constructor(private readonly host: PeerHistoryDependencies) {}
+  constructor(private readonly host: EventHistoryTransferDependencies) {}
 
-  receive(from: NodeName, message: EventTransfer): void {
+  receive(from: NodeName, message: EventHistoryMessage): void {
     if (message.kind === "events") this.#awaited.get(from)?.(message);
     else void this.#serve(from, message);
   }
@@ -83,7 +83,10 @@ export class PeerHistoryTransfers {
       // but the first. A newly compressed history would not match the chunks that the peer already
       // has.
       if (offset > 0) return;
-      served = { id, packed: this.host.tail(Math.min(bytes, MAX_PEER_HISTORY_BYTES)).then(pack) };
+      served = {
+        id,
+        packed: this.host.tail(Math.min(bytes, MAX_EVENT_HISTORY_TRANSFER_BYTES)).then(pack),
+      };
       this.#served.set(to, served);
     }
     const { data, truncated } = await served.packed;
@@ -153,9 +156,9 @@ const pack = ({ lines, truncated }: EventHistoryTail): Packed => ({
 
 function unpack(data: string): readonly string[] | null {
   try {
-    // Allow three times `MAX_PEER_HISTORY_BYTES`. The sender counts UTF-16 code units against that
-    // limit, and one code unit can take three bytes in UTF-8.
-    const options = { maxOutputLength: 3 * MAX_PEER_HISTORY_BYTES };
+    // Allow three times `MAX_EVENT_HISTORY_TRANSFER_BYTES`. The sender counts UTF-16 code units
+    // against that limit, and one code unit can take three bytes in UTF-8.
+    const options = { maxOutputLength: 3 * MAX_EVENT_HISTORY_TRANSFER_BYTES };
     return inflateRawSync(Buffer.from(data, "base64"), options).toString().split("\n");
   } catch {
     return null;

@@ -5,7 +5,7 @@ import { formatAbbreviatedList, type RejectedReloadFileKind } from "../../views/
 import type { Logger } from "../log/log.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { notifySystemd } from "../log/systemd.ts";
-import { type ClusterFiles, readClusterFiles } from "./cluster_files.ts";
+import { type LoadedConfigAndKeys, readConfigAndKeys } from "./cluster_files.ts";
 import type { DaemonOptions } from "./paths.ts";
 import { SystemdReloadResponder } from "./reload_requests.ts";
 
@@ -17,7 +17,7 @@ export interface ReloadableDaemon {
    */
   upgrade(beforeExec: () => void): Promise<string | null>;
   /** Passes valid files to the engine. Returns null, or the reason why the engine refused them. */
-  load(files: ClusterFiles): Promise<string | null>;
+  load(files: LoadedConfigAndKeys): Promise<string | null>;
 }
 
 export class ConfigReloader {
@@ -42,7 +42,7 @@ export class ConfigReloader {
    * Starts accepting reload requests.
    * @param startUp reloads wait until this promise has resolved.
    */
-  start({ config, isFallback }: ClusterFiles, startUp: Promise<unknown>): void {
+  start({ config, isFallback }: LoadedConfigAndKeys, startUp: Promise<unknown>): void {
     if (isFallback) this.#rejected.add("configuration");
     this.#loaded = config;
     this.#queue = startUp;
@@ -115,7 +115,7 @@ export class ConfigReloader {
 
   async #load(): Promise<string | null> {
     const { config: path, node } = this.options;
-    const files = await readClusterFiles(path, node, "reload");
+    const files = await readConfigAndKeys(path, node, "reload");
     // Apply the configuration in a separate task of the work queue. Parsing a large file is slow,
     // and this lets a heartbeat be sent in between.
     if (files.ok) {

@@ -19,7 +19,7 @@ import { ownExecutablePath } from "../../host/system/own_process.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { fileFingerprintOf } from "../../host/file/stat.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
-import { readClusterFiles, readClusterFilesAtStartup } from "./cluster_files.ts";
+import { readConfigAndKeys, readConfigAndKeysAtStartup } from "./cluster_files.ts";
 import { absolutePath, type DaemonOptions } from "./paths.ts";
 
 /**
@@ -61,7 +61,7 @@ const WRITES_WITHIN: Millis = 5000;
  * systemd is not restarting it. In the result, `why` is the reason why they cannot keep running, or
  * null if they can.
  */
-export async function checkSystemdRestart(
+export async function checkResourcesSurviveDaemonRestart(
   options: DaemonOptions,
   config: ClusterConfig,
   lease: InheritedLease | null,
@@ -77,7 +77,7 @@ export async function checkSystemdRestart(
  * null if the binary has not been replaced. In the result, `why` is the reason why they cannot keep
  * running, or null if they can.
  */
-export async function checkInPlaceUpgrade(
+export async function checkResourcesSurviveReexec(
   options: DaemonOptions,
   config: ClusterConfig,
   lease: InheritedLease | null,
@@ -131,13 +131,13 @@ async function whyNotResumed(
   if (deadtime < minDeadtime && !isUnhurried) {
     return `deadtime is shorter than ${formatMillis(minDeadtime)}`;
   }
-  const installed = await readClusterFiles(options.config, options.node, "start");
+  const installed = await readConfigAndKeys(options.config, options.node, "start");
   // A change that a running cluster cannot apply takes effect only after a clean shutdown.
   const conflict = installed.ok
     ? reasonToRefuseLiveConfigChange(config, installed.value.config)
     : null;
   if (conflict !== null) return conflict;
-  const files = installed.ok ? installed : await readClusterFilesAtStartup(options);
+  const files = installed.ok ? installed : await readConfigAndKeysAtStartup(options);
   if (!files.ok) return files.problem[0] ?? "the configuration is invalid";
   if (!isReplaced()) return null;
   // Let the new executable check cluster.toml, because its version may not support every key. All

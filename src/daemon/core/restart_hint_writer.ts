@@ -4,23 +4,23 @@
  */
 import { ConfigDigests } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import { writeRestartHint } from "../state/restart_hint.ts";
-import type { StateStore } from "../state/state.ts";
-import type { ClusterFiles } from "./cluster_files.ts";
+import { writeEarlyHeartbeatData } from "../state/restart_hint.ts";
+import type { StateDirectoryWriter } from "../state/state.ts";
+import type { LoadedConfigAndKeys } from "./cluster_files.ts";
 
 export class RestartHintWriter {
   /** The generation that is reserved for the next daemon, or null if none is reserved yet. */
   #generation: number | null = null;
 
   constructor(
-    private readonly store: StateStore,
+    private readonly store: StateDirectoryWriter,
     /** The runtime directory in /run. */
     private readonly runtime: string,
     /** hb's version. */
     private readonly version: string,
   ) {}
 
-  async prepare(config: ClusterConfig, files: ClusterFiles): Promise<void> {
+  async prepare(config: ClusterConfig, files: LoadedConfigAndKeys): Promise<void> {
     if (config.heartbeat !== null) return;
     this.#generation = await this.store.reserveNextGeneration();
     this.note(config, files);
@@ -30,10 +30,10 @@ export class RestartHintWriter {
    * Rewrites the file that lets a restarted daemon send its first heartbeat immediately. Call this
    * whenever the active configuration, cluster.toml or the keys file changes.
    */
-  note(config: ClusterConfig, { keys, self, marks }: ClusterFiles): void {
+  note(config: ClusterConfig, { keys, self, marks }: LoadedConfigAndKeys): void {
     const generation = this.#generation;
     if (generation === null || marks.config === null || marks.keys === null) return;
-    writeRestartHint(this.runtime, {
+    writeEarlyHeartbeatData(this.runtime, {
       version: this.version,
       generation,
       succeeds: generation - 1,

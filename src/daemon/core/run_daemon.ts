@@ -4,9 +4,9 @@
  * because loading is slow.
  */
 import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
-import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
+import { sendStartupHeartbeat } from "./early_heartbeat.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
-import { withResolvedNodeName } from "./node_name.ts";
+import { daemonOptionsWithNodeName } from "./node_name.ts";
 import { enableRealtimePriority, protectFromSwapAndOomKiller } from "../../host/system/realtime.ts";
 import { DaemonSignals } from "../../host/system/signals.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
@@ -28,7 +28,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
     printLater,
   );
   const paths = daemonPathsOf(located);
-  const options = withResolvedNodeName(located, paths);
+  const options = daemonOptionsWithNodeName(located, paths);
   if (options.cleanup !== undefined && !mayHaveRunningResources(paths)) return 0;
   if (options.cleanup === "local") {
     const { stopAbandonedResources } = await import("./stop_abandoned.ts");
@@ -42,7 +42,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
     const status = await delayStartAfterCrashes(delay, { options, paths, crashLoop, signals });
     if (status !== null) return status;
   }
-  const earlyHeartbeat = sendEarlyHeartbeat(options, paths);
+  const earlyHeartbeat = sendStartupHeartbeat(options, paths);
   const refusals = [...refusal === null ? [] : [refusal], ...protectFromSwapAndOomKiller()];
   const { startDaemon } = await import("./start_daemon.ts");
   return await startDaemon({ options, paths, crashLoop, signals, earlyHeartbeat, refusals });

@@ -8,13 +8,13 @@ import {
   type Event,
   type NodeName,
 } from "../../model/mod.ts";
-import type { EngineInput, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.ts";
 import { alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
-import { SystemdDropIns } from "../agent/unit_overrides.ts";
+import { SystemdDropInWriter } from "../agent/unit_overrides.ts";
 import { AlertDispatcher } from "../alert/alerts.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { missingSwapProtectionWarning } from "./swap.ts";
-import { ArbiterClient } from "../arbiter/etcd.ts";
+import { ArbiterRequestDispatcher } from "../arbiter/etcd.ts";
 import { ArbiterWriteChecker } from "../arbiter/write_check.ts";
 import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
@@ -26,24 +26,28 @@ import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
 import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
-import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
+import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
 import { resourceVirtualIps } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
-import { HostResourceScanner } from "../checks/strays/scanner.ts";
+import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
 import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
-import { hostAddressTracker, updateVipsAfterInterfaceChange, vipRepairs } from "../vip/vip.ts";
+import {
+  hostAddressTracker,
+  missingVipRestorer,
+  updateVipsAfterInterfaceChange,
+} from "../vip/vip.ts";
 
-export class DaemonServices {
-  readonly arbiter: ArbiterClient;
+export class DaemonBackgroundServices {
+  readonly arbiter: ArbiterRequestDispatcher;
   readonly arbiterWrites: ArbiterWriteChecker;
   readonly watchdog: Watchdog;
   readonly pings: PingNodeMonitor;
   readonly virtualIpPings: VirtualIpPinger;
-  readonly readiness: ReadinessVerifier;
+  readonly readiness: StartPrerequisiteVerifier;
   readonly #sbd: SbdMonitor;
   readonly #alerts: AlertDispatcher;
-  readonly #units: SystemdDropIns;
-  readonly #strays: HostResourceScanner;
+  readonly #units: SystemdDropInWriter;
+  readonly #strays: StrayCandidateScanner;
   readonly #programs: ProgramSupervisor;
   readonly #addresses: VipInterfaceMonitor;
 
@@ -63,7 +67,7 @@ export class DaemonServices {
     runtime: string,
   ) {
     const complain = (problem: string) => log("warning", problem);
-    this.arbiter = new ArbiterClient(
+    this.arbiter = new ArbiterRequestDispatcher(
       config.arbiter,
       (request, answer) => turn({ kind: "arbiterAnswered", request, answer }),
     );
@@ -83,22 +87,22 @@ export class DaemonServices {
       (address) => turn({ kind: "virtualIpAnswered", address }),
       complain,
     );
-    this.readiness = new ReadinessVerifier(
+    this.readiness = new StartPrerequisiteVerifier(
       self,
       () => collectHostFacts(this.config.keysFile),
       new PrivateRunDirectory(complain),
       turn,
     );
     this.#alerts = new AlertDispatcher(complain);
-    this.#units = new SystemdDropIns(complain);
-    this.#strays = new HostResourceScanner(
+    this.#units = new SystemdDropInWriter(complain);
+    this.#strays = new StrayCandidateScanner(
       self,
       (findings) => turn({ kind: "hostScanned", findings }),
       complain,
     );
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
     hostAddressTracker.configure(resourceVirtualIps(config.resources), config.links, self);
-    this.#addresses = new VipInterfaceMonitor(self, hostAddressTracker, vipRepairs, {
+    this.#addresses = new VipInterfaceMonitor(self, hostAddressTracker, missingVipRestorer, {
       onSwitch: (resource, isOn) =>
         post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onConnectivity: (resource, connectivity) => {
@@ -165,7 +169,7 @@ export class DaemonServices {
   }
 
   /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
-  sendAlerts(event: Event, snapshot: () => Snapshot): void {
+  sendAlerts(event: Event, snapshot: () => ClusterStatusSnapshot): void {
     const { alerts } = this.config;
     const alert = alerts.length === 0 ? null : alertForEvent(event, snapshot());
     if (alert !== null) this.#alerts.send(alert, alerts);

@@ -2,10 +2,10 @@
 import { describeBug, ok, refuse, type Result } from "../../base/mod.ts";
 import { makeAgentDirectories } from "../agent/tools.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type ClusterFiles, readClusterFilesAtStartup } from "./cluster_files.ts";
+import { type LoadedConfigAndKeys, readConfigAndKeysAtStartup } from "./cluster_files.ts";
 import { Daemon, EXIT_INTERNAL_ERROR } from "./daemon.ts";
 import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
-import type { EarlyHeartbeat } from "./early_heartbeat.ts";
+import type { StateAfterStartupHeartbeat } from "./early_heartbeat.ts";
 import { saveNodeName } from "./node_name.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
@@ -28,7 +28,7 @@ export interface DaemonStartContext {
    * Describes the heartbeat that the daemon sent early in its startup, before it had loaded the
    * rest of its code. Null if it sent none.
    */
-  readonly earlyHeartbeat: EarlyHeartbeat | null;
+  readonly earlyHeartbeat: StateAfterStartupHeartbeat | null;
   /**
    * A warning for each process setting that the operating system refused, such as real-time
    * priority.
@@ -64,7 +64,7 @@ export async function delayStartAfterCrashes(
 export async function startDaemon(context: DaemonStartContext): Promise<number> {
   const { options, paths, earlyHeartbeat } = context;
   reapInheritedChildren();
-  const files = await readClusterFilesAtStartup(options);
+  const files = await readConfigAndKeysAtStartup(options);
   if (!files.ok) {
     earlyHeartbeat?.unlock();
     return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, context);
@@ -81,7 +81,7 @@ export async function startDaemon(context: DaemonStartContext): Promise<number> 
 
 async function launch(
   { options, paths, crashLoop, signals, earlyHeartbeat, refusals }: DaemonStartContext,
-  files: ClusterFiles,
+  files: LoadedConfigAndKeys,
   state: OpenedStateDirectory,
 ): Promise<Result<Daemon, StartFailure>> {
   const fail = (problem: string, status: number) => refuse({ problems: [problem], status });

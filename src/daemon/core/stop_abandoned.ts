@@ -3,7 +3,7 @@
  * needs no keys, no network, no valid cluster.toml and no writable disk.
  */
 import { parseConfig } from "../../config/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
+import { asNodeName, type ClusterConfig, type NodeName } from "../../model/mod.ts";
 import { LeftoverResourceStopper } from "../../engine/node/mod.ts";
 import { describeEvent } from "../../views/status/mod.ts";
 import { AgentTraitsCache } from "../agent/metadata.ts";
@@ -14,7 +14,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
 import { type Logger, openLogger, printError } from "../log/log.ts";
 import { lockStateDirectory } from "../state/own_directory.ts";
-import { readPreviousDaemonState, StateStore } from "../state/state.ts";
+import { readPreviousDaemonState, StateDirectoryWriter } from "../state/state.ts";
 import {
   buildAgentHostSettings,
   type DaemonOptions,
@@ -73,7 +73,7 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
         "resources manually, because another node may start them",
     );
   }
-  const self = nodeName(options.node ?? hostname());
+  const self = asNodeName(options.node ?? hostname());
   const logger = openLogger(config.log, self);
   logger.warning("Stopping all managed resources: the daemon exited and cannot resume monitoring");
   const stop = new LeftoverResourceStopper(config, self, saved, bootId(), bootNow());
@@ -87,7 +87,7 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
   }
   // Pass a dummy generation, because the generation file must stay unchanged. Pass a dummy unlock
   // function, because the caller holds the directory lock and releases it itself.
-  const store = new StateStore(paths.state, 0, () => {}, true, paths.copies);
+  const store = new StateDirectoryWriter(paths.state, 0, () => {}, true, paths.copies);
   const problem = saved && await store.save({ ...saved, resources: stop.saved() });
   if (problem !== null) logger.warning(problem);
   await store.close(isStopped);

@@ -8,7 +8,7 @@ import { readText } from "../../host/file/text_file.ts";
  */
 const POLL_INTERVAL: Millis = 3000;
 
-export class UnloadedConfigWatcher {
+export class ConfigFileDriftWatcher {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   /**

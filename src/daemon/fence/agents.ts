@@ -13,8 +13,8 @@ import type { Millis } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import {
   fenceAgentEnv,
-  type FenceAgentHostConfig,
-  type FenceCall,
+  type FenceAgentInvocation,
+  type FenceAgentPathsAndNames,
   fencePlugOf,
   fenceProgramPaths,
 } from "./call.ts";
@@ -48,7 +48,7 @@ const UNKNOWN_TRAITS: FenceTraits = {
 export class FenceMetadataCache {
   readonly #known = new Map<string, FenceTraits>();
 
-  constructor(private readonly host: FenceAgentHostConfig) {}
+  constructor(private readonly host: FenceAgentPathsAndNames) {}
 
   /**
    * Returns the actions and parameters that the fence agent supports. A query that fails or takes
@@ -68,7 +68,7 @@ export class FenceMetadataCache {
 /** Queries and parses a fence agent's meta-data. */
 export async function queryFenceMetadata(
   name: string,
-  host: FenceAgentHostConfig,
+  host: FenceAgentPathsAndNames,
   timeout: Millis,
   signal?: AbortSignal,
 ): Promise<Result<AgentMetadata, string>> {
@@ -110,8 +110,8 @@ export function buildFenceAgentCall(
   name: string,
   operation: FenceAgentOperation,
   traits: FenceTraits,
-  host: FenceAgentHostConfig,
-): Result<FenceCall, string> {
+  host: FenceAgentPathsAndNames,
+): Result<FenceAgentInvocation, string> {
   const { device, target } = operation;
   const action = actionOf(name, operation.action, traits);
   if (!action.ok) return action;
@@ -149,7 +149,7 @@ const isTimeoutParam = (name: string): boolean =>
 const reservationKey = (cluster: string, node: string): string =>
   `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;
 
-const agentQuestion = (name: string, host: FenceAgentHostConfig) => ({
+const agentQuestion = (name: string, host: FenceAgentPathsAndNames) => ({
   programs: fenceProgramPaths(name, host),
   args: [],
   env: fenceAgentEnv(host),

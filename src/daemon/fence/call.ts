@@ -1,11 +1,11 @@
 /** Types and helpers that are shared by all kinds of fence devices. */
-import type { AgentInvocation, AgentOutcome } from "../../engine/executor/mod.ts";
-import type { FenceAgentOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import type { AgentInvocation, RawAgentRunResult } from "../../engine/executor/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../engine/fencing/mod.ts";
 import { stripControlCodes } from "../../base/mod.ts";
 import { type NodeName, truncateWithEllipsis } from "../../model/mod.ts";
 
 /** Where fence agents are installed, and the names that hb passes to them. */
-export interface FenceAgentHostConfig {
+export interface FenceAgentPathsAndNames {
   readonly cluster: string;
   readonly node: NodeName;
   /** The directories in which agents and commands are searched, in this order. */
@@ -19,7 +19,7 @@ export interface FenceAgentHostConfig {
 }
 
 /** The program, arguments and environment of one call of a fence agent. */
-export interface FenceCall extends AgentInvocation {
+export interface FenceAgentInvocation extends AgentInvocation {
   /** The text for standard input, if any. */
   readonly input?: string;
 }
@@ -32,7 +32,7 @@ export const fencePlugOf = ({ device, target }: FenceAgentOperation): string =>
   target === null ? "" : device.targets[target] ?? target;
 
 /** The environment of all agents. Nothing is inherited from the daemon. */
-export const fenceAgentEnv = (host: FenceAgentHostConfig): Readonly<Record<string, string>> => ({
+export const fenceAgentEnv = (host: FenceAgentPathsAndNames): Readonly<Record<string, string>> => ({
   PATH: host.path.join(":"),
   LANG: "C.UTF-8",
   HB_CLUSTER: host.cluster,
@@ -45,7 +45,7 @@ export const fenceAgentEnv = (host: FenceAgentHostConfig): Readonly<Record<strin
  */
 export function fenceProgramPaths(
   name: string,
-  host: FenceAgentHostConfig,
+  host: FenceAgentPathsAndNames,
 ): readonly [string, ...string[]] {
   const [first = name, ...others] = name.includes("/")
     ? []
@@ -60,8 +60,8 @@ export function fenceProgramPaths(
  */
 export function interpretFenceAgentOutcome(
   { action }: FenceAgentOperation,
-  outcome: AgentOutcome,
-): FenceOutcome {
+  outcome: RawAgentRunResult,
+): FenceAgentResult {
   switch (outcome.kind) {
     case "exited": {
       if (outcome.status === 0) return { kind: "done" };
@@ -79,7 +79,7 @@ export function interpretFenceAgentOutcome(
   }
 }
 
-export const failedFenceOutcome = (why: string): FenceOutcome => ({ kind: "failed", why });
+export const failedFenceOutcome = (why: string): FenceAgentResult => ({ kind: "failed", why });
 
 const MAX_REASON_LENGTH = 200;
 

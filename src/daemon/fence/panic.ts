@@ -13,7 +13,7 @@ import { runProgram } from "../../host/process/program.ts";
 import {
   extractFenceFailureReason,
   fenceAgentEnv,
-  type FenceAgentHostConfig,
+  type FenceAgentPathsAndNames,
   fenceProgramPaths,
 } from "./call.ts";
 
@@ -66,7 +66,7 @@ const COMMAND_WITHIN: Millis = 300_000;
  * The implementation of `HostPowerControl` that really resets or powers off this host. Only the
  * daemon may use it; tests use fakes.
  */
-export const createHostPowerControl = (host: FenceAgentHostConfig): HostPowerControl => ({
+export const createHostPowerControl = (host: FenceAgentPathsAndNames): HostPowerControl => ({
   sysrq: (key) => {
     try {
       Deno.writeTextFileSync(TRIGGER, key, { create: false });
@@ -85,7 +85,7 @@ export const createHostPowerControl = (host: FenceAgentHostConfig): HostPowerCon
 /** Runs the configured self-fencing command. Returns null on success, or the error. */
 export async function runPanicCommand(
   [program = "", ...args]: readonly string[],
-  host: FenceAgentHostConfig,
+  host: FenceAgentPathsAndNames,
 ): Promise<string | null> {
   const programs = fenceProgramPaths(program, host);
   const outcome = await runProgram(

@@ -10,8 +10,8 @@ import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   fenceAgentEnv,
-  type FenceAgentHostConfig,
-  type FenceCall,
+  type FenceAgentInvocation,
+  type FenceAgentPathsAndNames,
   fencePlugOf,
   fenceProgramPaths,
 } from "./call.ts";
@@ -22,8 +22,8 @@ const EXTERNAL = "external/";
 export function buildStonithPluginCall(
   name: string,
   operation: FenceAgentOperation,
-  host: FenceAgentHostConfig,
-): Result<FenceCall, string> {
+  host: FenceAgentPathsAndNames,
+): Result<FenceAgentInvocation, string> {
   const { action, device } = operation;
   // A STONITH plugin's `status` command reports on the fence device, not on a node's power state.
   if (action === "status") {
@@ -71,7 +71,7 @@ const LOGGING = {
 
 function pluginPaths(
   name: string,
-  { plugins }: FenceAgentHostConfig,
+  { plugins }: FenceAgentPathsAndNames,
 ): readonly [string, ...string[]] {
   const [first = name, ...others] = plugins.map((directory) => `${directory}/${name}`);
   return [first, ...others];

@@ -5,15 +5,15 @@
  * fencing action cancels a running monitor. A hung monitor must not delay a failover, and many
  * devices allow only one login.
  */
-import type { FenceAgentOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type FenceDeviceConfig,
   type FenceDeviceName,
   findSecretsInParams,
-  isSbdDevice,
   type Millis,
-  since,
+  millisBetween,
+  usesSbdFenceAgent,
 } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
@@ -21,8 +21,8 @@ import { buildFenceAgentCall, FenceMetadataCache } from "./agents.ts";
 import {
   failedFenceOutcome,
   fenceAgentEnv,
-  type FenceAgentHostConfig,
-  type FenceCall,
+  type FenceAgentInvocation,
+  type FenceAgentPathsAndNames,
   fencePlugOf,
   fenceProgramPaths,
   interpretFenceAgentOutcome,
@@ -31,7 +31,7 @@ import { buildStonithPluginCall } from "./plugin_call.ts";
 
 interface Monitor {
   readonly controller: AbortController;
-  readonly ended: Promise<FenceOutcome>;
+  readonly ended: Promise<FenceAgentResult>;
 }
 
 export class FenceOperationRunner {
@@ -40,8 +40,8 @@ export class FenceOperationRunner {
 
   /** @param finished called once for each operation, but never within `run`. */
   constructor(
-    private readonly host: FenceAgentHostConfig,
-    private readonly finished: (id: number, outcome: FenceOutcome, took: Millis) => void,
+    private readonly host: FenceAgentPathsAndNames,
+    private readonly finished: (id: number, outcome: FenceAgentResult, took: Millis) => void,
   ) {
     this.#agents = new FenceMetadataCache(host);
   }
@@ -51,10 +51,10 @@ export class FenceOperationRunner {
     const ended = operation.action === "monitor"
       ? this.#monitor(operation)
       : this.#fence(operation);
-    ended.then((outcome) => this.finished(operation.id, outcome, since(start, bootNow())));
+    ended.then((outcome) => this.finished(operation.id, outcome, millisBetween(start, bootNow())));
   }
 
-  async #monitor(operation: FenceAgentOperation): Promise<FenceOutcome> {
+  async #monitor(operation: FenceAgentOperation): Promise<FenceAgentResult> {
     const { name } = operation.device;
     const controller = new AbortController();
     const ended = runFenceOperation(operation, this.host, this.#agents, controller.signal);
@@ -66,7 +66,7 @@ export class FenceOperationRunner {
       : outcome;
   }
 
-  async #fence(operation: FenceAgentOperation): Promise<FenceOutcome> {
+  async #fence(operation: FenceAgentOperation): Promise<FenceAgentResult> {
     const monitor = this.#monitors.get(operation.device.name);
     monitor?.controller.abort();
     await monitor?.ended;
@@ -80,27 +80,28 @@ const METADATA_SHARE = 0.25;
 /** Runs one operation to its end. Never rejects. */
 export async function runFenceOperation(
   operation: FenceAgentOperation,
-  host: FenceAgentHostConfig,
+  host: FenceAgentPathsAndNames,
   agents = new FenceMetadataCache(host),
   signal?: AbortSignal,
-): Promise<FenceOutcome> {
+): Promise<FenceAgentResult> {
   const start = bootNow();
   const call = await callOf(operation, host, agents, signal);
   if (!call.ok) return failedFenceOutcome(call.problem);
   const outcome = await runProgram(call.value, {
-    timeout: Math.max(0, operation.timeout - since(start, bootNow())),
+    timeout: Math.max(0, operation.timeout - millisBetween(start, bootNow())),
     secrets: secretsOf(operation.device),
     input: call.value.input,
     signal,
   });
   if (
-    isSbdDevice(operation.device) && outcome.kind === "exited" && /Already OFF/.test(outcome.output)
+    usesSbdFenceAgent(operation.device) && outcome.kind === "exited" &&
+    /Already OFF/.test(outcome.output)
   ) {
     // fence_sbd prints "Already OFF" if it finds a poison pill that an interrupted call left on the
     // disk. It then returns without waiting for sbd's msgwait, so the node may still be running.
     // Wait until the operation's timeout instead, which is longer than msgwait.
     await new Promise((resolve) =>
-      setTimeout(resolve, Math.max(0, operation.timeout - since(start, bootNow())))
+      setTimeout(resolve, Math.max(0, operation.timeout - millisBetween(start, bootNow())))
     );
   }
   return interpretFenceAgentOutcome(operation, outcome);
@@ -114,10 +115,10 @@ const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
 /** Builds the call for the device's kind of agent, or returns why there is nothing to call. */
 async function callOf(
   operation: FenceAgentOperation,
-  host: FenceAgentHostConfig,
+  host: FenceAgentPathsAndNames,
   agents: FenceMetadataCache,
   signal?: AbortSignal,
-): Promise<Result<FenceCall, string>> {
+): Promise<Result<FenceAgentInvocation, string>> {
   const { agent } = operation.device;
   switch (agent.kind) {
     case "fence": {
@@ -143,8 +144,8 @@ async function callOf(
 function commandCall(
   [program, ...args]: readonly string[],
   operation: FenceAgentOperation,
-  host: FenceAgentHostConfig,
-): Result<FenceCall, string> {
+  host: FenceAgentPathsAndNames,
+): Result<FenceAgentInvocation, string> {
   if (program === undefined) return refuse("the fence command is empty");
   const { action, device, target } = operation;
   return ok({

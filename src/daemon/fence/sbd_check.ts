@@ -1,6 +1,11 @@
 /** Checks that a poison pill from a fence device would reset this host in time. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type FenceDeviceConfig, type Millis, type NodeName, sbdDisks } from "../../model/mod.ts";
+import {
+  type FenceDeviceConfig,
+  type Millis,
+  type NodeName,
+  sbdDiskPathsOf,
+} from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { findSbd, type SbdProcess } from "./sbd_process.ts";
 
@@ -38,7 +43,7 @@ async function compareDisks(
   { watchers }: SbdProcess,
   root: string,
 ): Promise<string | null> {
-  const named = sbdDisks(device);
+  const named = sbdDiskPathsOf(device);
   const written = named.length > 0 || device.agent.kind === "fence"
     ? named
     : await defaultDisks(root);

@@ -8,12 +8,12 @@
 import {
   type FenceDeviceConfig,
   type FencingConfig,
-  MAX_REASON_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   type NodeName,
   type SbdDaemonReport,
-  sbdDevicesFor,
-  sbdDisks,
+  sbdDiskPathsOf,
+  sbdFenceDevicesTargeting,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 import { checkSbd } from "./sbd_check.ts";
@@ -38,7 +38,7 @@ export class SbdMonitor {
   ) {}
 
   configure(fencing: FencingConfig): void {
-    const devices = sbdDevicesFor(fencing, this.self);
+    const devices = sbdFenceDevicesTargeting(fencing, this.self);
     if (JSON.stringify(devices) === JSON.stringify(this.#devices)) return;
     this.#devices = devices;
     void this.#poll();
@@ -61,11 +61,12 @@ export class SbdMonitor {
   }
 
   async #report(device: FenceDeviceConfig): Promise<SbdDaemonReport> {
-    const bounded = (text: string): string => truncateWithEllipsis(text, MAX_REASON_LENGTH);
+    const bounded = (text: string): string =>
+      truncateWithEllipsis(text, MAX_SENT_EXPLANATION_LENGTH);
     const problem = await this.#problem(device);
     return {
       device: device.name,
-      disks: sbdDisks(device).map(bounded),
+      disks: sbdDiskPathsOf(device).map(bounded),
       slot: bounded(device.targets[this.self] ?? this.self),
       problem: problem === null ? null : bounded(problem),
     };

@@ -6,7 +6,7 @@
  */
 import {
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type WatchdogConfig,
   type WatchdogDeviceStatus,
@@ -14,7 +14,7 @@ import {
 import { bootNow } from "../../host/system/clock.ts";
 import { openWatchdogDevice, type WatchdogDevice } from "./watchdog_device.ts";
 
-export interface WatchdogListener {
+export interface WatchdogStatusCallbacks {
   /** Called whenever the watchdog's state changes. */
   onState(state: WatchdogDeviceStatus): void;
   /** Reports a limitation of the device when it is armed or disarmed. */
@@ -43,7 +43,7 @@ export class Watchdog {
   #lastReported = "";
 
   constructor(
-    private readonly events: WatchdogListener,
+    private readonly events: WatchdogStatusCallbacks,
     private readonly open = openWatchdogDevice,
     private readonly now = bootNow,
   ) {}
@@ -91,7 +91,7 @@ export class Watchdog {
     if (this.#retryAt !== null && now < this.#retryAt) return false;
     const opened = this.open(config.device);
     const problem = opened.ok ? this.#set(opened.value, config) : opened.problem;
-    this.#retryAt = problem === null ? null : later(now, RETRY_AFTER);
+    this.#retryAt = problem === null ? null : instantAfter(now, RETRY_AFTER);
     if (problem !== null) {
       this.#emit(`Cannot arm watchdog ${config.device}: ${problem}`);
       return false;

@@ -4,9 +4,9 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
-  type Bytes,
   cInt,
   cString,
+  type FfiByteBuffer,
   lastSystemError,
   libc,
   O_CLOEXEC,
@@ -45,8 +45,8 @@ const WDIOC_GETTIMEOUT = 0x80045707n;
 
 const WDIOF_MAGICCLOSE = 0x0100;
 
-const FOOD: Bytes = new Uint8Array(1);
-const MAGIC: Bytes = Uint8Array.of("V".charCodeAt(0));
+const FOOD: FfiByteBuffer = new Uint8Array(1);
+const MAGIC: FfiByteBuffer = Uint8Array.of("V".charCodeAt(0));
 
 export const openWatchdogDevice: WatchdogDeviceOpener = (path) => {
   // Without O_NONBLOCK, opening a FIFO that was configured by mistake would wait for a reader.
@@ -60,7 +60,7 @@ export const openWatchdogDevice: WatchdogDeviceOpener = (path) => {
   return refuse(refusal.name === "ENOTTY" ? "not a watchdog device" : refusal.text);
 };
 
-function deviceOf(fd: number, path: string, support: Bytes): WatchdogDevice {
+function deviceOf(fd: number, path: string, support: FfiByteBuffer): WatchdogDevice {
   const options = new DataView(support.buffer).getUint32(0, true);
   return {
     identity: new TextDecoder().decode(support.subarray(8)).replace(/\0.*$/s, ""),
@@ -90,7 +90,7 @@ function exchange(fd: number, request: bigint, value: number): Result<number, Sy
   return answer === 0 ? ok(new DataView(lent.buffer).getInt32(0, true)) : refuse(lastSystemError());
 }
 
-function write(fd: number, bytes: Bytes): SystemError | null {
+function write(fd: number, bytes: FfiByteBuffer): SystemError | null {
   for (;;) {
     if (libc().write(fd, bytes, BigInt(bytes.length)) >= 0n) return null;
     const refusal = lastSystemError();

@@ -5,7 +5,7 @@
  * share. Each has a unique cookie (SO_COOKIE, socket(7)). Connections are accepted one at a time,
  * so the socket with a new cookie is the latest connection.
  */
-import { type Bytes, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
+import { type FfiByteBuffer, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
 import { listOwnSockets, readSocketOption } from "../../host/net/socket.ts";
 
 export interface AcceptedSocket {
@@ -13,11 +13,11 @@ export interface AcceptedSocket {
   readonly cookie: bigint;
 }
 
-export class AcceptedSockets {
+export class AcceptedSocketFdFinder {
   #known: ReadonlySet<bigint> = new Set();
 
   /** @param isNamed returns true if an address (struct sockaddr) is the listener's. */
-  constructor(private readonly isNamed: (address: Bytes) => boolean) {}
+  constructor(private readonly isNamed: (address: FfiByteBuffer) => boolean) {}
 
   /**
    * Returns the socket that was just accepted, or null if it cannot be identified. Call it after

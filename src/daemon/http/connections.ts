@@ -18,7 +18,7 @@ export interface ConnectionLimits {
   readonly maxPerPeer: (peer: string) => number;
 }
 
-export class ConnectionTable {
+export class HttpConnectionLimiter {
   /** Connections whose request is being answered. */
   readonly #busy = new Set<OpenConnection>();
   /** Connections without a request, the oldest first. */

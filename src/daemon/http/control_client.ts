@@ -6,7 +6,7 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import { writeAll } from "../../host/file/durable_file.ts";
+import { writeAllBytes } from "../../host/file/durable_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { HttpResponseReader } from "../../host/net/http_response.ts";
 
@@ -83,7 +83,7 @@ async function exchange(
     `content-length: ${encoder.encode(content).length}\r\n\r\n`;
   // A server that rejects a large body responds and closes the connection before it has read the
   // whole body.
-  await writeAll(connection, encoder.encode(head + content)).catch(() => undefined);
+  await writeAllBytes(connection, encoder.encode(head + content)).catch(() => undefined);
   const answer = await parseHttpResponse(connection);
   if (answer === null) throw new Error("the response is truncated or not HTTP");
   return answer;

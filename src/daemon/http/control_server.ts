@@ -4,7 +4,7 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
-import { describeUser, lookUpGroupId } from "../../host/facts/host.ts";
+import { formatUserNameAndUid, lookUpGroupId } from "../../host/facts/host.ts";
 import {
   type HttpCaller,
   type HttpClientIdentity,
@@ -12,7 +12,7 @@ import {
   HttpServer,
   UNKNOWN_HTTP_CALLER,
 } from "./server.ts";
-import { PeerCredentials } from "./peer_credentials.ts";
+import { UnixSocketPeerUidReader } from "./peer_credentials.ts";
 
 /** Members of this group may use the socket. Heartbeat and Pacemaker have the same group. */
 const GROUP = "haclient";
@@ -110,7 +110,7 @@ function setGroup(path: string, group: number): void {
 }
 
 function serve(path: string, listener: Deno.UnixListener, handler: HttpHandler): ControlServer {
-  const credentials = new PeerCredentials(path);
+  const credentials = new UnixSocketPeerUidReader(path);
   const server = new HttpServer({
     listener,
     handler,
@@ -138,6 +138,6 @@ class User implements HttpCaller {
   constructor(readonly uid: number) {}
 
   get by(): string {
-    return describeUser(this.uid);
+    return formatUserNameAndUid(this.uid);
   }
 }

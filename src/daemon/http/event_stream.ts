@@ -1,6 +1,6 @@
 /** Sends a streaming response of server-sent events. */
 import { serializeResponseHead } from "./response.ts";
-import type { ByteStream } from "./request.ts";
+import type { DuplexByteStream } from "./request.ts";
 
 /** True for an event stream. It has no length, and its connection carries no further request. */
 export const isEventStream = ({ body, headers }: Response): boolean =>
@@ -11,7 +11,7 @@ export const isEventStream = ({ body, headers }: Response): boolean =>
  * @param send writes to the connection, and throws if the client does not read.
  */
 export async function sendEventStream(
-  line: ByteStream,
+  line: DuplexByteStream,
   response: Response,
   send: (bytes: Uint8Array) => Promise<void>,
 ): Promise<void> {

@@ -6,8 +6,8 @@ import { describeBug } from "../../base/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
 import {
   type ClusterEventTimeline,
-  latestIncident,
   type LatestIncidentSummary,
+  summarizeLatestIncident,
 } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
@@ -45,7 +45,7 @@ export class IncidentCache {
   }
 
   async #refresh(): Promise<void> {
-    this.#incident = await this.timeline().then(latestIncident).catch(unreadable);
+    this.#incident = await this.timeline().then(summarizeLatestIncident).catch(unreadable);
     this.#refreshedAt = this.now();
     this.#refreshing = null;
   }

@@ -2,17 +2,17 @@
  * Identifies the user at the other end of a Unix socket, as the kernel recorded it at connect time
  * (SO_PEERCRED, unix(7)).
  */
-import { AF_UNIX, type Bytes, SO_PEERCRED } from "../../host/system/libc.ts";
+import { AF_UNIX, type FfiByteBuffer, SO_PEERCRED } from "../../host/system/libc.ts";
 import { readSocketOption } from "../../host/net/socket.ts";
-import { AcceptedSockets } from "./accepted_sockets.ts";
+import { AcceptedSocketFdFinder } from "./accepted_sockets.ts";
 
-export class PeerCredentials {
-  readonly #sockets: AcceptedSockets;
+export class UnixSocketPeerUidReader {
+  readonly #sockets: AcceptedSocketFdFinder;
 
   /** @param path where the socket was bound. */
   constructor(path: string) {
-    const bytes: Bytes = new Uint8Array(new TextEncoder().encode(path));
-    this.#sockets = new AcceptedSockets((address) => isNamed(address, bytes));
+    const bytes: FfiByteBuffer = new Uint8Array(new TextEncoder().encode(path));
+    this.#sockets = new AcceptedSocketFdFinder((address) => isNamed(address, bytes));
   }
 
   /**
@@ -27,6 +27,6 @@ export class PeerCredentials {
 }
 
 /** True if the address (struct sockaddr_un) is a Unix socket with this path. */
-const isNamed = (address: Bytes, path: Bytes): boolean =>
+const isNamed = (address: FfiByteBuffer, path: FfiByteBuffer): boolean =>
   address[0] === AF_UNIX && address[1] === 0 && address[2 + path.length] === 0 &&
   path.every((byte, at) => address[2 + at] === byte);

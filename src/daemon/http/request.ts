@@ -3,25 +3,25 @@
  * a request is bounded. Source: RFC 9112.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { MAX_REQUEST_BYTES } from "../../model/mod.ts";
+import { MAX_HTTP_REQUEST_BODY_BYTES } from "../../model/mod.ts";
 
 /** The size limit for the request line and headers. Browsers with many cookies send a few KiB. */
 const MAX_HEAD = 8 * 1024;
 
-export interface ParsedRequest {
+export interface ParsedHttpRequest {
   readonly request: Request;
   /** True if the connection may carry another request. */
   readonly keepAlive: boolean;
 }
 
 /** The reason why a request is rejected. The connection is closed afterwards. */
-export interface RequestRejection {
+export interface HttpRequestRejection {
   readonly status: 400 | 411 | 413 | 431 | 505;
   readonly why: string;
 }
 
 /** The reading and writing side of a connection. */
-export interface ByteStream {
+export interface DuplexByteStream {
   read(into: Uint8Array): Promise<number | null>;
   write(bytes: Uint8Array): Promise<number>;
 }
@@ -45,10 +45,10 @@ export class HttpRequestReader {
    */
   #length = 0;
 
-  constructor(private readonly line: ByteStream) {}
+  constructor(private readonly line: DuplexByteStream) {}
 
   /** Returns the next request, or null if the client closed the connection without sending one. */
-  async next(): Promise<Result<ParsedRequest, RequestRejection> | null> {
+  async next(): Promise<Result<ParsedHttpRequest, HttpRequestRejection> | null> {
     const end = await this.#headEnd();
     if (end === null) return this.#length === 0 ? null : refused(400, "the request is truncated");
     if (end < 0) return refused(431, `the headers are longer than ${MAX_HEAD} bytes`);
@@ -105,9 +105,9 @@ export class HttpRequestReader {
 }
 
 const refused = (
-  status: RequestRejection["status"],
+  status: HttpRequestRejection["status"],
   why: string,
-): Result<never, RequestRejection> => refuse({ status, why });
+): Result<never, HttpRequestRejection> => refuse({ status, why });
 
 const CR = 13;
 const LF = 10;
@@ -121,7 +121,7 @@ function endOfHead(bytes: Uint8Array, from: number): number | null {
   return null;
 }
 
-function readHead(text: string): Result<Head, RequestRejection> {
+function readHead(text: string): Result<Head, HttpRequestRejection> {
   const [first = "", ...fields] = text.split("\r\n");
   const [, method, target, version] = /^([A-Za-z]+) ([\x21-\x7e]+) HTTP\/(\d\.\d)$/.exec(first) ??
     [];
@@ -158,21 +158,21 @@ const HOST = /^[A-Za-z0-9._:%[\]-]+$/;
 
 const ONLY_ONCE = /^(content-length|host|transfer-encoding)$/i;
 
-function bodyLength(headers: Headers): Result<number, RequestRejection> {
+function bodyLength(headers: Headers): Result<number, HttpRequestRejection> {
   if (headers.has("transfer-encoding")) {
     return refused(411, "chunked encoding is not supported; send the body with a Content-Length");
   }
   const length = headers.get("content-length") ?? "0";
   if (!/^\d{1,15}$/.test(length)) return refused(400, "Content-Length is not a number");
-  return Number(length) > MAX_REQUEST_BYTES
-    ? refused(413, `the body is larger than ${MAX_REQUEST_BYTES} bytes`)
+  return Number(length) > MAX_HTTP_REQUEST_BODY_BYTES
+    ? refused(413, `the body is larger than ${MAX_HTTP_REQUEST_BODY_BYTES} bytes`)
     : ok(Number(length));
 }
 
 function requestOf(
   { method, target, isOld, headers }: Head,
   body: Uint8Array<ArrayBuffer>,
-): Result<ParsedRequest, RequestRejection> {
+): Result<ParsedHttpRequest, HttpRequestRejection> {
   const hasBody = method !== "GET" && method !== "HEAD" && body.length > 0;
   try {
     const request = new Request(urlOf(target, headers.get("host") ?? "localhost"), {

@@ -1,5 +1,5 @@
 /** Serializes HTTP responses. Source: RFC 9112, 6. */
-import type { RequestRejection } from "./request.ts";
+import type { HttpRequestRejection } from "./request.ts";
 
 /** Serializes a complete response. `event_stream.ts` sends streaming responses. */
 export async function serializeResponse(
@@ -39,7 +39,7 @@ export function serializeResponseHead(
   );
 }
 
-export const serializeRejection = ({ status, why }: RequestRejection): Uint8Array => {
+export const serializeRejection = ({ status, why }: HttpRequestRejection): Uint8Array => {
   const text = new TextEncoder().encode(`Invalid request: ${why}\n`);
   const head = new TextEncoder().encode(
     `HTTP/1.1 ${status} ${REASON_PHRASES[status]}\r\ncontent-type: text/plain; charset=utf-8\r\n` +

@@ -9,10 +9,14 @@ import { escapeUnprintable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { serializeRejection, serializeResponse } from "./response.ts";
 import { isEventStream, sendEventStream } from "./event_stream.ts";
-import { type ByteStream, HttpRequestReader } from "./request.ts";
-import { Throttle } from "./throttle.ts";
-import { type ConnectionLimits, ConnectionTable, type OpenConnection } from "./connections.ts";
-import { writeAll } from "../../host/file/durable_file.ts";
+import { type DuplexByteStream, HttpRequestReader } from "./request.ts";
+import { BlockingRateLimiter } from "./throttle.ts";
+import {
+  type ConnectionLimits,
+  HttpConnectionLimiter,
+  type OpenConnection,
+} from "./connections.ts";
+import { writeAllBytes } from "../../host/file/durable_file.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
@@ -43,7 +47,7 @@ const MAX_ACCEPTS_PER_SECOND = 1000;
 /** How long `close` waits for clients that do not read their responses. */
 const CLOSE_WITHIN: Millis = 1000;
 
-type Connection = ByteStream & { close(): void };
+type Connection = DuplexByteStream & { close(): void };
 
 interface Listener<Peer extends Connection> {
   accept(): Promise<Peer>;
@@ -66,11 +70,11 @@ export interface HttpServerOptions<Peer extends Connection> {
   readonly clientOf: (connection: Peer) => HttpClientIdentity;
   readonly arrivesWithin?: Millis;
   /** Limits the request rate. Without it, requests are handled as they arrive. */
-  readonly throttle?: Throttle;
+  readonly throttle?: BlockingRateLimiter;
 }
 
 export class HttpServer<Peer extends Connection> {
-  readonly #connections: ConnectionTable;
+  readonly #connections: HttpConnectionLimiter;
   readonly #over = Promise.withResolvers<void>();
   /** Resolves when the port is free again. */
   readonly #accepting: Promise<void>;
@@ -78,7 +82,7 @@ export class HttpServer<Peer extends Connection> {
   #forbidden = 0;
 
   constructor(private readonly options: HttpServerOptions<Peer>) {
-    this.#connections = new ConnectionTable(options.bounds);
+    this.#connections = new HttpConnectionLimiter(options.bounds);
     this.#accepting = this.#acceptAll();
   }
 
@@ -102,7 +106,7 @@ export class HttpServer<Peer extends Connection> {
   }
 
   async #acceptAll(): Promise<void> {
-    const throttle = new Throttle(MAX_ACCEPTS_PER_SECOND, MAX_ACCEPTS_PER_SECOND / 10);
+    const throttle = new BlockingRateLimiter(MAX_ACCEPTS_PER_SECOND, MAX_ACCEPTS_PER_SECOND / 10);
     while (this.#isOpen) {
       await throttle.turn();
       const connection = await this.options.listener.accept().catch(() => null);
@@ -176,7 +180,10 @@ const answerOf = async (
 
 /** @throws if the client has disconnected or does not read. */
 async function send(connection: Connection, bytes: Uint8Array): Promise<void> {
-  const sent = await awaitWithTimeout(READ_WITHIN, writeAll(connection, bytes).then(() => true));
+  const sent = await awaitWithTimeout(
+    READ_WITHIN,
+    writeAllBytes(connection, bytes).then(() => true),
+  );
   if (sent === null) throw new Error("the client is not reading the response");
 }
 

@@ -1,5 +1,5 @@
 /** The status port: a read-only HTTP or HTTPS server. Failing to open it is never fatal. */
-import { type IpNetwork, isInNetwork, parseNetwork } from "../../config/mod.ts";
+import { type IpNetwork, isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 import { escapeUnprintable } from "../../base/mod.ts";
 import type { HttpStatusEndpointConfig, Millis } from "../../model/mod.ts";
 import { isAllowedHostHeader } from "../../views/status/mod.ts";
@@ -9,7 +9,7 @@ import {
   readStatusPortCredentials,
   type StatusPortCredentials,
 } from "./status_access.ts";
-import { Throttle } from "./throttle.ts";
+import { BlockingRateLimiter } from "./throttle.ts";
 import { TlsConnection, TlsListener } from "./tls_listener.ts";
 
 const RETRY_EVERY: Millis = 5000;
@@ -49,7 +49,7 @@ export class StatusEndpoint {
   async configure(config: HttpStatusEndpointConfig, nodes: readonly string[] = []): Promise<void> {
     const { hosts = [], allow } = config;
     this.#names = [...nodes, ...hosts];
-    this.#allowed = allow?.flatMap((text) => parseNetwork(text) ?? []) ?? null;
+    this.#allowed = allow?.flatMap((text) => parseIpNetwork(text) ?? []) ?? null;
     const { listen, tls, tokenFile } = this.#config;
     const isSame = isEqual([listen, tls, tokenFile], [config.listen, config.tls, config.tokenFile]);
     if (isSame && this.#server !== null) {
@@ -102,7 +102,7 @@ export class StatusEndpoint {
           this.#refusal(request) ??
             handleIfAuthorized(this.#access?.token ?? null, request, asker, this.handler),
         bounds: BOUNDS,
-        throttle: new Throttle(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
+        throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
           peer: connectionLimitKeyOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
           asker: UNKNOWN_HTTP_CALLER,
@@ -144,7 +144,7 @@ export class StatusEndpoint {
 const isEqual = (one: unknown, other: unknown): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
 
-const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? []);
+const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseIpNetwork(text) ?? []);
 
 /**
  * Returns the key that identifies a client for the per-client connection limit, or null if the
@@ -161,6 +161,6 @@ export function connectionLimitKeyOf(
     return "this host";
   }
   if (allowed?.some((network) => isInNetwork(remote, network)) === false) return null;
-  const address = parseNetwork(remote)?.address ?? remote;
+  const address = parseIpNetwork(remote)?.address ?? remote;
   return typeof address === "object" ? `${address.subarray(0, 8)}/64` : String(address);
 }

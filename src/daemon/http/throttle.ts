@@ -1,8 +1,8 @@
 /** A rate limiter with a burst allowance. Callers that exceed the rate wait. */
-import { type Instant, later, type Millis, since } from "../../model/mod.ts";
+import { type Instant, instantAfter, type Millis, millisBetween } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 
-export class Throttle {
+export class BlockingRateLimiter {
   readonly #apart: Millis;
   readonly #burst: Millis;
   /**
@@ -19,13 +19,13 @@ export class Throttle {
 
   /** Counts one call against the rate limit, and returns how long that call must wait. */
   take(now: Instant): Millis {
-    const earliest = later(now, -this.#burst);
-    const turn = later(
+    const earliest = instantAfter(now, -this.#burst);
+    const turn = instantAfter(
       this.#next === null || this.#next < earliest ? earliest : this.#next,
       this.#apart,
     );
     this.#next = turn;
-    return Math.max(0, since(now, turn));
+    return Math.max(0, millisBetween(now, turn));
   }
 
   /** Counts one call against the rate limit, and resolves when the call may proceed. */

@@ -7,9 +7,9 @@
  * 2.4.2 and 2.9.6.
  */
 import type { Millis } from "../../model/mod.ts";
-import { AF_INET, AF_INET6, type Bytes } from "../../host/system/libc.ts";
+import { AF_INET, AF_INET6, type FfiByteBuffer } from "../../host/system/libc.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { type AcceptedSocket, AcceptedSockets, shutDownSocket } from "./accepted_sockets.ts";
+import { type AcceptedSocket, AcceptedSocketFdFinder, shutDownSocket } from "./accepted_sockets.ts";
 
 /** A certificate and its private key, in PEM format. */
 export interface TlsKeyPair {
@@ -22,13 +22,13 @@ const CLOSE_TIMEOUT: Millis = 1000;
 
 export class TlsListener {
   readonly #listener: Deno.TlsListener;
-  readonly #sockets: AcceptedSockets;
+  readonly #sockets: AcceptedSocketFdFinder;
 
   /** @throws if the port is in use, or the certificate or key is unusable. */
   constructor(at: { readonly hostname: string; readonly port: number }, pair: TlsKeyPair) {
     this.#listener = Deno.listenTls({ ...at, ...pair });
     const { port } = this.addr;
-    this.#sockets = new AcceptedSockets((address) => portOf(address) === port);
+    this.#sockets = new AcceptedSocketFdFinder((address) => portOf(address) === port);
     // Record the connections that a previous listener on this port left open, so that they are not
     // mistaken for newly accepted ones.
     this.#sockets.latest();
@@ -49,7 +49,7 @@ export class TlsListener {
 }
 
 /** Returns the port of a sockaddr_in or sockaddr_in6, or null for another address family. */
-function portOf(address: Bytes): number | null {
+function portOf(address: FfiByteBuffer): number | null {
   const view = new DataView(address.buffer);
   const isInternet = [AF_INET, AF_INET6].includes(view.getUint16(0, true));
   return isInternet ? view.getUint16(2) : null;

@@ -11,12 +11,12 @@ import * as v from "valibot";
 import { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "../../engine/executor/mod.ts";
 import {
   AGENT_CALL_QUERY_STRING,
-  isRefusedToolCall,
-  runTool,
+  didToolCallFailWithMessage,
+  runImitatedTool,
   TOOL_REFUSAL_CONTROL_PATH,
 } from "../../interop/tools/mod.ts";
 import { escapeUnprintable, ok } from "../../base/mod.ts";
-import { resourceId } from "../../model/mod.ts";
+import { asResourceId } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { type HttpCaller, type HttpHandler, UNKNOWN_HTTP_CALLER } from "./server.ts";
 
@@ -25,7 +25,7 @@ const PATH = "/tool";
 /**
  * Wraps `handler` so that it also serves the requests to run Pacemaker's tools inside the daemon.
  */
-export const withToolEndpoint = (
+export const withPacemakerToolEndpoint = (
   handler: HttpHandler,
   document: () => StatusDocument,
   refused: (call: RefusedToolCall) => void = () => {},
@@ -66,7 +66,7 @@ async function answerTool(
   const environment = new Map([["HB_NODE", node], ["OCF_RESOURCE_INSTANCE", instance]]);
   const outputLines: string[] = [];
   const writerFor = (to: "1" | "2") => (line: string) => void outputLines.push(`${to}${line}\n`);
-  const outcome = await runTool(name, args, {
+  const outcome = await runImitatedTool(name, args, {
     print: writerFor("1"),
     printError: writerFor("2"),
     environment: (variable) => environment.get(variable) || undefined,
@@ -78,8 +78,15 @@ async function answerTool(
   const errors = outputLines.filter((line) => line.startsWith("2")).map((line) =>
     line.slice(1, -1)
   );
-  if (instance !== "" && typeof outcome === "number" && isRefusedToolCall(outcome, errors)) {
-    refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
+  if (
+    instance !== "" && typeof outcome === "number" && didToolCallFailWithMessage(outcome, errors)
+  ) {
+    refused({
+      resource: asResourceId(instance),
+      command: [name, ...args],
+      status: outcome,
+      errors,
+    });
   }
   // If the tool is implemented by an hb CLI command, respond with 404, so that the client script
   // runs hb itself (`agent/tools.ts`).

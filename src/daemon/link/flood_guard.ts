@@ -5,7 +5,7 @@
  * many. The kernel drops the excess at random, so a live peer would be declared dead. During a
  * flood, a socket filter therefore admits only hosts that have sent a valid datagram before.
  */
-import { type Instant, type Millis, since } from "../../model/mod.ts";
+import { type Instant, type Millis, millisBetween } from "../../model/mod.ts";
 
 /**
  * This many datagrams from outside the cluster within `PERIOD` count as a flood. A host that is
@@ -49,7 +49,7 @@ export class FloodGuard {
       if (this.#senders.size > MAX_SENDERS && oldest !== undefined) this.#senders.delete(oldest);
       return false;
     }
-    if (this.#countedFrom === null || since(this.#countedFrom, now) >= PERIOD) {
+    if (this.#countedFrom === null || millisBetween(this.#countedFrom, now) >= PERIOD) {
       this.#countedFrom = now;
       this.#foreign = 0;
     }

@@ -14,9 +14,9 @@ import {
   type Millis,
   type NodeName,
   type SerialLinkConfig,
-  serialTransmitTime,
+  serialTransmitDurationMs,
 } from "../../model/mod.ts";
-import { isEventTransfer } from "../../engine/wire/mod.ts";
+import { isEventHistoryMessageKind } from "../../engine/wire/mod.ts";
 import { LinkCounters } from "./counters.ts";
 import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { encodeSerialFrames, SerialFrameReader } from "./serial_frames.ts";
@@ -105,7 +105,7 @@ export class SerialLink implements LinkTransport {
    * dropped, because they would delay reports for seconds.
    */
   send(datagram: Uint8Array, _to: unknown, messageKind: OutgoingMessageKind): void {
-    if (isEventTransfer(messageKind)) return;
+    if (isEventHistoryMessageKind(messageKind)) return;
     if (this.#line === null) return this.counters.notSent("ENODEV");
     const isLong = messageKind === "report" || messageKind === undefined;
     const isLeftOut = messageKind !== "keepalive" && messageKind !== "beat" &&
@@ -141,13 +141,13 @@ export class SerialLink implements LinkTransport {
   }
 
   get #piece(): number {
-    return Math.max(MIN_PIECE, Math.floor(PIECE_MS / serialTransmitTime(1, this.config)));
+    return Math.max(MIN_PIECE, Math.floor(PIECE_MS / serialTransmitDurationMs(1, this.config)));
   }
 
   #waitOf = (frames: readonly Uint8Array[]): number =>
     frames.reduce((sum, one) => sum + this.#timeFor(one), 0);
 
-  #timeFor = ({ length }: Uint8Array): Millis => serialTransmitTime(length, this.config);
+  #timeFor = ({ length }: Uint8Array): Millis => serialTransmitDurationMs(length, this.config);
 
   #isFull(): boolean {
     if (this.#isLeftOut === null) {

@@ -29,9 +29,9 @@ import {
 import {
   AF_INET,
   AF_INET6,
-  type Bytes,
   cInt,
   cString,
+  type FfiByteBuffer,
   IPPROTO_IP,
   IPPROTO_IPV6,
   lastSystemError,
@@ -181,7 +181,7 @@ function sentBy(senders: readonly string[]): readonly BpfInstruction[] {
   ];
 }
 
-type SocketOption = readonly [level: number, option: number, value: Bytes];
+type SocketOption = readonly [level: number, option: number, value: FfiByteBuffer];
 
 /**
  * Returns the socket options that join an IPv4 multicast group (ip(7)). With them, the socket

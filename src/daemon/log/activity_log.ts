@@ -4,13 +4,13 @@
  */
 import * as v from "valibot";
 import type { Millis } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
   ACTIVITY_HISTORY_SCHEMA,
   extendActivityHistory,
   type ResourceActivityHistory,
 } from "../../views/status/mod.ts";
-import { replaceFileSync, writeFileDurably } from "../../host/file/durable_file.ts";
+import { replaceFileWithoutFsync, writeFileDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 
@@ -28,7 +28,7 @@ const MAX_MIB = 16;
 
 const NAME = "activity.json";
 
-export class ActivityLog {
+export class ActiveNodeHistoryFile {
   #activity: ResourceActivityHistory;
   #savedAt = wallNow();
 
@@ -42,7 +42,7 @@ export class ActivityLog {
   }
 
   /** Samples the snapshot periodically until the process exits. */
-  follow(snapshot: () => Snapshot): void {
+  follow(snapshot: () => ClusterStatusSnapshot): void {
     setInterval(() => this.#sample(snapshot), SAMPLE_INTERVAL);
   }
 
@@ -50,7 +50,7 @@ export class ActivityLog {
    * Records which nodes are active now. The method is async, so an exception becomes an unhandled
    * rejection. The daemon logs those instead of crashing.
    */
-  async #sample(snapshot: () => Snapshot): Promise<void> {
+  async #sample(snapshot: () => ClusterStatusSnapshot): Promise<void> {
     const now = wallNow();
     this.#activity = extendActivityHistory(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
     if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
@@ -62,7 +62,7 @@ export class ActivityLog {
 
   #saveLast(): void {
     try {
-      replaceFileSync(`${this.directory}/${NAME}`, JSON.stringify(this.#activity), 0o600);
+      replaceFileWithoutFsync(`${this.directory}/${NAME}`, JSON.stringify(this.#activity), 0o600);
     } catch {
       return;
     }

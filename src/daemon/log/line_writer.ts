@@ -2,9 +2,9 @@
  * Writes lines on another thread. A hung disk or a stalled journal can delay or lose lines, but
  * never blocks the engine.
  */
-import { writeAll } from "../../host/file/durable_file.ts";
+import { writeAllBytes } from "../../host/file/durable_file.ts";
 
-export interface OpenLogDestination {
+export interface LogDestinationHandle {
   write(bytes: Uint8Array): Promise<number>;
   close(): void;
 }
@@ -14,7 +14,7 @@ export interface LineWriterTarget {
    * Opens the destination. Called before the first line is written, and again after an error or
    * `reopen`.
    */
-  open(): Promise<OpenLogDestination>;
+  open(): Promise<LogDestinationHandle>;
   /** Writes the last lines synchronously before the process exits. May throw. */
   writeNow(bytes: Uint8Array): void;
   /**
@@ -35,7 +35,7 @@ export const FINAL_FLUSH_WAIT_MS = 250;
 const MAX_WAITING = 10_000;
 
 export class LineWriter {
-  #destination: OpenLogDestination | null = null;
+  #destination: LogDestinationHandle | null = null;
   #waiting: string[] = [];
   /** The running task that writes the queued lines. Null if no line is queued or being written. */
   #draining: Promise<void> | null = null;
@@ -97,7 +97,7 @@ export class LineWriter {
       if (destination === null) continue;
       try {
         this.#isWriting = true;
-        await writeAll(destination, bytes);
+        await writeAllBytes(destination, bytes);
         this.#emit(null);
       } catch (error) {
         this.#close();
@@ -110,7 +110,7 @@ export class LineWriter {
   }
 
   /** Returns null, and reports the problem, if the destination cannot be opened. */
-  async #open(): Promise<OpenLogDestination | null> {
+  async #open(): Promise<LogDestinationHandle | null> {
     try {
       if (this.#isStale) {
         this.#close();

@@ -7,7 +7,7 @@ import { configureSync, getLogger, type LogRecord, type Sink } from "@logtape/lo
 import { escapeUnprintable } from "../../base/mod.ts";
 import type { LogConfig, NodeName, WallTime } from "../../model/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type Bytes, libc, POLLOUT } from "../../host/system/libc.ts";
+import { type FfiByteBuffer, libc, POLLOUT } from "../../host/system/libc.ts";
 import { openLineAppender } from "./line_file.ts";
 import { FINAL_FLUSH_WAIT_MS, LineWriter } from "./line_writer.ts";
 import { formatLogLine, joinIntoOneLine, type LogLevel, SYSLOG_SEVERITIES } from "./line.ts";
@@ -116,7 +116,7 @@ const STANDARD_ERROR = new LineWriter({
       // A stalled reader must not prevent the exit: systemd is waiting to restart the daemon.
       if (libc().poll(pollfd, 1n, FINAL_FLUSH_WAIT_MS) === 0) return;
       const chunk = bytes.subarray(at, at + PIPE_BUF);
-      libc().write(2, chunk as Bytes, BigInt(chunk.length));
+      libc().write(2, chunk as FfiByteBuffer, BigInt(chunk.length));
     }
   },
   onProblem: () => {},

@@ -6,20 +6,20 @@
  */
 import {
   type ClusterConfig,
-  type ConfigPart,
-  configPartsByName,
   type Event,
   type Millis,
   type NodeName,
   NOTIFY_STATES,
   type NotifyScript,
   type NotifyScriptState,
+  resourceHierarchyByName,
+  type ResourceHierarchyEntry,
 } from "../../model/mod.ts";
 import {
+  type ClusterStatusSnapshot,
   createVrrpStateObserver,
   type LastNotifiedVrrpState,
-  notifyTransitions,
-  type Snapshot,
+  vrrpStatesToNotify,
 } from "../../engine/node/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
@@ -46,7 +46,7 @@ export class NotifyScriptDispatcher {
    */
   readonly #leftRunning = new Set<string>();
   #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();
-  #parts: ReadonlyMap<string, ConfigPart> = new Map();
+  #parts: ReadonlyMap<string, ResourceHierarchyEntry> = new Map();
   #locations: ClusterConfig["locations"] = [];
   #poll: ReturnType<typeof setInterval> | undefined;
   #pending: ReturnType<typeof setTimeout> | undefined;
@@ -54,7 +54,7 @@ export class NotifyScriptDispatcher {
   constructor(
     private readonly self: NodeName,
     private readonly stateFile: string,
-    private readonly snapshot: () => Snapshot,
+    private readonly snapshot: () => ClusterStatusSnapshot,
     private readonly log: NotifyScriptLogger,
   ) {
     this.#queue = new NotifyScriptQueue(log, () => this.#save());
@@ -77,7 +77,7 @@ export class NotifyScriptDispatcher {
     }
     clearInterval(this.#poll);
     if (local.length === 0) return;
-    this.#parts = configPartsByName(config);
+    this.#parts = resourceHierarchyByName(config);
     this.#locations = config.locations;
     this.#poll = setInterval(() => this.refresh(), POLL_INTERVAL);
   }
@@ -127,7 +127,7 @@ export class NotifyScriptDispatcher {
       // Do not update the score during a shutdown. Scripts receive a VRRP priority that is derived
       // from it, and stopping the health checks must not change that priority.
       if (snapshot.phase !== "leaving") this.#scores.set(resource, observed.score);
-      for (const state of notifyTransitions(this.#states.get(resource), observed)) {
+      for (const state of vrrpStatesToNotify(this.#states.get(resource), observed)) {
         this.#enter(resource, state);
         changed = true;
       }

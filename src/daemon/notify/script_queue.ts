@@ -13,7 +13,7 @@ import {
   retryTransientSpawn,
   runProgram,
 } from "../../host/process/program.ts";
-import { COMMAND_ENV } from "../../host/facts/host.ts";
+import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 
 export type NotifyScriptLogger = (level: "info" | "warning", text: string) => void;
 
@@ -102,7 +102,7 @@ async function runScript({ script, command }: Call): Promise<string | null> {
   const invocation = {
     programs: ["/bin/sh"] as const,
     args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER_SCRIPT}`, "notify", ...command],
-    env: { ...COMMAND_ENV, USER: user ?? "", GROUP: group ?? "" },
+    env: { ...CHILD_PROCESS_BASE_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = findSecretsInParams({ words: command.join(" ") });
   // After a timeout, kill only the script's process group. The option `sparedMark` protects

@@ -1,13 +1,13 @@
 /** Encodes ICMP echo requests and decodes the replies (RFC 792, RFC 4443). */
 import { internetChecksum } from "../../host/net/ip.ts";
-import type { Bytes } from "../../host/system/libc.ts";
+import type { FfiByteBuffer } from "../../host/system/libc.ts";
 
 export type IpVersion = 4 | 6;
 
 /** The payload of an echo. The random token distinguishes pings whose identifiers collide. */
 export interface IcmpEcho {
   readonly sequence: number;
-  readonly token: Bytes;
+  readonly token: FfiByteBuffer;
 }
 
 export const ICMP_ECHO_REPLY_TYPES: Readonly<Record<IpVersion, number>> = { 4: 0, 6: 129 };
@@ -18,7 +18,11 @@ const HEADER = 8;
  * Builds an ICMP echo request. For ICMPv6 the kernel adds the checksum, because it covers the IP
  * addresses.
  */
-export function buildEchoRequest(version: IpVersion, identifier: number, echo: IcmpEcho): Bytes {
+export function buildEchoRequest(
+  version: IpVersion,
+  identifier: number,
+  echo: IcmpEcho,
+): FfiByteBuffer {
   const bytes = new Uint8Array(HEADER + echo.token.length);
   const view = new DataView(bytes.buffer);
   view.setUint8(0, ECHO_REQUEST[version]);
@@ -30,7 +34,7 @@ export function buildEchoRequest(version: IpVersion, identifier: number, echo: I
 }
 
 /** Parses bytes that begin with an ICMP header. Returns null unless they are an echo reply. */
-export function readEchoReply(version: IpVersion, bytes: Bytes): IcmpEcho | null {
+export function readEchoReply(version: IpVersion, bytes: FfiByteBuffer): IcmpEcho | null {
   if (bytes.length < HEADER || bytes[0] !== ICMP_ECHO_REPLY_TYPES[version] || bytes[1] !== 0) {
     return null;
   }

@@ -7,14 +7,14 @@
 import {
   type Instant,
   type Millis,
+  millisBetween,
   type PingConfig,
   type PingNodeName,
-  since,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { IpVersion } from "./icmp_echo.ts";
 import { IcmpSocket, parsePingAddress } from "./icmp_socket.ts";
-import type { Bytes, SystemError } from "../../host/system/libc.ts";
+import type { FfiByteBuffer, SystemError } from "../../host/system/libc.ts";
 
 export interface PingMonitorCallbacks {
   /** Called when one of the ping node's addresses has replied. */
@@ -40,7 +40,7 @@ interface PendingEcho {
 const SEQUENCES = 0x10000;
 
 export class PingNodeMonitor {
-  readonly #token: Bytes = crypto.getRandomValues(new Uint8Array(16));
+  readonly #token: FfiByteBuffer = crypto.getRandomValues(new Uint8Array(16));
   readonly #identifier = crypto.getRandomValues(new Uint16Array(1))[0] ?? 0;
   readonly #sockets = new Map<IpVersion, IcmpSocket>();
   /** Pending requests, by sequence number. */
@@ -158,4 +158,4 @@ export class PingNodeMonitor {
  * paused or the network is very slow.
  */
 const isFresh = ({ config, at }: PendingEcho): boolean =>
-  since(at, bootNow()) <= 2 * config.interval;
+  millisBetween(at, bootNow()) <= 2 * config.interval;

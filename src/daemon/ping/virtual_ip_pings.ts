@@ -4,13 +4,13 @@
  * `engine/node/safeguards/address_hold.ts`.
  */
 import { isLinkLocalIpv6 } from "../../config/mod.ts";
-import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";
+import { asPingNodeName, type NodeName, type ResourceConfig } from "../../model/mod.ts";
 import { VIRTUAL_IP_PING_INTERVAL } from "../../engine/node/mod.ts";
 import { type NetworkInterfaces, readNetworkInterfaces } from "../../host/net/interfaces.ts";
 import {
-  addressEntriesOn,
   findVipInterface,
   formatVipAddress,
+  matchingInterfaceAddresses,
   readVipParams,
   type VipParams,
 } from "../vip/params.ts";
@@ -47,12 +47,12 @@ export class VirtualIpPinger {
       const read = readVipParams(params, this.self);
       return read.ok ? read.value : [];
     }).filter(({ address }) =>
-      places.every((place) => addressEntriesOn(place, address).length === 0)
+      places.every((place) => matchingInterfaceAddresses(place, address).length === 0)
     );
     for (const vip of vips.slice(0, MAX_ADDRESSES)) {
       const address = targetOf(vip, interfaces.value);
       this.#pings.ask({
-        name: pingName(address),
+        name: asPingNodeName(address),
         addresses: [address],
         interval: VIRTUAL_IP_PING_INTERVAL,
       });

@@ -5,7 +5,7 @@
  * can fill neither the memory nor the log. An in-memory file, as agents use, would grow without
  * limit.
  */
-import { type Bytes, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
+import { type FfiByteBuffer, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
 
 /** The maximum number of bytes and of lines that one call of `LinePipe.read` returns. */
 const MAX_BYTES = 16 * 1024;
@@ -50,7 +50,7 @@ export class LinePipe {
     if (this.#ends === null) return "";
     let text = "";
     for (let count = MAX_BYTES; count === MAX_BYTES && (all || text === "");) {
-      const bytes: Bytes = new Uint8Array(MAX_BYTES);
+      const bytes: FfiByteBuffer = new Uint8Array(MAX_BYTES);
       count = Number(libc().read(this.#ends[0], bytes, BigInt(MAX_BYTES)));
       text += this.#decoder.decode(bytes.subarray(0, Math.max(0, count)), { stream: true });
     }

@@ -3,7 +3,11 @@ import type { Millis, SupervisedProgramConfig } from "../../model/mod.ts";
 import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
-import { killLeftoverProgram, type ProgramLog, SupervisedProgram } from "./supervised_program.ts";
+import {
+  killLeftoverProgram,
+  SupervisedProgram,
+  type SupervisedProgramLogger,
+} from "./supervised_program.ts";
 
 /** The timeout of `close`. It exceeds the grace period between SIGTERM and SIGKILL. */
 const CLOSES_WITHIN: Millis = 10_000;
@@ -15,7 +19,7 @@ export class ProgramSupervisor {
   #isOver = false;
 
   /** @param directory a directory in /run for the programs' PID files. */
-  constructor(private readonly directory: string, private readonly log: ProgramLog) {}
+  constructor(private readonly directory: string, private readonly log: SupervisedProgramLogger) {}
 
   get views(): readonly SupervisedProgramStatus[] {
     return this.#running.map(({ view }) => view);

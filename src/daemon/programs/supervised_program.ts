@@ -11,8 +11,8 @@ import {
   findSecretsInParams,
   type Instant,
   type Millis,
-  redact,
-  since,
+  millisBetween,
+  redactSecretsInText,
   type SupervisedProgramConfig,
 } from "../../model/mod.ts";
 import type { SupervisedProgramStatus } from "../../views/status/mod.ts";
@@ -29,7 +29,7 @@ import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../host/process/as_us
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { processStartTimeOf } from "../../host/process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
-import { COMMAND_ENV } from "../../host/facts/host.ts";
+import { CHILD_PROCESS_BASE_ENV } from "../../host/facts/host.ts";
 
 /** A program that has run this long counts as healthy, and its back-off is reset. */
 const STEADY_AFTER: Millis = 60_000;
@@ -57,7 +57,7 @@ read -r score </proc/self/oom_score_adj
 case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac
 ${EXEC_AS_USER_SCRIPT}`;
 
-export type ProgramLog = (level: "info" | "warning", text: string) => void;
+export type SupervisedProgramLogger = (level: "info" | "warning", text: string) => void;
 
 export class SupervisedProgram {
   readonly #end = new AbortController();
@@ -76,7 +76,7 @@ export class SupervisedProgram {
     readonly config: SupervisedProgramConfig,
     private readonly note: string,
     free: Promise<void>,
-    private readonly log: ProgramLog,
+    private readonly log: SupervisedProgramLogger,
   ) {
     this.#secrets = findSecretsInParams({ words: config.command.join(" ") });
     this.#over = free.then(() => this.#keepRunning());
@@ -84,7 +84,7 @@ export class SupervisedProgram {
 
   get view(): SupervisedProgramStatus {
     const { name, user } = this.config;
-    const age = since(this.#since, bootNow());
+    const age = millisBetween(this.#since, bootNow());
     const ends = this.#state === "runs" && age >= STEADY_AFTER ? 0 : this.#ends;
     return { name, user, state: this.#state, for: age, ends, why: this.#why };
   }
@@ -125,7 +125,7 @@ export class SupervisedProgram {
     const output = new LinePipe();
     const logOutput = (isLast = false) => {
       for (const line of output.read(isLast)) {
-        this.log("info", `${this.config.name}: ${redact(line, this.#secrets)}`);
+        this.log("info", `${this.config.name}: ${redactSecretsInText(line, this.#secrets)}`);
       }
     };
     const reading = setInterval(logOutput, READ_EVERY);
@@ -133,7 +133,12 @@ export class SupervisedProgram {
       const child = await startChild({
         script: AS_USER,
         operands: ["sh", ...command],
-        env: { ...COMMAND_ENV, USER: user, LOGNAME: user, [PROCESS_TREE_ID_VARIABLE]: this.note },
+        env: {
+          ...CHILD_PROCESS_BASE_ENV,
+          USER: user,
+          LOGNAME: user,
+          [PROCESS_TREE_ID_VARIABLE]: this.note,
+        },
         stdin: "/dev/null",
         stdout: output.path,
         stderr: output.path,
@@ -144,7 +149,7 @@ export class SupervisedProgram {
       this.#state = "runs";
       const status = await this.#ending(child.value);
       logOutput(true);
-      return await explain(status, this.config, COMMAND_ENV.PATH);
+      return await explain(status, this.config, CHILD_PROCESS_BASE_ENV.PATH);
     } finally {
       clearInterval(reading);
       output.close();
@@ -217,7 +222,7 @@ export async function killLeftoverProgram(note: string): Promise<void> {
   const [pid = "", startedAt] = (await Deno.readTextFile(note).catch(() => "")).split(" ");
   const runs = () => pid !== "" && processStartTimeOf(Number(pid)) === startedAt;
   if (runs()) signalProcessGroup(Number(pid), "SIGTERM");
-  for (const begun = bootNow(); runs() && since(begun, bootNow()) < ENDS_WITHIN;) {
+  for (const begun = bootNow(); runs() && millisBetween(begun, bootNow()) < ENDS_WITHIN;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
   }
   if (runs()) signalProcessGroup(Number(pid));

@@ -12,10 +12,10 @@ import { type ConfigRevision, type Infer, REVISION_SCHEMA } from "../../model/mo
 import type {
   ConfigRevisionListEntry,
   ConfigRevisionListing,
-  ConfigRevisionSource,
+  ConfigRevisionReader,
 } from "../../views/status/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
-import { listDirectoryNames, NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
+import { listDirectoryNames, NO_SUCH_FILE_MESSAGE, readText } from "../../host/file/text_file.ts";
 
 const STORED_REVISION_SCHEMA = v.object({
   format: v.literal(1),
@@ -31,7 +31,7 @@ interface Limits {
   readonly bytes: number;
 }
 
-export class ConfigHistory implements ConfigRevisionSource {
+export class ConfigHistory implements ConfigRevisionReader {
   readonly #directory: string;
   #writes: Promise<void> = Promise.resolve();
   #latest: { readonly id: number; readonly stored: Stored } | null = null;
@@ -134,7 +134,7 @@ export class ConfigHistory implements ConfigRevisionSource {
   async #savedIds(): Promise<Result<readonly number[], string>> {
     const names = await listDirectoryNames(this.#directory);
     if (!names.ok) {
-      return names.problem === NO_SUCH_FILE
+      return names.problem === NO_SUCH_FILE_MESSAGE
         ? ok([])
         : refuse(`${this.#directory}: ${names.problem}`);
     }

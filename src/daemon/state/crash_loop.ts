@@ -7,7 +7,13 @@
  * its start exponentially and logs the reason.
  */
 import * as v from "valibot";
-import { type Infer, type Instant, type Millis, narrowSchemaType, since } from "../../model/mod.ts";
+import {
+  type Infer,
+  type Instant,
+  type Millis,
+  millisBetween,
+  narrowSchemaType,
+} from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { notifySystemd } from "../log/systemd.ts";
 
@@ -54,7 +60,7 @@ export interface DaemonStartDelay {
  */
 export function daemonStartDelayAfter(last: LastDaemonRun | null, now: Instant): DaemonStartDelay {
   if (last === null) return { count: 0, wait: 0 };
-  const lasted = since(last.begun, now);
+  const lasted = millisBetween(last.begun, now);
   // A negative run time is possible: the recorded start time is the end of the start delay, and the
   // daemon may have exited during that delay. A start time that is further ahead than the longest
   // delay (`MAX_WAIT`) must be from another boot.

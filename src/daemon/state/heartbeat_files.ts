@@ -1,12 +1,12 @@
 /** Reads the keys and allocates the generation for a member of a Heartbeat 3 cluster. */
-import { type AuthKeys, parseAuthkeys } from "../../interop/heartbeat3/protocol/mod.ts";
+import { parseAuthkeys, type ParsedAuthkeysFile } from "../../interop/heartbeat3/protocol/mod.ts";
 import type { HeartbeatConfig, WallTime } from "../../model/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
 export interface Heartbeat3Identity {
-  readonly authkeys: AuthKeys;
+  readonly authkeys: ParsedAuthkeysFile;
   /**
    * The generation in Heartbeat 3 messages. It rises with each start, and is at least the time in
    * seconds since 1970.

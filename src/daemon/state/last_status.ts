@@ -4,7 +4,7 @@
  */
 import { toEscapedJson } from "../../base/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { replaceFileSync } from "../../host/file/durable_file.ts";
+import { replaceFileWithoutFsync } from "../../host/file/durable_file.ts";
 
 const AFTER = 5000;
 
@@ -37,7 +37,7 @@ export class LastStatusFile {
     const count = document.snapshot.units.reduce((sum, unit) => sum + unit.resources.length, 0);
     if (count > MAX_RESOURCES) return;
     try {
-      replaceFileSync(this.#path, toEscapedJson(document), 0o644);
+      replaceFileWithoutFsync(this.#path, toEscapedJson(document), 0o644);
     } catch {
       // If the write fails, the previous status file remains, and its timestamp shows its age.
     }

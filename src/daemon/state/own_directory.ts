@@ -12,7 +12,7 @@ import { cString, lastSystemError, libc, O_CLOEXEC } from "../../host/system/lib
  * The name of the file that stores an upper bound on all generations that daemons on this node have
  * used.
  */
-export const GENERATION_FILE = "generation";
+export const GENERATION_FILE_NAME = "generation";
 
 /** Parses the generation file. On failure, returns the reason. */
 export function parseGenerationFile(text: string): Result<number, string> {
@@ -27,10 +27,10 @@ export function parseGenerationFile(text: string): Result<number, string> {
 
 /**
  * True if the generation file contains `generation`. The previous daemon writes that number to
- * reserve it for its successor; see `StateStore.reserveNextGeneration`.
+ * reserve it for its successor; see `StateDirectoryWriter.reserveNextGeneration`.
  */
 export function isReservedGeneration(directory: string, generation: number): boolean {
-  const text = readTextSync(`${directory}/${GENERATION_FILE}`);
+  const text = readTextSync(`${directory}/${GENERATION_FILE_NAME}`);
   const stored = text.ok ? parseGenerationFile(text.value) : text;
   return stored.ok && stored.value === generation;
 }

@@ -8,14 +8,14 @@
  */
 import * as v from "valibot";
 import {
+  brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
   LINK_CONFIG_SCHEMA,
   NAME_SCHEMA,
-  nameSchema,
   type NodeName,
 } from "../../model/mod.ts";
-import { replaceFileSync } from "../../host/file/durable_file.ts";
+import { replaceFileWithoutFsync } from "../../host/file/durable_file.ts";
 import { FILE_FINGERPRINT_SCHEMA } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
@@ -33,7 +33,7 @@ const RESTART_HINT_SCHEMA = v.object({
   /** The generation of the daemon that wrote this file. */
   succeeds: GENERATION_SCHEMA,
   cluster: NAME_SCHEMA,
-  self: nameSchema<NodeName>(),
+  self: brandedNameSchema<NodeName>(),
   configDigest: NAME_SCHEMA,
   links: v.array(LINK_CONFIG_SCHEMA),
   encrypt: v.optional(v.boolean(), false),
@@ -44,15 +44,15 @@ const RESTART_HINT_SCHEMA = v.object({
   config: FILE_FINGERPRINT_SCHEMA,
   keys: FILE_FINGERPRINT_SCHEMA,
 });
-export interface RestartHint extends Infer<typeof RESTART_HINT_SCHEMA> {}
+export interface EarlyHeartbeatData extends Infer<typeof RESTART_HINT_SCHEMA> {}
 
 /**
  * Saves in /run the data with which the next daemon can send its first heartbeat immediately. A
  * failure is ignored.
  */
-export function writeRestartHint(directory: string, hint: RestartHint): void {
+export function writeEarlyHeartbeatData(directory: string, hint: EarlyHeartbeatData): void {
   try {
-    replaceFileSync(pathIn(directory), `${JSON.stringify(hint)}\n`, 0o600);
+    replaceFileWithoutFsync(pathIn(directory), `${JSON.stringify(hint)}\n`, 0o600);
   } catch {
     // Without this file, the next daemon merely sends its first heartbeat a little later.
   }
@@ -63,7 +63,10 @@ export function writeRestartHint(directory: string, hint: RestartHint): void {
  * immediately. Returns null if the file is missing, is invalid, comes from another hb version or
  * cannot be deleted.
  */
-export function readAndDeleteRestartHint(directory: string, version: string): RestartHint | null {
+export function readAndDeleteEarlyHeartbeatData(
+  directory: string,
+  version: string,
+): EarlyHeartbeatData | null {
   const path = pathIn(directory);
   const text = readTextSync(path);
   if (!text.ok) return null;

@@ -51,7 +51,7 @@ const entriesUpTo = <Value>(
   Object.fromEntries(Object.entries(entries).filter(([, value]) => counterOf(value) <= max));
 
 /** Returns the file's format if it is newer than this version's, or else null. */
-export function newerStateFormatOf(text: string): number | null {
+export function stateFormatVersionIfNewer(text: string): number | null {
   const format = Number(/^\s*\{\s*"format"\s*:\s*(\d{1,6})\s*[,}]/.exec(text)?.[1] ?? 0);
   return format > SAVED_STATE_FORMAT ? format : null;
 }

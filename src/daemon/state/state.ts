@@ -22,10 +22,10 @@ import { MAX_GENERATION } from "../../model/mod.ts";
 import type { SavedState } from "../../engine/node/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { DownNodeRecordsValidityFile } from "./entries_marker.ts";
-import { GENERATION_FILE, lockStateDirectory, parseGenerationFile } from "./own_directory.ts";
-import { newerStateFormatOf, readSavedState, serializeSavedState } from "./saved_state.ts";
+import { GENERATION_FILE_NAME, lockStateDirectory, parseGenerationFile } from "./own_directory.ts";
+import { readSavedState, serializeSavedState, stateFormatVersionIfNewer } from "./saved_state.ts";
 import { parseSavedConfigTexts, type SavedConfigTexts } from "./saved_config.ts";
-import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
+import { NO_SUCH_FILE_MESSAGE, readText } from "../../host/file/text_file.ts";
 import { statOrNull } from "../../host/file/stat.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 
@@ -42,7 +42,7 @@ const RESTART_WRITE_LIMIT: Millis = 100;
 const MAX_MIB = 64;
 
 export interface OpenedStateDirectory {
-  readonly store: StateStore;
+  readonly store: StateDirectoryWriter;
   /** This daemon's generation, which is greater than all earlier ones of this node. */
   readonly generation: number;
   /** Null if there is no saved state, or it is unreadable. */
@@ -84,7 +84,7 @@ export async function openStateDirectory(
   };
   if (earlyHeartbeat !== null) {
     const { saved, config } = await readKept();
-    const store = new StateStore(
+    const store = new StateDirectoryWriter(
       directory,
       earlyHeartbeat.generation,
       earlyHeartbeat.unlock,
@@ -100,15 +100,18 @@ export async function openStateDirectory(
   }
   const unlock = lockStateDirectory(directory);
   if (!unlock.ok) return unlock;
-  const stored = await read(directory, GENERATION_FILE, parseGenerationFile, problems);
+  const stored = await read(directory, GENERATION_FILE_NAME, parseGenerationFile, problems);
   const { saved, config } = await readKept();
   const generation = Math.max((stored ?? 0) + 1, Math.floor(wall));
-  const store = new StateStore(directory, generation, unlock.value, false, copies);
+  const store = new StateDirectoryWriter(directory, generation, unlock.value, false, copies);
   const written = store.reserveGeneration().then((problem) => ({ problem }));
   const isRestart = copies !== null && statOrNull(copies) !== null;
   const { problem } =
     await (isRestart ? awaitWithTimeout(RESTART_WRITE_LIMIT, written) : written) ??
-      { problem: `Slow state directory: ${directory}/${GENERATION_FILE} is still being written` };
+      {
+        problem:
+          `Slow state directory: ${directory}/${GENERATION_FILE_NAME} is still being written`,
+      };
   if (problem !== null) {
     problems.push(`${problem}; continuing with generation ${generation}, derived from the clock`);
   }
@@ -137,7 +140,7 @@ export async function readPreviousDaemonState(
   };
 }
 
-export class StateStore {
+export class StateDirectoryWriter {
   readonly marker: DownNodeRecordsValidityFile;
   #generationSaved: boolean;
   /** The text that was last written to disk, or null if that is unknown. */
@@ -206,7 +209,7 @@ export class StateStore {
   }
 
   async #saveGeneration(): Promise<string | null> {
-    const problem = await this.#replace(GENERATION_FILE, `${this.generation}\n`);
+    const problem = await this.#replace(GENERATION_FILE_NAME, `${this.generation}\n`);
     this.#generationSaved = problem === null;
     return problem;
   }
@@ -220,7 +223,7 @@ export class StateStore {
     const next = this.generation + 1;
     await this.#last;
     if (!this.#generationSaved || next >= MAX_GENERATION) return null;
-    const written = this.#last.then(() => this.#replace(GENERATION_FILE, `${next}\n`));
+    const written = this.#last.then(() => this.#replace(GENERATION_FILE_NAME, `${next}\n`));
     this.#last = written;
     return await written === null ? next : null;
   }
@@ -330,9 +333,9 @@ async function read<Value>(
 ): Promise<Value | null> {
   const path = `${directory}/${name}`;
   const text = await readText(path, MAX_MIB);
-  if (!text.ok && text.problem === NO_SUCH_FILE) return null;
+  if (!text.ok && text.problem === NO_SUCH_FILE_MESSAGE) return null;
   const value = text.ok ? parse(text.value) : text;
-  const newer = text.ok ? newerStateFormatOf(text.value) : null;
+  const newer = text.ok ? stateFormatVersionIfNewer(text.value) : null;
   if (value.ok) {
     if (newer !== null) problems.push(await keepNewer(path, newer));
     return value.value;

@@ -8,7 +8,7 @@ import { parseSavedConfigTexts } from "./saved_config.ts";
  * Returns the configuration files that the state directory most likely belongs to: the first one
  * whose text equals the saved configuration, or else the most similar ones.
  */
-export function likelyConfigsOfStateDirectory(
+export function guessConfigPathsForStateDirectory(
   state: string,
   paths: readonly string[],
 ): readonly string[] {

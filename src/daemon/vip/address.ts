@@ -15,7 +15,7 @@ import {
   removeAddressFromInterface,
 } from "../../host/net/interfaces.ts";
 import { formatIpv4 } from "../../host/net/ip.ts";
-import type { Bytes, SystemError } from "../../host/system/libc.ts";
+import type { FfiByteBuffer, SystemError } from "../../host/system/libc.ts";
 import { buildArpProbe, buildGratuitousArpFrames, ETH_P_ARP } from "./arp.ts";
 import {
   buildIpv6DuplicateAddressProbe,
@@ -23,27 +23,32 @@ import {
   ETH_P_IPV6,
 } from "./neighbour_discovery.ts";
 import {
-  type AddressProbeTiming,
+  type DuplicateAddressProbeTiming,
   formatMac,
   probeForDuplicateAddress,
   sendEthernetFrames,
 } from "./packet_socket.ts";
-import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
+import {
+  buildVipInterfaceAddress,
+  formatVipAddress,
+  matchingInterfaceAddresses,
+  type VipParams,
+} from "./params.ts";
 
-export interface VipAddress {
+export interface VipOnInterface {
   /** The address as text, such as `10.0.0.5`. */
   readonly name: string;
   readonly place: NetworkInterface;
   /** The kernel's current entries for this address, one for each prefix length. */
-  readonly held: readonly AssignedAddress[];
+  readonly held: readonly RemovableKernelAddressEntry[];
   /** The change that adds this address to the interface. */
-  readonly adding: AddressChange;
+  readonly adding: IpAddrAddOrDelOperation;
   /**
    * Probes for a duplicate. Returns the MAC of another host that has the address, or null if none
    * replies or the interface has no MAC.
    */
   probeDuplicate(
-    patience: AddressProbeTiming,
+    patience: DuplicateAddressProbeTiming,
     signal: AbortSignal,
   ): Promise<Result<string | null, SystemError>>;
   /**
@@ -57,28 +62,28 @@ export interface VipAddress {
 
 export type VipAnnouncementResult = SystemError | "sent" | "nothing";
 
-export interface AddressChange {
+export interface IpAddrAddOrDelOperation {
   /** The arguments of `ip addr add` or `ip addr del`: `["10.0.0.5/24", "brd", "10.0.0.255"]`. */
   readonly ipArguments: readonly string[];
   make(): Result<null, SystemError>;
 }
 
-export interface AssignedAddress extends AddressChange {
+export interface RemovableKernelAddressEntry extends IpAddrAddOrDelOperation {
   /**
    * True if the kernel's duplicate address detection failed, so that it does not use the address.
    */
   readonly refused: boolean;
 }
 
-export function createVipAddress(
+export function createVipOnInterface(
   vip: VipParams,
   place: NetworkInterface,
   interfaces: NetworkInterfaces,
-): VipAddress {
+): VipOnInterface {
   const { address } = vip;
   const { index, mac } = place;
   const name = formatVipAddress(vip);
-  const wanted = newVipEntry(vip, place);
+  const wanted = buildVipInterfaceAddress(vip, place);
   const { broadcast, label } = wanted;
   const more = [
     ...broadcast === null ? [] : ["brd", formatIpv4(broadcast)],
@@ -89,7 +94,7 @@ export function createVipAddress(
   return {
     name,
     place,
-    held: addressEntriesOn(place, address).map((each) => ({
+    held: matchingInterfaceAddresses(place, address).map((each) => ({
       refused: each.refused,
       ipArguments: [`${name}/${each.prefix}`],
       make: () => removeAddressFromInterface(place, each),
@@ -119,7 +124,7 @@ function announceIfHeld(address: IpAddress, at: string): VipAnnouncementResult {
   const interfaces = readNetworkInterfaces();
   if (!interfaces.ok) return interfaces.problem;
   const found = interfaces.value.get(at);
-  const isHeld = found !== undefined && addressEntriesOn(found, address).length > 0;
+  const isHeld = found !== undefined && matchingInterfaceAddresses(found, address).length > 0;
   return isHeld ? announce(address, found) : "nothing";
 }
 
@@ -134,7 +139,7 @@ function announce(
 ): VipAnnouncementResult {
   if (isInfiniBand) return INFINIBAND;
   if (mac === null) return "nothing";
-  const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"
+  const [protocol, frames]: [number, readonly FfiByteBuffer[]] = typeof address === "number"
     ? [ETH_P_ARP, buildGratuitousArpFrames(address, mac)]
     : [ETH_P_IPV6, buildNeighbourAdvertisement(address, mac, isForwarding(name))];
   return sendEthernetFrames(index, protocol, frames) ?? "sent";

@@ -12,7 +12,7 @@ import type { IpAddress, Result } from "../../base/mod.ts";
 import type { ResourceId } from "../../model/mod.ts";
 import type { SystemError } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
-import { resetConnections } from "../../host/net/connections.ts";
+import { resetTcpConnections } from "../../host/net/connections.ts";
 import {
   encodeAddressMessage,
   RTM_DELADDR,
@@ -25,9 +25,14 @@ import {
   readNetworkInterfaces,
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
-import { netlinkChangeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
+import { NLM_F_CREATE, NLM_F_EXCL, sendNetlinkChangesWithoutAck } from "../../host/net/netlink.ts";
 import type { HostAddressTracker } from "./host_addresses.ts";
-import { addressEntriesOn, findVipInterface, newVipEntry, type VipParams } from "./params.ts";
+import {
+  buildVipInterfaceAddress,
+  findVipInterface,
+  matchingInterfaceAddresses,
+  type VipParams,
+} from "./params.ts";
 import type { MissingVipRestorer } from "./repairs.ts";
 import { removeVipRoutes } from "./vip_routes.ts";
 
@@ -100,7 +105,7 @@ export class VipAddressChangeBatch {
       return addresses.map((address) => encodeAddressMessage(place.index, address));
     });
     if (change === "add") {
-      netlinkChangeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
+      sendNetlinkChangesWithoutAck(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
     } else {
       const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
       // Reset the connections first, because sending the resets may need the virtual IP's routes.
@@ -112,16 +117,18 @@ export class VipAddressChangeBatch {
           removeVipRoutes(vip.routes, findVipInterface(vip, interfaces.value));
         }
       }
-      netlinkChangeUnconfirmed(RTM_DELADDR, 0, messages);
+      sendNetlinkChangesWithoutAck(RTM_DELADDR, 0, messages);
     }
   }
 
   #resetConnections(batch: readonly Pending[], interfaces: NetworkInterfaces): void {
     const held = batch.filter(({ vip }) => {
       const place = vip.resetsConnections ? findVipInterface(vip, interfaces) : undefined;
-      return place !== undefined && addressEntriesOn(place, vip.address).length > 0;
+      return place !== undefined && matchingInterfaceAddresses(place, vip.address).length > 0;
     });
-    const problem = held.length === 0 ? null : resetConnections(held.map(({ vip }) => vip.address));
+    const problem = held.length === 0
+      ? null
+      : resetTcpConnections(held.map(({ vip }) => vip.address));
     if (problem === null) return;
     const topic = "Connections not reset";
     for (const resource of new Set(held.map(({ resource }) => resource))) {
@@ -142,9 +149,9 @@ const addable = (
   place: NetworkInterface,
   host: HostAddressTracker,
 ): readonly InterfaceAddress<IpAddress>[] =>
-  place.up && addressEntriesOn(place, vip.address).length === 0 &&
+  place.up && matchingInterfaceAddresses(place, vip.address).length === 0 &&
     host.obstacle(vip, place) === null
-    ? [newVipEntry(vip, place)]
+    ? [buildVipInterfaceAddress(vip, place)]
     : [];
 
 /**
@@ -156,6 +163,6 @@ const removable = (
   vip: VipParams,
   place: NetworkInterface,
 ): readonly InterfaceAddress<IpAddress>[] =>
-  addressEntriesOn(place, vip.address).filter((address) =>
+  matchingInterfaceAddresses(place, vip.address).filter((address) =>
     secondaryAddressesOf(place, address).length === 0
   );

@@ -9,7 +9,7 @@
  * node is therefore the last to report lost connectivity, and the first to report its return.
  */
 import {
-  carrierAttributeName,
+  carrierLossAttributeName,
   type ClusterConfig,
   CONNECTIVITY_LEVELS,
   type Instant,
@@ -17,20 +17,20 @@ import {
   isVirtualIp,
   linkInterfaceOnNode,
   type Millis,
+  millisBetween,
   nodeAttributesUsedBy,
   type NodeName,
   type ResourceId,
-  since,
   type VirtualIpConnectivity,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { DefaultRouteMonitor } from "./default_routes.ts";
 import type { HostAddressTracker } from "./host_addresses.ts";
-import { addressEntriesOn, readVipParams, type VipParams } from "./params.ts";
+import { matchingInterfaceAddresses, readVipParams, type VipParams } from "./params.ts";
 import type { MissingVipRestorer } from "./repairs.ts";
 
-export interface VipInterfaceListener {
+export interface VipInterfaceCallbacks {
   /** Called when the resource's interface is enabled or disabled. */
   onSwitch(id: ResourceId, isOn: boolean): void;
   /** Called with the initial connectivity, and after each change. */
@@ -74,7 +74,7 @@ export class VipInterfaceMonitor {
     private readonly self: NodeName,
     private readonly host: HostAddressTracker,
     private readonly repairs: Pick<MissingVipRestorer, "isTracked">,
-    private readonly events: VipInterfaceListener,
+    private readonly events: VipInterfaceCallbacks,
   ) {}
 
   review(interfaces: NetworkInterfaces, config: ClusterConfig): void {
@@ -114,13 +114,13 @@ export class VipInterfaceMonitor {
       watched.lostAt = [bootNow(), ...watched.lostAt.slice(0, 1)];
     }
     const isActive = placed.some(({ vip, place }) =>
-      this.repairs.isTracked(id, vip) || addressEntriesOn(place, vip.address).length > 0
+      this.repairs.isTracked(id, vip) || matchingInterfaceAddresses(place, vip.address).length > 0
     );
     const isLoss =
       CONNECTIVITY_LEVELS.indexOf(current) > CONNECTIVITY_LEVELS.indexOf(reported ?? "full");
     const [last, previous] = watched.lostAt;
     const flaps = last !== undefined && previous !== undefined &&
-      since(previous, last) < FLAP_WINDOW;
+      millisBetween(previous, last) < FLAP_WINDOW;
     const recovery = flaps ? deadtime : Math.min(STANDBY_DELAY, deadtime);
     const onActive = (): Millis =>
       ACTIVE_NODE_DELAY + (this.#awaitsDeadtime(id, placed, config) ? deadtime : 0);
@@ -145,7 +145,7 @@ export class VipInterfaceMonitor {
       );
     return isCutOff &&
       !config.locations.some((location) =>
-        nodeAttributesUsedBy(location).includes(carrierAttributeName(id))
+        nodeAttributesUsedBy(location).includes(carrierLossAttributeName(id))
       );
   }
 
@@ -203,7 +203,7 @@ class Debounced<Value> {
     this.#delay = delay;
     clearTimeout(this.#timer);
     if (value === this.reported) return;
-    const left = delay - since(this.#seenAt, bootNow());
+    const left = delay - millisBetween(this.#seenAt, bootNow());
     if (left <= 0) return this.#settle(value);
     this.#timer = setTimeout(() => this.#settle(value), left);
   }

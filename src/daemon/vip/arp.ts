@@ -1,7 +1,7 @@
 /** Builds and parses ARP probes and gratuitous ARP. */
 import { ipv4Bytes } from "../../host/net/ip.ts";
-import type { Bytes } from "../../host/system/libc.ts";
-import { type AddressProbe, formatMac } from "./packet_socket.ts";
+import type { FfiByteBuffer } from "../../host/system/libc.ts";
+import { type DuplicateAddressProbe, formatMac } from "./packet_socket.ts";
 import { ipv4FromBytes } from "../../base/mod.ts";
 
 export const ETH_P_ARP = 0x0806;
@@ -15,7 +15,11 @@ const ZERO_MAC = new Uint8Array(6);
  * Builds an ARP probe for the interface with this index and MAC. Its sender address is 0, so that
  * it changes no ARP cache (RFC 5227, 2.1.1).
  */
-export const buildArpProbe = (address: number, index: number, mac: Bytes): AddressProbe => ({
+export const buildArpProbe = (
+  address: number,
+  index: number,
+  mac: FfiByteBuffer,
+): DuplicateAddressProbe => ({
   index,
   protocol: ETH_P_ARP,
   filter: [],
@@ -28,7 +32,10 @@ export const buildArpProbe = (address: number, index: number, mac: Bytes): Addre
 /**
  * Builds gratuitous ARP as both a request and a reply, because some hosts accept only one of them.
  */
-export const buildGratuitousArpFrames = (address: number, mac: Bytes): readonly Bytes[] => [
+export const buildGratuitousArpFrames = (
+  address: number,
+  mac: FfiByteBuffer,
+): readonly FfiByteBuffer[] => [
   buildArpFrame(REQUEST, mac, address, ZERO_MAC, address),
   buildArpFrame(REPLY, mac, address, BROADCAST_MAC, address),
 ];
@@ -36,11 +43,11 @@ export const buildGratuitousArpFrames = (address: number, mac: Bytes): readonly 
 /** Builds a broadcast Ethernet frame with an ARP packet. Source: RFC 826. */
 export function buildArpFrame(
   operation: typeof REQUEST | typeof REPLY,
-  mac: Bytes,
+  mac: FfiByteBuffer,
   sender: number,
-  targetMac: Bytes,
+  targetMac: FfiByteBuffer,
   target: number,
-): Bytes {
+): FfiByteBuffer {
   const frame = new Uint8Array(FRAME);
   frame.set(BROADCAST_MAC, 0);
   frame.set(mac, 6);
@@ -53,7 +60,7 @@ export function buildArpFrame(
 }
 
 /** Returns the sender's MAC if this is an ARP frame from `address`, or else null. */
-export function arpSenderMac(frame: Bytes, address: number): string | null {
+export function arpSenderMac(frame: FfiByteBuffer, address: number): string | null {
   if (frame.length < FRAME || frame[12] !== 8 || frame[13] !== 6) return null;
   if (ipv4FromBytes(frame.subarray(28, 32)) !== address) return null;
   return formatMac(frame.subarray(22, 28));

@@ -6,14 +6,14 @@
  * the address is announced every `garp_refresh`, which corrects neighbours that learned another MAC
  * from a restored or partitioned host.
  */
-import type { AddressConflictNote } from "../../engine/executor/mod.ts";
+import type { VipConflictStatusChange } from "../../engine/executor/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import type { SystemError } from "../../host/system/libc.ts";
 import { formatMac } from "./packet_socket.ts";
-import type { VipAddress } from "./address.ts";
+import type { VipOnInterface } from "./address.ts";
 
 /**
  * The times at which gratuitous ARP packets are sent, counted from the first packet. They extend
@@ -51,7 +51,7 @@ export interface GratuitousArpRepeatSettings {
 
 interface Known {
   readonly refresh: GratuitousArpRepeatSettings;
-  readonly address: VipAddress;
+  readonly address: VipOnInterface;
   readonly mac: string;
   /** True if the interface was up and had a carrier. */
   readonly isConnected: boolean;
@@ -70,16 +70,16 @@ export class GratuitousArpSender {
    * The address conflicts that have begun or ended since the virtual IP's last monitor. The next
    * monitor reports them.
    */
-  readonly #notes = new Map<string, AddressConflictNote>();
+  readonly #notes = new Map<string, VipConflictStatusChange>();
 
   /**
    * Announces the address now, and schedules the repeats. Returns the error of the first
    * announcement, or null.
    *
-   * @param isPresent see `VipAddress.advertise`.
+   * @param isPresent see `VipOnInterface.advertise`.
    */
   announce(
-    address: VipAddress,
+    address: VipOnInterface,
     refresh: GratuitousArpRepeatSettings,
     isPresent = false,
   ): SystemError | null {
@@ -94,7 +94,7 @@ export class GratuitousArpSender {
    * Tracks a virtual IP that a monitor found on this host, so that gratuitous ARP is sent for it
    * periodically and after its interface changes.
    */
-  found(address: VipAddress, refresh: GratuitousArpRepeatSettings): void {
+  found(address: VipOnInterface, refresh: GratuitousArpRepeatSettings): void {
     const key = keyOf(address);
     if (!this.#held.has(key)) this.#held.set(key, knownOf(address, refresh));
     if (!this.#timers.has(key)) this.#refresh(address, refresh);
@@ -122,7 +122,7 @@ export class GratuitousArpSender {
    * Records the result of checking whether another host also uses one of this host's addresses.
    * `mac` is the other host's MAC, or null if no other host replied.
    */
-  noteAnswer(address: VipAddress, mac: string | null): void {
+  noteAnswer(address: VipOnInterface, mac: string | null): void {
     const key = keyOf(address);
     if (!this.#held.has(key) || (this.#rivals.get(key) ?? null) === mac) return;
     if (mac === null) this.#rivals.delete(key);
@@ -130,30 +130,30 @@ export class GratuitousArpSender {
     this.#notes.set(key, { kind: "addressAnswered", address: address.name, mac });
   }
 
-  hasRival(address: VipAddress): boolean {
+  hasRival(address: VipOnInterface): boolean {
     return this.#rivals.has(keyOf(address));
   }
 
   /** Clears a known address conflict, so that it is reported again if it persists. */
-  forgetRival(address: VipAddress): void {
+  forgetRival(address: VipOnInterface): void {
     this.#rivals.delete(keyOf(address));
   }
 
-  takeNotes(address: VipAddress): readonly AddressConflictNote[] {
+  takeNotes(address: VipOnInterface): readonly VipConflictStatusChange[] {
     const note = this.#notes.get(keyOf(address));
     this.#notes.delete(keyOf(address));
     return note === undefined ? [] : [note];
   }
 
   /** Stops sending gratuitous ARP for the address, and forgets its conflicts. */
-  stop(address: VipAddress): void {
+  stop(address: VipOnInterface): void {
     this.#cancelTimer(address);
     this.#held.delete(keyOf(address));
     this.#rivals.delete(keyOf(address));
     this.#notes.delete(keyOf(address));
   }
 
-  #cancelTimer(address: VipAddress): void {
+  #cancelTimer(address: VipOnInterface): void {
     const key = keyOf(address);
     clearTimeout(this.#timers.get(key));
     this.#timers.delete(key);
@@ -161,7 +161,7 @@ export class GratuitousArpSender {
 
   /** Schedules gratuitous ARP number `round` of the initial burst, which began at `start`. */
   #repeat(
-    address: VipAddress,
+    address: VipOnInterface,
     refresh: GratuitousArpRepeatSettings,
     round: number,
     start: Instant,
@@ -177,7 +177,7 @@ export class GratuitousArpSender {
     });
   }
 
-  #refresh(address: VipAddress, refresh: GratuitousArpRepeatSettings): void {
+  #refresh(address: VipOnInterface, refresh: GratuitousArpRepeatSettings): void {
     if (refresh.interval === Infinity) return this.#cancelTimer(address);
     // The jitter spreads the announcements of addresses that started together.
     const timer = this.#schedule(address, refresh.interval * (1 - Math.random() / 10), () => {
@@ -193,7 +193,11 @@ export class GratuitousArpSender {
    * Schedules the next gratuitous ARP for the address. Any earlier scheduled one is cancelled, even
    * if its timer has fired and it is waiting in the work queue.
    */
-  #schedule(address: VipAddress, delay: Millis, task: () => void): ReturnType<typeof setTimeout> {
+  #schedule(
+    address: VipOnInterface,
+    delay: Millis,
+    task: () => void,
+  ): ReturnType<typeof setTimeout> {
     const key = keyOf(address);
     const run = (): void => {
       if (this.#timers.get(key) === timer) task();
@@ -205,9 +209,9 @@ export class GratuitousArpSender {
   }
 }
 
-const keyOf = ({ name, place }: VipAddress): string => `${place.name} ${name}`;
+const keyOf = ({ name, place }: VipOnInterface): string => `${place.name} ${name}`;
 
-const knownOf = (address: VipAddress, refresh: GratuitousArpRepeatSettings): Known => ({
+const knownOf = (address: VipOnInterface, refresh: GratuitousArpRepeatSettings): Known => ({
   refresh,
   address,
   mac: macOf(address.place),

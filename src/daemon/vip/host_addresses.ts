@@ -15,8 +15,8 @@ import {
   type LinkConfig,
   linkInterfaceOnNode,
   type Millis,
+  millisBetween,
   type NodeName,
-  since,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type {
@@ -24,8 +24,8 @@ import type {
   NetworkInterface,
   NetworkInterfaces,
 } from "../../host/net/interfaces.ts";
-import { isSameAddress } from "../../host/net/ip.ts";
-import { addressEntriesOn, findVipInterface, type VipParams } from "./params.ts";
+import { isSameIpAddress } from "../../host/net/ip.ts";
+import { findVipInterface, matchingInterfaceAddresses, type VipParams } from "./params.ts";
 import { haveSameNetworkPrefix, type IpAddress, parseIp } from "../../base/mod.ts";
 
 /**
@@ -93,7 +93,7 @@ export class HostAddressTracker {
     this.#virtual.add(keyOf(address));
     this.#current = new WeakMap();
     for (const [name, seen] of this.#seen) {
-      this.#seen.set(name, seen.filter((one) => !isSameAddress(one.address, address)));
+      this.#seen.set(name, seen.filter((one) => !isSameIpAddress(one.address, address)));
     }
   }
 
@@ -148,7 +148,7 @@ export class HostAddressTracker {
     if (present < relevance(vip, this.#expectedOn(place.name))) return "noHostAddress";
     const returned = this.#carrierSince.get(place.name);
     const isRecent = returned === null ||
-      (returned !== undefined && since(returned, bootNow()) < SETTLING_TIME);
+      (returned !== undefined && millisBetween(returned, bootNow()) < SETTLING_TIME);
     return present === 0 && isRecent ? "settling" : null;
   }
 
@@ -159,7 +159,8 @@ export class HostAddressTracker {
   hasLostAllLinks(place: NetworkInterface): boolean {
     return !this.#hasOtherLinks &&
       this.#links.every((link) =>
-        link.interface === place.name && addressEntriesOn(place, link.address).length === 0
+        link.interface === place.name &&
+        matchingInterfaceAddresses(place, link.address).length === 0
       );
   }
 

@@ -9,7 +9,7 @@ import {
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
 import type { HostAddressTracker } from "./host_addresses.ts";
-import { addressEntriesOn, newVipEntry, type VipParams } from "./params.ts";
+import { buildVipInterfaceAddress, matchingInterfaceAddresses, type VipParams } from "./params.ts";
 
 /**
  * True if the host's address was added after the virtual IP. The virtual IP is then the primary
@@ -22,7 +22,7 @@ export function vipDisplacesHostAddress(
 ): boolean {
   const secondaries = host.on(place).filter(({ isSecondary }) => isSecondary);
   return secondaries.length > 0 &&
-    addressEntriesOn(place, vip.address).some((held) =>
+    matchingInterfaceAddresses(place, vip.address).some((held) =>
       secondaryAddressesOf(place, held).some((one) => secondaries.includes(one))
     );
 }
@@ -40,7 +40,9 @@ export const doesVipHideNodeIsolation = (
 
 /** Removes the virtual IP from the interface. Returns false if the kernel refuses. */
 export const removeVipFromInterface = (vip: VipParams, place: NetworkInterface): boolean =>
-  addressEntriesOn(place, vip.address).every((held) => removeAddressFromInterface(place, held).ok);
+  matchingInterfaceAddresses(place, vip.address).every((held) =>
+    removeAddressFromInterface(place, held).ok
+  );
 
 /**
  * Removes the virtual IP and adds it again, so that it becomes a secondary address of its subnet.
@@ -48,4 +50,4 @@ export const removeVipFromInterface = (vip: VipParams, place: NetworkInterface):
  */
 export const makeVipSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
   removeVipFromInterface(vip, place) &&
-  addAddressToInterface(place.index, newVipEntry(vip, place)).ok;
+  addAddressToInterface(place.index, buildVipInterfaceAddress(vip, place)).ok;

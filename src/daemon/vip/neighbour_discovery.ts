@@ -1,7 +1,7 @@
 /** Builds and parses Neighbour Discovery packets, IPv6's equivalent of ARP (RFC 4861). */
 import { internetChecksum } from "../../host/net/ip.ts";
-import type { Bytes } from "../../host/system/libc.ts";
-import { type AddressProbe, formatMac } from "./packet_socket.ts";
+import type { FfiByteBuffer } from "../../host/system/libc.ts";
+import { type DuplicateAddressProbe, formatMac } from "./packet_socket.ts";
 import {
   BPF_ACCEPT_PACKET,
   BPF_DROP_PACKET,
@@ -36,10 +36,10 @@ const ALL_NODES = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 
  * address, so that it changes no neighbour cache (RFC 4862, 5.4.2).
  */
 export const buildIpv6DuplicateAddressProbe = (
-  address: Bytes,
+  address: FfiByteBuffer,
   index: number,
-  mac: Bytes,
-): AddressProbe => ({
+  mac: FfiByteBuffer,
+): DuplicateAddressProbe => ({
   index,
   protocol: ETH_P_IPV6,
   filter: [
@@ -60,17 +60,20 @@ export const buildIpv6DuplicateAddressProbe = (
 
 /** Builds an unsolicited neighbour advertisement to all nodes. Source: RFC 4861, 7.2.6. */
 export function buildNeighbourAdvertisement(
-  address: Bytes,
-  mac: Bytes,
+  address: FfiByteBuffer,
+  mac: FfiByteBuffer,
   isRouter: boolean,
-): readonly Bytes[] {
+): readonly FfiByteBuffer[] {
   const option = Uint8Array.of(TARGET_LINK_LAYER_ADDRESS, 1, ...mac);
   const flags = isRouter ? ROUTER | OVERRIDE : OVERRIDE;
   return [frame(mac, address, ALL_NODES, message(ADVERTISEMENT, flags, address, option))];
 }
 
 /** Returns the sender's MAC if this is a neighbour advertisement for `address`, or else null. */
-export function macFromNeighbourAdvertisement(received: Bytes, address: Bytes): string | null {
+export function macFromNeighbourAdvertisement(
+  received: FfiByteBuffer,
+  address: FfiByteBuffer,
+): string | null {
   if (received.length < ICMP + 24 || received[ETHERNET + 6] !== ICMPV6) return null;
   if (received[ICMP] !== ADVERTISEMENT) return null;
   const target = received.subarray(ICMP + 8, ICMP + 24);
@@ -81,14 +84,19 @@ export function macFromNeighbourAdvertisement(received: Bytes, address: Bytes): 
  * Returns the solicited-node multicast group: ff02::1:ff00:0 plus the address's last three bytes
  * (RFC 4291, 2.7.1).
  */
-function solicitedNode(address: Bytes): Bytes {
+function solicitedNode(address: FfiByteBuffer): FfiByteBuffer {
   const group = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, 0, 0, 0);
   group.set(address.subarray(13), 13);
   return group;
 }
 
 /** Builds a solicitation or advertisement without its checksum (RFC 4861, 4.3 and 4.4). */
-function message(type: number, flags: number, target: Bytes, option = new Uint8Array()): Bytes {
+function message(
+  type: number,
+  flags: number,
+  target: FfiByteBuffer,
+  option = new Uint8Array(),
+): FfiByteBuffer {
   const bytes = new Uint8Array(24 + option.length);
   bytes[0] = type;
   bytes[4] = flags;
@@ -101,7 +109,12 @@ function message(type: number, flags: number, target: Bytes, option = new Uint8A
  * Builds an Ethernet frame that carries an ICMPv6 message to a multicast group. The destination MAC
  * ends with the group's last four bytes.
  */
-function frame(mac: Bytes, from: Bytes, group: Bytes, icmp: Bytes): Bytes {
+function frame(
+  mac: FfiByteBuffer,
+  from: FfiByteBuffer,
+  group: FfiByteBuffer,
+  icmp: FfiByteBuffer,
+): FfiByteBuffer {
   const bytes = new Uint8Array(ICMP + icmp.length);
   const view = new DataView(bytes.buffer);
   bytes.set([0x33, 0x33, ...group.subarray(12), ...mac], 0);

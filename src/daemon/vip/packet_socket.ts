@@ -3,8 +3,8 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import {
   AF_PACKET,
-  type Bytes,
   cInt,
+  type FfiByteBuffer,
   lastSystemError,
   libc,
   SO_RCVBUFFORCE,
@@ -21,7 +21,7 @@ import {
 import { attachSocketFilter, type BpfInstruction } from "../../host/net/socket_filter.ts";
 
 /** The number of duplicate address probes, and how long to wait for a reply to each. */
-export interface AddressProbeTiming {
+export interface DuplicateAddressProbeTiming {
   readonly probes: number;
   readonly wait: Millis;
 }
@@ -44,25 +44,25 @@ const BUFFER_BYTES = 2 << 20;
  */
 const LINGER: Millis = 1000;
 
-export interface AddressProbe {
+export interface DuplicateAddressProbe {
   /** The index of the interface. */
   readonly index: number;
   /** ETH_P_ARP or ETH_P_IPV6. */
   readonly protocol: number;
   /** The socket filter for replies. */
   readonly filter: readonly BpfInstruction[];
-  readonly probe: Bytes;
+  readonly probe: FfiByteBuffer;
   /**
    * The IP address that is checked for duplicates. `offset` is the position of that address in a
    * reply frame.
    */
-  readonly address: Bytes;
+  readonly address: FfiByteBuffer;
   readonly offset: number;
   /**
    * Returns the MAC of the host that claims the address in this frame, or null if the frame makes
    * no such claim.
    */
-  claimantIn(frame: Bytes): string | null;
+  claimantIn(frame: FfiByteBuffer): string | null;
 }
 
 /**
@@ -71,9 +71,9 @@ export interface AddressProbe {
  * @param own the MACs of this host.
  */
 export async function probeForDuplicateAddress(
-  probe: AddressProbe,
+  probe: DuplicateAddressProbe,
   own: ReadonlySet<string>,
-  { probes, wait }: AddressProbeTiming,
+  { probes, wait }: DuplicateAddressProbeTiming,
   signal: AbortSignal,
 ): Promise<Result<string | null, SystemError>> {
   const receiver = Receiver.for(probe);
@@ -96,7 +96,7 @@ export async function probeForDuplicateAddress(
   }
 }
 
-type Listener = (frame: Bytes) => void;
+type Listener = (frame: FfiByteBuffer) => void;
 
 /**
  * A receiving socket that all probes of an interface and protocol share, because every socket gets
@@ -111,10 +111,10 @@ class Receiver {
   private constructor(
     private readonly key: string,
     private readonly socket: number,
-    private readonly layout: Pick<AddressProbe, "address" | "offset">,
+    private readonly layout: Pick<DuplicateAddressProbe, "address" | "offset">,
   ) {}
 
-  static for(probe: AddressProbe): Result<Receiver, SystemError> {
+  static for(probe: DuplicateAddressProbe): Result<Receiver, SystemError> {
     const { index, protocol, filter } = probe;
     const key = `${index} ${protocol}`;
     const known = Receiver.#open.get(key);
@@ -130,7 +130,7 @@ class Receiver {
    * Registers a listener for the frames that concern this IP address. Returns a function that
    * removes the listener.
    */
-  subscribe(address: Bytes, listener: Listener): () => void {
+  subscribe(address: FfiByteBuffer, listener: Listener): () => void {
     clearTimeout(this.#closing);
     // Empty the socket's queue before listening, because an old frame may come from a host that no
     // longer has the address. Read SO_ERROR first to clear a pending ENETDOWN, which would abort
@@ -171,7 +171,7 @@ let sender: number | null = null;
 export function sendEthernetFrames(
   index: number,
   protocol: number,
-  frames: readonly Bytes[],
+  frames: readonly FfiByteBuffer[],
 ): SystemError | null {
   if (sender === null) {
     const opened = openSocket(AF_PACKET, SOCK_RAW);
@@ -186,7 +186,7 @@ export function sendEthernetFrames(
 }
 
 /** Formats a MAC address as `02:fc:00:00:00:01`. */
-export const formatMac = (mac: Bytes): string =>
+export const formatMac = (mac: FfiByteBuffer): string =>
   [...mac].map((byte) => byte.toString(16).padStart(2, "0")).join(":");
 
 function open(
@@ -215,7 +215,7 @@ function close(socket: number): void {
 }
 
 /** Builds a struct sockaddr_ll (packet(7)). */
-function linkAddress(index: number, protocol: number): Bytes {
+function linkAddress(index: number, protocol: number): FfiByteBuffer {
   const address = new Uint8Array(20);
   const view = new DataView(address.buffer);
   view.setUint16(0, AF_PACKET, true);

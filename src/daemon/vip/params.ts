@@ -2,7 +2,7 @@
 import {
   configuredVipInterface,
   parseGarpRefresh,
-  parseLifetime,
+  parseIpv6PreferredLifetime,
   parseVipRoutes,
   type VipRoute,
 } from "../../config/mod.ts";
@@ -21,8 +21,8 @@ import type {
   NetworkInterface,
   NetworkInterfaces,
 } from "../../host/net/interfaces.ts";
-import { formatIpv4, formatIpv6, isSameAddress } from "../../host/net/ip.ts";
-import type { Bytes } from "../../host/system/libc.ts";
+import { formatIpv4, formatIpv6, isSameIpAddress } from "../../host/net/ip.ts";
+import type { FfiByteBuffer } from "../../host/system/libc.ts";
 
 export type VipParams = Ipv4Vip | Ipv6Vip;
 
@@ -61,7 +61,7 @@ export interface Ipv4Vip extends VipBase {
 
 export interface Ipv6Vip extends VipBase {
   readonly version: 6;
-  readonly address: Bytes;
+  readonly address: FfiByteBuffer;
   readonly prefix: number;
   readonly interface: string | null;
 }
@@ -97,7 +97,7 @@ function parseVipParams(params: Params, node: string): Parsed {
   }
   const routes = parseVipRoutes(params["routes"]);
   if (!routes.ok) return refuse(`Cannot use params.routes: ${routes.problem}`);
-  const lifetime = parseLifetime(params["preferred_lft"]);
+  const lifetime = parseIpv6PreferredLifetime(params["preferred_lft"]);
   if (lifetime === null) {
     return refuse('Cannot use params.preferred_lft: expected seconds or "forever"');
   }
@@ -151,13 +151,13 @@ export function findVipInterface(
   });
   const narrowest = Math.max(...fitting.map(({ prefix }) => prefix));
   return fitting.find(({ prefix }) => prefix === narrowest)?.each ??
-    all.find((each) => addressEntriesOn(each, params.address).length > 0);
+    all.find((each) => matchingInterfaceAddresses(each, params.address).length > 0);
 }
 
 /**
  * Returns the kernel entry to add for a virtual IP, with its prefix, broadcast address and label.
  */
-export function newVipEntry(
+export function buildVipInterfaceAddress(
   params: VipParams,
   place: NetworkInterface,
 ): InterfaceAddress<IpAddress> {
@@ -193,19 +193,19 @@ export function explainMissingInterface(params: VipParams): string {
 function networkPrefix({ address: wanted }: VipParams, place: NetworkInterface): number | null {
   let longest = -1;
   for (const { address, prefix } of sameFamily(place, wanted)) {
-    if (prefix <= longest || isSameAddress(address, wanted)) continue;
+    if (prefix <= longest || isSameIpAddress(address, wanted)) continue;
     if (haveSameNetworkPrefix(wanted, address, prefix)) longest = prefix;
   }
   return longest < 0 ? null : longest;
 }
 
 /** The kernel's entries for an address, one for each prefix length. */
-export function addressEntriesOn(
+export function matchingInterfaceAddresses(
   place: NetworkInterface,
   address: IpAddress,
 ): readonly InterfaceAddress<IpAddress>[] {
   if (typeof address !== "number") {
-    return place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
+    return place.ipv6Addresses.filter((each) => isSameIpAddress(each.address, address));
   }
   // An indexed loop is faster than `filter`, which matters because the total cost is quadratic in
   // the number of virtual IPs.

@@ -10,7 +10,7 @@
  * the repair is abandoned, because the address may move to another node. A monitor then reports the
  * missing address.
  */
-import { type Instant, type Millis, type ResourceId, since } from "../../model/mod.ts";
+import { type Instant, type Millis, millisBetween, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { LogSummaryKey } from "../log/mass_events.ts";
 import {
@@ -18,7 +18,7 @@ import {
   type NetworkInterfaces,
   readNetworkInterfaces,
 } from "../../host/net/interfaces.ts";
-import { createVipAddress, type VipAddress } from "./address.ts";
+import { createVipOnInterface, type VipOnInterface } from "./address.ts";
 import {
   type HostAddressTracker,
   INTERFACE_NOT_READY_TEXTS,
@@ -30,13 +30,18 @@ import {
   removeVipFromInterface,
   vipDisplacesHostAddress,
 } from "./host_precedence.ts";
-import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
+import {
+  buildVipInterfaceAddress,
+  formatVipAddress,
+  matchingInterfaceAddresses,
+  type VipParams,
+} from "./params.ts";
 
 /**
  * The daemon's callbacks for restoring removed virtual IPs. A process without them, such as a CLI
  * command, restores nothing.
  */
-export interface VipRepairSupervisor {
+export interface VipRestoreCallbacks {
   /**
    * True if the engine allows this node to add the resource's virtual IPs now. The answer is valid
    * only until the caller yields to the event loop.
@@ -53,8 +58,8 @@ export interface VipRepairSupervisor {
  * message, or an empty string on success.
  */
 interface StartSteps {
-  checkConflict(address: VipAddress): Promise<string>;
-  announce(resource: ResourceId, vip: VipParams, address: VipAddress): string;
+  checkConflict(address: VipOnInterface): Promise<string>;
+  announce(resource: ResourceId, vip: VipParams, address: VipOnInterface): string;
 }
 
 interface Tracked {
@@ -91,7 +96,7 @@ const WINDOW: Millis = 60_000;
 const SLICE: Millis = 10;
 
 export class MissingVipRestorer {
-  supervisor: VipRepairSupervisor | null = null;
+  supervisor: VipRestoreCallbacks | null = null;
   /**
    * How often each resource's virtual IPs have been restored. There is an entry for every resource
    * that this daemon process has run.
@@ -110,7 +115,8 @@ export class MissingVipRestorer {
 
   /** Records that the address is on this interface, or has just been added to it. */
   track(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
-    const { prefix } = addressEntriesOn(place, wanted.address)[0] ?? newVipEntry(wanted, place);
+    const { prefix } = matchingInterfaceAddresses(place, wanted.address)[0] ??
+      buildVipInterfaceAddress(wanted, place);
     this.#track(resource, { ...wanted, prefix, interface: place.name }, "removed");
   }
 
@@ -189,7 +195,7 @@ export class MissingVipRestorer {
     interfaces: NetworkInterfaces,
   ): void {
     const isDone = makeVipSecondary(vip, place);
-    if (isDone) this.steps.announce(resource, vip, createVipAddress(vip, place, interfaces));
+    if (isDone) this.steps.announce(resource, vip, createVipOnInterface(vip, place, interfaces));
     const topic = isDone ? "Virtual IP made secondary" : "Cannot make virtual IP secondary";
     const text = `${
       formatVipAddress(vip)
@@ -212,7 +218,7 @@ export class MissingVipRestorer {
       const repair = this.#pending.get(tracked);
       if (!this.#due.delete(tracked) || repair === undefined) continue;
       this.#advance(tracked, repair);
-      if (since(began, bootNow()) > SLICE) break;
+      if (millisBetween(began, bootNow()) > SLICE) break;
     }
     this.#timer = this.#due.size > 0 ? setTimeout(() => this.#work(), SLICE) : undefined;
   }
@@ -224,10 +230,10 @@ export class MissingVipRestorer {
     if (!interfaces.ok) return this.#giveUp(tracked, interfaces.problem.text);
     const place = interfaces.value.get(vip.interface);
     if (!place?.up) return this.#giveUp(tracked, "the interface is down or missing");
-    const address = createVipAddress(vip, place, interfaces.value);
+    const address = createVipOnInterface(vip, place, interfaces.value);
     if (supervisor === null || address.held.length > 0) return this.#finish(tracked);
     const now = bootNow();
-    const recent = tracked.repairedAt.filter((at) => since(at, now) < WINDOW);
+    const recent = tracked.repairedAt.filter((at) => millisBetween(at, now) < WINDOW);
     if (recent.length >= MAX_REPAIRS) {
       return this.#giveUp(tracked, `it was already restored ${MAX_REPAIRS} times within a minute`);
     }
@@ -278,7 +284,7 @@ export class MissingVipRestorer {
     );
   }
 
-  async #checkConflict(tracked: Tracked, repair: Repair, address: VipAddress): Promise<void> {
+  async #checkConflict(tracked: Tracked, repair: Repair, address: VipOnInterface): Promise<void> {
     repair.conflictCheck = "running";
     const problem = await this.steps.checkConflict(address);
     if (this.#pending.get(tracked) !== repair || repair.conflictCheck !== "running") return;
@@ -311,7 +317,9 @@ const firstCheck = ({ vip }: Tracked): Repair["conflictCheck"] =>
 /** The address's interface, or null if the address is missing. */
 function placeWith(vip: Tracked["vip"], interfaces: NetworkInterfaces): NetworkInterface | null {
   const place = interfaces.get(vip.interface);
-  return place !== undefined && addressEntriesOn(place, vip.address).length > 0 ? place : null;
+  return place !== undefined && matchingInterfaceAddresses(place, vip.address).length > 0
+    ? place
+    : null;
 }
 
 const describeAbsence = ({ resource, vip, absence }: Tracked): string =>

@@ -4,14 +4,14 @@
  * Each action reads the kernel's state first, and start and stop are idempotent. The exit codes are
  * OCF's (Resource Agent API 1.1, 4.3), so the engine treats it like any other agent.
  */
-import type { AgentOutcome, Operation } from "../../engine/executor/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../engine/executor/mod.ts";
 import type { Result } from "../../base/mod.ts";
 import {
   type AgentAction,
   type Millis,
+  millisBetween,
   type NodeName,
   type ResourceId,
-  since,
 } from "../../model/mod.ts";
 import { VipAddressChangeBatch } from "./address_batch.ts";
 import { type GratuitousArpRepeatSettings, GratuitousArpSender } from "./gratuitous_arp.ts";
@@ -29,15 +29,19 @@ import {
 } from "../../host/net/interfaces.ts";
 import { setDefaultRouteSource } from "../../host/net/routes.ts";
 import { runProgram } from "../../host/process/program.ts";
-import { isResourceExhaustion, type SystemError } from "../../host/system/libc.ts";
-import type { AddressProbeTiming } from "./packet_socket.ts";
+import { isOutOfOsResourcesErrno, type SystemError } from "../../host/system/libc.ts";
+import type { DuplicateAddressProbeTiming } from "./packet_socket.ts";
 import { MissingVipRestorer } from "./repairs.ts";
-import { type AddressChange, createVipAddress, type VipAddress } from "./address.ts";
 import {
-  addressEntriesOn,
+  createVipOnInterface,
+  type IpAddrAddOrDelOperation,
+  type VipOnInterface,
+} from "./address.ts";
+import {
   explainMissingInterface,
   findVipInterface,
   formatVipAddress,
+  matchingInterfaceAddresses,
   readVipParams,
   type VipParams,
 } from "./params.ts";
@@ -54,7 +58,7 @@ const OCF_NOT_RUNNING = 7;
  * The timing of duplicate address probes. RFC 5227 waits for seconds, but a live host that is not
  * busy replies within a millisecond.
  */
-const PROBE_TIMING: AddressProbeTiming = { probes: 5, wait: 30 };
+const PROBE_TIMING: DuplicateAddressProbeTiming = { probes: 5, wait: 30 };
 
 /**
  * If a duplicate address probe takes longer than this, the daemon must have been paused. Another
@@ -64,13 +68,13 @@ const MAX_PROBE_DURATION: Millis = 400;
 
 /** The context of one action on one address. */
 interface ActionContext {
-  readonly address: VipAddress;
+  readonly address: VipOnInterface;
   readonly vip: VipParams;
   readonly resource: ResourceId;
   readonly signal: AbortSignal;
 }
 
-type Exited = Extract<AgentOutcome, { kind: "exited" }>;
+type Exited = Extract<RawAgentRunResult, { kind: "exited" }>;
 
 /**
  * Shared by the whole process, because a stop must cancel the announcements of an earlier start.
@@ -85,7 +89,7 @@ const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
 export const hostAddressTracker: HostAddressTracker = new HostAddressTracker();
 
-export const vipRepairs: MissingVipRestorer = new MissingVipRestorer({
+export const missingVipRestorer: MissingVipRestorer = new MissingVipRestorer({
   async checkConflict(address) {
     const other = await probeWithoutStall({ address, signal: new AbortController().signal });
     if (!other.ok) return describeProbeError(other.problem);
@@ -103,7 +107,7 @@ export const vipRepairs: MissingVipRestorer = new MissingVipRestorer({
 }, hostAddressTracker);
 
 const mayClaim = (resource: ResourceId): boolean =>
-  vipRepairs.supervisor?.mayClaim(resource) ?? false;
+  missingVipRestorer.supervisor?.mayClaim(resource) ?? false;
 
 const refreshOf = ({ resource, vip }: ActionContext): GratuitousArpRepeatSettings => ({
   interval: vip.refresh,
@@ -118,10 +122,10 @@ const refreshOf = ({ resource, vip }: ActionContext): GratuitousArpRepeatSetting
 export function updateVipsAfterInterfaceChange(interfaces: NetworkInterfaces): void {
   hostAddressTracker.observe(interfaces);
   announcer.review(interfaces);
-  vipRepairs.review(interfaces);
+  missingVipRestorer.review(interfaces);
 }
 
-const batch = new VipAddressChangeBatch(vipRepairs, hostAddressTracker);
+const batch = new VipAddressChangeBatch(missingVipRestorer, hostAddressTracker);
 
 /**
  * Adds the addresses of a starting or stopping resource to a batch. One system call can then add or
@@ -147,7 +151,7 @@ export async function runVipAction(
   operation: Operation,
   signal: AbortSignal,
   node: NodeName,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   const { action, resource: { id, params }, before } = operation;
   const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
@@ -156,7 +160,7 @@ export async function runVipAction(
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
     combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
-        const begin = (): Promise<AgentOutcome> => runOne(action, vip, signal, id);
+        const begin = (): Promise<RawAgentRunResult> => runOne(action, vip, signal, id);
         const outcome = index === 0
           ? begin()
           : workQueue.run(workPriorityOfAction(action), begin, signal);
@@ -209,7 +213,7 @@ function removeObsoleteRoutes(
  * Combines the outcomes of a resource's addresses. Any failure fails the resource, and so does a
  * mix of present and missing addresses.
  */
-function combineOutcomes(outcomes: readonly AgentOutcome[]): AgentOutcome {
+function combineOutcomes(outcomes: readonly RawAgentRunResult[]): RawAgentRunResult {
   const exits = outcomes.filter((outcome) => outcome.kind === "exited");
   const isPlain = ({ status }: Exited) => status === OCF_SUCCESS || status === OCF_NOT_RUNNING;
   const failed = outcomes.find((outcome) => outcome.kind !== "exited" || !isPlain(outcome));
@@ -231,11 +235,11 @@ async function runOne(
   vip: VipParams,
   signal: AbortSignal,
   resource: ResourceId,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   // Register the address as a virtual IP. It may not be known from the configuration, because a
   // removed resource still gets a probe or a stop.
   hostAddressTracker.noteVirtual(vip.address);
-  if (action === "stop") vipRepairs.forget(resource, vip);
+  if (action === "stop") missingVipRestorer.forget(resource, vip);
   const interfaces = readInterfacesFor(vip);
   if (!interfaces.ok) {
     const { text } = interfaces.problem;
@@ -244,7 +248,7 @@ async function runOne(
   // If another program has removed the address, wait for hb to restore it instead of reporting a
   // failure.
   const awaitsRepair = action === "monitor" || action === "announce";
-  const repair = awaitsRepair ? vipRepairs.repair(resource, vip, interfaces.value) : null;
+  const repair = awaitsRepair ? missingVipRestorer.repair(resource, vip, interfaces.value) : null;
   if (repair !== null) {
     const obstacle = await repair;
     if (signal.aborted) return exited(OCF_ERR_GENERIC, "cancelled");
@@ -253,7 +257,7 @@ async function runOne(
   }
   const place = hostAddressTracker.placeOf(vip, interfaces.value);
   if (place === undefined) return outcomeWithoutInterface(action, vip);
-  const address = createVipAddress(vip, place, interfaces.value);
+  const address = createVipOnInterface(vip, place, interfaces.value);
   return await act(action, { address, vip, resource, signal });
 }
 
@@ -265,12 +269,14 @@ function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemErro
   const interfaces = readNetworkInterfaces();
   if (!interfaces.ok || vip.version === 4) return interfaces;
   const place = findVipInterface(vip, interfaces.value);
-  if (place !== undefined && addressEntriesOn(place, vip.address).length > 0) return interfaces;
+  if (place !== undefined && matchingInterfaceAddresses(place, vip.address).length > 0) {
+    return interfaces;
+  }
   interfaceCache.refreshIpv6(place?.index ?? 0, vip.address);
   return readNetworkInterfaces();
 }
 
-async function act(action: AgentAction, context: ActionContext): Promise<AgentOutcome> {
+async function act(action: AgentAction, context: ActionContext): Promise<RawAgentRunResult> {
   switch (action) {
     case "probe":
     case "monitor":
@@ -321,14 +327,14 @@ function monitor(context: ActionContext): Exited {
     return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
   }
   announcer.found(address, refreshOf(context));
-  vipRepairs.track(resource, vip, place);
+  missingVipRestorer.track(resource, vip, place);
   // Another program, such as NetworkManager, may have removed the routes.
   const problems = setRoutes(vip, address);
   if (announcer.hasRival(address)) probeInBackground(context);
   return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
 }
 
-async function start(context: ActionContext): Promise<AgentOutcome> {
+async function start(context: ActionContext): Promise<RawAgentRunResult> {
   const { address: { name, place, held, adding }, vip: { conflict }, signal } = context;
   const cannot = `Cannot start ${name}`;
   if (!place.up) {
@@ -366,11 +372,11 @@ function deferStart(
   { resource, vip, address: { name, place } }: ActionContext,
   obstacle: InterfaceNotReadyReason,
 ): Exited {
-  if (vipRepairs.supervisor === null) {
+  if (missingVipRestorer.supervisor === null) {
     const why = `interface ${place.name} ${INTERFACE_NOT_READY_TEXTS[obstacle]}`;
     return exited(OCF_ERR_GENERIC, `Cannot start ${name}: ${why}`);
   }
-  vipRepairs.defer(resource, vip, place);
+  missingVipRestorer.defer(resource, vip, place);
   return exited(OCF_SUCCESS);
 }
 
@@ -380,7 +386,7 @@ function deferStart(
  */
 function announceAndProbe(context: ActionContext): Exited {
   const announced = announceHeld(context);
-  vipRepairs.track(context.resource, context.vip, context.address.place);
+  missingVipRestorer.track(context.resource, context.vip, context.address.place);
   announcer.forgetRival(context.address);
   if (context.vip.conflict === "warn") probeInBackground(context);
   return announced;
@@ -405,7 +411,7 @@ async function probeWithoutStall(
   for (;;) {
     const began = bootNow();
     const other = await address.probeDuplicate(PROBE_TIMING, signal);
-    if (signal.aborted || since(began, bootNow()) <= MAX_PROBE_DURATION) return other;
+    if (signal.aborted || millisBetween(began, bootNow()) <= MAX_PROBE_DURATION) return other;
   }
 }
 
@@ -418,7 +424,7 @@ const inUse = (mac: string): string =>
 const describeProbeError = ({ text }: SystemError): string =>
   `cannot check for a duplicate address: ${text}`;
 
-async function stop(context: ActionContext): Promise<AgentOutcome> {
+async function stop(context: ActionContext): Promise<RawAgentRunResult> {
   const { address } = context;
   announcer.stop(address);
   // Remove the routes before the address. If the daemon dies in between, the next probe finds the
@@ -457,7 +463,7 @@ function announceHeld(context: ActionContext): Exited {
  * Sets the virtual IP's routes and returns any error messages. Such errors do not fail the
  * resource: a wrong route would fail on every node, so a failover would not help.
  */
-const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
+const setRoutes = (vip: VipParams, address: VipOnInterface): readonly string[] => [
   ...addVipRoutes(vip.routes, address.place),
   ...setSourceAddress(vip, address),
 ];
@@ -469,7 +475,7 @@ const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
  */
 function setSourceAddress(
   { isSource, address }: VipParams,
-  { name, place }: VipAddress,
+  { name, place }: VipOnInterface,
 ): readonly string[] {
   if (!isSource || typeof address !== "number") return [];
   const done = setDefaultRouteSource(place.index, address);
@@ -485,7 +491,7 @@ function setSourceAddress(
 async function retryWithIpCommand(
   refusal: SystemError,
   verb: "add" | "del",
-  { ipArguments }: AddressChange,
+  { ipArguments }: IpAddrAddOrDelOperation,
   { address: { place }, signal }: ActionContext,
 ): Promise<string | null> {
   if (!["EPERM", "EACCES", "EOPNOTSUPP"].includes(refusal.name)) return refusal.text;
@@ -510,8 +516,8 @@ const COMMAND_WITHIN: Millis = 60_000;
  * Converts a system error to an outcome. Resource exhaustion is transient: nothing was done, and
  * the address's state is unknown.
  */
-const refusedBy = (refusal: SystemError, why: string): AgentOutcome =>
-  isResourceExhaustion(refusal.name)
+const refusedBy = (refusal: SystemError, why: string): RawAgentRunResult =>
+  isOutOfOsResourcesErrno(refusal.name)
     ? { kind: "notSpawned", why, transient: true }
     : exited(statusOf(refusal), why);
 

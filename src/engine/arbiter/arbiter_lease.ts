@@ -8,16 +8,16 @@
 import { assert } from "../../base/mod.ts";
 import {
   type ArbiterConfig,
-  earliest,
+  earliestInstant,
   type Event,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  since,
 } from "../../model/mod.ts";
-import type { ArbiterRecord, ArbiterRequest, ArbiterResponse } from "./arbiter_request.ts";
+import type { ArbiterRequest, ArbiterResponse, ArbiterVoteState } from "./arbiter_request.ts";
 
 /**
  * How long a node counts the arbiter's vote after it sent the request, as a fraction of `ttl`.
@@ -96,7 +96,7 @@ export class ArbiterLease {
    * The last record read from the store, and when it was first seen. Null before the first
    * response.
    */
-  #seen: { readonly record: ArbiterRecord; readonly since: Instant } | null = null;
+  #seen: { readonly record: ArbiterVoteState; readonly since: Instant } | null = null;
   #pending: { readonly request: ArbiterRequest; readonly sentAt: Instant } | null = null;
   #nextRequestAt: Instant;
   #requests = 0;
@@ -171,7 +171,7 @@ export class ArbiterLease {
         this.#onRecord(answer.record, now);
         break;
       case "failed":
-        this.#nextRequestAt = later(
+        this.#nextRequestAt = instantAfter(
           sentAt,
           this.#wanted || this.#isOurs ? RETRY_EVERY : this.#pollInterval,
         );
@@ -192,7 +192,7 @@ export class ArbiterLease {
   /** The time at which `tick` must be called next. */
   deadline(): Instant {
     const asking = this.#pending === null ? this.#nextRequestAt : this.#responseDeadline();
-    return earliest(asking, this.#reportedHeld ? this.until ?? NEVER : NEVER);
+    return earliestInstant(asking, this.#reportedHeld ? this.until ?? NEVER : NEVER);
   }
 
   /** Returns and clears the requests that must be sent. */
@@ -217,7 +217,7 @@ export class ArbiterLease {
   view(now: Instant): ArbiterView {
     const { kind, key } = this.#config;
     const held = this.holds(now);
-    const leaseFor = held ? since(now, this.until ?? now) : null;
+    const leaseFor = held ? millisBetween(now, this.until ?? now) : null;
     const record = this.#seen?.record;
     const holder = held ? this.self : record?.kind === "held" ? record.by : null;
     return { kind, key, held, leaseFor, holder, problem: this.#problem };
@@ -232,9 +232,9 @@ export class ArbiterLease {
   ): void {
     const ttl = request.kind === "acquire" ? request.ttl : this.#own?.ttl ?? this.#config.ttl;
     this.#own = { lease, revision, ttl };
-    this.#until = later(sentAt, ttl * VALID_FRACTION);
+    this.#until = instantAfter(sentAt, ttl * VALID_FRACTION);
     this.#storeRecord({ kind: "held", by: this.self, lease, revision }, now);
-    this.#nextRequestAt = this.#wanted ? later(sentAt, ttl * RENEW_FRACTION) : now;
+    this.#nextRequestAt = this.#wanted ? instantAfter(sentAt, ttl * RENEW_FRACTION) : now;
   }
 
   /**
@@ -242,14 +242,14 @@ export class ArbiterLease {
    * the store expired this node's lease too early. The node still counts the vote for its full
    * duration. That is safe, because other nodes wait a whole `ttl` after an expiry.
    */
-  #onRecord(record: ArbiterRecord, now: Instant): void {
+  #onRecord(record: ArbiterVoteState, now: Instant): void {
     this.#own = null;
     this.#storeRecord(record, now);
     if (!this.#isOurs) this.#until = null;
     this.#nextRequestAt = this.#nextPollAt(now);
   }
 
-  #storeRecord(record: ArbiterRecord, now: Instant): void {
+  #storeRecord(record: ArbiterVoteState, now: Instant): void {
     const before = this.#seen?.record;
     const isSame = before?.kind === record.kind && before.revision === record.revision;
     if (!isSame) this.#seen = { record, since: now };
@@ -299,7 +299,7 @@ export class ArbiterLease {
    * - The node's previous daemon acquired the vote, and the time for which it relied on it has not
    *   passed.
    */
-  #release(id: number, record: ArbiterRecord | undefined, now: Instant): ArbiterRequest {
+  #release(id: number, record: ArbiterVoteState | undefined, now: Instant): ArbiterRequest {
     const isInherited = this.#isInherited(now);
     this.#own = null;
     this.#until = null;
@@ -331,7 +331,7 @@ export class ArbiterLease {
       case "held":
         return NEVER;
       case "none":
-        return later(seenAt, Math.max(this.#config.ttl, record.last?.ttl ?? 0));
+        return instantAfter(seenAt, Math.max(this.#config.ttl, record.last?.ttl ?? 0));
     }
   }
 
@@ -339,10 +339,10 @@ export class ArbiterLease {
     if (!this.#wanted) {
       const mustRelease = this.#seen?.record.kind === "held" && this.#isOurs &&
         !this.#isInherited(now);
-      return mustRelease ? now : later(now, this.#pollInterval);
+      return mustRelease ? now : instantAfter(now, this.#pollInterval);
     }
     const at = this.#replaceableAt();
-    return at <= now ? now : earliest(later(now, RETRY_EVERY), at);
+    return at <= now ? now : earliestInstant(instantAfter(now, RETRY_EVERY), at);
   }
 
   /**
@@ -359,7 +359,10 @@ export class ArbiterLease {
   }
 
   #responseDeadline(): Instant {
-    return later(this.#pending?.sentAt ?? NEVER, this.#config.timeout * RESPONSE_TIMEOUT_FACTOR);
+    return instantAfter(
+      this.#pending?.sentAt ?? NEVER,
+      this.#config.timeout * RESPONSE_TIMEOUT_FACTOR,
+    );
   }
 
   #trackReachability(problem: string | null): readonly Event[] {

@@ -6,7 +6,7 @@ import type { Millis, NodeName } from "../../model/mod.ts";
  * The state of the vote in the store. Each acquire and release is a compare-and-swap on `revision`,
  * so a delayed request has no effect.
  */
-export type ArbiterRecord =
+export type ArbiterVoteState =
   & { readonly revision: string }
   & UnionByKind<{
     /** The last owner has released the vote. */
@@ -46,7 +46,7 @@ export type ArbiterResponse =
    */
   | { readonly kind: "held"; readonly lease: string; readonly revision: string }
   /** The current record, returned after a read, a release or a request that had no effect. */
-  | { readonly kind: "found"; readonly record: ArbiterRecord }
+  | { readonly kind: "found"; readonly record: ArbiterVoteState }
   /** The store did not respond, or its response was ambiguous. */
   | { readonly kind: "failed"; readonly why: string };
 
@@ -54,6 +54,6 @@ export type ArbiterResponse =
  * The daemon's client for a consensus store. Responses are linearizable, and the promise never
  * rejects.
  */
-export interface ArbiterStore {
+export interface ArbiterStoreClient {
   ask(request: ArbiterRequest): Promise<ArbiterResponse>;
 }

@@ -13,8 +13,8 @@
  */
 export { ArbiterLease, type ArbiterView } from "./arbiter_lease.ts";
 export type {
-  ArbiterRecord,
   ArbiterRequest,
   ArbiterResponse,
-  ArbiterStore,
+  ArbiterStoreClient,
+  ArbiterVoteState,
 } from "./arbiter_request.ts";

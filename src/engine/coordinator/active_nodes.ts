@@ -8,17 +8,17 @@ import { baseResourceId } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
-  configPartsByName,
-  effectiveMeta,
+  effectiveMetaAttributes,
   type Event,
   findResourceStopEvidence,
   type Instant,
   isMember,
   isUnitFullyActive,
+  millisBetween,
   type NodeName,
+  resourceHierarchyByName,
   type ResourceId,
   type RuntimeResourceOverrides,
-  since,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
@@ -118,14 +118,16 @@ export class LastActiveNodes {
     config: ClusterConfig,
     overrides: RuntimeResourceOverrides,
   ): void {
-    const parts = configPartsByName(config);
+    const parts = resourceHierarchyByName(config);
     for (const id of exempt) {
       const lastNode = this.#lastNodes.get(id);
       const node = nodes.find(({ name }) => name === lastNode);
       const report = node?.resources?.[id];
       if (report?.state === "started" || node?.ordered[id] !== undefined) continue;
       const part = parts.get(baseResourceId(id));
-      const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, overrides);
+      const meta = part === undefined
+        ? {}
+        : effectiveMetaAttributes(part, config.defaults, overrides);
       const isUnmanaged = meta.managed === false || meta.maintenance === true ||
         (overrides.maintenance ?? config.options.maintenanceMode);
       const isGoneAtProbe = report?.state === "stopped" &&
@@ -282,7 +284,7 @@ export class SplitBrainResolver {
       if (activeNodes.length > 1 && activeNodes.includes(known.node)) return [];
       this.#kept.delete(unit.name);
       if (known.wasCloned) return [];
-      const together = known.together + since(known.foundAt, now);
+      const together = known.together + millisBetween(known.foundAt, now);
       return [{ kind: "oneHolder", unit: unit.name, kept: known.node, together }];
     });
   }

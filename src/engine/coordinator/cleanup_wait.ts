@@ -8,30 +8,30 @@
 import {
   type ClusterNodeState,
   type Instant,
+  instantAfter,
   isMember,
-  later,
   type Millis,
   NEVER,
   type NodeName,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import { pendingCleanupsForNode } from "../settings/mod.ts";
 
 export interface FailcountCleanupBarrierInput {
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   /** Returns the runtime settings that the node included in its last report. */
-  readonly settingsOf: (node: NodeName) => Settings;
+  readonly settingsOf: (node: NodeName) => RuntimeSettingsByKey;
 }
 
 export class FailcountCleanupBarrier {
   #awaited: ReadonlySet<string> = new Set();
-  #settings: Settings = {};
+  #settings: RuntimeSettingsByKey = {};
   #until: Instant = NEVER;
 
   /**
    * True if an administrator has requested a cleanup (a reset of fail counts) since the last call.
    */
-  hasNewRequest(settings: Settings, nodes: readonly ClusterNodeState[]): boolean {
+  hasNewRequest(settings: RuntimeSettingsByKey, nodes: readonly ClusterNodeState[]): boolean {
     const before = this.#settings;
     this.#settings = settings;
     return before !== settings &&
@@ -51,15 +51,15 @@ export class FailcountCleanupBarrier {
   ): boolean {
     const awaited = new Set(nodes.filter(isMember).flatMap((node) => outstandingOn(node, view)));
     const isWaiting = this.deadline(now) !== NEVER;
-    if (!isWaiting && !awaited.isSubsetOf(this.#awaited)) this.#until = later(now, timeout);
+    if (!isWaiting && !awaited.isSubsetOf(this.#awaited)) this.#until = instantAfter(now, timeout);
     this.#awaited = awaited;
     return this.deadline(now) !== NEVER;
   }
 }
 
 const newCleanups = (
-  settings: Settings,
-  known: Settings,
+  settings: RuntimeSettingsByKey,
+  known: RuntimeSettingsByKey,
   node: NodeName,
 ): ReturnType<typeof pendingCleanupsForNode> =>
   pendingCleanupsForNode(settings, node, {}).filter(({ key, counter }) =>

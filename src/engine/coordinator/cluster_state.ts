@@ -10,10 +10,10 @@ import type {
   DispatchedActionName,
   NodeName,
   ResourceId,
-  Settings,
+  RuntimeSettingsByKey,
   UnitName,
 } from "../../model/mod.ts";
-import { bansIn, pendingMoves, runtimeOverridesIn } from "../settings/mod.ts";
+import { bansInRuntimeSettings, pendingMoves, runtimeOverridesIn } from "../settings/mod.ts";
 
 /**
  * A node's state, without the actions that the DC has ordered on it. `version` changes whenever the
@@ -24,7 +24,7 @@ export type ObservedNodeState = Omit<ClusterNodeState, "ordered"> & { readonly v
 export interface ClusterStateInputs {
   readonly config: ClusterConfig;
   readonly definitions: ClusterState["definitions"];
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   readonly coordinator: NodeName | null;
   readonly quorum: boolean;
   readonly hadQuorum: boolean;
@@ -43,7 +43,7 @@ export interface CoordinatorEpochState {
   readonly isFailbackDue: boolean;
 }
 
-export const EMPTY_COORDINATOR_MEMORY: CoordinatorEpochState = {
+export const EMPTY_COORDINATOR_EPOCH_STATE: CoordinatorEpochState = {
   kept: new Map(),
   announce: new Set(),
   lastHolders: new Map(),
@@ -64,7 +64,7 @@ export const buildClusterState = (
   now: wallSeconds,
   definitions,
   wishes: runtimeOverridesIn(settings),
-  bans: bansIn(settings, config),
+  bans: bansInRuntimeSettings(settings, config),
   moves: Object.fromEntries(pendingMoves(settings).map(({ unit, to }) => [unit, { to }])),
   kept: Object.fromEntries([...kept].map(([unit, { node }]) => [unit, node])),
   lastHolders: Object.fromEntries(lastHolders),
@@ -72,7 +72,7 @@ export const buildClusterState = (
   ...isFailbackDue && { isFailbackDue },
 });
 
-export const withOutstandingOrders = (
+export const nodesWithInFlightActions = (
   nodes: readonly ObservedNodeState[],
   ordered: (node: NodeName) => ReadonlyMap<ResourceId, DispatchedActionName>,
 ): readonly (ObservedNodeState & ClusterNodeState)[] =>

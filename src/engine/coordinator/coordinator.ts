@@ -9,19 +9,19 @@ import { assert, type Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
-  earliest,
+  earliestInstant,
   type Epoch,
   type Event,
+  formatReasonClause,
   type Instant,
   isMember,
   type Millis,
+  millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
   type NodeReport,
   type Reason,
-  reasonText,
-  type Settings,
-  since,
+  type RuntimeSettingsByKey,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
@@ -46,13 +46,13 @@ import {
   buildClusterState,
   type ClusterStateInputs,
   type CoordinatorEpochState,
+  nodesWithInFlightActions,
   type ObservedNodeState,
-  withOutstandingOrders,
 } from "./cluster_state.ts";
 import {
   type ConfirmedEndedGeneration,
   CoordinatorFencing,
-  type CoordinatorFencingView,
+  type CoordinatorFencingInput,
 } from "./coordinator_fencing.ts";
 import { FailbackDelayTimer } from "./failback_delay.ts";
 import {
@@ -63,14 +63,14 @@ import {
 import { type PlanCacheKey, Planner, type PlanWithInput } from "./planner.ts";
 import { RemovedResourceTracker } from "./removed_resources.ts";
 import { delayActionsForRenamedResources } from "./renamed_resources.ts";
-import { ResourceChangeTracker } from "./seen_resources.ts";
+import { ReplanNeedDetector } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
 export interface CoordinatorInput
   extends
     ClusterStateInputs,
     FailcountCleanupBarrierInput,
-    Omit<CoordinatorFencingView, "fencing"> {
+    Omit<CoordinatorFencingInput, "fencing"> {
   readonly units: readonly Unit[];
   readonly nodes: readonly ObservedNodeState[];
   readonly cutOffFor: (node: NodeName) => number | null;
@@ -83,7 +83,7 @@ export interface CoordinatorDecision {
   readonly begun: readonly PlannedAction[];
   readonly events: readonly Event[];
   /** The runtime settings, with finished moves and restarts removed. */
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   /**
    * The nodes whose fencing was just confirmed. Each entry also identifies the daemon run
    * (generation) that the fencing ended.
@@ -105,7 +105,7 @@ export class Coordinator {
   readonly #cleanups = new FailcountCleanupBarrier();
   readonly #failback = new FailbackDelayTimer();
   readonly #removed = new RemovedResourceTracker();
-  readonly #seen = new ResourceChangeTracker();
+  readonly #seen = new ReplanNeedDetector();
   readonly fencing: CoordinatorFencing;
 
   /** Whether the partition had a quorum when the votes were last counted. */
@@ -143,7 +143,7 @@ export class Coordinator {
 
   /** The time at which `decide` must run even if nothing changes. */
   deadline(now: Instant): Instant {
-    return earliest(
+    return earliestInstant(
       this.#planner.deadline(now),
       this.#cleanups.deadline(now),
       this.#failback.deadline(now),
@@ -185,7 +185,7 @@ export class Coordinator {
       view.quorum || !mustStopWithoutQuorum(view.config),
       "a coordinator without a quorum gives orders only where no_quorum permits that",
     );
-    const nodes = withOutstandingOrders(view.nodes, (name) => this.#orders.underWay(name));
+    const nodes = nodesWithInFlightActions(view.nodes, (name) => this.#orders.underWay(name));
     this.#updateLastActiveNodes(view, nodes);
     this.#failback.observe(view.config, nodes, now);
     const found = [
@@ -335,7 +335,7 @@ export class Coordinator {
     return blocked.filter(({ unit, passing }) => {
       const start = this.#waitingSince.get(unit) ?? now;
       this.#waitingSince.set(unit, start);
-      return !passing || since(start, now) >= patience;
+      return !passing || millisBetween(start, now) >= patience;
     });
   }
 
@@ -343,8 +343,8 @@ export class Coordinator {
     const before = this.#blocked;
     this.#blocked = blocked;
     if (leaving) return [];
-    const reasons = blocked.map(({ unit, reason }) => ({ unit, why: reasonText(reason) }));
-    const known = new Map(before.map(({ unit, reason }) => [unit, reasonText(reason)]));
+    const reasons = blocked.map(({ unit, reason }) => ({ unit, why: formatReasonClause(reason) }));
+    const known = new Map(before.map(({ unit, reason }) => [unit, formatReasonClause(reason)]));
     const news = reasons.filter(({ unit, why }) => known.get(unit) !== why);
     const units = new Set(blocked.map(({ unit }) => unit));
     const over = before.filter(({ unit }) => !units.has(unit));
@@ -382,5 +382,5 @@ const actionEvent = ({ node, resource, kind, because }: PlannedAction): Event =>
   node,
   resource,
   action: kind,
-  because: reasonText(because),
+  because: formatReasonClause(because),
 });

@@ -11,15 +11,15 @@ import {
   type FenceAction,
   type FenceOrder,
   type FencingReport,
+  formatReasonClause,
   type Instant,
   isStorageFenceAttempt,
+  millisBetween,
   NEVER,
   type NodeName,
   powerFenceDevicesOf,
   type Reason,
-  reasonText,
-  type Settings,
-  since,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { PlannedFencing } from "../scheduler/mod.ts";
 import {
@@ -27,15 +27,15 @@ import {
   clearFenceRequest,
   fenceConfirmationsIn,
   fenceRequestsIn,
-  type IsGenerationAlive,
+  type GenerationLivenessPredicate,
 } from "../settings/mod.ts";
 
-export interface CoordinatorFencingView extends Omit<FencerInput, "fencing"> {
+export interface CoordinatorFencingInput extends Omit<FencerInput, "fencing"> {
   readonly self: NodeName;
   readonly config: ClusterConfig;
   readonly quorum: boolean;
-  readonly settings: Settings;
-  readonly isGenerationAlive: IsGenerationAlive;
+  readonly settings: RuntimeSettingsByKey;
+  readonly isGenerationAlive: GenerationLivenessPredicate;
   readonly isReachable: (node: NodeName) => boolean;
   /**
    * Whether the node is absent: no member receives its heartbeats, and its lease has certainly
@@ -62,7 +62,7 @@ export interface ConfirmedEndedGeneration {
 
 export interface CompletedFencingResults {
   /** The runtime settings, with completed fence requests removed. */
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   readonly ended: readonly ConfirmedEndedGeneration[];
 }
 
@@ -88,7 +88,7 @@ export class CoordinatorFencing {
    * Collects the finished fencing operations: results from fence devices, and confirmations from
    * `hb fence confirm`. It runs before the DC computes each plan.
    */
-  conclude(view: CoordinatorFencingView, now: Instant): CompletedFencingResults {
+  conclude(view: CoordinatorFencingInput, now: Instant): CompletedFencingResults {
     const confirmed = this.#applyConfirmations(view);
     for (const [node, report] of view.fencingReports) this.#fencer.confirm(node, report);
     this.pursue(this.#needs, view, now);
@@ -119,13 +119,15 @@ export class CoordinatorFencing {
    * Starts or continues the fencing of two sets of nodes: those that the last plan wants fenced
    * (`fences`), and those that administrators asked to fence.
    */
-  pursue(fences: readonly PlannedFencing[], view: CoordinatorFencingView, now: Instant): void {
+  pursue(fences: readonly PlannedFencing[], view: CoordinatorFencingInput, now: Instant): void {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {
       // Forget a failed fence request if its node is still reachable one deadtime later. The node
       // was evidently not powered off.
-      if (view.isReachable(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
+      if (view.isReachable(node) && millisBetween(at, now) >= deadtime) {
+        this.#unconfirmed.delete(node);
+      }
     }
     const meant = fences.map((need) => {
       const action = this.#unconfirmed.get(need.node)?.action ?? need.action;
@@ -144,7 +146,7 @@ export class CoordinatorFencing {
    * confirmation is wrong and is discarded.
    */
   #applyConfirmations(
-    { settings, quorum, isGenerationAlive, isReachable, isAbsent, self }: CoordinatorFencingView,
+    { settings, quorum, isGenerationAlive, isReachable, isAbsent, self }: CoordinatorFencingInput,
   ): CompletedFencingResults {
     const asked = quorum
       ? fenceConfirmationsIn(settings, isGenerationAlive).filter(({ node }) =>
@@ -196,9 +198,9 @@ export class CoordinatorFencing {
  * without being able to remove it from the runtime settings.
  */
 function withoutCompletedRequests(
-  settings: Settings,
-  { isGenerationAlive, fencingReports, self, config }: CoordinatorFencingView,
-): Settings {
+  settings: RuntimeSettingsByKey,
+  { isGenerationAlive, fencingReports, self, config }: CoordinatorFencingInput,
+): RuntimeSettingsByKey {
   const attempts = fencingReports.flatMap(([, report]) => report.attempts);
   return fenceRequestsIn(settings, isGenerationAlive).reduce(
     (all, { node, action, requestedAt }) => {
@@ -222,7 +224,7 @@ const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
  */
 function needsFrom(
   fences: readonly PlannedFencing[],
-  view: CoordinatorFencingView,
+  view: CoordinatorFencingInput,
 ): readonly NodeToFence[] {
   const mayFence = view.quorum || view.config.noQuorum === "ignore";
   const requests = fenceRequestsIn(view.settings, view.isGenerationAlive);
@@ -238,7 +240,7 @@ function needsFrom(
     ...fences.filter(({ node, waits }) => mayFence && !waits && !asked.has(node))
       .map((need) => ({
         ...need,
-        because: reasonText(need.because),
+        because: formatReasonClause(need.because),
         byOperator: false,
         needsPowerOff: FAILURES.includes(need.because.kind),
       })),

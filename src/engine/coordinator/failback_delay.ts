@@ -9,8 +9,8 @@ import {
   type ClusterConfig,
   type ClusterNodeState,
   type Instant,
+  instantAfter,
   isConnectivityAttribute,
-  later,
   NEVER,
   nodeAttributesUsedBy,
 } from "../../model/mod.ts";
@@ -35,7 +35,7 @@ export class FailbackDelayTimer {
     const conditions = delay ? conditionsOf(config, nodes) : "";
     if (conditions !== this.#conditions) this.#stableSince = now;
     this.#conditions = conditions;
-    this.#deadline = delay ? later(this.#stableSince, delay) : NEVER;
+    this.#deadline = delay ? instantAfter(this.#stableSince, delay) : NEVER;
     this.#isDue = now >= this.#deadline;
   }
 }

@@ -7,7 +7,7 @@
 import {
   AbsentNodeTracker,
   hasQuorum,
-  lastHeartbeat,
+  lastHeartbeatOfAlivePeer,
   liveEchoFor,
   type Membership,
 } from "../membership/mod.ts";
@@ -17,14 +17,14 @@ import {
   compareEpochs,
   type Epoch,
   type Event,
-  type FollowedDc,
   type Instant,
+  millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
   type PendingFencing,
   type Reason,
-  type Settings,
-  since,
+  type RecognizedDcAndEpoch,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import { fenceConfirmationsIn } from "../settings/mod.ts";
 import type {
@@ -36,7 +36,7 @@ import type {
 import { Coordinator } from "./coordinator.ts";
 import { electCoordinator, type ElectionResult } from "./election.ts";
 import { MissingReportDetector } from "./missing_reports.ts";
-import type { PeerReports } from "./reports.ts";
+import type { PeerReportStore } from "./reports.ts";
 
 export interface QuorumState {
   readonly held: boolean;
@@ -98,7 +98,7 @@ export class Leadership {
     /** The highest epoch counter ever seen. */
     public highest: number,
     private readonly membership: Membership,
-    private readonly reports: PeerReports,
+    private readonly reports: PeerReportStore,
     private readonly random: Random,
   ) {
     this.absences = new AbsentNodeTracker(membership);
@@ -139,7 +139,7 @@ export class Leadership {
     const dc = this.coordinator;
     const isOutdated = dc === this.self
       ? this.lacksRevision
-      : dc !== null && lastHeartbeat(this.membership.peer(dc))?.lacksRevision;
+      : dc !== null && lastHeartbeatOfAlivePeer(this.membership.peer(dc))?.lacksRevision;
     if (dc !== null && isOutdated) return { kind: "outdatedDc", node: dc };
     const lacksVotes = result.kind === "unable" ||
       (this.coordinating !== null && !this.quorum.held);
@@ -225,7 +225,7 @@ export class Leadership {
   }
 
   /** The DC and epoch that this node names in its reports. Null if it follows no DC. */
-  get follows(): FollowedDc | null {
+  get follows(): RecognizedDcAndEpoch | null {
     const { coordinator: node, accepted: epoch } = this;
     return node === null || epoch === null ? null : { node, epoch };
   }
@@ -279,8 +279,10 @@ export class Leadership {
     const last = this.#lastQuorum;
     if (last === null || last.dc === this.self) return false;
     const dc = this.membership.peer(last.dc);
-    return (dc.kind === "silent" ? dc.cause === "left" : lastHeartbeat(dc)?.phase === "leaving") &&
-      since(last.at, now) < this.membership.deadtime;
+    return (dc.kind === "silent"
+      ? dc.cause === "left"
+      : lastHeartbeatOfAlivePeer(dc)?.phase === "leaving") &&
+      millisBetween(last.at, now) < this.membership.deadtime;
   }
 
   #votes(now: Instant): QuorumState {
@@ -369,7 +371,7 @@ export class Leadership {
    * The nodes that an administrator has confirmed as off. A confirmation expires when the daemon
    * that accepted the command exits.
    */
-  confirmedOff(settings: Settings): readonly NodeName[] {
+  confirmedOff(settings: RuntimeSettingsByKey): readonly NodeName[] {
     return fenceConfirmationsIn(settings, (asker) => this.isGenerationAlive(asker)).map((
       { node },
     ) => node);
@@ -406,7 +408,7 @@ export class Leadership {
   /** Whether the node's last heartbeat names this node as DC in the current epoch. */
   isFollowedBy(name: NodeName): boolean {
     if (name === this.self) return true;
-    const keepalive = lastHeartbeat(this.membership.peer(name));
+    const keepalive = lastHeartbeatOfAlivePeer(this.membership.peer(name));
     return keepalive !== null && this.accepted !== null &&
       followsCoordinator(keepalive, this.self, this.accepted);
   }

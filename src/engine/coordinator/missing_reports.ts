@@ -6,10 +6,16 @@
  * still get through, so that every node can warn and a node that has all reports can replace the
  * DC.
  */
-import { lastHeartbeat, type Membership } from "../membership/mod.ts";
-import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
+import { lastHeartbeatOfAlivePeer, type Membership } from "../membership/mod.ts";
+import {
+  type Event,
+  type Instant,
+  type Millis,
+  millisBetween,
+  type NodeName,
+} from "../../model/mod.ts";
 import { MAX_PACKET_BYTES } from "../wire/mod.ts";
-import type { PeerReports } from "./reports.ts";
+import type { PeerReportStore } from "./reports.ts";
 
 /**
  * The minimum wait for a report. Even on a healthy network, a large report can take longer than a
@@ -34,7 +40,7 @@ export class MissingReportDetector {
   constructor(
     private readonly self: NodeName,
     private readonly membership: Membership,
-    private readonly reports: PeerReports,
+    private readonly reports: PeerReportStore,
   ) {}
 
   /** The peers whose reports have been missing for too long. */
@@ -60,7 +66,7 @@ export class MissingReportDetector {
     }
     const before = this.#overdue;
     this.#overdue = [...this.#waits]
-      .filter(([, wait]) => since(wait.since, now) >= Math.max(deadtime, MINIMUM_WAIT))
+      .filter(([, wait]) => millisBetween(wait.since, now) >= Math.max(deadtime, MINIMUM_WAIT))
       .map(([name]) => name);
     return this.#overdue.filter((node) => !before.includes(node))
       .map((node) => ({ kind: "reportsMissing", node, mtu: MAX_PACKET_BYTES }));
@@ -86,7 +92,7 @@ export class MissingReportDetector {
     return [self, ...membership.names].flatMap((receiver) => {
       const senders = receiver === self
         ? this.#overdue
-        : lastHeartbeat(membership.peer(receiver))?.missingReports ?? [];
+        : lastHeartbeatOfAlivePeer(membership.peer(receiver))?.missingReports ?? [];
       return senders.length === 0 ? [] : [
         `Resource reports missing: ${receiver} receives heartbeats but no reports from ` +
         `${senders.join(", ")}, which can block starts and failover. The network probably drops ` +

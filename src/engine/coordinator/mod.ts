@@ -12,17 +12,17 @@
 export { intersectsEveryQuorum, isAcknowledgementQuorum } from "./acknowledgement.ts";
 export {
   buildClusterState,
-  EMPTY_COORDINATOR_MEMORY,
+  EMPTY_COORDINATOR_EPOCH_STATE,
+  nodesWithInFlightActions,
   type ObservedNodeState,
-  withOutstandingOrders,
 } from "./cluster_state.ts";
 export { Coordinator, type CoordinatorDecision, type CoordinatorInput } from "./coordinator.ts";
 export {
   type ConfirmedEndedGeneration,
-  type CoordinatorFencingView,
+  type CoordinatorFencingInput,
 } from "./coordinator_fencing.ts";
 export { electCoordinator, type ElectionInput } from "./election.ts";
 export { followsCoordinator, Leadership } from "./leadership.ts";
 export { DampenedPingCounts } from "./ping_scores.ts";
-export { PeerReports } from "./reports.ts";
+export { PeerReportStore } from "./reports.ts";
 export { chooseSplitBrainWinner, type SplitBrainCandidate } from "./split_brain.ts";

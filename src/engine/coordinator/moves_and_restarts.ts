@@ -7,18 +7,18 @@ import { baseResourceId } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
-  configPartsByName,
   isUnitFullyActive,
   type NodeName,
+  resourceHierarchyByName,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
   type Unit,
 } from "../../model/mod.ts";
 import {
+  colocationClosureOf,
   type PlacementDecision,
   type PlannedAction,
-  type Transition,
-  withColocatedResources,
+  type TransitionPlan,
 } from "../scheduler/mod.ts";
 import {
   clearPendingMove,
@@ -37,10 +37,10 @@ export interface MoveAndRestartContext {
 
 /** Removes the moves whose unit no longer exists or whose target is not online. */
 export const endImpossibleMoves = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   { units, self }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
-): Settings =>
+): RuntimeSettingsByKey =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
     const unit = units.find((each) => each.name === name);
     const target = nodes.find((node) => node.name === to);
@@ -75,11 +75,11 @@ const gainsPromotedRole = (
  * - A colocated resource that has not moved yet would pull them back to the old node.
  */
 export const updatePendingMoves = (
-  settings: Settings,
-  { placements, actions }: Transition,
+  settings: RuntimeSettingsByKey,
+  { placements, actions }: TransitionPlan,
   { units, self, config }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
-): Settings =>
+): RuntimeSettingsByKey =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
     const placement = placements.find((each) => each.unit === name);
     const candidates = placement?.candidates ?? [];
@@ -95,7 +95,7 @@ export const updatePendingMoves = (
       .map(({ node }) => node);
     const target = nodes.find((node) => node.name === to);
     if (destinations.length === 0 || unit === undefined || hasArrived(unit, target)) {
-      const tied = withColocatedResources(config, [name]);
+      const tied = colocationClosureOf(config, [name]);
       const isTied = (id: string) => tied.has(baseResourceId(id as ResourceId));
       const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||
         nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
@@ -113,13 +113,13 @@ export const updatePendingMoves = (
  * resources are no longer configured.
  */
 export function finishRestartsOnceStopped(
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   { self, config, units }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
-): Settings {
+): RuntimeSettingsByKey {
   const { restarting } = runtimeOverridesIn(settings);
   if (restarting.length === 0) return settings;
-  const parts = configPartsByName(config);
+  const parts = resourceHierarchyByName(config);
   return restarting.reduce((all, name) => {
     const resources = new Set(parts.get(name)?.resources);
     if (nodes.some((node) => isActiveOn(node, resources))) return all;

@@ -8,7 +8,7 @@
 import {
   type ClusterConfig,
   type Instant,
-  later,
+  instantAfter,
   NEVER,
   type NodeName,
   type NodeReport,
@@ -30,7 +30,7 @@ export class DampenedPingCounts {
 
   configure(config: Config, now: Instant): void {
     this.config = config;
-    this.#settlesAt = later(now, config.deadtime);
+    this.#settlesAt = instantAfter(now, config.deadtime);
   }
 
   /** Records the ping results from a node's latest report. */
@@ -38,7 +38,7 @@ export class DampenedPingCounts {
     const before = this.#reported.get(node);
     this.#reported.set(node, pings);
     if (before !== undefined && sameAnswers(before, pings)) return;
-    this.#settlesAt = later(now, this.config.deadtime);
+    this.#settlesAt = instantAfter(now, this.config.deadtime);
   }
 
   /** Removes a node that has left. This does not restart the dampening timer. */

@@ -2,21 +2,21 @@
  * Caches the DC's last plan and computes the next one. A large cluster's plan is computed in
  * stages, one for each step of the engine, so that heartbeats leave on time.
  */
-import { type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
+import { type Instant, instantAfter, type Millis, NEVER } from "../../model/mod.ts";
 import {
   computePlan,
   computePlanInStages,
-  hasExternalChange,
+  hasChangeNotCausedByPlan,
   inputForCycleRetry,
   isPausedBySchedulingCycle,
   retryDelayAfterPlanCycle,
   type ScheduleInput,
-  type Transition,
+  type TransitionPlan,
 } from "../scheduler/mod.ts";
 
 export interface PlanWithInput {
   readonly input: ScheduleInput;
-  readonly transition: Transition;
+  readonly transition: TransitionPlan;
 }
 
 /** The cache key of a plan: cheaply compared values that change whenever a new plan is needed. */
@@ -25,9 +25,9 @@ export type PlanCacheKey = readonly unknown[];
 interface Planning {
   readonly cacheKey: PlanCacheKey;
   readonly input: ScheduleInput;
-  readonly stages: Generator<void, Transition>;
+  readonly stages: Generator<void, TransitionPlan>;
   /** The finished plan. Null while it is still being computed. */
-  made: Transition | null;
+  made: TransitionPlan | null;
 }
 
 /**
@@ -87,7 +87,7 @@ export class Planner {
 
   /** The time at which `plan` must be called even if nothing changes. */
   deadline(now: Instant): Instant {
-    if (this.#planning !== null) return later(now, 1);
+    if (this.#planning !== null) return instantAfter(now, 1);
     const due = this.#isPostponed ? this.#nextPlanAt : this.#retryAt;
     // Set no timer if the next plan is already overdue. In that case the DC is waiting for nodes to
     // join, and it will plan as soon as they have joined.
@@ -115,7 +115,7 @@ export class Planner {
   }
 
   /** Returns the plan for the current state, or null if it is unfinished or rate-limited. */
-  plan(cacheKey: PlanCacheKey, input: () => ScheduleInput, now: Instant): Transition | null {
+  plan(cacheKey: PlanCacheKey, input: () => ScheduleInput, now: Instant): TransitionPlan | null {
     this.#isPostponed = false;
     const isRetry = now >= this.#retryAt;
     if (this.#last !== null && !isRetry && isSame(cacheKey, this.#cacheKey)) {
@@ -125,7 +125,7 @@ export class Planner {
     if (this.#planning !== null) {
       const { made, input: planned, cacheKey: old } = this.#planning;
       if (made === null) return null;
-      if (!hasExternalChange(planned, input())) {
+      if (!hasChangeNotCausedByPlan(planned, input())) {
         this.#finish(old, planned, made, now);
         // If the state changed during planning, for example because an action completed, another
         // plan is needed.
@@ -162,17 +162,22 @@ export class Planner {
   #finish(
     cacheKey: PlanCacheKey,
     input: ScheduleInput,
-    transition: Transition,
+    transition: TransitionPlan,
     now: Instant,
-  ): Transition {
+  ): TransitionPlan {
     const size = sizeOf(input);
-    this.#bucketEmptyAt = later(Math.max(this.#bucketEmptyAt, now) as Instant, planCost(size));
+    this.#bucketEmptyAt = instantAfter(
+      Math.max(this.#bucketEmptyAt, now) as Instant,
+      planCost(size),
+    );
     this.#nextPlanAt = size < MIN_RATE_LIMITED_SIZE ? now : Math.max(
-      later(now, MIN_PLAN_INTERVAL),
-      later(this.#bucketEmptyAt, -bucketCapacity(size)),
+      instantAfter(now, MIN_PLAN_INTERVAL),
+      instantAfter(this.#bucketEmptyAt, -bucketCapacity(size)),
     ) as Instant;
     if (!isPausedBySchedulingCycle(transition)) this.#retryAt = NEVER;
-    else if (this.#retryAt === NEVER) this.#retryAt = later(now, retryDelayAfterPlanCycle(input));
+    else if (this.#retryAt === NEVER) {
+      this.#retryAt = instantAfter(now, retryDelayAfterPlanCycle(input));
+    }
     this.#cacheKey = cacheKey;
     this.#last = { input, transition };
     this.#planning = null;

@@ -10,19 +10,19 @@ import { baseResourceId, localStopOrder } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
-  configPartsByName,
   isMember,
   type NodeName,
+  resourceHierarchyByName,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
-import type { Transition } from "../scheduler/mod.ts";
+import type { TransitionPlan } from "../scheduler/mod.ts";
 import { clearResourceSettings } from "../settings/mod.ts";
 
 interface View {
   readonly self: NodeName;
   readonly quorum: boolean;
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
 }
 
 export class RemovedResourceTracker {
@@ -36,7 +36,7 @@ export class RemovedResourceTracker {
   configure(config: ClusterConfig): void {
     const before = this.#config;
     if (config === before) return;
-    const configured = new Set(configPartsByName(config).keys());
+    const configured = new Set(resourceHierarchyByName(config).keys());
     const removed = this.#configured.difference(configured);
     this.#config = config;
     this.#configured = configured;
@@ -57,7 +57,7 @@ export class RemovedResourceTracker {
    * depended on it are stopping. Only stops that are running or can begin now cause a delay, so
    * there is no deadlock.
    */
-  orderStops(transition: Transition, nodes: readonly ClusterNodeState[]): Transition {
+  orderStops(transition: TransitionPlan, nodes: readonly ClusterNodeState[]): TransitionPlan {
     if (this.#dependents.size === 0) return transition;
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
     const stopping = new Set([
@@ -79,7 +79,10 @@ export class RemovedResourceTracker {
    * unless all members have the same configuration, because another node may have a newer file.
    * While a node is offline, a resource counts as removed only if this DC saw its removal.
    */
-  clearSettings({ self, quorum, settings }: View, nodes: readonly ClusterNodeState[]): Settings {
+  clearSettings(
+    { self, quorum, settings }: View,
+    nodes: readonly ClusterNodeState[],
+  ): RuntimeSettingsByKey {
     const agrees = (node: ClusterNodeState): boolean =>
       node.standing === "witness" || (node.sameConfig && node.resources !== null);
     if (!quorum || !nodes.filter(isMember).every(agrees)) return settings;

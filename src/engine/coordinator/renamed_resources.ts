@@ -7,20 +7,20 @@
  * stops, and the new name starts after that.
  */
 import { baseResourceId } from "../executor/mod.ts";
-import { type ClusterState, isMember, renameCandidatesOf } from "../../model/mod.ts";
-import { type PlannedAction, resourceStatusOn, type Transition } from "../scheduler/mod.ts";
+import { type ClusterState, isMember, possibleNewIdsOfResource } from "../../model/mod.ts";
+import { type PlannedAction, resourceStatusOn, type TransitionPlan } from "../scheduler/mod.ts";
 
 export function delayActionsForRenamedResources(
-  transition: Transition,
+  transition: TransitionPlan,
   { nodes, definitions }: Pick<ClusterState, "nodes" | "definitions">,
-): Transition {
+): TransitionPlan {
   const unprobed = new Set<PlannedAction>();
   const successors = new Set<string>();
   for (const action of transition.actions) {
     const node = nodes.find(({ name }) => name === action.node);
     const definition = node?.resources?.[action.resource]?.definition;
     if (node === undefined || !isMember(node)) continue;
-    for (const id of renameCandidatesOf(action.resource, definition, definitions)) {
+    for (const id of possibleNewIdsOfResource(action.resource, definition, definitions)) {
       successors.add(id);
       // Delay the action until the node has probed the resource under its new name. Do not wait for
       // a node that is shutting down, because it may never load the configuration with that name.

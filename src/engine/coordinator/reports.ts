@@ -6,13 +6,13 @@ import {
   type NodeReport,
   type PendingFencing,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { BlockedUnit, ReportMessage } from "../wire/mod.ts";
 
 interface StoredReport {
   readonly report: NodeReport;
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   readonly blocked: readonly BlockedUnit[];
   readonly pending: readonly PendingFencing[];
 }
@@ -22,7 +22,7 @@ interface StoredReport {
  */
 const MAX_EARLY = 8;
 
-export class PeerReports {
+export class PeerReportStore {
   readonly #known = new Map<NodeName, StoredReport>();
   readonly #last = new Map<NodeName, NodeReport>();
   /** Deltas that arrived before the version that they build on. */
@@ -103,7 +103,7 @@ export class PeerReports {
   }
 
   /** The runtime settings that the node had on its disk when it sent its report. */
-  savedSettingsOf(node: NodeName): Settings {
+  savedSettingsOf(node: NodeName): RuntimeSettingsByKey {
     const unsaved = this.of(node)?.unsaved;
     if (unsaved === undefined) return this.settingsOf(node);
     if (unsaved.settings === undefined) return {};
@@ -114,7 +114,7 @@ export class PeerReports {
   }
 
   /** The runtime settings that the node had when it sent its report. */
-  settingsOf(node: NodeName): Settings {
+  settingsOf(node: NodeName): RuntimeSettingsByKey {
     return this.#known.get(node)?.settings ?? {};
   }
 

@@ -14,7 +14,7 @@ interface Known extends Pick<ObservedNodeState, "version" | "resources"> {
   readonly revision: number;
 }
 
-export class ResourceChangeTracker {
+export class ReplanNeedDetector {
   readonly #known = new Map<NodeName, Known>();
 
   /**

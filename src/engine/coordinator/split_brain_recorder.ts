@@ -8,14 +8,14 @@
 import {
   type ClusterNodeState,
   type Instant,
+  instantAfter,
   isMember,
   isResourceKnownToHaveRun,
-  later,
   type Millis,
+  millisBetween,
   type NodeName,
   type ResourceReport,
-  type Settings,
-  since,
+  type RuntimeSettingsByKey,
   type Unit,
   type UnitName,
   type WallTime,
@@ -50,12 +50,12 @@ export class SplitBrainRecorder {
    * settings with these records added.
    */
   record(
-    settings: Settings,
+    settings: RuntimeSettingsByKey,
     view: RecorderView,
     resolutions: SplitBrainResolver["kept"],
     nodes: readonly ClusterNodeState[],
     now: Instant,
-  ): Settings {
+  ): RuntimeSettingsByKey {
     const members = nodes.filter(isMember);
     const wall: WallTime = view.wallSeconds * 1000;
     const changed: Parameters<typeof recordSplitBrains>[1] = new Map(view.units.flatMap((unit) => {
@@ -64,11 +64,11 @@ export class SplitBrainRecorder {
         : startedTwice(unit, members, resolutions.get(unit.name));
       const open = this.#open.get(unit.name);
       const incident = open ??
-        (found && { nodes: found.nodes, began: later(now, -found.together) });
+        (found && { nodes: found.nodes, began: instantAfter(now, -found.together) });
       if (incident === null || (open !== undefined && found !== null)) return [];
       if (found === null) this.#open.delete(unit.name);
       else this.#open.set(unit.name, incident);
-      const duration = Math.round(since(incident.began, now));
+      const duration = Math.round(millisBetween(incident.began, now));
       return [[unit.name, {
         nodes: incident.nodes,
         began: Math.max(0, wall - duration),

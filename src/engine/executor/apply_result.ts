@@ -1,14 +1,14 @@
 /**
  * Applies the result of a finished operation to the executor's state of that resource
- * (`ResourceRecord`).
+ * (`ExecutorResourceState`).
  */
 import {
   type AgentAction,
   type Event,
-  type HistoryEntry,
+  type FinishedOperationReport,
   type Instant,
   isVirtualIp,
-  MAX_REASON_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   truncateWithEllipsis,
   type WallTime,
@@ -18,7 +18,7 @@ import {
   buildFailCountEvent,
   configuredOnFail,
   failcountOf,
-  recordFailure,
+  recordOperationFailure,
 } from "./failure/failures.ts";
 import {
   actualAndExpectedOcfStatus,
@@ -32,19 +32,19 @@ import {
   rescheduleMonitor,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
-import type { AgentOutcome, Operation } from "./operation.ts";
+import type { Operation, RawAgentRunResult } from "./operation.ts";
 import { didSystemdUnitCrashAtStart, extractAgentExitReason } from "./agent/output.ts";
 import {
   addToOperationHistory,
+  type ExecutorResourceState,
   isPromotable,
   markResourceMigratedAway,
   markResourceStopped,
-  type ResourceRecord,
 } from "./resource_record.ts";
 import { adjustResultOfUnavailableAgent } from "./stop_evidence.ts";
 import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
 
-export interface ResourceUpdate {
+export interface AppliedOperationResult {
   readonly events: readonly Event[];
   /**
    * Whether the resource's report to the DC has changed. False for a monitor that repeats its
@@ -63,14 +63,17 @@ interface OperationContext {
 interface Result {
   readonly operation: Operation;
   readonly meaning: InterpretedAgentResult;
-  readonly entry: HistoryEntry;
+  readonly entry: FinishedOperationReport;
   readonly ended: OperationContext;
   /** True if the agent could not be executed. */
   readonly notBegun: boolean;
 }
 
 /** Applies a cancelled operation. Its result is unknown, and it may have been partly executed. */
-export function applyCancellation(record: ResourceRecord, action: AgentAction): ResourceUpdate {
+export function applyCancellation(
+  record: ExecutorResourceState,
+  action: AgentAction,
+): AppliedOperationResult {
   const changed = PARTIAL_IF_CANCELLED.has(action);
   if (changed) record.state = "failed";
   if (action === "promote") record.promoted = true;
@@ -86,11 +89,11 @@ const PARTIAL_IF_CANCELLED: ReadonlySet<AgentAction> = new Set([
 ]);
 
 export function applyOperationResult(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   operation: Operation,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
   ended: OperationContext,
-): ResourceUpdate {
+): AppliedOperationResult {
   const { action, interval, role } = operation;
   const isProbeOrMonitor = action === "probe" || action === "monitor";
   const noResultReason = isProbeOrMonitor ? missingResultReason(record, operation, outcome) : null;
@@ -110,7 +113,7 @@ export function applyOperationResult(
     ended,
   );
   const { status, text } = meaning;
-  const reason = truncateWithEllipsis(meaning.reason, MAX_REASON_LENGTH);
+  const reason = truncateWithEllipsis(meaning.reason, MAX_SENT_EXPLANATION_LENGTH);
   const { wall, took } = ended;
   const origin = notBegun && !outcome.transient ? { notExecuted: true } : {};
   const entry = { action, interval, role, status, meaning: text, reason, wall, took, ...origin };
@@ -146,9 +149,9 @@ export function applyOperationResult(
  * that was never started on this node, however, a missing agent means "not installed".
  */
 function missingResultReason(
-  { startedAt }: ResourceRecord,
+  { startedAt }: ExecutorResourceState,
   { action, resource }: Operation,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
 ): string | null {
   if (outcome.kind === "notSpawned") {
     const keepsState = outcome.transient || action === "monitor" || startedAt !== null;
@@ -164,15 +167,15 @@ function missingResultReason(
  * running, and the problem is logged only the first time.
  */
 function applyMissingResult(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   operation: Operation,
   why: string,
   isLasting: boolean,
   { now }: OperationContext,
-): ResourceUpdate {
+): AppliedOperationResult {
   const { action } = operation;
   const wasReported = record.monitorProblem !== null;
-  record.monitorProblem = truncateWithEllipsis(why, MAX_REASON_LENGTH);
+  record.monitorProblem = truncateWithEllipsis(why, MAX_SENT_EXPLANATION_LENGTH);
   if (action === "monitor") rescheduleMonitor(record, operation, now);
   else if (isLasting) record.state = "started";
   if (action === "probe" && record.state === "started") scheduleMonitors(record, now);
@@ -188,9 +191,9 @@ function applyMissingResult(
  * start-failure-is-fatal.
  */
 function checkCrash(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   { action, resource }: Operation,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
   meaning: InterpretedAgentResult,
   { startFailureIsFatal, now }: OperationContext,
 ): InterpretedAgentResult {
@@ -221,15 +224,15 @@ const CRASH_LOOP: { readonly failures: number; readonly uptime: Millis } = {
  * exit counts, even SIGKILL or a clean exit. The code adds 1 because the fail count does not
  * include the current failure yet.
  */
-const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
+const isCrashLoop = (record: ExecutorResourceState, now: Instant): boolean =>
   record.startedAt !== null && now - record.startedAt < CRASH_LOOP.uptime &&
   failcountOf(record) + 1 >= CRASH_LOOP.failures;
 
-const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${promoted}`;
+const stateOf = ({ state, promoted }: ExecutorResourceState): string => `${state} ${promoted}`;
 
 /** Fails a monitor that finds a promotable instance in the wrong role. */
 function checkRole(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   { action }: Operation,
   meaning: InterpretedAgentResult,
 ): InterpretedAgentResult {
@@ -241,7 +244,7 @@ function checkRole(
   return { ...meaning, verdict: "failed", severity: "soft", reason: meaning.reason || reason };
 }
 
-function apply(record: ResourceRecord, result: Result, repeated: boolean): readonly Event[] {
+function apply(record: ExecutorResourceState, result: Result, repeated: boolean): readonly Event[] {
   if (!result.notBegun) record.monitorProblem = null;
   const { operation: { action }, meaning, entry, ended: { now } } = result;
   const good = meaning.verdict === "done";
@@ -280,7 +283,10 @@ function apply(record: ResourceRecord, result: Result, repeated: boolean): reado
   }
 }
 
-function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): readonly Event[] {
+function applyProbe(
+  record: ExecutorResourceState,
+  { meaning, entry, ended }: Result,
+): readonly Event[] {
   const { now } = ended;
   // A promoted instance still counts as promoted after a failed probe, because the failure does not
   // prove a demotion.
@@ -299,18 +305,18 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       // If the probe finds the resource stopped but reports a hard error, its software is not
       // installed on this node. Count a failure now, so that the resource is not moved here later
       // only to fail.
-      if (isHardFailure(meaning)) recordFailure(record, entry, true, now);
+      if (isHardFailure(meaning)) recordOperationFailure(record, entry, true, now);
       return [];
     case "failed":
       record.state = "failed";
       record.runningAs ??= record.config;
-      recordFailure(record, entry, isHardFailure(meaning), now);
+      recordOperationFailure(record, entry, isHardFailure(meaning), now);
       return [];
   }
 }
 
 /** A monitor that keeps reporting the same failure increases the fail count only once. */
-function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean): void {
+function applyMonitor(record: ExecutorResourceState, result: Result, repeated: boolean): void {
   const { operation, meaning, entry, ended: { now } } = result;
   rescheduleMonitor(record, operation, now);
   record.lastMonitorResults.set(monitorKeyOf(operation), resultKeyOf(meaning));
@@ -320,7 +326,7 @@ function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean)
   }
   record.state = "failed";
   if (meaning.promoted && isPromotable(record)) record.promoted = true;
-  if (!repeated) recordFailure(record, entry, isHardFailure(meaning), now);
+  if (!repeated) recordOperationFailure(record, entry, isHardFailure(meaning), now);
 }
 
 /**
@@ -328,7 +334,7 @@ function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean)
  * If the agent could not be executed, the resource stays stopped; a temporary cause, such as a lack
  * of memory, counts as a single failure.
  */
-function applyStart(record: ResourceRecord, result: Result): void {
+function applyStart(record: ExecutorResourceState, result: Result): void {
   const { operation, meaning, entry, ended, notBegun } = result;
   const { now, startFailureIsFatal } = ended;
   record.promoted = meaning.promoted && isPromotable(record);
@@ -343,20 +349,20 @@ function applyStart(record: ResourceRecord, result: Result): void {
   const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
     markResourceStopped(record);
-    return recordFailure(record, entry, isHardFailure(meaning), now);
+    return recordOperationFailure(record, entry, isHardFailure(meaning), now);
   }
   record.state = "failed";
   record.startedAt = null;
   const fatal = operation.action === "start" && startFailureIsFatal && !notBegun;
-  recordFailure(record, entry, fatal || isHardFailure(meaning), now);
+  recordOperationFailure(record, entry, fatal || isHardFailure(meaning), now);
 }
 
-function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): void {
+function applyStop(record: ExecutorResourceState, { meaning, entry, ended }: Result): void {
   clearMonitors(record);
   if (meaning.verdict !== "done") {
     record.state = "stopFailed";
     record.promoted ||= meaning.promoted && isPromotable(record);
-    return recordFailure(record, entry, true, ended.now);
+    return recordOperationFailure(record, entry, true, ended.now);
   }
   markResourceStopped(record);
   record.addressConflicts.clear();
@@ -369,13 +375,13 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
  * action is then a stop, so the demotion is not retried forever. If the resource had failed
  * earlier, a successful demotion recovers it only if that failure has `on_fail = "demote"`.
  */
-function applyDemote(record: ResourceRecord, result: Result): void {
+function applyDemote(record: ExecutorResourceState, result: Result): void {
   const { meaning, entry, ended: { now } } = result;
   if (meaning.verdict !== "done") {
     record.promoted = configuredOnFail(record, entry) === "block";
     record.state = "failed";
     clearMonitors(record);
-    return recordFailure(record, entry, isHardFailure(meaning), now);
+    return recordOperationFailure(record, entry, isHardFailure(meaning), now);
   }
   record.promoted = false;
   const failure = record.state === "failed" ? record.lastFailure : null;
@@ -385,21 +391,24 @@ function applyDemote(record: ResourceRecord, result: Result): void {
   applyRole(record, now);
 }
 
-function applyRole(record: ResourceRecord, now: Instant): void {
+function applyRole(record: ExecutorResourceState, now: Instant): void {
   record.state = "started";
   scheduleMonitors(record, now);
 }
 
-function applyFailure(record: ResourceRecord, { meaning, entry, ended }: Result): void {
+function applyFailure(record: ExecutorResourceState, { meaning, entry, ended }: Result): void {
   record.state = "failed";
-  recordFailure(record, entry, isHardFailure(meaning), ended.now);
+  recordOperationFailure(record, entry, isHardFailure(meaning), ended.now);
 }
 
 /**
  * Returns the events to log for a finished operation. There are none for probes, or for successful
  * monitors and notifications.
  */
-function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result): readonly Event[] {
+function eventsOf(
+  record: ExecutorResourceState,
+  { operation, meaning, entry }: Result,
+): readonly Event[] {
   const { action, reason, took, interval } = entry;
   const good = meaning.verdict === "done" || meaning.verdict === "running";
   const quiet = action === "probe" || (good && (action === "monitor" || action === "notify"));
@@ -410,7 +419,10 @@ function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result)
   return [{ kind: "operation", ...fields, failure }];
 }
 
-function recordAddressConflicts(record: ResourceRecord, outcome: AgentOutcome): readonly Event[] {
+function recordAddressConflicts(
+  record: ExecutorResourceState,
+  outcome: RawAgentRunResult,
+): readonly Event[] {
   if (outcome.kind !== "exited") return [];
   return outcome.notes.map(({ address, mac }) => {
     if (mac === null) record.addressConflicts.delete(address);
@@ -424,7 +436,7 @@ const resultKeyOf = ({ verdict, status, text }: InterpretedAgentResult): string 
 
 /** Whether a recurring monitor has the same result as in its previous run. */
 const isRepeated = (
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   operation: Operation,
   meaning: InterpretedAgentResult,
 ): boolean =>

@@ -3,15 +3,15 @@
  * since the previous one.
  */
 import type { ResourceId } from "../../model/mod.ts";
-import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
+import { type ExecutorResourceState, pendingActionOf } from "./resource_record.ts";
 
 interface Changed {
-  readonly records: readonly ResourceRecord[];
+  readonly records: readonly ExecutorResourceState[];
   /** Resources that were removed from the configuration and have stopped. */
   readonly gone: readonly ResourceId[];
 }
 
-export class LocalResourceChangeTracker {
+export class ResourceReportDeltaTracker {
   /** The change counter. It starts at 1, because `since(0)` requests the full report. */
   #version = 1;
   readonly #gone = new Map<ResourceId, number>();
@@ -21,7 +21,7 @@ export class LocalResourceChangeTracker {
     return this.#version;
   }
 
-  note(record: ResourceRecord): void {
+  note(record: ExecutorResourceState): void {
     record.changedIn = this.#version += 1;
   }
 
@@ -34,7 +34,7 @@ export class LocalResourceChangeTracker {
   }
 
   /** Returns the changes since version `base`, or all records if `base` is 0. */
-  since(base: number, records: Iterable<ResourceRecord>): Changed {
+  since(base: number, records: Iterable<ExecutorResourceState>): Changed {
     return {
       records: [...records].filter(({ changedIn }) => base === 0 || changedIn > base),
       gone: [...this.#gone].filter(([, version]) => version > base).map(([id]) => id),
@@ -46,5 +46,5 @@ export class LocalResourceChangeTracker {
  * True if no resource was removed, and every resource that changed still has an operation in
  * progress.
  */
-export const hasOnlyPendingOperations = ({ records, gone }: Changed): boolean =>
+export const areAllChangedResourcesBusy = ({ records, gone }: Changed): boolean =>
   gone.length === 0 && records.every((record) => pendingActionOf(record) !== null);

@@ -1,7 +1,7 @@
 /** The clone settings that the executor and the agents need. */
 import {
+  cloneInstanceNumberOf,
   type ClusterConfig,
-  instanceNumber,
   isUniqueClone,
   type ResourceConfig,
   type ResourceId,
@@ -83,7 +83,7 @@ export function cloneMetaVariables(
 ): Readonly<Record<string, string>> {
   const { max, nodeMax, unique, notify, promoted } = clone;
   return {
-    clone: instanceNumber(id) ?? "0",
+    clone: cloneInstanceNumberOf(id) ?? "0",
     clone_max: String(max),
     clone_node_max: String(nodeMax),
     globally_unique: String(unique),

@@ -5,6 +5,7 @@
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
+  type DispatchedActionId,
   type DispatchedActionName,
   EffectQueue,
   type Event,
@@ -12,15 +13,18 @@ import {
   type Instant,
   instant,
   NEVER,
-  type OrderId,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
 } from "../../model/mod.ts";
 import { actionTimeoutOf } from "./agent/agent_traits.ts";
-import { hasOnlyPendingOperations, LocalResourceChangeTracker } from "./changes.ts";
+import { areAllChangedResourcesBusy, ResourceReportDeltaTracker } from "./changes.ts";
 import { baseResourceId } from "./clone_traits.ts";
-import { applyCancellation, applyOperationResult, type ResourceUpdate } from "./apply_result.ts";
+import {
+  type AppliedOperationResult,
+  applyCancellation,
+  applyOperationResult,
+} from "./apply_result.ts";
 import {
   appliesConfiguredDefinition,
   liveMigrationOf,
@@ -30,7 +34,7 @@ import {
   shouldStoreMetaVariables,
 } from "./requested_action.ts";
 import { ResourceFailureClearer } from "./failure/failure_clearing.ts";
-import { HealthChecks } from "./monitoring/health_checks.ts";
+import { HealthCheckScheduler } from "./monitoring/health_checks.ts";
 import { interpretAgentOutcome } from "./agent/exit_status.ts";
 import {
   clearMonitors,
@@ -42,6 +46,7 @@ import {
 import type { ExecutorEffect, FinishedOperation, Operation } from "./operation.ts";
 import { OperationFactory } from "./operation_factory.ts";
 import {
+  type ExecutorResourceState,
   hasResourceFinishedStopping,
   isBlockedByFailedStop,
   isRunningUnpromoted,
@@ -49,34 +54,33 @@ import {
   keepDefinitionOfRemovedResource,
   markResourceStopped,
   mayResourceBeActive,
-  newResourceRecord,
+  newExecutorResourceState,
   pendingActionOf,
-  type ResourceRecord,
 } from "./resource_record.ts";
 import type { ExecutorSettings } from "./executor_rules.ts";
 import {
   resourceReportOf,
+  resourceStatesToSave,
   restoreSavedResourceState,
-  type SavedResource,
-  type SavedResources,
-  savedResourcesOf,
+  type SavedResourceState,
+  type SavedResourceStates,
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceIdPredicate } from "./monitoring/paused_monitors.ts";
-import { nextLocalStopActions } from "./local_stop.ts";
-import { mayShareServiceWithRemoved, wasRenamedTo } from "./renames.ts";
+import { nextStopActionsWithoutDc } from "./local_stop.ts";
+import { sharesAgentWithRemovedResource, wasRenamedTo } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
 import { OperationQueue } from "./operation_queue.ts";
 
 export class Executor {
-  readonly #records = new Map<ResourceId, ResourceRecord>();
-  readonly #byOperation = new Map<number, ResourceRecord>();
-  readonly #changes = new LocalResourceChangeTracker();
+  readonly #records = new Map<ResourceId, ExecutorResourceState>();
+  readonly #byOperation = new Map<number, ExecutorResourceState>();
+  readonly #changes = new ResourceReportDeltaTracker();
   readonly #paused = new PausedMonitors();
   readonly #workload = new OperationQueue();
   /** The maximum number of agents that run concurrently. */
   maxConcurrentAgents = Infinity;
   readonly #effects = new EffectQueue<ExecutorEffect>();
-  readonly #checks: HealthChecks = new HealthChecks({
+  readonly #checks: HealthCheckScheduler = new HealthCheckScheduler({
     run: (record, check) => this.#runForHealthCheck(this.#operations.checkAttempt(record, check)),
     monitor: (record, monitor) =>
       this.#runForHealthCheck(this.#operations.monitor(record, monitor)),
@@ -98,12 +102,12 @@ export class Executor {
 
   constructor(
     rules: ExecutorSettings,
-    saved: SavedResources,
+    saved: SavedResourceStates,
     private readonly digest: (resource: ResourceConfig) => string,
   ) {
     this.#rules = rules;
     for (const [config, clone] of rules.instances) {
-      this.#records.set(config.id, newResourceRecord(config, clone));
+      this.#records.set(config.id, newExecutorResourceState(config, clone));
     }
     for (const [id, savedResource] of Object.entries(saved)) {
       this.#restore(id as ResourceId, savedResource);
@@ -111,9 +115,9 @@ export class Executor {
     this.#checks.configure(this.#records.values());
   }
 
-  #restore(id: ResourceId, savedResource: SavedResource): void {
+  #restore(id: ResourceId, savedResource: SavedResourceState): void {
     const record = this.#records.get(id) ??
-      (savedResource.running && newResourceRecord(savedResource.running, null));
+      (savedResource.running && newExecutorResourceState(savedResource.running, null));
     if (!record) return;
     if (!this.#records.has(id)) record.config = null;
     restoreSavedResourceState(record, savedResource);
@@ -140,7 +144,7 @@ export class Executor {
     }
     for (const [id, [config, clone]] of wanted) {
       if (this.#records.has(id)) continue;
-      const record = newResourceRecord(config, clone);
+      const record = newExecutorResourceState(config, clone);
       this.#records.set(id, record);
       this.#changes.noteAdded(id);
       this.#changes.note(record);
@@ -163,7 +167,7 @@ export class Executor {
   order(
     id: ResourceId,
     action: DispatchedActionName,
-    instruction: OrderId,
+    instruction: DispatchedActionId,
     meta: Readonly<Record<string, string>> = {},
   ): void {
     const record = this.#records.get(id);
@@ -177,7 +181,7 @@ export class Executor {
    * Declines an action that the DC has ordered. The action is not executed, but is reported as
    * finished so that the DC plans again.
    */
-  decline(id: ResourceId, instruction: OrderId): void {
+  decline(id: ResourceId, instruction: DispatchedActionId): void {
     const record = this.#records.get(id);
     if (record === undefined || isStaleActionFromDc(record, instruction)) return;
     record.instruction = { ...instruction, finished: true };
@@ -191,7 +195,7 @@ export class Executor {
    */
   stopLocally(order: readonly StopStep[], spared: ResourceIdPredicate): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
-    for (const [record, action] of nextLocalStopActions(order, records)) {
+    for (const [record, action] of nextStopActionsWithoutDc(order, records)) {
       this.#begin(record, { action, meta: {}, isLocal: true });
     }
     return records.every(hasResourceFinishedStopping);
@@ -335,7 +339,7 @@ export class Executor {
     this.reprobe((id) => resumed.has(id));
   }
 
-  #begin(record: ResourceRecord, requested: RequestedAction): void {
+  #begin(record: ExecutorResourceState, requested: RequestedAction): void {
     if (record.running === null) return this.#execute(record, requested);
     record.next = requested;
     this.#changes.note(record);
@@ -344,7 +348,7 @@ export class Executor {
     }
   }
 
-  #cancel(record: ResourceRecord): void {
+  #cancel(record: ExecutorResourceState): void {
     if (record.running === null || record.running.cancelled) return;
     // If the agent has already succeeded and the operation only waits for the health check, finish
     // the operation instead of cancelling it.
@@ -356,7 +360,7 @@ export class Executor {
     else this.#effects.push({ kind: "cancelAgent", operation: id });
   }
 
-  #execute(record: ResourceRecord, requested: RequestedAction): void {
+  #execute(record: ExecutorResourceState, requested: RequestedAction): void {
     const { action, meta } = requested;
     if (action === "start") this.#failures.noteStart(record);
     if (shouldStoreMetaVariables(action)) record.meta = metaVariablesValidAfterStart(meta);
@@ -377,7 +381,7 @@ export class Executor {
     this.#changes.note(record);
   }
 
-  #run(record: ResourceRecord, operation: Operation, isRetry = false): void {
+  #run(record: ExecutorResourceState, operation: Operation, isRetry = false): void {
     assert(record.running === null, "a resource has one operation at a time");
     record.running = { operation, cancelled: false, needsRecheck: false, isRetry };
     this.#byOperation.set(operation.id, record);
@@ -428,7 +432,7 @@ export class Executor {
   }
 
   #conclude(
-    record: ResourceRecord,
+    record: ExecutorResourceState,
     { outcome, wall, took }: FinishedOperation,
     now: Instant,
   ): void {
@@ -446,7 +450,7 @@ export class Executor {
     if (!isAdopted && !isRemoved) return;
     for (const other of this.#records.values()) {
       if (isAdopted && wasRenamedTo(other, done.resource)) this.#dropFormerName(other, record.id);
-      if (isRemoved && mayShareServiceWithRemoved(other, done.resource)) {
+      if (isRemoved && sharesAgentWithRemovedResource(other, done.resource)) {
         scheduleImmediateMonitor(other, now);
       }
     }
@@ -456,7 +460,7 @@ export class Executor {
    * Forgets a removed resource without stopping it, because its service now runs as the resource
    * `successor`.
    */
-  #dropFormerName(record: ResourceRecord, successor: ResourceId): void {
+  #dropFormerName(record: ExecutorResourceState, successor: ResourceId): void {
     this.#cancel(record);
     clearMonitors(record);
     markResourceStopped(record);
@@ -464,13 +468,17 @@ export class Executor {
     this.#dropRemoved([record]);
   }
 
-  #noteChange(record: ResourceRecord, events: readonly Event[]): void {
+  #noteChange(record: ExecutorResourceState, events: readonly Event[]): void {
     this.#effects.emit(...events);
     this.#changes.note(record);
     if (events.length > 0) this.#saved += 1;
   }
 
-  #end(record: ResourceRecord, done: AgentAction, { events, changesReport }: ResourceUpdate): void {
+  #end(
+    record: ExecutorResourceState,
+    done: AgentAction,
+    { events, changesReport }: AppliedOperationResult,
+  ): void {
     keepDefinitionOfRemovedResource(record, record.running?.operation.resource ?? null);
     if (record.running !== null) this.#byOperation.delete(record.running.operation.id);
     record.running = null;
@@ -488,7 +496,7 @@ export class Executor {
    * Begins the resource's queued operation. If there is none, marks the action that the DC ordered
    * as finished.
    */
-  #runNextOrFinish(record: ResourceRecord, done: AgentAction): void {
+  #runNextOrFinish(record: ExecutorResourceState, done: AgentAction): void {
     if (record.next !== null) {
       const next = record.next;
       record.next = null;
@@ -512,7 +520,7 @@ export class Executor {
     this.#checks.tick(now);
   }
 
-  #monitorIfDue(record: ResourceRecord, now: Instant): void {
+  #monitorIfDue(record: ExecutorResourceState, now: Instant): void {
     const isUnknown = record.state === "unknown" || this.#paused.needsProbe(record);
     if (isUnknown && record.running === null) {
       this.#paused.noteProbe(record);
@@ -558,11 +566,11 @@ export class Executor {
    * finished.
    */
   hasOnlyPendingSince(base: number): boolean {
-    return hasOnlyPendingOperations(this.#changes.since(base, this.#records.values()));
+    return areAllChangedResourcesBusy(this.#changes.since(base, this.#records.values()));
   }
 
-  saved(): SavedResources {
-    return savedResourcesOf([...this.#records.values()]);
+  saved(): SavedResourceStates {
+    return resourceStatesToSave([...this.#records.values()]);
   }
 
   drain(now: Instant): readonly ExecutorEffect[] {
@@ -572,7 +580,7 @@ export class Executor {
   }
 
   /** Deletes the records of resources that were removed from the configuration and have stopped. */
-  #dropRemoved(records: Iterable<ResourceRecord>): void {
+  #dropRemoved(records: Iterable<ExecutorResourceState>): void {
     for (const record of records) {
       if (record.config !== null || record.state !== "stopped" || record.running !== null) continue;
       this.#records.delete(record.id);

@@ -8,20 +8,20 @@
 import { isIpAddressAgent } from "../../model/mod.ts";
 import { baseResourceId } from "./clone_traits.ts";
 import {
+  type ExecutorResourceState,
   hasResourceFinishedStopping,
   isPromotable,
   pendingActionOf,
-  type ResourceRecord,
 } from "./resource_record.ts";
 import { reverseOrderStopSteps, type StopStep } from "./stop_order.ts";
 
 type Action = StopStep["action"];
 
 /** Returns the operations that can begin now. @param records the resources that must stop. */
-export function nextLocalStopActions(
+export function nextStopActionsWithoutDc(
   order: readonly StopStep[],
-  records: readonly ResourceRecord[],
-): ReadonlyMap<ResourceRecord, Action> {
+  records: readonly ExecutorResourceState[],
+): ReadonlyMap<ExecutorResourceState, Action> {
   // Treat a resource that has not been probed yet as still running. The resources that it depends
   // on must therefore not stop yet.
   const remaining = records.filter((record) => !hasResourceFinishedStopping(record));
@@ -39,14 +39,14 @@ export function nextLocalStopActions(
   return new Map([...ready].filter(canBegin).map((record) => [record, nextAction(record)]));
 }
 
-function nextAction(record: ResourceRecord): Action {
+function nextAction(record: ExecutorResourceState): Action {
   const busy = pendingActionOf(record);
   if (busy === "promote" || busy === "demote" || isProbingRole(record)) return "demote";
   const demotionFailed = record.state === "failed" && record.lastFailure?.action === "demote";
   return record.promoted && !demotionFailed ? "demote" : "stop";
 }
 
-function canBegin(record: ResourceRecord): boolean {
+function canBegin(record: ExecutorResourceState): boolean {
   const busy = pendingActionOf(record);
   return busy !== "stop" && busy !== "demote" && !isProbingRole(record);
 }
@@ -56,11 +56,11 @@ function canBegin(record: ResourceRecord): boolean {
  * in which case it must be demoted first. Returns false if an earlier probe gave no result, so that
  * the stop cannot wait forever.
  */
-const isProbingRole = (record: ResourceRecord): boolean =>
+const isProbingRole = (record: ExecutorResourceState): boolean =>
   isPromotable(record) && !record.promoted && pendingActionOf(record) === "probe" &&
   record.monitorProblem === null;
 
-function managesAddress({ runningAs, config }: ResourceRecord): boolean {
+function managesAddress({ runningAs, config }: ExecutorResourceState): boolean {
   const agent = (runningAs ?? config)?.agent;
   return agent !== undefined && isIpAddressAgent(agent);
 }

@@ -33,11 +33,11 @@ export * from "./agent/metadata_query.ts";
 export * from "./operation.ts";
 export {
   MANUAL_CONTROL_UNMONITORED,
-  SAVED_RESOURCES_SCHEMA,
-  type SavedResource,
-  type SavedResources,
+  SAVED_RESOURCE_STATES_SCHEMA,
+  type SavedResourceState,
+  type SavedResourceStates,
 } from "./resource_report.ts";
 export { localStopOrder, type StopStep } from "./stop_order.ts";
 export type { HealthCheckAttempt } from "./operation.ts";
 export { extractAgentExitReason, parseSystemdUnitProperties } from "./agent/output.ts";
-export { parseTimespan } from "./agent/metadata_query.ts";
+export { parseSystemdTimespan } from "./agent/metadata_query.ts";

@@ -5,7 +5,7 @@ import type {
   HealthCheckResult,
   HealthCheckStatus,
   Millis,
-  OperationRole,
+  OperationPromotionRole,
   PublishEventEffect,
   ResourceConfig,
   WallTime,
@@ -22,11 +22,11 @@ export interface Operation {
   /** The interval of a recurring monitor in milliseconds; 0 for other operations. */
   readonly interval: Millis;
   /** The role that a monitor expects. */
-  readonly role: OperationRole;
+  readonly role: OperationPromotionRole;
   /** Variables that an OCF agent receives as `OCF_RESKEY_CRM_meta_NAME`. */
   readonly meta: Readonly<Record<string, string>>;
   /** The name of the agent's reload action. */
-  readonly reloadAs?: ReloadAction;
+  readonly reloadAs?: OcfReloadActionName;
   /** Only for a reload: the definition with which the resource is running. */
   readonly before?: ResourceConfig;
   /**
@@ -62,7 +62,7 @@ export interface HealthCheckAttempt {
 }
 
 /** OCF 1.1 agents reload with `reload-agent`, and older agents with `reload`, as in Pacemaker. */
-export type ReloadAction = "reload-agent" | "reload";
+export type OcfReloadActionName = "reload-agent" | "reload";
 
 /** Builds a one-off operation that neither the DC nor a recurring monitor has requested. */
 export const createOneOffOperation = (
@@ -72,14 +72,14 @@ export const createOneOffOperation = (
 ): Operation => ({ id: 0, resource, action, depth: 0, interval: 0, role: null, meta: {}, timeout });
 
 /** The raw result of an agent run. `interpretAgentOutcome` maps it to a resource state. */
-export type AgentOutcome =
+export type RawAgentRunResult =
   | {
     readonly kind: "exited";
     readonly status: number;
     /** The last part of the agent's output, with a limited length. */
     readonly output: string;
     /** Address conflicts that the agent has detected. */
-    readonly notes: readonly AddressConflictNote[];
+    readonly notes: readonly VipConflictStatusChange[];
     /**
      * The status of the health check that the built-in agent `ocf:hb:check` runs. Absent if the
      * agent reports no status, or if the status has not changed.
@@ -110,7 +110,7 @@ export type AgentOutcome =
 export interface FinishedOperation {
   /** The operation's id. */
   readonly operation: number;
-  readonly outcome: AgentOutcome;
+  readonly outcome: RawAgentRunResult;
   readonly wall: WallTime;
   readonly took: Millis;
 }
@@ -122,7 +122,7 @@ export type ExecutorEffect =
   | PublishEventEffect;
 
 /** An address conflict: another host replies for a virtual IP that is active on this node. */
-export interface AddressConflictNote {
+export interface VipConflictStatusChange {
   readonly kind: "addressAnswered";
   readonly address: string;
   /** The other host's MAC address. Null if the conflict has ended. */

@@ -6,7 +6,7 @@ import type { ExecutorSettings } from "./executor_rules.ts";
 import { roleExpectedByMonitor } from "./monitoring/monitors.ts";
 import { createOneOffOperation, type Operation } from "./operation.ts";
 import type { RequestedAction } from "./requested_action.ts";
-import { resourceConfigForAction, type ResourceRecord } from "./resource_record.ts";
+import { type ExecutorResourceState, resourceConfigForAction } from "./resource_record.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
 
@@ -20,7 +20,7 @@ export class OperationFactory {
    * `record`, because the operation depends on the resource's previous definition and health check
    * status.
    */
-  action(record: ResourceRecord, { action, meta, isLocal }: RequestedAction): Operation {
+  action(record: ExecutorResourceState, { action, meta, isLocal }: RequestedAction): Operation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&
       (record.state === "failed" || record.check?.state !== "passing");
@@ -34,15 +34,15 @@ export class OperationFactory {
     });
   }
 
-  probe(record: ResourceRecord): Operation {
+  probe(record: ExecutorResourceState): Operation {
     return this.#query(record, "probe", PROBE);
   }
 
-  monitor(record: ResourceRecord, monitor: MonitorConfig): Operation {
+  monitor(record: ExecutorResourceState, monitor: MonitorConfig): Operation {
     return this.#query(record, "monitor", monitor);
   }
 
-  checkAttempt(record: ResourceRecord, check: HealthCheck): Operation {
+  checkAttempt(record: ExecutorResourceState, check: HealthCheck): Operation {
     return {
       ...createOneOffOperation(
         resourceConfigForAction(record, "monitor"),
@@ -54,7 +54,11 @@ export class OperationFactory {
     };
   }
 
-  #query(record: ResourceRecord, action: "probe" | "monitor", monitor: MonitorConfig): Operation {
+  #query(
+    record: ExecutorResourceState,
+    action: "probe" | "monitor",
+    monitor: MonitorConfig,
+  ): Operation {
     const { depth, interval, timeout } = monitor;
     const resource = resourceConfigForAction(record, action);
     const role = action === "monitor" ? roleExpectedByMonitor(record) : null;
@@ -62,7 +66,7 @@ export class OperationFactory {
   }
 
   #build(
-    record: ResourceRecord,
+    record: ExecutorResourceState,
     base: Omit<Operation, "id" | "timeout">,
     timeout = actionTimeoutOf(base.resource, base.action, this.rules().agents),
   ): Operation {

@@ -10,13 +10,13 @@
  * toward the limit.
  */
 import {
-  earliest,
+  earliestInstant,
   type Instant,
+  instantAfter,
   isInProcessAgent,
-  later,
   type Millis,
+  millisBetween,
   NEVER,
-  since,
 } from "../../model/mod.ts";
 import type { Operation } from "./operation.ts";
 
@@ -66,7 +66,7 @@ export class OperationQueue {
     for (const { id } of begun) this.#begun.set(id, now);
     this.#slotFreeAt = this.#orders.size + this.#monitors.size === 0
       ? NEVER
-      : later(earliest(...this.#busyStartTimes(now)), MAX_BUSY_TIME);
+      : instantAfter(earliestInstant(...this.#busyStartTimes(now)), MAX_BUSY_TIME);
     return [...free, ...begun];
   }
 
@@ -79,7 +79,7 @@ export class OperationQueue {
   }
 
   #busyStartTimes(now: Instant): readonly Instant[] {
-    return [...this.#begun.values()].filter((at) => since(at, now) < MAX_BUSY_TIME);
+    return [...this.#begun.values()].filter((at) => millisBetween(at, now) < MAX_BUSY_TIME);
   }
 }
 

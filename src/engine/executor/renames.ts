@@ -3,14 +3,18 @@
  * and a new resource that manage the same service.
  */
 import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
-import { haveSameAgentAndParams, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
+import {
+  type ExecutorResourceState,
+  haveSameAgentAndParams,
+  pendingActionOf,
+} from "./resource_record.ts";
 
 /**
  * Returns true if `adopted` appears to be the resource of `record` under a new name. The old
  * resource must have been removed from the configuration, and both must have the same agent and
  * parameters. Call this after a probe has found `adopted` running.
  */
-export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): boolean {
+export function wasRenamedTo(record: ExecutorResourceState, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;
   const busy = pendingActionOf(record);
   return config === null && runningAs !== null && haveSameAgentAndParams(runningAs, adopted) &&
@@ -21,8 +25,8 @@ export function wasRenamedTo(record: ResourceRecord, adopted: ResourceConfig): b
  * Whether stopping the `removed` resource may also have stopped this resource's service, because
  * both use the same agent. Virtual IPs are excluded, because hb watches their addresses directly.
  */
-export const mayShareServiceWithRemoved = (
-  { runningAs }: ResourceRecord,
+export const sharesAgentWithRemovedResource = (
+  { runningAs }: ExecutorResourceState,
   removed: ResourceConfig,
 ): boolean =>
   runningAs !== null && !isVirtualIp(removed.agent) &&

@@ -5,18 +5,18 @@ import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
   compareEpochs,
+  type DispatchedActionId,
+  type FailedResourceRetryStatus,
+  type FinishedOperationReport,
   formatAgentRef,
   type HealthCheckStatus,
-  type HistoryEntry,
   type Instant,
   type LiveMigrationReport,
   type Millis,
   type OperationFailures,
-  type OrderId,
   type ResourceConfig,
   type ResourceId,
   type ResourceState,
-  type RetryStatus,
 } from "../../model/mod.ts";
 import type { RetryBackoff } from "./failure/backoff.ts";
 import type { CloneSettings } from "./clone_traits.ts";
@@ -24,7 +24,7 @@ import { appliesConfiguredDefinition, type RequestedAction } from "./requested_a
 import type { Operation } from "./operation.ts";
 
 /** The mutable state of one local resource. Only the `Executor` changes it. */
-export interface ResourceRecord {
+export interface ExecutorResourceState {
   readonly id: ResourceId;
   /**
    * The configured definition. Null if the resource was removed from the configuration and must be
@@ -51,10 +51,10 @@ export interface ResourceRecord {
    */
   running: RunningOperation | null;
   next: RequestedAction | null;
-  instruction: (OrderId & { readonly finished: boolean }) | null;
+  instruction: (DispatchedActionId & { readonly finished: boolean }) | null;
   failures: readonly OperationFailures[];
   failedAt: Instant | null;
-  lastFailure: HistoryEntry | null;
+  lastFailure: FinishedOperationReport | null;
   /** The digest of the resource's definition at the time of its last failure. */
   failedAs: string | null;
   backoff: RetryBackoff | null;
@@ -74,7 +74,7 @@ export interface ResourceRecord {
    * When and why hb will retry the failed resource. Null if no retry is planned. The executor
    * recomputes it on every tick, from the resource's failures and its retry delay.
    */
-  retry: RetryStatus | null;
+  retry: FailedResourceRetryStatus | null;
   /**
    * Set while an administrator may start the resource manually, outside hb. The value summarizes
    * the conditions that allow this, such as which nodes are in maintenance. The node sends it to
@@ -86,7 +86,7 @@ export interface ResourceRecord {
    * have stopped unnoticed.
    */
   isUnmonitored: boolean;
-  history: readonly HistoryEntry[];
+  history: readonly FinishedOperationReport[];
   /**
    * Address conflicts: maps each affected virtual IP to the MAC address of the other host that
    * replies for it.
@@ -106,7 +106,7 @@ export interface ResourceRecord {
   readonly lastMonitorResults: Map<string, string>;
   /**
    * The value that the executor's change counter had when this resource last changed. That counter
-   * is `LocalResourceChangeTracker.version`.
+   * is `ResourceReportDeltaTracker.version`.
    */
   changedIn: number;
 }
@@ -132,10 +132,10 @@ interface RunningOperation {
  */
 const HISTORY_LIMIT = 8;
 
-export function newResourceRecord(
+export function newExecutorResourceState(
   config: ResourceConfig,
   clone: CloneSettings | null,
-): ResourceRecord {
+): ExecutorResourceState {
   return {
     id: config.id,
     config,
@@ -177,7 +177,7 @@ export function newResourceRecord(
  * started. If the preferred one is missing, the other is used.
  */
 export function resourceConfigForAction(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   action: AgentAction,
 ): ResourceConfig {
   const definition = appliesConfiguredDefinition(action)
@@ -189,7 +189,7 @@ export function resourceConfigForAction(
 
 /** Keeps the last definition of a removed resource, which is needed to stop it. */
 export function keepDefinitionOfRemovedResource(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   last: ResourceConfig | null,
 ): void {
   if (record.config === null && record.state !== "stopped") record.runningAs ??= last;
@@ -206,22 +206,22 @@ export const haveSameAgentAndParams = (one: ResourceConfig, other: ResourceConfi
 const sortedEntries = (params: ResourceConfig["params"]): string =>
   JSON.stringify(Object.entries(params).sort(([one], [other]) => one < other ? -1 : 1));
 
-export const isPromotable = (record: ResourceRecord): boolean =>
+export const isPromotable = (record: ExecutorResourceState): boolean =>
   (record.clone?.promoted ?? null) !== null;
 
 /** Returns the queued or running action, or null. Monitors and probe retries do not count. */
-export function pendingActionOf(record: ResourceRecord): AgentAction | null {
+export function pendingActionOf(record: ExecutorResourceState): AgentAction | null {
   if (record.next !== null) return record.next.action;
   const action = record.running?.operation.action ?? null;
   return action === "monitor" || record.running?.isRetry ? null : action;
 }
 
 /** Whether the resource is stopped or has failed to stop, and has no pending action. */
-export const hasResourceFinishedStopping = (record: ResourceRecord): boolean =>
+export const hasResourceFinishedStopping = (record: ExecutorResourceState): boolean =>
   (record.state === "stopped" || record.state === "stopFailed") && pendingActionOf(record) === null;
 
 /** Whether the resource is running, may be running, or is being started or stopped. */
-export function mayResourceBeActive(record: ResourceRecord): boolean {
+export function mayResourceBeActive(record: ExecutorResourceState): boolean {
   const busy = pendingActionOf(record);
   // The state is unknown after a daemon restart. If `runningAs` is set, the resource was running
   // before that restart.
@@ -231,26 +231,32 @@ export function mayResourceBeActive(record: ResourceRecord): boolean {
 }
 
 /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
-export function isRunningUnpromoted(record: ResourceRecord): boolean {
+export function isRunningUnpromoted(record: ExecutorResourceState): boolean {
   const busy = pendingActionOf(record);
   return record.state === "started" && !record.promoted && (busy === null || busy === "notify");
 }
 
 /** Whether the resource's stop has failed and no action is pending. */
-export const isBlockedByFailedStop = (record: ResourceRecord): boolean =>
+export const isBlockedByFailedStop = (record: ExecutorResourceState): boolean =>
   record.state === "stopFailed" && pendingActionOf(record) === null;
 
 /**
  * Returns true if an action from the DC (`order`) is a duplicate or outdated. That is the case if
  * this node has already accepted the same or a later action for the resource.
  */
-export function isStaleActionFromDc(record: ResourceRecord, order: OrderId): boolean {
+export function isStaleActionFromDc(
+  record: ExecutorResourceState,
+  order: DispatchedActionId,
+): boolean {
   if (record.instruction === null) return false;
   const epochs = compareEpochs(order.epoch, record.instruction.epoch);
   return epochs < 0 || (epochs === 0 && order.serial <= record.instruction.serial);
 }
 
-export function addToOperationHistory(record: ResourceRecord, entry: HistoryEntry): void {
+export function addToOperationHistory(
+  record: ExecutorResourceState,
+  entry: FinishedOperationReport,
+): void {
   const others = record.history.filter((old) =>
     old.action !== entry.action || old.interval !== entry.interval
   );
@@ -258,7 +264,7 @@ export function addToOperationHistory(record: ResourceRecord, entry: HistoryEntr
 }
 
 /** Marks the resource as stopped, and resets the state of its last run. */
-export function markResourceStopped(record: ResourceRecord): void {
+export function markResourceStopped(record: ExecutorResourceState): void {
   record.state = "stopped";
   record.promoted = false;
   record.migration = null;
@@ -271,7 +277,7 @@ export function markResourceStopped(record: ResourceRecord): void {
  * Marks the resource as migrated to another node. The configuration with which it ran (`runningAs`)
  * is kept, because this node still needs it for the stop that follows a migration.
  */
-export function markResourceMigratedAway(record: ResourceRecord): void {
+export function markResourceMigratedAway(record: ExecutorResourceState): void {
   record.state = "stopped";
   record.promoted = false;
   record.startedAt = null;

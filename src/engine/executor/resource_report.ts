@@ -4,13 +4,14 @@
  */
 import * as v from "valibot";
 import {
+  brandedNameSchema,
   formatAgentRef,
   historyEntrySchema,
   type Infer,
   type Instant,
   liveMigrationReportSchema,
-  MAX_REASON_LENGTH,
-  nameSchema,
+  MAX_SENT_EXPLANATION_LENGTH,
+  millisBetween,
   narrowSchemaType,
   operationFailuresSchema,
   recordByNameSchema,
@@ -19,19 +20,18 @@ import {
   type ResourceId,
   type ResourceReport,
   SAVED_FIELD_SCHEMAS,
-  since,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 import { type AgentTraitsMap, canReloadDefinition } from "./agent/agent_traits.ts";
-import { nextBackoff } from "./failure/backoff.ts";
+import { backoffAfterFailure } from "./failure/backoff.ts";
 import { digestOfFailingDefinition, failcountOf } from "./failure/failures.ts";
-import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
+import { type ExecutorResourceState, pendingActionOf } from "./resource_record.ts";
 
 /** The value of `ResourceReport.manualControl` for a started resource whose monitors are paused. */
 export const MANUAL_CONTROL_UNMONITORED = "unmonitored";
 
 export function resourceReportOf(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   agents: AgentTraitsMap,
   digest: (resource: ResourceConfig) => string,
   now: Instant,
@@ -52,7 +52,7 @@ export function resourceReportOf(
     history,
     definition: runningAs === null ? null : digest(runningAs),
     reloadsTo: reloads ? digest(config) : null,
-    startedFor: startedAt === null ? null : since(startedAt, now),
+    startedFor: startedAt === null ? null : millisBetween(startedAt, now),
     ...record.check === null ? {} : { check: record.check },
     ...record.retry === null ? {} : { retry: record.retry },
     ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
@@ -91,13 +91,18 @@ const SAVED_RESOURCE = v.object({
   /** The additional `CRM_meta` variables that the agent received when it started the resource. */
   meta: v.optional(recordByNameSchema(v.string()), {}),
 });
-export interface SavedResource extends Infer<typeof SAVED_RESOURCE> {}
+export interface SavedResourceState extends Infer<typeof SAVED_RESOURCE> {}
 
-export const SAVED_RESOURCES_SCHEMA = recordByNameSchema(SAVED_RESOURCE, nameSchema<ResourceId>());
-export type SavedResources = Infer<typeof SAVED_RESOURCES_SCHEMA>;
+export const SAVED_RESOURCE_STATES_SCHEMA = recordByNameSchema(
+  SAVED_RESOURCE,
+  brandedNameSchema<ResourceId>(),
+);
+export type SavedResourceStates = Infer<typeof SAVED_RESOURCE_STATES_SCHEMA>;
 
 /** Returns the state to save for the resources that run on this node or have failures. */
-export const savedResourcesOf = (records: readonly ResourceRecord[]): SavedResources =>
+export const resourceStatesToSave = (
+  records: readonly ExecutorResourceState[],
+): SavedResourceStates =>
   Object.fromEntries(
     records.filter(({ failures, hasFailedCheck, runningAs }) =>
       failures.length > 0 || hasFailedCheck || runningAs !== null
@@ -105,7 +110,7 @@ export const savedResourcesOf = (records: readonly ResourceRecord[]): SavedResou
       .map((record) => [record.id, savedRecord(record)]),
   );
 
-const savedRecord = (record: ResourceRecord): SavedResource => {
+const savedRecord = (record: ExecutorResourceState): SavedResourceState => {
   const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
   const { migration, meta, failedAs, backoff, hasFailedCheck } = record;
   return {
@@ -118,15 +123,15 @@ const savedRecord = (record: ResourceRecord): SavedResource => {
 };
 
 export function restoreSavedResourceState(
-  record: ResourceRecord,
-  { running, ...rest }: SavedResource,
+  record: ExecutorResourceState,
+  { running, ...rest }: SavedResourceState,
 ): void {
-  Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
+  Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ExecutorResourceState>);
   // State saved by an older hb lacks the failed definition's digest (`failedAs`) and the retry
   // back-off. Compute both if the resource has failed.
   if (record.failedAt === null) return;
   record.failedAs ??= digestOfFailingDefinition(record);
-  record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);
+  record.backoff ??= backoffAfterFailure(null, record.lastFailure?.wall ?? 0, record.failedAt);
 }
 
 function metadataRemark(running: ResourceConfig | null, agents: AgentTraitsMap): string | null {
@@ -134,7 +139,7 @@ function metadataRemark(running: ResourceConfig | null, agents: AgentTraitsMap):
   return problem
     ? truncateWithEllipsis(
       `agent meta-data unavailable, using provisional timeouts: ${problem}`,
-      MAX_REASON_LENGTH,
+      MAX_SENT_EXPLANATION_LENGTH,
     )
     : null;
 }

@@ -11,13 +11,13 @@ import {
   isAgentUnavailable,
   isHardFailure,
 } from "./agent/exit_status.ts";
-import type { AgentOutcome } from "./operation.ts";
-import type { ResourceRecord } from "./resource_record.ts";
+import type { RawAgentRunResult } from "./operation.ts";
+import type { ExecutorResourceState } from "./resource_record.ts";
 
 export function adjustResultOfUnavailableAgent(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   action: AgentAction,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
   meaning: InterpretedAgentResult,
 ): InterpretedAgentResult {
   const isUnchecked = isHardFailure(meaning) &&
@@ -35,7 +35,9 @@ export function adjustResultOfUnavailableAgent(
  * - It has a failure that no administrator has cleaned up.
  * - The previous daemon left it behind, possibly in the middle of a start.
  */
-const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRecord): boolean =>
+const mayStillRun = (
+  { runningAs, startedAt, lastFailure, history }: ExecutorResourceState,
+): boolean =>
   runningAs !== null && (startedAt !== null || lastFailure !== null || history.length === 0);
 
 /**
@@ -43,5 +45,6 @@ const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRec
  * hand. This applies if a stop has failed and hb cannot probe the resource. hb cannot probe it if
  * its agent is missing, or if it is no longer configured.
  */
-export const cleanupConfirmsStop = ({ state, config, lastFailure }: ResourceRecord): boolean =>
-  state === "stopFailed" && (config === null || lastFailure?.notExecuted === true);
+export const cleanupConfirmsStop = (
+  { state, config, lastFailure }: ExecutorResourceState,
+): boolean => state === "stopFailed" && (config === null || lastFailure?.notExecuted === true);

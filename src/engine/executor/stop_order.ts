@@ -7,7 +7,7 @@
 import {
   type ClusterConfig,
   type OrderConstraint,
-  type OrderedAction,
+  type OrderConstraintAction,
   type OrderSetConstraint,
   type ResourceId,
   unitsOf,
@@ -45,7 +45,7 @@ const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "prom
  */
 export function localStopOrder(config: Configured): readonly StopStep[] {
   const named = stepsByName(config);
-  const stepsOf = (name: string, action: OrderedAction): readonly Step[] =>
+  const stepsOf = (name: string, action: OrderConstraintAction): readonly Step[] =>
     action === "stop" || action === "demote" ? named.get(name)?.[action] ?? [] : [];
   const orders = [...config.orders, ...config.orderSets.flatMap(ordersInSets)];
   // Optional order constraints apply too, because both resources are stopping. They may form
@@ -97,7 +97,7 @@ function stepsByName(config: Configured): ReadonlyMap<string, Steps> {
 function ordersInSets({ sets, kind, symmetrical }: OrderSetConstraint): readonly Order[] {
   return sets.flatMap((set, index) =>
     set.resources.flatMap((first, at) => {
-      const before = (names: readonly string[], action: OrderedAction | null): Order[] =>
+      const before = (names: readonly string[], action: OrderConstraintAction | null): Order[] =>
         names.map((then) => ({
           first,
           firstAction: set.action ?? "start",

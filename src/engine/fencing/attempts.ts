@@ -5,10 +5,10 @@
  */
 import {
   compareEpochs,
+  type DispatchedActionId,
   type FenceAttempt,
-  MAX_REASON_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
-  type OrderId,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 
@@ -25,7 +25,7 @@ export class FenceAttemptHistory {
    * The ID of the latest fencing order that this node has received. `#serials` has the serial
    * numbers of the orders from the same epoch.
    */
-  #latest: OrderId | null = null;
+  #latest: DispatchedActionId | null = null;
   readonly #serials = new Set<number>();
   #forgotten = -1;
 
@@ -55,12 +55,12 @@ export class FenceAttemptHistory {
    * Whether the fence order was already received, or comes from an earlier epoch than the latest
    * order.
    */
-  knows({ epoch, serial }: OrderId): boolean {
+  knows({ epoch, serial }: DispatchedActionId): boolean {
     const order = compareEpochs(epoch, this.#latest?.epoch ?? null);
     return order < 0 || order === 0 && (serial <= this.#forgotten || this.#serials.has(serial));
   }
 
-  #remember(id: OrderId): void {
+  #remember(id: DispatchedActionId): void {
     const order = compareEpochs(id.epoch, this.#latest?.epoch ?? null);
     if (order < 0) return;
     if (order > 0) {
@@ -86,13 +86,13 @@ export class FenceAttemptHistory {
    * already ended.
    */
   end(
-    id: OrderId,
+    id: DispatchedActionId,
     state: "done" | "failed",
     why: string,
     took: Millis,
   ): FenceAttempt | null {
     const before = this.#all.find((attempt) =>
-      attempt.state === "underWay" && isSameOrderId(attempt.id, id)
+      attempt.state === "underWay" && isSameDispatchedActionId(attempt.id, id)
     );
     if (before === undefined) return null;
     const ended = clipped({ ...before, state, why, took });
@@ -105,13 +105,15 @@ export class FenceAttemptHistory {
 /** Truncates the attempt's `why` and `because` texts to the length that peers accept. */
 const clipped = (attempt: FenceAttempt): FenceAttempt => ({
   ...attempt,
-  why: truncateWithEllipsis(attempt.why, MAX_REASON_LENGTH),
-  because: truncateWithEllipsis(attempt.because, MAX_REASON_LENGTH),
+  why: truncateWithEllipsis(attempt.why, MAX_SENT_EXPLANATION_LENGTH),
+  because: truncateWithEllipsis(attempt.because, MAX_SENT_EXPLANATION_LENGTH),
 });
 
 const isSameFailure = (one: FenceAttempt, other: FenceAttempt): boolean =>
   one.state === "failed" && other.state === "failed" && one.why === other.why &&
   one.device === other.device && one.target === other.target && one.action === other.action;
 
-export const isSameOrderId = (one: OrderId, other: OrderId): boolean =>
-  one.serial === other.serial && compareEpochs(one.epoch, other.epoch) === 0;
+export const isSameDispatchedActionId = (
+  one: DispatchedActionId,
+  other: DispatchedActionId,
+): boolean => one.serial === other.serial && compareEpochs(one.epoch, other.epoch) === 0;

@@ -1,15 +1,15 @@
 /** The queue of calls that this node makes to one fence device. It runs one call at a time. */
 import type { Random } from "../../base/mod.ts";
 import {
+  type DispatchedActionId,
   type Event,
   type FenceDeviceConfig,
   type FenceDeviceReport,
   type FenceOrder,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   NEVER,
-  type OrderId,
 } from "../../model/mod.ts";
 import type { FenceAgentOperation, FenceCallVerdict } from "./fence_operation.ts";
 
@@ -24,7 +24,7 @@ const FIRST_MONITOR: Millis = 10_000;
 const MONITOR_FAILED: Millis = 60_000;
 
 export interface QueuedFenceOrder {
-  readonly id: OrderId;
+  readonly id: DispatchedActionId;
   readonly order: FenceOrder;
 }
 
@@ -74,7 +74,7 @@ const firstMonitor = (
   // because the `Unfencer` class monitors those.
   monitor === 0 || unfencing
     ? NEVER
-    : later(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
+    : instantAfter(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
 
 /**
  * Applies a new configuration to a device's queue. The device's health is reset only if its
@@ -108,7 +108,7 @@ export function newFenceDeviceCall(
     operation,
     task,
     begunAt: now,
-    givenUpAt: later(now, timeout + FENCE_RESULT_GRACE_PERIOD),
+    givenUpAt: instantAfter(now, timeout + FENCE_RESULT_GRACE_PERIOD),
   };
 }
 
@@ -133,7 +133,7 @@ export function updateFenceDeviceHealth(
   if (isMonitor) {
     queue.monitorDueAt = monitor === 0
       ? NEVER
-      : later(now, good ? monitor : Math.min(monitor, MONITOR_FAILED));
+      : instantAfter(now, good ? monitor : Math.min(monitor, MONITOR_FAILED));
   }
   if (queue.state === before || before === "unknown" && good) return null;
   return { kind: "fenceDevice", device, works: good, why };

@@ -5,13 +5,13 @@
 import { assert } from "../../base/mod.ts";
 import {
   compareEpochs,
-  earliest,
+  earliestInstant,
   type Epoch,
   type FenceDeviceName,
   type FenceOrder,
   type FencingReport,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
 } from "../../model/mod.ts";
@@ -51,7 +51,7 @@ export class FenceCallTracker {
     assert(this.of(order.target) === null, "a node is fenced by one call at a time");
     assert(!this.isBusy(order.device), "a device is called for one node at a time");
     const serial = ++this.#serial;
-    const givenUpAt = later(now, CALLS_BEFORE_ANSWER * timeout + ANSWER_MARGIN);
+    const givenUpAt = instantAfter(now, CALLS_BEFORE_ANSWER * timeout + ANSWER_MARGIN);
     this.#underWay.set(serial, { by, order: { ...order, serial }, acknowledged: false, givenUpAt });
   }
 
@@ -125,7 +125,7 @@ export class FenceCallTracker {
   }
 
   deadline(): Instant {
-    return earliest(...this.#all().map(({ givenUpAt }) => givenUpAt));
+    return earliestInstant(...this.#all().map(({ givenUpAt }) => givenUpAt));
   }
 
   #all(): readonly FenceCall[] {

@@ -5,7 +5,8 @@
 import type { Random } from "../../base/mod.ts";
 import {
   compareEpochs,
-  earliest,
+  type DispatchedActionId,
+  earliestInstant,
   EffectQueue,
   type FenceAttempt,
   type FenceDeviceName,
@@ -16,11 +17,10 @@ import {
   MAX_NODES,
   type Millis,
   type NodeName,
-  type OrderId,
   reasonToRefuseFencing,
   type WallTime,
 } from "../../model/mod.ts";
-import { FenceAttemptHistory, isSameOrderId } from "./attempts.ts";
+import { FenceAttemptHistory, isSameDispatchedActionId } from "./attempts.ts";
 import {
   type FenceDeviceQueue,
   fenceDeviceQueueDeadline,
@@ -32,10 +32,10 @@ import {
 } from "./device_queue.ts";
 import { hasFenceAgent } from "./fence_level.ts";
 import {
-  evaluateFenceOutcome,
+  type FenceAgentResult,
   type FenceCallVerdict,
   type FenceExecutorEffect,
-  type FenceOutcome,
+  verdictOfFenceAgentResult,
 } from "./fence_operation.ts";
 import { type ReasonNotToUnfence, Unfencer } from "./unfencer.ts";
 
@@ -51,7 +51,7 @@ export class FenceExecutor {
    * Results of fence calls that cut a node off from shared storage. Each is withheld until this
    * node has verified its own access to that storage.
    */
-  readonly #unchecked: { id: OrderId; judgement: FenceCallVerdict; took: Millis }[] = [];
+  readonly #unchecked: { id: DispatchedActionId; judgement: FenceCallVerdict; took: Millis }[] = [];
   #operations = 0;
   /** The wall-clock time minus the engine's monotonic time. */
   #wallOffset = 0;
@@ -135,7 +135,7 @@ export class FenceExecutor {
   }
 
   /** Queues an order, which runs as soon as its device is free. Duplicates are ignored. */
-  order(order: FenceOrder, id: OrderId, wall: WallTime, now: Instant): void {
+  order(order: FenceOrder, id: DispatchedActionId, wall: WallTime, now: Instant): void {
     this.#wallOffset = wall - now;
     if (this.#isKnown(id)) return;
     this.#dropEarlierEpochs(id);
@@ -169,10 +169,10 @@ export class FenceExecutor {
     this.#startNext(queue, now);
   }
 
-  #isKnown(id: OrderId): boolean {
+  #isKnown(id: DispatchedActionId): boolean {
     return this.#attempts.knows(id) ||
       [...this.#queues.values()].some(({ waiting }) =>
-        waiting.some((task) => isSameOrderId(task.id, id))
+        waiting.some((task) => isSameDispatchedActionId(task.id, id))
       );
   }
 
@@ -180,7 +180,7 @@ export class FenceExecutor {
    * Drops the queued fence calls that a previous DC ordered. The current DC decides for itself
    * which nodes to fence.
    */
-  #dropEarlierEpochs({ epoch }: OrderId): void {
+  #dropEarlierEpochs({ epoch }: DispatchedActionId): void {
     for (const queue of this.#queues.values()) {
       queue.waiting = queue.waiting.filter(({ id }) => compareEpochs(id.epoch, epoch) >= 0);
     }
@@ -192,7 +192,7 @@ export class FenceExecutor {
    */
   finished(
     operation: number,
-    outcome: FenceOutcome,
+    outcome: FenceAgentResult,
     wall: WallTime,
     took: Millis,
     now: Instant,
@@ -201,7 +201,7 @@ export class FenceExecutor {
     this.unfencer.finished(operation, outcome, now);
     const queue = [...this.#queues.values()].find(({ call }) => call?.operation.id === operation);
     if (!queue?.call) return;
-    this.#ended(queue, evaluateFenceOutcome(queue.call.operation.action, outcome), took, now);
+    this.#ended(queue, verdictOfFenceAgentResult(queue.call.operation.action, outcome), took, now);
   }
 
   #ended(queue: FenceDeviceQueue, judgement: FenceCallVerdict, took: Millis, now: Instant): void {
@@ -228,7 +228,7 @@ export class FenceExecutor {
   }
 
   deadline(): Instant {
-    return earliest(
+    return earliestInstant(
       this.unfencer.deadline(),
       ...[...this.#queues.values()].map(fenceDeviceQueueDeadline),
     );
@@ -272,7 +272,7 @@ export class FenceExecutor {
     this.#effects.emit({ kind: "fenceBegun", node: target, action, device, because });
   }
 
-  #end(id: OrderId, { good, why }: FenceCallVerdict, took: Millis): void {
+  #end(id: DispatchedActionId, { good, why }: FenceCallVerdict, took: Millis): void {
     const attempt = this.#attempts.end(id, good ? "done" : "failed", why, took);
     if (attempt === null) return;
     this.#report = null;

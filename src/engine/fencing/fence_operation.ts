@@ -22,7 +22,7 @@ export type FenceExecutorEffect =
   | PublishEventEffect;
 
 /** The result of a fence agent. `why` is one truncated line of its output. */
-export type FenceOutcome =
+export type FenceAgentResult =
   /** The agent succeeded. For `status`, this means that the target is on. */
   | { readonly kind: "done" }
   /** The target is off. Only `status` may return this. */
@@ -38,9 +38,9 @@ export interface FenceCallVerdict {
 /**
  * Decides whether a call achieved its purpose. A `status` call succeeds only if the target is off.
  */
-export function evaluateFenceOutcome(
+export function verdictOfFenceAgentResult(
   action: FenceAgentOperation["action"],
-  outcome: FenceOutcome,
+  outcome: FenceAgentResult,
 ): FenceCallVerdict {
   switch (outcome.kind) {
     case "done":

@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../base/mod.ts";
 import {
-  earliest,
+  earliestInstant,
   type Epoch,
   type Event,
   type FenceOrder,
@@ -98,7 +98,7 @@ export class Fencer {
    */
   deadline(): Instant {
     const targets = [...this.#targets.values()];
-    return earliest(
+    return earliestInstant(
       this.#calls.deadline(),
       ...targets.map((target) => target.deadline(this.#calls)),
     );

@@ -30,7 +30,11 @@
  */
 export { FenceExecutor } from "./fence_executor.ts";
 export type { ReasonNotToUnfence, Unfencer } from "./unfencer.ts";
-export type { FenceAgentOperation, FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
+export type {
+  FenceAgentOperation,
+  FenceAgentResult,
+  FenceExecutorEffect,
+} from "./fence_operation.ts";
 export { Fencer } from "./fencer.ts";
 export type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
 export { provesTargetFenced } from "./fence_level.ts";

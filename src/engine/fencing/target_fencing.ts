@@ -5,11 +5,11 @@
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type Event,
-  explainSbdNotReady,
+  explainWhySbdMayNotResetNode,
   type FencingConfig,
   type Instant,
-  later,
-  MAX_REASON_LENGTH,
+  instantAfter,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   NEVER,
   type NodeName,
@@ -68,7 +68,7 @@ export class NodeFencingProcedure {
   ) {
     this.#need = need;
     const delay = this.#delay(fencing);
-    this.#nextRoundAt = later(now, delay);
+    this.#nextRoundAt = instantAfter(now, delay);
     const { action, because } = need;
     this.#events.push({ kind: "fencing", node: target, action, because, delay });
   }
@@ -200,11 +200,11 @@ export class NodeFencingProcedure {
     this.#round = null;
     if (round.passed) {
       this.#backoff = FIRST_BACKOFF;
-      this.#nextRoundAt = later(now, PAUSE_AFTER_SUCCESS);
+      this.#nextRoundAt = instantAfter(now, PAUSE_AFTER_SUCCESS);
       return;
     }
     const again = this.#backoff + this.#delay(fencing);
-    this.#nextRoundAt = later(now, again);
+    this.#nextRoundAt = instantAfter(now, again);
     this.#backoff = Math.min(this.#backoff * 2, MAX_BACKOFF);
     const why = describeFenceRoundFailure(round) ?? "";
     if (why === this.#problem) return;
@@ -222,7 +222,11 @@ export class NodeFencingProcedure {
       this.#setRound(advanceFenceRoundOnRefusal(round, refusal));
       return true;
     }
-    const problem = explainSbdNotReady(step.device, this.target, context.view.sbdOf(this.target));
+    const problem = explainWhySbdMayNotResetNode(
+      step.device,
+      this.target,
+      context.view.sbdOf(this.target),
+    );
     if (problem !== null && step.action !== "on") {
       this.#setRound(
         advanceFenceRoundOnRefusal(round, `SBD not ready on ${this.target}: ${problem}`),
@@ -255,7 +259,7 @@ export class NodeFencingProcedure {
         return true;
       case "waits":
         this.#round = begun;
-        this.#resetAt = later(now, reset.remaining);
+        this.#resetAt = instantAfter(now, reset.remaining);
         return false;
     }
   }
@@ -278,7 +282,7 @@ export class NodeFencingProcedure {
         targetGeneration: begun.generation ?? 0,
         device: device.name,
         action: begun.verifying ? "status" : action,
-        because: truncateWithEllipsis(this.#need.because, MAX_REASON_LENGTH),
+        because: truncateWithEllipsis(this.#need.because, MAX_SENT_EXPLANATION_LENGTH),
       },
       device.timeout,
       now,

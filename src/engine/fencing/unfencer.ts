@@ -10,15 +10,15 @@
  */
 import { createHash } from "node:crypto";
 import {
-  earliest,
+  earliestInstant,
   type EffectQueue,
   type FenceDeviceConfig,
   type FenceDeviceName,
   type FenceDeviceReport,
   type FencingConfig,
   type Instant,
-  later,
-  MAX_REASON_LENGTH,
+  instantAfter,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   NEVER,
   type NodeName,
@@ -27,7 +27,7 @@ import {
   type UnfencingReport,
 } from "../../model/mod.ts";
 import { FENCE_RESULT_GRACE_PERIOD } from "./device_queue.ts";
-import type { FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
+import type { FenceAgentResult, FenceExecutorEffect } from "./fence_operation.ts";
 
 const RETRY_AFTER: Millis = 5000;
 
@@ -126,7 +126,7 @@ export class Unfencer {
       : (this.isMissing ? this.#obstacle : null) ?? IN_PROGRESS;
     return {
       state: passing ? "pending" : "blocked",
-      why: truncateWithEllipsis(why, MAX_REASON_LENGTH),
+      why: truncateWithEllipsis(why, MAX_SENT_EXPLANATION_LENGTH),
     };
   }
 
@@ -188,7 +188,7 @@ export class Unfencer {
     }
   }
 
-  finished(id: number, outcome: FenceOutcome, now: Instant): void {
+  finished(id: number, outcome: FenceAgentResult, now: Instant): void {
     const one = this.#all.find(({ call }) => call?.id === id);
     if (!one?.call) return;
     const { action, isOutdated } = one.call;
@@ -197,14 +197,14 @@ export class Unfencer {
     one.isCheckRequested = false;
     this.#noteHealth(one, outcome.kind === "failed" ? outcome.why : null);
     const wasUnfenced = this.saved.includes(one.digest);
-    if (outcome.kind === "failed") one.dueAt = later(now, RETRY_AFTER);
+    if (outcome.kind === "failed") one.dueAt = instantAfter(now, RETRY_AFTER);
     else if (outcome.kind === "done" && (action === "on" || wasUnfenced)) this.#grant(one, now);
     else if (wasUnfenced) this.#lose(one, now);
     else one.access = "missing";
   }
 
   deadline(): Instant {
-    return earliest(...this.#all.map((one) => one.call?.givenUpAt ?? this.#nextCallAt(one)));
+    return earliestInstant(...this.#all.map((one) => one.call?.givenUpAt ?? this.#nextCallAt(one)));
   }
 
   #nextCallAt({ access, dueAt }: Registration): Instant {
@@ -219,7 +219,7 @@ export class Unfencer {
     one.call = {
       id,
       action,
-      givenUpAt: later(now, timeout + FENCE_RESULT_GRACE_PERIOD),
+      givenUpAt: instantAfter(now, timeout + FENCE_RESULT_GRACE_PERIOD),
       isOutdated: false,
     };
     this.effects.push({
@@ -231,7 +231,7 @@ export class Unfencer {
   #grant(one: Registration, now: Instant): void {
     const { name: device, monitor } = one.device;
     one.access = "granted";
-    one.dueAt = monitor === 0 ? NEVER : later(now, monitor);
+    one.dueAt = monitor === 0 ? NEVER : instantAfter(now, monitor);
     if (this.saved.includes(one.digest)) return;
     this.saved = [...this.saved, one.digest];
     this.effects.emit({ kind: "unfenced", device });

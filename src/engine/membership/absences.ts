@@ -24,12 +24,18 @@
  * ruled out if the DC has had a majority ever since, or if members with half of all votes know of
  * no later generation.
  */
-import { type Instant, later, type Millis, type NodeName, since } from "../../model/mod.ts";
+import {
+  type Instant,
+  instantAfter,
+  type Millis,
+  millisBetween,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { Membership } from "./membership.ts";
-import { lastHeartbeat, liveEchoFor } from "./peer.ts";
+import { lastHeartbeatOfAlivePeer, liveEchoFor } from "./peer.ts";
 
 /** The DC's evidence that an unreachable node runs no resources. */
-export interface AbsenceEvidence {
+export interface UnreachableNodeStopEvidence {
   /**
    * True if the leases that the other nodes granted to the unreachable node have expired. That node
    * has then lost quorum and must stop its resources.
@@ -128,7 +134,7 @@ export class AbsentNodeTracker {
       this.#latestGenerations.get(name) ?? 0,
     );
     const reported = this.#members.map((member) => {
-      const heartbeat = lastHeartbeat(this.membership.peer(member));
+      const heartbeat = lastHeartbeatOfAlivePeer(this.membership.peer(member));
       return heartbeat === null ? 0 : liveEchoFor(heartbeat, name)?.generation ?? 0;
     });
     const latest = Math.max(known, ...reported);
@@ -141,7 +147,7 @@ export class AbsentNodeTracker {
    * deadtime.
    */
   #hasLostContact(member: NodeName, name: NodeName): boolean {
-    const heartbeat = lastHeartbeat(this.membership.peer(member));
+    const heartbeat = lastHeartbeatOfAlivePeer(this.membership.peer(member));
     return heartbeat !== null && heartbeat.listening >= this.membership.deadtime &&
       liveEchoFor(heartbeat, name) === undefined;
   }
@@ -152,7 +158,7 @@ export class AbsentNodeTracker {
    */
   absentFor(name: NodeName, now: Instant): Millis | null {
     const start = this.#absentSince(name);
-    return start === null ? null : since(start, now);
+    return start === null ? null : millisBetween(start, now);
   }
 
   /**
@@ -163,7 +169,7 @@ export class AbsentNodeTracker {
     return this.#absentSince(name) !== null;
   }
 
-  of(name: NodeName, now: Instant): AbsenceEvidence {
+  of(name: NodeName, now: Instant): UnreachableNodeStopEvidence {
     return {
       isLeaseExpired: this.isLeaseExpired(name),
       isShutdownFinal: this.#isShutdownFinal(name, now),
@@ -179,14 +185,14 @@ export class AbsentNodeTracker {
       return true;
     }
     const confirming = this.#members.filter((member) => {
-      const heartbeat = lastHeartbeat(this.membership.peer(member));
+      const heartbeat = lastHeartbeatOfAlivePeer(this.membership.peer(member));
       return heartbeat !== null && heartbeat.listening >= this.membership.deadtime &&
         (liveEchoFor(heartbeat, name)?.generation ?? 0) <= departed.generation;
     });
     const { here, of } = this.membership.votes(confirming, now);
     // If the node shut down more than deadtime ago, do not count the arbiter's vote. The node has
     // had enough time to restart and acquire that vote itself.
-    const isOld = since(departed.lastHeartbeatAt, now) >= this.membership.deadtime;
+    const isOld = millisBetween(departed.lastHeartbeatAt, now) >= this.membership.deadtime;
     const foreign = isOld && this.membership.hasArbiter(now) ? 1 : 0;
     return (here - foreign) * 2 >= of;
   }
@@ -202,7 +208,10 @@ export class AbsentNodeTracker {
     if (off === undefined || outOfContact === undefined) return null;
     const returnedAt = this.#returnedAt.get(name);
     const { deadtime } = this.membership;
-    if (returnedAt !== undefined && since(returnedAt, this.#settledAt ?? returnedAt) < deadtime) {
+    if (
+      returnedAt !== undefined &&
+      millisBetween(returnedAt, this.#settledAt ?? returnedAt) < deadtime
+    ) {
       return null;
     }
     const starts = [off, ...[...outOfContact.values()].filter((start) => start > off)];
@@ -223,7 +232,7 @@ export class AbsentNodeTracker {
     // Compute how recent a member's confirmation of the lost contact must be. Normally it may date
     // from slightly before `start`. If this node counts the arbiter's vote, it may not, because
     // another node may have held that vote until just before `start`.
-    const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
+    const from = instantAfter(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const confirming = outOfContact.filter((member) => {
       const peer = this.membership.peer(member);
       return peer.kind === "alive" && peer.echoedSentAt !== null && peer.echoedSentAt >= from;

@@ -6,8 +6,8 @@ import {
   type Instant,
   type LastReceivedMessageId,
   type Millis,
+  millisBetween,
   type NodeName,
-  since,
 } from "../../model/mod.ts";
 import type { PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
 import { liveEchoFor, type Peer } from "./peer.ts";
@@ -36,7 +36,7 @@ export function isDirectlyReachable(
     keepalive * DIRECT_TIMEOUT_KEEPALIVES,
     deadtime * DIRECT_TIMEOUT_FRACTION,
   );
-  return peer.kind === "alive" && since(peer.directAt, now) <= timeout;
+  return peer.kind === "alive" && millisBetween(peer.directAt, now) <= timeout;
 }
 
 /**
@@ -94,6 +94,6 @@ export const isConfirmedFreshByPeer = (
   [...peers.values()].some((peer) => {
     if (peer.kind !== "alive" || !peer.hearsUs || peer.keepalive === null) return false;
     const echo = liveEchoFor(peer.keepalive, from);
-    return since(peer.lastHeartbeatAt, now) <= maxAge && echo?.generation === generation &&
+    return millisBetween(peer.lastHeartbeatAt, now) <= maxAge && echo?.generation === generation &&
       echo.seq <= seq && !echo.twins;
   });

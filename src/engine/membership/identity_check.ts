@@ -13,7 +13,13 @@
  *                                                            yes ─► duplicate name (`sameName`)
  */
 import { assert } from "../../base/mod.ts";
-import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
+import {
+  type Event,
+  type Instant,
+  type Millis,
+  millisBetween,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
 import { isConfirmedFreshByPeer } from "./echoes.ts";
 import type { Peer } from "./peer.ts";
@@ -24,7 +30,7 @@ import { UnverifiedGenerations } from "./unverified_generations.ts";
  * The result of checking whether a message from a peer's new generation is current or may be a
  * replay.
  */
-export interface IdentityCheckResult {
+export interface PeerGenerationVerdict {
   /**
    * True if the sender has proved that its messages are current and not replayed. This node then
    * trusts them.
@@ -33,9 +39,9 @@ export interface IdentityCheckResult {
   readonly events: readonly Event[];
 }
 
-const NOT_YET: IdentityCheckResult = { accepted: false, events: [] };
+const NOT_YET: PeerGenerationVerdict = { accepted: false, events: [] };
 
-export class IdentityCheck {
+export class PeerGenerationVerifier {
   readonly #sent = new SentDatagramLog();
   readonly #unverified = new UnverifiedGenerations();
   /**
@@ -77,7 +83,7 @@ export class IdentityCheck {
     peers: ReadonlyMap<NodeName, Peer>,
     maxAge: Millis,
     now: Instant,
-  ): IdentityCheckResult {
+  ): PeerGenerationVerdict {
     const { from, generation, seq, hops, message } = received;
     const known = peers.get(from) ?? { kind: "unseen" };
     this.#unverified.note(from, { generation, seq, direct: hops === 0 }, now);
@@ -114,7 +120,7 @@ export class IdentityCheck {
    */
   isFresh(message: Heartbeat, maxAge: Millis, now: Instant): boolean {
     const echoedSentAt = this.echoedSentAtOf(message);
-    return echoedSentAt !== null && since(echoedSentAt, now) <= maxAge;
+    return echoedSentAt !== null && millisBetween(echoedSentAt, now) <= maxAge;
   }
 
   /**
@@ -143,7 +149,7 @@ export class IdentityCheck {
 
   /** Whether another host has used this node's name within `timeout`. */
   hasDuplicate(timeout: Millis, now: Instant): boolean {
-    return this.#duplicateAt !== null && since(this.#duplicateAt, now) < timeout;
+    return this.#duplicateAt !== null && millisBetween(this.#duplicateAt, now) < timeout;
   }
 
   /**

@@ -21,19 +21,19 @@
  */
 import {
   type ClusterConfig,
-  earliest,
+  earliestInstant,
   type Event,
   type InheritedLease,
   type Instant,
+  instantAfter,
   isTwoNodeSurvivorLease,
-  later,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
   type NodeReport,
   type PingConfig,
   type PingNodeName,
-  since,
   usesPingsToDetectIsolation,
 } from "../../model/mod.ts";
 import { isPeerOffline, type Peer } from "./peer.ts";
@@ -154,14 +154,14 @@ export class IsolationDetector {
       config.pings.some((ping) => this.#shouldReply(ping, pair.peer, pingsOf(pair.name)));
     if (isolated === this.#isIsolated) return [];
     this.#isIsolated = isolated;
-    this.#wait = isolated ? null : { from: now, until: later(now, config.deadtime) };
+    this.#wait = isolated ? null : { from: now, until: instantAfter(now, config.deadtime) };
     return [{ kind: "isolation", isolated }];
   }
 
   deadline(): Instant {
     const pair = this.#pair;
     const nextPing = pair === null ? NEVER : this.#currentAttempts(pair).nextAt;
-    return earliest(nextPing, this.#wait?.until ?? NEVER);
+    return earliestInstant(nextPing, this.#wait?.until ?? NEVER);
   }
 
   get #pair(): Pair | null {
@@ -198,10 +198,10 @@ export class IsolationDetector {
     const { contactAt, count, nextAt } = this.#currentAttempts(pair);
     if (now < nextAt) return nextAt === NEVER;
     const { deadtime } = pair.config;
-    const limit = later(contactAt, deadtime * ISOLATED_FRACTION);
+    const limit = instantAfter(contactAt, deadtime * ISOLATED_FRACTION);
     const isOver = count >= MIN_PINGS && now >= limit;
-    const next = earliest(
-      later(now, deadtime * PING_INTERVAL_FRACTION),
+    const next = earliestInstant(
+      instantAfter(now, deadtime * PING_INTERVAL_FRACTION),
       now < limit ? limit : NEVER,
     );
     this.#attempts = { contactAt, count: count + 1, nextAt: isOver ? NEVER : next };
@@ -212,7 +212,7 @@ export class IsolationDetector {
   #currentAttempts(pair: Pair): Attempts {
     const contactAt = this.#lastContact(pair);
     if (this.#attempts?.contactAt === contactAt) return this.#attempts;
-    return { contactAt, count: 0, nextAt: later(contactAt, overdueAfter(pair.config)) };
+    return { contactAt, count: 0, nextAt: instantAfter(contactAt, overdueAfter(pair.config)) };
   }
 
   /**
@@ -223,7 +223,7 @@ export class IsolationDetector {
     const lastHeartbeatAt = peer.kind === "unseen" ? this.startedAt : peer.lastHeartbeatAt;
     const repliedAt = Math.max(...this.#repliedAt.values()) as Instant;
     const staleFor = overdueAfter(config) + config.deadtime * PING_INTERVAL_FRACTION / 2;
-    return since(lastHeartbeatAt, repliedAt) > staleFor ? repliedAt : lastHeartbeatAt;
+    return millisBetween(lastHeartbeatAt, repliedAt) > staleFor ? repliedAt : lastHeartbeatAt;
   }
 
   /**
@@ -234,7 +234,10 @@ export class IsolationDetector {
    */
   #shouldReply(ping: PingConfig, peer: Peer, peerPings: NodeReport["pings"]): boolean {
     if (peer.kind === "unseen") return true;
-    const lostEarlierBy = since(this.#repliedAt.get(ping.name) ?? LONG_AGO, peer.lastHeartbeatAt);
+    const lostEarlierBy = millisBetween(
+      this.#repliedAt.get(ping.name) ?? LONG_AGO,
+      peer.lastHeartbeatAt,
+    );
     const slack = 2 * ping.interval;
     return lostEarlierBy <= slack ||
       (peerPings[ping.name] === true && lostEarlierBy > ping.deadping + slack);

@@ -2,7 +2,13 @@
  * Lease arithmetic. A lease from a peer is the time, on this node's clock, until which that peer
  * cannot declare this node dead.
  */
-import { earliest, type Instant, later, type Millis, since } from "../../model/mod.ts";
+import {
+  earliestInstant,
+  type Instant,
+  instantAfter,
+  type Millis,
+  millisBetween,
+} from "../../model/mod.ts";
 import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
 /**
@@ -31,17 +37,17 @@ export interface LeaseParams {
 export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseParams): Instant {
   switch (peer.kind) {
     case "alive":
-      if (peer.echoedSentAt !== null) return later(peer.echoedSentAt, lease);
+      if (peer.echoedSentAt !== null) return instantAfter(peer.echoedSentAt, lease);
       // The peer has acknowledged nothing yet, so use the lease inherited from the previous daemon
       // process. Limit it to one lease duration. It can be unlimited if this peer was offline when
       // the lease was saved.
-      return earliest(inheritedUntil, later(peer.aliveSince, lease));
+      return earliestInstant(inheritedUntil, instantAfter(peer.aliveSince, lease));
     case "unseen":
       return peer.dead ? none : inheritedUntil;
     case "silent":
       // A lease from a peer stays valid after that peer shuts down cleanly. If the peer restarts,
       // it waits for `deadtime` before it takes over.
-      return peer.echoedSentAt === null ? none : later(peer.echoedSentAt, lease);
+      return peer.echoedSentAt === null ? none : instantAfter(peer.echoedSentAt, lease);
   }
 }
 
@@ -60,8 +66,8 @@ export function peerMayTakeOver(
   // A silent peer may simply be off, so silence does not indicate a takeover. The danger is a peer
   // that keeps sending but acknowledges nothing new. It is running, but does not receive this
   // node's heartbeats.
-  const isOneWay = since(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
-  return isOneWay && since(echoedSentAt, now) > lease;
+  const isOneWay = millisBetween(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
+  return isOneWay && millisBetween(echoedSentAt, now) > lease;
 }
 
 /**
@@ -90,7 +96,7 @@ export const peerTakeoverTimerStart = (
  */
 export function isolatedPeerLeaseEnd(peer: Peer, lease: Millis): Instant | null {
   if (peer.kind !== "alive" || peer.isolatedAt === null) return null;
-  return peer.keepalive?.isolated === true ? later(peer.isolatedAt, lease) : null;
+  return peer.keepalive?.isolated === true ? instantAfter(peer.isolatedAt, lease) : null;
 }
 
 /** Votes that count for this node until a given time. */
@@ -102,7 +108,10 @@ export interface ExpiringVotes {
 /**
  * The time until which the grants add up to more than half of `total` votes. Null if they never do.
  */
-export function majorityExpiryOf(grants: readonly ExpiringVotes[], total: number): Instant | null {
+export function majorityLeaseEndOf(
+  grants: readonly ExpiringVotes[],
+  total: number,
+): Instant | null {
   let sum = 0;
   for (const { votes, until } of grants.toSorted(byLatestExpiry)) {
     sum += votes;

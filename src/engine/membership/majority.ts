@@ -11,13 +11,13 @@
 import {
   type AdvertisedQuorumConfig,
   type ClusterConfig,
-  earliest,
+  earliestInstant,
   type InheritedLease,
   type Instant,
+  instantAfter,
   isSameArbiter,
   isTwoNodeCluster,
   isVoteValidForQuorumConfig,
-  later,
   type Millis,
   NEVER,
   type NodeName,
@@ -27,14 +27,14 @@ import {
   type ExpiringVotes,
   isolatedPeerLeaseEnd,
   type LeaseParams,
-  majorityExpiryOf,
+  majorityLeaseEndOf,
   peerLeaseEnd,
   peerMayTakeOver,
   peerTakeoverTimerStart,
 } from "./lease.ts";
 import { lastMessageFromEachPeer } from "./echoes.ts";
 import type { IsolationDetector } from "./isolation.ts";
-import { isPeerOffline, lastHeartbeat, type Peer } from "./peer.ts";
+import { isPeerOffline, lastHeartbeatOfAlivePeer, type Peer } from "./peer.ts";
 import { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";
 import type { QuorumOverride } from "./quorum_override.ts";
 import { WaitForAllTracker } from "./wait_for_all.ts";
@@ -247,12 +247,12 @@ export class MajorityLease {
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
-      const advertised = lastHeartbeat(peer);
+      const advertised = lastHeartbeatOfAlivePeer(peer);
       if (peer.kind !== "alive" || peer.echoedSentAt === null) this.#loans.delete(name);
       else if (
         advertised !== null && advertised.lent !== null && this.#usesSameArbiter(advertised.terms)
       ) {
-        const until = later(peer.echoedSentAt, Math.min(advertised.lent, this.lease));
+        const until = instantAfter(peer.echoedSentAt, Math.min(advertised.lent, this.lease));
         this.#loans.set(name, { generation: peer.generation, until });
       } else if (this.#loans.get(name)?.generation === peer.generation) this.#loans.delete(name);
     }
@@ -285,7 +285,7 @@ export class MajorityLease {
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
       this.#lastReceived[name]?.generation === generation && !this.#isStillOff(name);
-    return isInherited ? later(this.#inheritedLeaseEnd(name), -this.lease) : now;
+    return isInherited ? instantAfter(this.#inheritedLeaseEnd(name), -this.lease) : now;
   }
 
   /**
@@ -357,7 +357,7 @@ export class MajorityLease {
    */
   #inheritedLeaseEnd(name: NodeName): Instant {
     const inherited = this.#inherited?.peers[name] ?? this.#startedAt;
-    return earliest(inherited, later(this.#startedAt, this.lease));
+    return earliestInstant(inherited, instantAfter(this.#startedAt, this.lease));
   }
 
   #majorityOf({ peers, arbiter, lent }: InheritedLease): Instant {
@@ -518,14 +518,14 @@ export class MajorityLease {
       votes: quorumConfig.arbiter === null ? 0 : 1,
       until: arbiter,
     };
-    return majorityExpiryOf([own, ...peers, arbiterGrant], totalVotesOf(quorumConfig));
+    return majorityLeaseEndOf([own, ...peers, arbiterGrant], totalVotesOf(quorumConfig));
   }
 
   /** The times at which the result of `hasQuorumLease` may change. */
   ends(): readonly Instant[] {
     const ofPeers = [...this.#peers].flatMap(([name, peer]) => [
       this.leaseEnd(name, peer),
-      peer.kind === "alive" ? later(peerTakeoverTimerStart(peer), this.lease) : NEVER,
+      peer.kind === "alive" ? instantAfter(peerTakeoverTimerStart(peer), this.lease) : NEVER,
     ]);
     return [
       ...ofPeers,
@@ -566,7 +566,7 @@ const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(no
  */
 const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
   isVoteValidForQuorumConfig(
-    peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null,
+    peer === undefined ? null : lastHeartbeatOfAlivePeer(peer)?.terms ?? null,
     quorumConfig,
   );
 

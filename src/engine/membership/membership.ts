@@ -4,20 +4,20 @@
  */
 import {
   type ClusterConfig,
-  earliest,
+  earliestInstant,
   type Event,
   type InheritedLease,
   type Instant,
-  later,
+  instantAfter,
   LEASE_FRACTION,
   type LinkName,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  since,
 } from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
-import { IdentityCheck, type IdentityCheckResult } from "./identity_check.ts";
+import { type PeerGenerationVerdict, PeerGenerationVerifier } from "./identity_check.ts";
 import { isDirectlyReachable, peerEchoesOf, peerReachabilitySummary } from "./echoes.ts";
 import { IsolationDetector } from "./isolation.ts";
 import { UnverifiedPeerTakeoverDelay } from "./takeover_hold.ts";
@@ -27,19 +27,19 @@ import {
   applyPeerTimeouts,
   hasShutDown,
   isPeerOffline,
-  lastHeartbeat,
+  lastHeartbeatOfAlivePeer,
   liveEchoFor,
   LongestHeartbeatGaps,
   newAlivePeer,
+  nextPeerTimeoutAt,
   type Peer,
-  peerDeadline,
   senderReceivesDirectlyFrom,
   timeSinceHeartbeat,
 } from "./peer.ts";
 import { PeerLinks } from "./peer_links.ts";
 import type { VoteCount } from "./quorum.ts";
 import { QuorumOverride } from "./quorum_override.ts";
-import { estimateMessageAge, isSignOfLife, type MessageAgeEstimate } from "./message_age.ts";
+import { estimateMessageAge, type MessageAgeEstimate, provesSenderAlive } from "./message_age.ts";
 
 type Config =
   & MajorityLeaseConfig
@@ -51,7 +51,7 @@ export class Membership {
   readonly links = new PeerLinks();
   #longestGaps = new LongestHeartbeatGaps();
   /** Checks that messages from a peer's new generation are not replays. */
-  readonly identity: IdentityCheck;
+  readonly identity: PeerGenerationVerifier;
   readonly isolation: IsolationDetector;
   readonly takeoverHold: UnverifiedPeerTakeoverDelay = new UnverifiedPeerTakeoverDelay(this.#peers);
   readonly #override: QuorumOverride;
@@ -69,7 +69,7 @@ export class Membership {
     inherited: InheritedLease | null,
     leaseFraction: number = LEASE_FRACTION,
   ) {
-    this.identity = new IdentityCheck(self, generation);
+    this.identity = new PeerGenerationVerifier(self, generation);
     const peers = this.#peers;
     const isolation = this.isolation = new IsolationDetector(peers, inherited, now);
     const override = this.#override = new QuorumOverride(self, peers);
@@ -151,7 +151,7 @@ export class Membership {
    * Checks that a message is not a replay. This is needed until the sender's generation has been
    * verified.
    */
-  identify(received: ReceivedDatagram, now: Instant): IdentityCheckResult {
+  identify(received: ReceivedDatagram, now: Instant): PeerGenerationVerdict {
     const { message } = received;
     const isEcho = message?.kind === "keepalive" && this.identity.isFresh(message, this.lease, now);
     this.takeoverHold.note(received, isEcho, now);
@@ -180,7 +180,7 @@ export class Membership {
     const echoedAt = message?.kind === "keepalive" ? this.identity.echoedSentAtOf(message) : null;
     const { age, offset } = this.#ageOf(received, echoedAt, now);
     const sameGeneration = before.kind === "alive" && before.generation === generation;
-    const isSign = isSignOfLife(received);
+    const isSign = provesSenderAlive(received);
     if (isSign && age >= this.#config.deadtime) {
       if (sameGeneration) this.#peers.set(from, { ...before, offset });
       return null;
@@ -209,14 +209,14 @@ export class Membership {
     const grace = this.#majority.graceStart(from, generation, now);
     const base = sameGeneration
       ? before
-      : newAlivePeer(before, generation, later(now, -age), now, grace);
+      : newAlivePeer(before, generation, instantAfter(now, -age), now, grace);
     // If the peer was silent for longer than the lease duration, it may have been suspended. It may
     // then have forgotten which messages it had received.
-    const slept = since(base.lastHeartbeatAt, now) > this.lease;
+    const slept = millisBetween(base.lastHeartbeatAt, now) > this.lease;
     const updated: AlivePeer = {
       ...base,
       offset,
-      lastHeartbeatAt: Math.max(base.lastHeartbeatAt, later(now, -age)) as Instant,
+      lastHeartbeatAt: Math.max(base.lastHeartbeatAt, instantAfter(now, -age)) as Instant,
       directAt: hops === 0 ? now : base.directAt,
       aliveSince: slept ? now : base.aliveSince,
       graceSince: slept ? now : base.graceSince,
@@ -227,7 +227,7 @@ export class Membership {
       this.#peers.set(from, updated);
       return events;
     }
-    const dated = message.isolated ? { ...updated, isolatedAt: later(now, -age) } : updated;
+    const dated = message.isolated ? { ...updated, isolatedAt: instantAfter(now, -age) } : updated;
     return [...events, ...this.#receiveHeartbeat(received, dated, message, echoedAt, now)];
   }
 
@@ -266,7 +266,7 @@ export class Membership {
     // clock.
     const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
     const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
-    const hearsUs = dated !== null && since(dated, now) <= this.lease;
+    const hearsUs = dated !== null && millisBetween(dated, now) <= this.lease;
     const news = { keepalive: heartbeat, keepaliveSeq: seq, echoedSentAt, hearsUs };
     this.#peers.set(from, { ...updated, ...news });
     this.identity.detectRollback(heartbeat);
@@ -284,7 +284,7 @@ export class Membership {
   }
 
   #recordGap(node: NodeName, before: AlivePeer, now: Instant): readonly Event[] {
-    const silent = since(before.lastHeartbeatAt, now);
+    const silent = millisBetween(before.lastHeartbeatAt, now);
     this.#longestGaps.note(node, silent, now);
     return before.late ? [{ kind: "peerRecovered", node, silent }] : [];
   }
@@ -319,13 +319,15 @@ export class Membership {
     const { warntime, deadtime, initdead } = this.#config;
     const moments = [...this.#peers].map(([node, peer]) => {
       const unseen = peer.kind === "unseen" && !isPeerOffline(peer);
-      return earliest(
-        unseen ? later(this.#startedAt, initdead) : peerDeadline(peer, warntime, deadtime),
+      return earliestInstant(
+        unseen
+          ? instantAfter(this.#startedAt, initdead)
+          : nextPeerTimeoutAt(peer, warntime, deadtime),
         this.links.deadline(node, deadtime),
       );
     });
     moments.push(this.isolation.deadline(), this.takeoverHold.deadline());
-    return earliest(...moments, ...this.#majority.ends().map((end) => this.#afterTick(end)));
+    return earliestInstant(...moments, ...this.#majority.ends().map((end) => this.#afterTick(end)));
   }
 
   /**
@@ -333,7 +335,7 @@ export class Membership {
    * Returns `NEVER` if `tick` has already handled that deadline.
    */
   #afterTick(end: Instant): Instant {
-    return later(end, 1) > this.#tickedAt ? later(end, 1) : NEVER;
+    return instantAfter(end, 1) > this.#tickedAt ? instantAfter(end, 1) : NEVER;
   }
 
   /**
@@ -362,7 +364,7 @@ export class Membership {
 
   /** Whether `initdead`, the wait for peers that have not been seen yet, has passed. */
   hasInitdeadPassed(now: Instant): boolean {
-    return now >= later(this.#startedAt, this.#config.initdead);
+    return now >= instantAfter(this.#startedAt, this.#config.initdead);
   }
 
   get deadtime(): Millis {
@@ -519,19 +521,19 @@ export class Membership {
    */
   hasJustAppeared(name: NodeName, now: Instant): boolean {
     const peer = this.peer(name);
-    return peer.kind === "alive" && since(peer.aliveSince, now) < this.#config.keepalive;
+    return peer.kind === "alive" && millisBetween(peer.aliveSince, now) < this.#config.keepalive;
   }
 
   /** Whether the peer reports that it receives this node's datagrams directly. */
   isReceivedDirectlyBy(name: NodeName): boolean {
-    return senderReceivesDirectlyFrom(lastHeartbeat(this.peer(name)), this.self);
+    return senderReceivesDirectlyFrom(lastHeartbeatOfAlivePeer(this.peer(name)), this.self);
   }
 
   /**
    * How long this node has been listening for heartbeats since its start or its last long pause.
    */
   listening(now: Instant): Millis {
-    return since(this.#startedAt, now);
+    return millisBetween(this.#startedAt, now);
   }
 
   /** The longest gap between the peer's heartbeats in the last one to two days. */

@@ -9,10 +9,10 @@
  * proves that the message is newer, for example after a pause in which the sender's clock stood
  * still.
  */
-import { type Instant, type Millis, since } from "../../model/mod.ts";
+import { type Instant, type Millis, millisBetween } from "../../model/mod.ts";
 import type { ReceivedDatagram } from "../wire/mod.ts";
 
-export interface ClockOffset {
+export interface MinObservedPeerClockOffset {
   readonly least: Millis;
   readonly notedAt: Instant;
 }
@@ -22,7 +22,7 @@ const MAX_DRIFT = 0.12;
 
 export interface MessageAgeEstimate {
   readonly age: Millis;
-  readonly offset: ClockOffset | null;
+  readonly offset: MinObservedPeerClockOffset | null;
 }
 
 /**
@@ -34,15 +34,17 @@ export interface MessageAgeEstimate {
  * acknowledged. Null if the received message acknowledges nothing.
  */
 export function estimateMessageAge(
-  before: ClockOffset | null,
+  before: MinObservedPeerClockOffset | null,
   at: Millis,
   echoedSentAt: Instant | null,
   now: Instant,
 ): MessageAgeEstimate {
   const offset = now - at;
-  const grown = before === null ? offset : before.least + MAX_DRIFT * since(before.notedAt, now);
+  const grown = before === null
+    ? offset
+    : before.least + MAX_DRIFT * millisBetween(before.notedAt, now);
   const byClock = offset - Math.min(offset, grown);
-  const age = echoedSentAt === null ? byClock : Math.min(byClock, since(echoedSentAt, now));
+  const age = echoedSentAt === null ? byClock : Math.min(byClock, millisBetween(echoedSentAt, now));
   return { age, offset: { least: offset - age, notedAt: now } };
 }
 
@@ -50,5 +52,5 @@ export function estimateMessageAge(
  * Whether the datagram shows that its sender is alive. A duplicate does not show this, and neither
  * does a fragment of a message that is still incomplete.
  */
-export const isSignOfLife = ({ first, refused, at }: ReceivedDatagram): boolean =>
+export const provesSenderAlive = ({ first, refused, at }: ReceivedDatagram): boolean =>
   first && (at !== null || refused !== null);

@@ -13,20 +13,20 @@
  * `UnverifiedPeerTakeoverDelay` handle a node of such a cluster that receives no packets.
  *
  * Invariants
- * - A peer's generation counts only after `IdentityCheck` has verified it.
+ * - A peer's generation counts only after `PeerGenerationVerifier` has verified it.
  * - A message is dated by its estimated send time, not by its arrival (`message_age.ts`).
  * - A node uses the deadtime of its own configuration.
  * - A pause of this process does not count against its peers (`discountPause`).
  * - A lease expires before the peer that granted it can declare this node dead.
  */
-export { type AbsenceEvidence, AbsentNodeTracker } from "./absences.ts";
-export type { IdentityCheckResult } from "./identity_check.ts";
+export { AbsentNodeTracker, type UnreachableNodeStopEvidence } from "./absences.ts";
+export type { PeerGenerationVerdict } from "./identity_check.ts";
 export { ARBITER_VOTE_SHARING_FRACTION } from "./lease.ts";
 export { LEASE_FRACTION } from "../../model/mod.ts";
 export { Membership } from "./membership.ts";
 export {
   type AlivePeer,
-  lastHeartbeat,
+  lastHeartbeatOfAlivePeer,
   liveEchoFor,
   type Peer,
   senderReceivesDirectlyFrom,

@@ -3,15 +3,15 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  RecentMaximum,
-  since,
+  RollingMaxDuration,
 } from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho } from "../wire/mod.ts";
-import type { ClockOffset } from "./message_age.ts";
+import type { MinObservedPeerClockOffset } from "./message_age.ts";
 
 export type Peer = UnseenPeer | AlivePeer | UnreachablePeer;
 
@@ -46,7 +46,7 @@ export interface AlivePeer {
    */
   readonly twins: boolean;
   /** The estimated offset between the peer's clock and this node's. */
-  readonly offset: ClockOffset | null;
+  readonly offset: MinObservedPeerClockOffset | null;
   /**
    * The start of the current unbroken series of heartbeats from the peer. It is reset if the peer
    * restarts, or is silent for longer than the lease duration.
@@ -96,7 +96,7 @@ export interface UnreachablePeer {
   /** The highest sequence number received from the peer. */
   readonly seq: number;
   readonly lastHeartbeatAt: Instant;
-  readonly offset: ClockOffset | null;
+  readonly offset: MinObservedPeerClockOffset | null;
   /**
    * The version number of the peer's last report, as announced in its final heartbeat. Null if the
    * peer did not shut down cleanly.
@@ -128,12 +128,12 @@ export function applyPeerTimeouts(
   now: Instant,
 ): readonly [Peer, Event] | null {
   if (peer.kind !== "alive") {
-    if (isPeerOffline(peer) || now < later(startedAt, initdead)) return null;
+    if (isPeerOffline(peer) || now < instantAfter(startedAt, initdead)) return null;
     return [{ kind: "unseen", dead: true }, { kind: "peerDead", node, silent: null }];
   }
   const { lastHeartbeatAt, late, generation, seq, offset } = peer;
-  const silent = since(lastHeartbeatAt, now);
-  if (now >= later(lastHeartbeatAt, deadtime)) {
+  const silent = millisBetween(lastHeartbeatAt, now);
+  if (now >= instantAfter(lastHeartbeatAt, deadtime)) {
     const gone = { kind: "silent", cause: "silence", generation, seq } as const;
     return [{ ...gone, lastHeartbeatAt, offset, echoedSentAt: null, report: null }, {
       kind: "peerDead",
@@ -141,14 +141,14 @@ export function applyPeerTimeouts(
       silent,
     }];
   }
-  if (now < later(lastHeartbeatAt, warntime) || late) return null;
+  if (now < instantAfter(lastHeartbeatAt, warntime) || late) return null;
   return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];
 }
 
 /** The time at which the peer becomes late or dead if no heartbeat arrives. */
-export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
+export function nextPeerTimeoutAt(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
   if (peer.kind !== "alive") return NEVER;
-  return later(peer.lastHeartbeatAt, peer.late ? deadtime : Math.min(warntime, deadtime));
+  return instantAfter(peer.lastHeartbeatAt, peer.late ? deadtime : Math.min(warntime, deadtime));
 }
 
 /**
@@ -181,10 +181,10 @@ export const newAlivePeer = (
 });
 
 export const timeSinceHeartbeat = (peer: Peer, now: Instant): Millis | null =>
-  peer.kind === "unseen" ? null : since(peer.lastHeartbeatAt, now);
+  peer.kind === "unseen" ? null : millisBetween(peer.lastHeartbeatAt, now);
 
 /** The peer's last heartbeat. Null if it is not alive or has sent none. */
-export const lastHeartbeat = (peer: Peer): Heartbeat | null =>
+export const lastHeartbeatOfAlivePeer = (peer: Peer): Heartbeat | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
 /**
@@ -204,10 +204,10 @@ export const hasShutDown = (peer: Peer, generation: number): boolean =>
 
 /** Tracks the longest gap between each peer's heartbeats in the last one to two days. */
 export class LongestHeartbeatGaps {
-  readonly #worst = new Map<NodeName, RecentMaximum>();
+  readonly #worst = new Map<NodeName, RollingMaxDuration>();
 
   note(node: NodeName, silent: Millis, now: Instant): void {
-    const worst = this.#worst.get(node) ?? new RecentMaximum();
+    const worst = this.#worst.get(node) ?? new RollingMaxDuration();
     worst.note(silent, now);
     this.#worst.set(node, worst);
   }
@@ -224,7 +224,7 @@ export class LongestHeartbeatGaps {
     keepalive: Millis,
     now: Instant,
   ): void {
-    const silent = since(before.lastHeartbeatAt, now);
+    const silent = millisBetween(before.lastHeartbeatAt, now);
     const lost = seq - before.seq - 1;
     if (lost < silent / keepalive / 2) this.note(node, silent, now);
   }

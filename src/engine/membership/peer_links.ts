@@ -1,16 +1,16 @@
 /** Tracks which links deliver each peer's heartbeats. */
 import {
-  earliest,
+  earliestInstant,
   type Event,
   type Instant,
+  instantAfter,
   isAttachedToLink,
-  later,
   type LinkConfig,
   type LinkName,
   type Millis,
   NEVER,
   type NodeName,
-  serialTransmitTime,
+  serialTransmitDurationMs,
 } from "../../model/mod.ts";
 import { RecentHeartbeatGaps } from "./recent_gaps.ts";
 
@@ -46,7 +46,7 @@ export class PeerLinks {
   configure(self: NodeName, names: readonly NodeName[], links: readonly LinkConfig[]): void {
     this.#delays = new Map(links.map((link) => [
       link.name,
-      link.kind === "serial" ? serialTransmitTime(MAX_OVERTAKEN_BYTES, link) : 0,
+      link.kind === "serial" ? serialTransmitDurationMs(MAX_OVERTAKEN_BYTES, link) : 0,
     ]));
     for (const name of this.#links.keys()) if (!names.includes(name)) this.#links.delete(name);
     for (const name of names) {
@@ -94,7 +94,7 @@ export class PeerLinks {
     const events: Event[] = [];
     for (const [link, record] of this.#links.get(node) ?? []) {
       if (!record.up || record.heardAt === null) continue;
-      if (now < later(record.heardAt, deadtime)) continue;
+      if (now < instantAfter(record.heardAt, deadtime)) continue;
       record.up = false;
       events.push({ kind: "link", link, node, up: false, why: "no heartbeat within deadtime" });
     }
@@ -103,9 +103,9 @@ export class PeerLinks {
 
   deadline(node: NodeName, deadtime: Millis): Instant {
     const moments = [...this.#links.get(node)?.values() ?? []].map(({ up, heardAt }) =>
-      up && heardAt !== null ? later(heardAt, deadtime) : NEVER
+      up && heardAt !== null ? instantAfter(heardAt, deadtime) : NEVER
     );
-    return earliest(...moments);
+    return earliestInstant(...moments);
   }
 
   /**

@@ -1,14 +1,14 @@
 /** Tracks which ping nodes reply to this node. */
 import {
-  earliest,
+  earliestInstant,
   type Event,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
   type PingConfig,
   type PingNodeName,
-  since,
 } from "../../model/mod.ts";
 
 interface PingState {
@@ -59,7 +59,7 @@ export class PingNodeReachabilityTracker {
     const config = this.#config.find(({ name }) => name === ping);
     if (state === undefined || config === undefined) return;
     const isContinuous = state.answersSince !== null &&
-      since(state.heardAt, now) < recoveryTimeOf(config);
+      millisBetween(state.heardAt, now) < recoveryTimeOf(config);
     const answersSince = isContinuous ? state.answersSince : now;
     this.#states.set(ping, { ...state, heardAt: now, answersSince });
   }
@@ -75,7 +75,7 @@ export class PingNodeReachabilityTracker {
       this.#known = null;
       // Emit no event if the ping node's very first result is "reachable".
       if (state.reached === null && reached) return [];
-      return [{ kind: "ping", ping, reached, silent: since(state.heardAt, now) }];
+      return [{ kind: "ping", ping, reached, silent: millisBetween(state.heardAt, now) }];
     });
   }
 
@@ -85,9 +85,9 @@ export class PingNodeReachabilityTracker {
       const state = this.#states.get(name);
       return state === undefined || state.reached === false
         ? NEVER
-        : later(state.heardAt, deadping);
+        : instantAfter(state.heardAt, deadping);
     });
-    return earliest(...moments);
+    return earliestInstant(...moments);
   }
 
   /** Excludes a pause of this process from the ping timeouts. */
@@ -113,14 +113,15 @@ function reachedNow(
   config: PingConfig,
   now: Instant,
 ): boolean | null {
-  if (now >= later(heardAt, config.deadping)) return false;
+  if (now >= instantAfter(heardAt, config.deadping)) return false;
   switch (reached) {
     case null:
       return answersSince === null ? null : true;
     case true:
       return true;
     case false:
-      return answersSince !== null && since(answersSince, heardAt) >= recoveryTimeOf(config);
+      return answersSince !== null &&
+        millisBetween(answersSince, heardAt) >= recoveryTimeOf(config);
   }
 }
 

@@ -10,7 +10,7 @@
 import {
   type Event,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   NEVER,
   type NodeName,
@@ -73,7 +73,7 @@ export class QuorumOverride {
       // The absent node has returned, but its own vote counts only after a heartbeat round trip.
       // Keep voting for it for one more lease period to bridge that time.
       else if (peer.kind === "alive") {
-        this.#votes.set(node, { proxy: this.self, until: later(peer.aliveSince, lease) });
+        this.#votes.set(node, { proxy: this.self, until: instantAfter(peer.aliveSince, lease) });
       }
     }
     for (const [proxy, peer] of this.peers) {
@@ -82,7 +82,7 @@ export class QuorumOverride {
         // If `--override-quorum` was run on two nodes at the same time, both vote for the absent
         // node. The one whose name sorts first keeps that vote.
         if (this.self < proxy && this.#votes.get(node)?.until === NEVER) continue;
-        this.#votes.set(node, { proxy, until: later(peer.echoedSentAt, lease) });
+        this.#votes.set(node, { proxy, until: instantAfter(peer.echoedSentAt, lease) });
       }
     }
   }

@@ -1,9 +1,9 @@
 /**
  * Delays a takeover in a two-node cluster while the peer sends heartbeats that could be replays.
  *
- * A peer normally proves that its heartbeats are new by acknowledging a message (`IdentityCheck`).
- * A peer that receives nothing cannot do so after either node has rebooted. It considers itself the
- * only survivor and runs the resources.
+ * A peer normally proves that its heartbeats are new by acknowledging a message
+ * (`PeerGenerationVerifier`). A peer that receives nothing cannot do so after either node has
+ * rebooted. It considers itself the only survivor and runs the resources.
  *
  * Unverified heartbeats only keep the peer from counting as absent. They never stop a resource or
  * grant a lease. Their generation must be later than the last accepted one. Each sequence number
@@ -11,12 +11,12 @@
  */
 import {
   type ClusterConfig,
-  earliest,
+  earliestInstant,
   type Event,
   type Instant,
+  instantAfter,
   isFencingEnabled,
   isTwoNodeCluster,
-  later,
   NEVER,
   type NodeName,
 } from "../../model/mod.ts";
@@ -82,8 +82,10 @@ export class UnverifiedPeerTakeoverDelay {
     const firstAt = before?.firstAt ?? now;
     // Wait for one round trip before treating the link as one-way. Even a healthy new peer cannot
     // acknowledge anything until it has received a message from this node.
-    const isOneWay = !isEcho && now >= later(firstAt, config.deadtime * HANDSHAKE_FRACTION);
-    const until = isOneWay && mayRunResources(message, config) ? later(now, config.deadtime) : null;
+    const isOneWay = !isEcho && now >= instantAfter(firstAt, config.deadtime * HANDSHAKE_FRACTION);
+    const until = isOneWay && mayRunResources(message, config)
+      ? instantAfter(now, config.deadtime)
+      : null;
     const stream = { node, generation, seq, firstAt, until };
     this.#streams = [...this.#streams.filter((one) => one !== before), stream].slice(-MAX_STREAMS);
   }
@@ -110,7 +112,7 @@ export class UnverifiedPeerTakeoverDelay {
   }
 
   deadline(): Instant {
-    return earliest(...this.#streams.map(({ until }) => until ?? NEVER));
+    return earliestInstant(...this.#streams.map(({ until }) => until ?? NEVER));
   }
 
   #isUnverified({ node, generation }: Stream): boolean {

@@ -3,7 +3,7 @@
  * replays. This node ignores the content of such messages, but still acknowledges them. If the peer
  * acknowledges that reply in turn, it has proved that it is really running.
  */
-import { type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
+import { type Instant, type Millis, millisBetween, type NodeName } from "../../model/mod.ts";
 import type { PeerEcho } from "../wire/mod.ts";
 
 interface UnverifiedGeneration {
@@ -101,7 +101,7 @@ export class UnverifiedGenerations {
 
   tick(timeout: Millis, now: Instant): void {
     for (const node of this.#known.keys()) {
-      this.#keep(node, ({ lastReceivedAt }) => since(lastReceivedAt, now) < timeout);
+      this.#keep(node, ({ lastReceivedAt }) => millisBetween(lastReceivedAt, now) < timeout);
     }
   }
 

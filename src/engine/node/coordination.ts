@@ -8,11 +8,11 @@ import {
   buildClusterState,
   Coordinator,
   type CoordinatorDecision,
-  type CoordinatorFencingView,
+  type CoordinatorFencingInput,
   type CoordinatorInput,
-  EMPTY_COORDINATOR_MEMORY,
+  EMPTY_COORDINATOR_EPOCH_STATE,
+  nodesWithInFlightActions,
   type ObservedNodeState,
-  withOutstandingOrders,
 } from "../coordinator/mod.ts";
 import { Random } from "../../base/mod.ts";
 import {
@@ -20,17 +20,17 @@ import {
   type ClusterState,
   type Event,
   type Instant,
+  instantAfter,
   isWitness,
-  later,
   type Millis,
+  millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
-  since,
 } from "../../model/mod.ts";
-import type { ClusterView } from "../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
 import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
-import type { NodeParts } from "./node_parts.ts";
+import type { NodeEngineComponents } from "./node_parts.ts";
 import { deriveNodeStates } from "./node_states.ts";
 
 /**
@@ -53,7 +53,7 @@ export class Coordination {
    */
   #rehearsal: Coordinator | null = null;
 
-  constructor(private readonly parts: NodeParts) {}
+  constructor(private readonly parts: NodeEngineComponents) {}
 
   /**
    * Discards the state of peers that have died, shut down or restarted. Returns `events` unchanged.
@@ -73,11 +73,11 @@ export class Coordination {
   }
 
   /** The planner's input, as known to this node. */
-  clusterState(view: ClusterView, now: Instant): ClusterState {
+  clusterState(view: ActiveConfigWithRuntimeState, now: Instant): ClusterState {
     return this.#buildClusterState(deriveNodeStates(this.parts, view, now), view, now);
   }
 
-  failoverInput(view: ClusterView, now: Instant): FailoverPredictionInput {
+  failoverInput(view: ActiveConfigWithRuntimeState, now: Instant): FailoverPredictionInput {
     const seen = deriveNodeStates(this.parts, view, now);
     return {
       view,
@@ -89,20 +89,20 @@ export class Coordination {
 
   #buildClusterState(
     seen: readonly ObservedNodeState[],
-    view: ClusterView,
+    view: ActiveConfigWithRuntimeState,
     now: Instant,
   ): ClusterState {
     const { coordinating } = this.parts.leadership;
     const ordered = (name: NodeName) => coordinating?.underWay(name) ?? new Map();
-    const nodes = withOutstandingOrders(seen, ordered);
+    const nodes = nodesWithInFlightActions(seen, ordered);
     return buildClusterState(
       this.#common(view, now),
       nodes,
-      coordinating?.memory ?? EMPTY_COORDINATOR_MEMORY,
+      coordinating?.memory ?? EMPTY_COORDINATOR_EPOCH_STATE,
     );
   }
 
-  #common(view: ClusterView, now: Instant) {
+  #common(view: ActiveConfigWithRuntimeState, now: Instant) {
     const { leadership: { coordinator, quorum, hadQuorum }, wall } = this.parts;
     const wallSeconds = Math.floor(wall.at(now) / 1000);
     return { ...view, coordinator, quorum: quorum.held, hadQuorum, wallSeconds };
@@ -112,7 +112,7 @@ export class Coordination {
    * Computes a plan and returns the actions that can begin now. Returns null if this node is not DC
    * or must not plan yet.
    */
-  coordinate(view: ClusterView, now: Instant): CoordinatorDecision | null {
+  coordinate(view: ActiveConfigWithRuntimeState, now: Instant): CoordinatorDecision | null {
     const { leadership } = this.parts;
     const { coordinating } = leadership;
     const { config } = view;
@@ -122,10 +122,10 @@ export class Coordination {
       if (resources !== null) coordinating.confirm(name, resources);
       const hasStoppedFollowing = resources !== null && !leadership.isFollowedBy(name);
       if (hasStoppedFollowing) {
-        coordinating.giveUp(name, later(now, -config.deadtime * STALE_ORDER_DEADTIMES));
+        coordinating.giveUp(name, instantAfter(now, -config.deadtime * STALE_ORDER_DEADTIMES));
       }
     }
-    const isNew = since(coordinating.since, now) < config.deadtime;
+    const isNew = millisBetween(coordinating.since, now) < config.deadtime;
     if (isNew && this.#isWaitingForJoins(nodes, config)) return null;
     // A DC without quorum does not plan, because it could stop resources that nodes are allowed to
     // keep running. Each node stops its own resources when its lease expires.
@@ -140,12 +140,12 @@ export class Coordination {
    * failure and discards it. The first run takes ten times as long (30 ms), which would delay a
    * real failover. Call this only while the node is idle.
    */
-  rehearse(view: () => ClusterView, now: Instant): void {
+  rehearse(view: () => ActiveConfigWithRuntimeState, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
     if (this.#rehearsal?.continuePlanning(now) === false) this.#rehearsal = null;
     const isStandby = coordinating === null && accepted !== null && quorum.held;
     if (now < this.#rehearseAt || !isStandby) return;
-    this.#rehearseAt = later(now, REHEARSE_EVERY);
+    this.#rehearseAt = instantAfter(now, REHEARSE_EVERY);
     const known = view();
     const nodes = deriveNodeStates(this.parts, known, now).map((node): ObservedNodeState =>
       node.name === coordinator ? { ...node, standing: "offline", resources: null } : node
@@ -155,7 +155,7 @@ export class Coordination {
   }
 
   #coordinatorView(
-    view: ClusterView,
+    view: ActiveConfigWithRuntimeState,
     nodes: readonly ObservedNodeState[],
     now: Instant,
   ): CoordinatorInput {
@@ -178,7 +178,7 @@ export class Coordination {
   #fencingView(
     config: ClusterConfig,
     now: Instant,
-  ): Omit<CoordinatorFencingView, "config" | "quorum" | "settings"> {
+  ): Omit<CoordinatorFencingInput, "config" | "quorum" | "settings"> {
     const { self, membership, reports, leadership, safeguards } = this.parts;
     const others = leadership.mutualPeers().filter(({ name, keepalive }) =>
       leadership.members.includes(name) && keepalive.phase === "ready"

@@ -1,5 +1,5 @@
 /** Tracks when the engine must next be woken, and which component needs that. */
-import { earliest, type Instant, NEVER } from "../../model/mod.ts";
+import { earliestInstant, type Instant, NEVER } from "../../model/mod.ts";
 
 /** Maps each component's name to a function that returns its next deadline. */
 export type DeadlineGettersByComponent = Readonly<Record<string, () => Instant>>;
@@ -14,7 +14,7 @@ export class ComponentDeadlines {
 
   /** The earliest deadline of the named components. */
   of(names: readonly string[]): Instant {
-    return earliest(...names.map((name) => this.parts[name]?.() ?? NEVER));
+    return earliestInstant(...names.map((name) => this.parts[name]?.() ?? NEVER));
   }
 
   /** The earliest deadline of all components except the named ones. */

@@ -3,8 +3,8 @@ import type { Operation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceAgentOperation } from "../fencing/mod.ts";
 import type { Event, InheritedLease, NodeName, ResourceConfig } from "../../model/mod.ts";
-import type { ConfigEffect } from "../reconfiguration/mod.ts";
-import type { EventTransfer, WireMessage } from "../wire/mod.ts";
+import type { ReconfigurationEffect } from "../reconfiguration/mod.ts";
+import type { EventHistoryMessage, WireMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
 export type Effect =
@@ -55,8 +55,12 @@ export type Effect =
    * Passes an event history message from a peer to the daemon. The message either requests this
    * node's logged events or answers such a request. The engine itself does not read it.
    */
-  | { readonly kind: "transferReceived"; readonly from: NodeName; readonly message: EventTransfer }
-  | ConfigEffect
+  | {
+    readonly kind: "transferReceived";
+    readonly from: NodeName;
+    readonly message: EventHistoryMessage;
+  }
+  | ReconfigurationEffect
   /** Writes the node's saved state to the disk. The engine later receives a `persisted` input. */
   | { readonly kind: "persist"; readonly state: SavedState }
   /**

@@ -8,17 +8,23 @@
  * It leaves the fast path when new information arrives, or when a timeout such as a lease or a
  * peer's deadtime expires.
  */
-import { earliest, type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import {
-  equalsIgnoringCounters,
+  earliestInstant,
+  type Instant,
+  instantAfter,
+  type Millis,
+  NEVER,
+} from "../../model/mod.ts";
+import {
+  equalsIgnoringHeartbeatCounters,
   type Heartbeat,
-  isEventTransfer,
+  isEventHistoryMessageKind,
   type ReceivedDatagram,
 } from "../wire/mod.ts";
 import type { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { EngineInput } from "./input.ts";
-import type { NodeParts } from "./node_parts.ts";
+import type { NodeEngineComponents } from "./node_parts.ts";
 
 /**
  * An idle node skips most work in `Node.step`, but runs the full update at this interval. The
@@ -62,7 +68,7 @@ export class IdleFastPath {
    */
   #version = 0;
 
-  constructor(private readonly parts: NodeParts) {}
+  constructor(private readonly parts: NodeEngineComponents) {}
 
   /**
    * Starts tracking whether the current `Node.step` call changes anything. Call it at the start of
@@ -82,7 +88,7 @@ export class IdleFastPath {
   noteMessage(message: ReceivedDatagram, last: Heartbeat | null): void {
     this.#hasNews ||= !isRepetition(message, last);
     const isFragment = message.verified && message.message === null && message.refused === null;
-    const isTransfer = message.verified && isEventTransfer(message.message?.kind);
+    const isTransfer = message.verified && isEventHistoryMessageKind(message.message?.kind);
     this.#hasNoMessage = (isFragment || isTransfer) && this.#hasNoMessage !== false;
   }
 
@@ -131,10 +137,10 @@ export class IdleFastPath {
         this.#isFullyConnected(now);
       const { keepalive } = this.parts.change.active.config;
       const pause = Math.max(FULL_STEP_INTERVAL, FULL_STEP_HEARTBEATS * keepalive);
-      this.#fullStepAt = isQuiet ? later(now, pause) : null;
+      this.#fullStepAt = isQuiet ? instantAfter(now, pause) : null;
     }
-    this.#due = earliest(deadlines.of(PEER_TIMEOUTS), this.#others);
-    return earliest(deadlines.of(ROUTINE), this.#due);
+    this.#due = earliestInstant(deadlines.of(PEER_TIMEOUTS), this.#others);
+    return earliestInstant(deadlines.of(ROUTINE), this.#due);
   }
 
   /**
@@ -157,4 +163,4 @@ const isHeartbeatEffect = (effect: Effect): boolean =>
 
 /** True if the datagram carries no information beyond the sender's previous heartbeat. */
 const isRepetition = ({ message, first }: ReceivedDatagram, last: Heartbeat | null): boolean =>
-  message === null ? !first : equalsIgnoringCounters(message, last);
+  message === null ? !first : equalsIgnoringHeartbeatCounters(message, last);

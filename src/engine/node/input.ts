@@ -1,10 +1,9 @@
 /** The inputs that a driver passes to `Node.step`. */
 import type { AgentTraitsMap, FinishedOperation } from "../executor/mod.ts";
 import type { ArbiterResponse } from "../arbiter/mod.ts";
-import type { FenceOutcome } from "../fencing/mod.ts";
+import type { FenceAgentResult } from "../fencing/mod.ts";
 import type {
   BanScope,
-  ExternalCheckReport,
   FenceAction,
   LinkName,
   Millis,
@@ -12,13 +11,17 @@ import type {
   PingNodeName,
   ResourceId,
   SbdDaemonReport,
+  StandbyHealthCheckReport,
   StrayResource,
   UnitName,
   WallTime,
   WatchdogDeviceStatus,
 } from "../../model/mod.ts";
-import type { ConfigFileRequest, ConfigInput } from "../reconfiguration/mod.ts";
-import type { EventTransfer } from "../wire/mod.ts";
+import type {
+  ConfigFileChangeRequest,
+  ReconfigurationEngineInput,
+} from "../reconfiguration/mod.ts";
+import type { EventHistoryMessage } from "../wire/mod.ts";
 import type { ResourceReadinessProblem } from "./readiness/findings.ts";
 
 export interface Datagram {
@@ -51,7 +54,7 @@ export type EngineInput =
   | {
     readonly kind: "fenceFinished";
     readonly operation: number;
-    readonly outcome: FenceOutcome;
+    readonly outcome: FenceAgentResult;
     readonly wall: WallTime;
     readonly took: Millis;
   }
@@ -65,7 +68,7 @@ export type EngineInput =
   /** The result of each check of this host's sbd daemon. */
   | { readonly kind: "sbd"; readonly reports: readonly SbdDaemonReport[] }
   /** This node's external health checks have new results. */
-  | { readonly kind: "externalChecks"; readonly report: ExternalCheckReport }
+  | { readonly kind: "externalChecks"; readonly report: StandbyHealthCheckReport }
   /**
    * The systemd units that are active or enabled on this host, and the virtual IPs that the host
    * has. The list includes those that hb runs.
@@ -102,8 +105,8 @@ export type EngineInput =
    * Asks the engine to sign and send a request for logged events, or a response to one. The engine
    * does not read the message.
    */
-  | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventTransfer }
-  | ConfigInput
+  | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventHistoryMessage }
+  | ReconfigurationEngineInput
   /** Supplies the agents' meta-data if it was not available at start-up. */
   | { readonly kind: "agents"; readonly agents: AgentTraitsMap }
   /** The result of a `persist` effect. `problem` is null if the write succeeded. */
@@ -171,7 +174,7 @@ export type Request =
    * node then counts their votes as its own.
    */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
-  | ConfigFileRequest
+  | ConfigFileChangeRequest
   /** Sets a cluster-wide property for a resource agent. */
   | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
 

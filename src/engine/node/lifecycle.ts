@@ -13,18 +13,18 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
+  millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
   type ResourceId,
-  since,
   type Unit,
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { LeaseExemptionTracker } from "./safeguards/lease_exemption.ts";
 import { resourcesToLeaveRunning } from "./resources/left_running.ts";
-import type { ShutdownProgress } from "./shutdown_progress.ts";
-import type { RuntimeSettings } from "./requests/runtime_settings.ts";
+import type { ShutdownStallDetector } from "./shutdown_progress.ts";
+import type { RuntimeSettingsReplica } from "./requests/runtime_settings.ts";
 
 /** A local stop: this node stops its resources without orders from a DC. */
 interface LocalStopState {
@@ -63,9 +63,9 @@ export class NodeLifecycle {
     private readonly membership: Membership,
     private readonly executor: Executor,
     private readonly leadership: Leadership,
-    private readonly runtimeSettings: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettingsReplica,
     private readonly exemption: LeaseExemptionTracker,
-    private readonly progress: ShutdownProgress,
+    private readonly progress: ShutdownStallDetector,
   ) {}
 
   /**
@@ -90,7 +90,7 @@ export class NodeLifecycle {
   overdue(config: ClusterConfig, now: Instant): boolean {
     if (this.#localStop?.keepsWithLease && this.hasLeaseOrNeedsNone(config, now)) return false;
     if (this.#localStop !== null) {
-      return since(this.#localStop.since, now) > config.deadtime * (1 - LEASE_FRACTION);
+      return millisBetween(this.#localStop.since, now) > config.deadtime * (1 - LEASE_FRACTION);
     }
     return this.executor.stuck().length > 0 && !this.mayRun(config, now);
   }
@@ -273,7 +273,7 @@ export class NodeLifecycle {
       ? keepsWithLease()
       : keeps;
     if (!this.executor.stopLocally(this.#stopSteps(config), spared)) return [];
-    const took = since(start, now);
+    const took = millisBetween(start, now);
     this.#localStop = null;
     // If the node ignored all messages while it stopped its resources, restart its wait for peers.
     if (mute) this.membership.resetAfterPause(now);
@@ -340,7 +340,7 @@ export class NodeLifecycle {
         ...stopFailed.length === 0 ? {} : { stopFailed },
       }];
     }
-    if (since(this.#awaitsPeersSince, now) < config.deadtime) return [];
+    if (millisBetween(this.#awaitsPeersSince, now) < config.deadtime) return [];
     const why = "hb is shutting down and no majority of nodes acknowledged that they keep running";
     return this.#beginLocalStop(why, false, this.exemption.covers, now);
   }

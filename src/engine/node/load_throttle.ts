@@ -9,11 +9,11 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
-  RecentMaximum,
-  since,
+  RollingMaxDuration,
 } from "../../model/mod.ts";
 import type { SenderLifecyclePhase } from "../wire/mod.ts";
 import type { LoadThrottleView } from "./snapshot/snapshot.ts";
@@ -32,7 +32,7 @@ const THROTTLE_FRACTION = 0.25;
 const WARNING_INTERVAL: Millis = 60_000;
 
 export class LoadThrottle {
-  readonly #worst = new RecentMaximum();
+  readonly #worst = new RollingMaxDuration();
   /** The number of times that the agent limit is currently halved. */
   #halves = 0;
   #changedAt: Instant = NEVER;
@@ -46,13 +46,13 @@ export class LoadThrottle {
     if (late <= 0) return [];
     this.#worst.note(late, now);
     if (late <= keepalive * THROTTLE_FRACTION) return [];
-    if (this.#changedAt === NEVER || since(this.#changedAt, now) >= keepalive) {
+    if (this.#changedAt === NEVER || millisBetween(this.#changedAt, now) >= keepalive) {
       this.#halves += 1;
       this.#changedAt = now;
     }
     if (late <= keepalive * WARN_FRACTION) return [];
     this.#worstUnreported = Math.max(this.#worstUnreported, late);
-    if (this.#warnedAt !== NEVER && now < later(this.#warnedAt, WARNING_INTERVAL)) return [];
+    if (this.#warnedAt !== NEVER && now < instantAfter(this.#warnedAt, WARNING_INTERVAL)) return [];
     this.#warnedAt = now;
     const by = this.#worstUnreported;
     this.#worstUnreported = 0;
@@ -73,9 +73,9 @@ export class LoadThrottle {
     if (phase === "releasing") return Infinity;
     const limit = options.nodeActionLimit > 0 ? options.nodeActionLimit : 2 * this.processors;
     this.#halves = Math.min(this.#halves, Math.ceil(Math.log2(limit)));
-    while (this.#halves > 0 && since(this.#changedAt, now) >= deadtime) {
+    while (this.#halves > 0 && millisBetween(this.#changedAt, now) >= deadtime) {
       this.#halves -= 1;
-      this.#changedAt = later(this.#changedAt, deadtime);
+      this.#changedAt = instantAfter(this.#changedAt, deadtime);
     }
     return Math.max(1, Math.floor(limit / 2 ** this.#halves));
   }

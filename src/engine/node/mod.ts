@@ -38,28 +38,28 @@ export {
   FailoverTracker,
   isUnitUnableToFailOver,
 } from "./failover/tracker.ts";
-export type { FailoverReadinessView, UnitFailover } from "./failover/view.ts";
-export { handleHostEvent } from "./resources/host_events.ts";
+export type { FailoverReadinessView, UnitFailoverPrediction } from "./failover/view.ts";
+export { handleProcessExitOrInterfaceEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
 export { ComponentDeadlines } from "./deadlines.ts";
-export { RejectedDatagramLog } from "./messaging/limited_events.ts";
+export { RejectedDatagramCounter } from "./messaging/limited_events.ts";
 export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeEngineOptions } from "./node_init.ts";
-export type { ReadinessProblem, ResourceReadinessProblem } from "./readiness/findings.ts";
-export type { ReadinessEntry } from "./readiness/view.ts";
+export type { ResourceReadinessProblem, StandbyReadinessProblem } from "./readiness/findings.ts";
+export type { UnpassedReadinessCheck } from "./readiness/view.ts";
 export {
+  chooseStartupConfig,
+  type ConfigActivationStatus,
   type ConfigChangeRequest,
-  type ConfigChangeStatus,
-  type ConfigFileResult,
   type ConfigFileTask,
+  type ConfigFileTaskResult,
   describeProposedHealthCheckResult,
   isProposedHealthCheckRejected,
   type NodeHealthCheckTestResults,
   outdatedTwoNodePeerWarning,
   type ProposedHealthCheck,
   type ProposedHealthCheckResult,
-  resumeConfig,
   type SavedConfigState,
 } from "../reconfiguration/mod.ts";
 export { LocalLinkStates } from "./messaging/own_links.ts";
@@ -69,5 +69,5 @@ export { buildUnitViews } from "./snapshot/unit_view.ts";
 export {
   createVrrpStateObserver,
   type LastNotifiedVrrpState,
-  notifyTransitions,
+  vrrpStatesToNotify,
 } from "./snapshot/notify_state.ts";

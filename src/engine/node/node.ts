@@ -1,24 +1,24 @@
 /** The state machine of one cluster node. `step` takes every input and returns every effect. */
 import { deriveExecutorSettings } from "../executor/mod.ts";
 import type { Coordinator } from "../coordinator/mod.ts";
-import { lastHeartbeat } from "../membership/mod.ts";
+import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
   type ClusterState,
   EffectQueue,
   type Event,
   type Instant,
   type LinkName,
+  millisBetween,
   NEVER,
   type NodeName,
   type ResourceId,
-  type Settings,
-  since,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import {
   type ActiveConfig,
-  type ClusterView,
+  type ActiveConfigWithRuntimeState,
   ConfigMismatchTracker,
-  isConfigFileRequest,
+  isConfigFileChangeRequest,
 } from "../reconfiguration/mod.ts";
 import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
@@ -27,24 +27,24 @@ import { Coordination } from "./coordination.ts";
 import { ComponentDeadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
-import { handleHostEvent } from "./resources/host_events.ts";
+import { handleProcessExitOrInterfaceEvent } from "./resources/host_events.ts";
 import type { EngineInput } from "./input.ts";
 import { ActionDispatcher } from "./messaging/action_dispatch.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
-import { createNodeParts, type NodeParts } from "./node_parts.ts";
-import { storeAttributeFromOperation } from "./requests/operation_attribute.ts";
+import { createNodeEngineComponents, type NodeEngineComponents } from "./node_parts.ts";
+import { storeNodeAttributeFromAgentResult } from "./requests/operation_attribute.ts";
 import { handleDaemonPause, stopResourcesAndRejoin } from "./safeguards/own_pause.ts";
 import { buildPublishedNodeState, type PublishedNodeState } from "./messaging/own_state.ts";
 import { resourcesExcludedFromNode } from "./readiness/exclusions.ts";
 import type { ResourceReadinessProblem } from "./readiness/findings.ts";
 import {
-  isRefusableMoveRequest,
   reasonToRefuseMoveToUnreadyNode,
+  requiresReadyDestinationNode,
 } from "./readiness/planned_move.ts";
 import { validateAndApplyAdminRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
 import { deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
-import type { Snapshot } from "./snapshot/snapshot.ts";
+import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageFencingTracker } from "./safeguards/storage_access.ts";
 import { takeClusterSnapshot } from "./snapshot/take_snapshot.ts";
 
@@ -55,7 +55,7 @@ export class Node {
    * was none.
    */
   #succeeds: number | null;
-  readonly #parts: NodeParts;
+  readonly #parts: NodeEngineComponents;
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
   readonly #dispatch: ActionDispatcher;
@@ -74,7 +74,7 @@ export class Node {
     const { generation, lease, now } = init;
     this.#generation = generation;
     this.#succeeds = lease?.generation ?? stateSavedInThisBoot(init)?.generation ?? null;
-    this.#parts = createNodeParts(init);
+    this.#parts = createNodeEngineComponents(init);
     this.#commands = new CommandQueue(
       this.#parts,
       (command, at) => this.#applyRequest(command, at),
@@ -168,7 +168,7 @@ export class Node {
     return this.#parts.inbox.accepted;
   }
 
-  snapshot(now: Instant): Snapshot {
+  snapshot(now: Instant): ClusterStatusSnapshot {
     const view = this.#view(now);
     const seen = deriveNodeStates(this.#parts, view, now);
     return takeClusterSnapshot(
@@ -181,7 +181,7 @@ export class Node {
     return this.#parts.change.active;
   }
 
-  #view(now: Instant): ClusterView {
+  #view(now: Instant): ActiveConfigWithRuntimeState {
     const { runtimeSettings: { settings }, links } = this.#parts;
     return { ...this.#activeConfig, settings, cutOffFor: links.cutOffFor(now) };
   }
@@ -191,7 +191,7 @@ export class Node {
     if (now <= expected) return;
     const { throttle, lifecycle, outbox: { lastKeepaliveAt } } = this.#parts;
     const { config } = this.#activeConfig;
-    const delayEvents = throttle.note(since(expected, now), config, now);
+    const delayEvents = throttle.note(millisBetween(expected, now), config, now);
     if (lifecycle.mute) return;
     const paused = handleDaemonPause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
     this.#emit(...paused.length > 0 ? paused : delayEvents);
@@ -210,7 +210,7 @@ export class Node {
       case "agentFinished": {
         wall.note(input.wall, now);
         executor.finished(
-          storeAttributeFromOperation(input, this.#parts.attributes, this.#parts.self),
+          storeNodeAttributeFromAgentResult(input, this.#parts.attributes, this.#parts.self),
           now,
         );
         // Emit the agent's result now, so that it precedes the events that it causes in the rest of
@@ -221,7 +221,7 @@ export class Node {
       }
       case "processEnded":
       case "addressInterface":
-        return handleHostEvent(input, executor, now);
+        return handleProcessExitOrInterfaceEvent(input, executor, now);
       case "fenceFinished":
       case "arbiterAnswered":
       case "pingAnswered":
@@ -300,7 +300,10 @@ export class Node {
   }
 
   #acceptMessage(word: ReceivedDatagram, link: LinkName, now: Instant): void {
-    this.#fastPath.noteMessage(word, lastHeartbeat(this.#parts.membership.peer(word.from)));
+    this.#fastPath.noteMessage(
+      word,
+      lastHeartbeatOfAlivePeer(this.#parts.membership.peer(word.from)),
+    );
     const events = this.#parts.membership.receive(word, link, now);
     this.#out.push(...this.#parts.outbox.requestRetransmission(word.from, word.lacks, now));
     if (events === null) return;
@@ -384,10 +387,10 @@ export class Node {
     { request, by, wall }: EngineInput & { kind: "request" },
     now: Instant,
   ): string | null {
-    if (isConfigFileRequest(request)) {
+    if (isConfigFileChangeRequest(request)) {
       return this.#parts.transactions.request(request, by ?? null, now);
     }
-    let made: Snapshot | undefined;
+    let made: ClusterStatusSnapshot | undefined;
     const snapshot = () => made ??= this.snapshot(now);
     const view = {
       ...this.#parts,
@@ -401,7 +404,7 @@ export class Node {
     const { settings, events } = accepted.value;
     const after = (): ClusterState =>
       this.#coordination.clusterState({ ...this.#view(now), settings }, now);
-    const unready = isRefusableMoveRequest(request)
+    const unready = requiresReadyDestinationNode(request)
       ? reasonToRefuseMoveToUnreadyNode(request, view, this.clusterState(now), after)
       : null;
     if (unready === null) this.#adoptSettings(settings, events);
@@ -682,7 +685,7 @@ export class Node {
     );
   }
 
-  #adoptSettings(settings: Settings, why: readonly Event[] = []): void {
+  #adoptSettings(settings: RuntimeSettingsByKey, why: readonly Event[] = []): void {
     this.#emit(...this.#parts.runtimeSettings.adopt(settings), ...why);
   }
 

@@ -15,32 +15,32 @@
  * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md
  * has the argument.
  */
-import type { Leadership, PeerReports } from "../coordinator/mod.ts";
+import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import { type Membership, totalVotesOf } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
   GENERATION_END_REASON_SCHEMA,
   type GenerationEndReason,
+  hasStorageOnlyFencingLevel,
   type Instant,
+  instantAfter,
   isFencingEnabled,
-  later,
   type Millis,
+  millisBetween,
   type NodeName,
   type NodeReport,
   type PeerGenerationRecord,
-  since,
-  survivesFencing,
 } from "../../model/mod.ts";
 
-export type SavedNodeEntries = Readonly<Record<NodeName, PeerGenerationRecord>>;
+export type PeerGenerationRecordsByNode = Readonly<Record<NodeName, PeerGenerationRecord>>;
 type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "left" | "unreachable">;
 
 export interface NodeEntriesDependencies {
   readonly self: NodeName;
   readonly membership: Membership;
   readonly leadership: Leadership;
-  readonly reports: PeerReports;
+  readonly reports: PeerReportStore;
 }
 
 export interface NodeEntriesInput {
@@ -64,7 +64,7 @@ export class NodeEntries {
    * The record of each peer. The object is replaced on each change and never mutated, so callers
    * can compare it by identity.
    */
-  #entries: SavedNodeEntries;
+  #entries: PeerGenerationRecordsByNode;
   /**
    * The peers whose recorded shutdown or fencing can be trusted, because they cannot have rejoined
    * since it was recorded.
@@ -84,14 +84,14 @@ export class NodeEntries {
 
   constructor(
     private readonly parts: NodeEntriesDependencies,
-    saved: SavedNodeEntries,
+    saved: PeerGenerationRecordsByNode,
     isSameBoot: boolean,
   ) {
     this.#entries = saved;
     if (!isSameBoot) this.noteInterruption();
   }
 
-  get saved(): SavedNodeEntries {
+  get saved(): PeerGenerationRecordsByNode {
     return this.#entries;
   }
 
@@ -151,7 +151,7 @@ export class NodeEntries {
     const peer = this.parts.membership.peer(node);
     const maySend = peer.kind === "alive" &&
       (this.#hasSentAfterFencing(node, keepalive) ||
-        since(peer.lastHeartbeatAt, now) <= 2 * keepalive);
+        millisBetween(peer.lastHeartbeatAt, now) <= 2 * keepalive);
     return maySend ? null : entry.ending ?? null;
   }
 
@@ -309,7 +309,8 @@ export class NodeEntries {
     // Skip a node that was only cut off from its storage. Such a node keeps running, so its
     // heartbeats are expected. It learns of the fencing from a peer's report, and then begins a new
     // generation.
-    const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
+    const isRefutable = isFencing(this.#entries[node]?.ending) &&
+      !hasStorageOnlyFencingLevel(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];
     if (!this.#hasSentAfterFencing(node, deadtime * GRACE_FRACTION)) return [];
     const { generation } = peer;
@@ -321,7 +322,7 @@ export class NodeEntries {
   #hasSentAfterFencing(node: NodeName, grace: Millis): boolean {
     const [peer, fencedAt] = [this.parts.membership.peer(node), this.#fencedAt.get(node)];
     return peer.kind === "alive" &&
-      (fencedAt === undefined || peer.lastHeartbeatAt > later(fencedAt, grace));
+      (fencedAt === undefined || peer.lastHeartbeatAt > instantAfter(fencedAt, grace));
   }
 
   #validate(node: NodeName, entry: PeerGenerationRecord, now: Instant): void {
@@ -373,7 +374,8 @@ export function wouldNoticeIfAbsentNodeReturned(
   // fencing method leaves the host running.
   if (config.nodes.length === 2) {
     const hasWatchdog = config.fencing.devices.some(({ agent }) => agent.kind === "watchdog");
-    return !hasWatchdog && voters.some(({ name }) => !survivesFencing(config.fencing, name));
+    return !hasWatchdog &&
+      voters.some(({ name }) => !hasStorageOnlyFencingLevel(config.fencing, name));
   }
   const votes = voters.reduce((sum, { votes }) => sum + votes, 0);
   return config.noQuorum !== "ignore" && 2 * votes >= totalVotesOf(config);
@@ -386,7 +388,7 @@ const strengthOf = ({ ending }: PeerGenerationRecord): number =>
   ending === undefined ? -1 : GENERATION_END_REASON_SCHEMA.options.indexOf(ending);
 
 const entriesOf = (
-  entries: SavedNodeEntries,
+  entries: PeerGenerationRecordsByNode,
 ): readonly (readonly [NodeName, PeerGenerationRecord])[] =>
   Object.entries(entries) as [NodeName, PeerGenerationRecord][];
 

@@ -6,10 +6,10 @@ import type { AgentTraitsMap } from "../executor/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import type {
   ClusterKeys,
+  HbReleaseInfo,
   InheritedLease,
   Instant,
   NodeName,
-  Release,
   WallTime,
 } from "../../model/mod.ts";
 import type { StartupConfigState } from "../reconfiguration/mod.ts";
@@ -23,7 +23,7 @@ export interface NodeEngineOptions extends StartupConfigState {
   /** The text of the cluster.toml that the daemon loaded. */
   readonly text: string;
   /** The version of hb and the protocol levels that it supports. */
-  readonly release: Release;
+  readonly release: HbReleaseInfo;
   /**
    * When the daemon sent its first heartbeat, if it did so early in its start-up, before the engine
    * existed. See `daemon/core/early_heartbeat.ts`.

@@ -1,9 +1,9 @@
 /** Constructs and connects the components of a node. `Node` passes each input to them in turn. */
 import { deriveExecutorSettings, Executor } from "../executor/mod.ts";
-import { Leadership, PeerReports } from "../coordinator/mod.ts";
+import { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
-import { ConfigChangeTracker, ConfigTransactions } from "../reconfiguration/mod.ts";
+import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { VirtualIpTakeoverGuard } from "./safeguards/address_hold.ts";
 import { TransientAttributes } from "./requests/attributes.ts";
@@ -22,16 +22,16 @@ import { SavedStateWriteTracker } from "./persistence.ts";
 import { ResourceReadinessTracker } from "./readiness/readiness.ts";
 import { RejoiningNodeTracker } from "./resources/rejoining.ts";
 import { SplitBrainSafeguards } from "./safeguards/safeguards.ts";
-import { ShutdownProgress } from "./shutdown_progress.ts";
+import { ShutdownStallDetector } from "./shutdown_progress.ts";
 import { StrayResourceTracker } from "./resources/strays.ts";
-import { RuntimeSettings } from "./requests/runtime_settings.ts";
+import { RuntimeSettingsReplica } from "./requests/runtime_settings.ts";
 
-export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
+export type NodeEngineComponents = Readonly<ReturnType<typeof createNodeEngineComponents>>;
 
-export function createNodeParts(init: NodeEngineOptions) {
+export function createNodeEngineComponents(init: NodeEngineOptions) {
   const { self, generation, saved, lease, boot, random, now } = init;
   const { resources = {}, attributes: kept = {}, unfenced = [] } = stateSavedInThisBoot(init) ?? {};
-  const change = new ConfigChangeTracker(init);
+  const change = new ConfigActivationStateMachine(init);
   const { config, members, peers } = change.active;
   const { name, encrypt } = config;
   const codec = new MessageCodec(name, self, generation, init.keys, peers, init.release, encrypt);
@@ -43,10 +43,10 @@ export function createNodeParts(init: NodeEngineOptions) {
     resources,
     (resource) => change.active.digests.ofResource(resource),
   );
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
-  const runtimeSettings = new RuntimeSettings(
+  const runtimeSettings = new RuntimeSettingsReplica(
     self,
     saved?.settings ?? {},
     saved?.cleaned ?? {},
@@ -63,7 +63,7 @@ export function createNodeParts(init: NodeEngineOptions) {
       shutDownCleanly: lease === null,
     },
   );
-  const shutdown = new ShutdownProgress(executor, leadership, reports);
+  const shutdown = new ShutdownStallDetector(executor, leadership, reports);
   const wall = new WallClock();
   wall.note(init.wall, now);
   const watched = { self, membership, reports, leadership };

@@ -8,32 +8,32 @@
 import { resourceInstancesOf } from "../executor/mod.ts";
 import { followsCoordinator, type ObservedNodeState } from "../coordinator/mod.ts";
 import {
-  type AbsenceEvidence,
   type AlivePeer,
   isTwoNodeCluster,
   type Peer,
+  type UnreachableNodeStopEvidence,
   type UnreachablePeer,
 } from "../membership/mod.ts";
 import {
   compareEpochs,
+  digestListsOverlap,
   type FencingReport,
-  type FollowedDc,
   type Instant,
   isFencingEnabled,
   isWitness,
+  millisBetween,
   mustStopWithoutQuorum,
   type NodeName,
   type NodeReport,
   type NodeState,
+  type RecognizedDcAndEpoch,
   type ResourceId,
   type ResourceReport,
-  sameDigest,
-  since,
-  type StopEvidence,
+  type ResourceStopEvidence,
   type UncleanReason,
   unfencingDevicesOf,
 } from "../../model/mod.ts";
-import type { ClusterView } from "../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../reconfiguration/mod.ts";
 import {
   isInMaintenance,
   isNodeInStandby,
@@ -41,16 +41,16 @@ import {
   nodeAttributesOrUtilizationOf,
 } from "../settings/mod.ts";
 import type { Heartbeat, SenderLifecyclePhase } from "../wire/mod.ts";
-import type { NodeParts } from "./node_parts.ts";
+import type { NodeEngineComponents } from "./node_parts.ts";
 
 /** This node's components, the cluster view and the current time. */
-interface Sources extends NodeParts, ClusterView {
+interface Sources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly now: Instant;
 }
 
 export function deriveNodeStates(
-  parts: NodeParts,
-  view: ClusterView,
+  parts: NodeEngineComponents,
+  view: ActiveConfigWithRuntimeState,
   now: Instant,
 ): readonly ObservedNodeState[] {
   const sources = { ...parts, ...view, now };
@@ -169,7 +169,7 @@ function peerResources(name: NodeName, sources: Sources): SeenResources {
         }
         // The peer has announced its shutdown in a heartbeat, but its last report may still be in
         // transit. Wait up to deadtime for that report.
-        if (since(peer.lastHeartbeatAt, sources.now) < sources.membership.deadtime) {
+        if (millisBetween(peer.lastHeartbeatAt, sources.now) < sources.membership.deadtime) {
           return unknown(name, sources);
         }
       }
@@ -250,7 +250,7 @@ function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): 
   // Check that the peer's heartbeat and report both use this node's configuration. A report is
   // meaningful only with the configuration that it was written for.
   const sameConfig = [keepalive?.configDigest, report?.configDigest].every((digest) =>
-    digest !== undefined && sameDigest(digest, sources.configDigest)
+    digest !== undefined && digestListsOverlap(digest, sources.configDigest)
   );
   const unknownState = {
     ...unknown(name, sources),
@@ -288,7 +288,7 @@ function withoutOutdatedProbes(
  * True if the DC and epoch in a peer's report (`followed`) match this node's current DC and epoch.
  */
 const isInThisEpoch = (
-  followed: FollowedDc | null,
+  followed: RecognizedDcAndEpoch | null,
   { leadership: { coordinator, accepted } }: Sources,
 ): boolean =>
   followed !== null && followed.node === coordinator &&
@@ -308,7 +308,7 @@ const isFollower = (
  * Returns two facts about an absent node: whether its lease has expired, and whether its shutdown
  * is final. Only the DC tracks them. Any other node treats both as true while it has quorum.
  */
-function absenceOf(name: NodeName, { leadership, now }: Sources): AbsenceEvidence {
+function absenceOf(name: NodeName, { leadership, now }: Sources): UnreachableNodeStopEvidence {
   const { coordinating, absences, quorum } = leadership;
   return coordinating === null
     ? { isLeaseExpired: quorum.held, isShutdownFinal: quorum.held }
@@ -355,7 +355,7 @@ export function resourcesLeftRunningOn(
  */
 export function hasNodeShutDownCleanly(
   name: NodeName,
-  parts: Pick<NodeParts, "membership" | "reports" | "runtimeSettings">,
+  parts: Pick<NodeEngineComponents, "membership" | "reports" | "runtimeSettings">,
 ): boolean {
   const peer = parts.membership.peer(name);
   if (peer.kind !== "silent" || !hasFinalReport(name, peer, parts)) return false;
@@ -394,7 +394,7 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
  * - If the stop is only assumed and a virtual IP still answers pings, no resource counts as
  *   stopped.
  */
-function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
+function absent(name: NodeName, evidence: ResourceStopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
   const exempt = isRefuted ? "all" : leaseExemptionOf(sources.settings, name);
   const except = exempt === "all"
@@ -405,7 +405,7 @@ function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenR
 
 function departed(
   name: NodeName,
-  evidence: StopEvidence,
+  evidence: ResourceStopEvidence,
   except: readonly ResourceId[] = [],
   resources: Readonly<Record<ResourceId, ResourceReport>> = {},
 ): SeenResources {

@@ -6,18 +6,18 @@ import {
   type Event,
   type InheritedLease,
   type Instant,
-  later,
-  MAX_REASON_LENGTH,
+  instantAfter,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   NEVER,
   type NodeName,
-  type Settings,
+  type PendingStateFileWriteReport,
+  type RuntimeSettingsByKey,
   truncateWithEllipsis,
-  type UnsavedStateReport,
 } from "../../model/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { EngineInput } from "./input.ts";
-import type { SavedNodeEntries } from "./node_entries.ts";
+import type { PeerGenerationRecordsByNode } from "./node_entries.ts";
 import type { SavedState } from "./saved_state.ts";
 
 /** The pause before a failed write is repeated. */
@@ -44,17 +44,18 @@ export class SavedStateWriteTracker {
   /** The writes in progress. They end in the order in which they began. */
   readonly #writing: Contents[] = [];
   /** The result of the last completed write. */
-  written: { readonly settings: Settings; readonly problem: string | null } | null = null;
+  written: { readonly settings: RuntimeSettingsByKey; readonly problem: string | null } | null =
+    null;
   /** The runtime settings that are on the disk. Null until this daemon has saved them. */
-  savedSettings: Settings | null = null;
+  savedSettings: RuntimeSettingsByKey | null = null;
   #unsaved:
-    | { readonly of: readonly unknown[]; readonly value: UnsavedStateReport | undefined }
+    | { readonly of: readonly unknown[]; readonly value: PendingStateFileWriteReport | undefined }
     | null = null;
 
   /**
    * @param savedEntries the records in the state file of which peers have shut down or were fenced.
    */
-  constructor(private readonly boot: string, private savedEntries: SavedNodeEntries) {}
+  constructor(private readonly boot: string, private savedEntries: PeerGenerationRecordsByNode) {}
 
   /** Returns the effect that saves the state, if it has changed or a failed write is due again. */
   save(contents: Contents, executor: Executor, now: Instant): readonly Effect[] {
@@ -77,7 +78,7 @@ export class SavedStateWriteTracker {
    * Returns the peers that are running again, although the state file may still record them as shut
    * down or fenced.
    */
-  unsavedReturns(entries: SavedNodeEntries): readonly NodeName[] {
+  unsavedReturns(entries: PeerGenerationRecordsByNode): readonly NodeName[] {
     const onDisk = [this.savedEntries, ...this.#writing.map(({ nodes }) => nodes)];
     return (Object.keys(entries) as NodeName[]).filter((node) =>
       entries[node]?.ending === undefined &&
@@ -90,7 +91,10 @@ export class SavedStateWriteTracker {
    * of peers that are running again. Returns undefined if everything is saved. The same object is
    * returned until its content changes.
    */
-  unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedStateReport | undefined {
+  unsaved(
+    settings: RuntimeSettingsByKey,
+    entries: PeerGenerationRecordsByNode,
+  ): PendingStateFileWriteReport | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
     // Report a write error only if that write tried to save the current settings. Newer settings
@@ -102,7 +106,7 @@ export class SavedStateWriteTracker {
     const value = keys.length === 0 && returns.length === 0 ? undefined : {
       ...saved !== null && { settings: keys },
       returns,
-      problem: problem && truncateWithEllipsis(problem, MAX_REASON_LENGTH),
+      problem: problem && truncateWithEllipsis(problem, MAX_SENT_EXPLANATION_LENGTH),
     };
     this.#unsaved = { of, value };
     return value;
@@ -124,12 +128,12 @@ export class SavedStateWriteTracker {
     now: Instant,
   ): readonly Event[] {
     const { settings = {}, nodes = {} } = this.#writing.shift() ?? {};
-    this.#retryAt = problem === null ? NEVER : later(now, RETRY_DELAY);
+    this.#retryAt = problem === null ? NEVER : instantAfter(now, RETRY_DELAY);
     this.written = { settings, problem };
     if (problem === null) [this.savedSettings, this.savedEntries] = [settings, nodes];
     else if (!keepsEntries) this.savedEntries = {};
     const before = this.problem;
-    this.problem = problem && truncateWithEllipsis(problem, MAX_REASON_LENGTH);
+    this.problem = problem && truncateWithEllipsis(problem, MAX_SENT_EXPLANATION_LENGTH);
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];
     return problem === null && before !== null ? [{ kind: "stateSaved" }] : [];
   }

@@ -3,23 +3,23 @@
  * next start.
  */
 import * as v from "valibot";
-import { SAVED_RESOURCES_SCHEMA } from "../executor/mod.ts";
+import { SAVED_RESOURCE_STATES_SCHEMA } from "../executor/mod.ts";
 import {
+  brandedNameSchema,
+  buildRuntimeSettingSchema,
   fenceAttemptSchema,
   GENERATION_SCHEMA,
   type Infer,
   MAX_SAVED_EPOCH,
   MAX_SAVED_LOGICAL_TIMESTAMP,
-  nameSchema,
   type NodeName,
   PEER_GENERATION_RECORD_SCHEMA,
   recordByNameSchema,
   type ResourceId,
   SAVED_FIELD_SCHEMAS,
-  settingSchema,
   wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
-import { SAVED_REVISION_SCHEMA } from "../reconfiguration/mod.ts";
+import { SAVED_CONFIG_REVISION_SCHEMA } from "../reconfiguration/mod.ts";
 
 const stamp = wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP);
 
@@ -39,25 +39,27 @@ export const SAVED_STATE_SCHEMA = v.object({
   generation: v.optional(GENERATION_SCHEMA, 0),
   /** The highest epoch counter seen. */
   epoch: wholeNumberSchemaUpTo(MAX_SAVED_EPOCH),
-  settings: recordByNameSchema(settingSchema(v.string(), v.string(), stamp)),
+  settings: recordByNameSchema(buildRuntimeSettingSchema(v.string(), v.string(), stamp)),
   /**
    * Tracks requests that must run only once, such as a cleanup. It maps the runtime setting of each
    * request to the logical timestamp of the last one that this node executed.
    */
   cleaned: recordByNameSchema(stamp),
-  resources: SAVED_RESOURCES_SCHEMA,
+  resources: SAVED_RESOURCE_STATES_SCHEMA,
   /**
    * Some resources may keep running when this node loses its lease (`LeaseExemptionTracker`). This
    * lists those for which the peers had not yet acknowledged that exception. Absent if an older hb
    * without this feature saved the state.
    */
-  unacknowledged: v.optional(v.array(nameSchema<ResourceId>())),
+  unacknowledged: v.optional(v.array(brandedNameSchema<ResourceId>())),
   /**
    * Each peer's last generation and how it ended (`NodeEntries`). Absent if an older hb saved the
    * state.
    */
-  nodes: v.optional(recordByNameSchema(PEER_GENERATION_RECORD_SCHEMA, nameSchema<NodeName>())),
+  nodes: v.optional(
+    recordByNameSchema(PEER_GENERATION_RECORD_SCHEMA, brandedNameSchema<NodeName>()),
+  ),
   /** The state of cluster-wide changes of cluster.toml. Absent if an older hb saved the state. */
-  revision: v.optional(SAVED_REVISION_SCHEMA),
+  revision: v.optional(SAVED_CONFIG_REVISION_SCHEMA),
 });
 export interface SavedState extends Infer<typeof SAVED_STATE_SCHEMA> {}

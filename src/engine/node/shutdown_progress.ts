@@ -9,14 +9,14 @@
  * shutdown has stalled if no related operation and no fencing has run for a while.
  */
 import { baseResourceId, type Executor } from "../executor/mod.ts";
-import type { Leadership, PeerReports } from "../coordinator/mod.ts";
+import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
   type Millis,
+  millisBetween,
   type ResourceId,
   type ResourceReport,
-  since,
 } from "../../model/mod.ts";
 import { resourcesLinkedByConstraints } from "../scheduler/mod.ts";
 
@@ -26,7 +26,7 @@ import { resourcesLinkedByConstraints } from "../scheduler/mod.ts";
  */
 const MIN_STALL_TIME: Millis = 5000;
 
-export class ShutdownProgress {
+export class ShutdownStallDetector {
   #lastProgressAt: Instant | null = null;
   /**
    * `#active` lists the resources that were active on this node at the last call of `hasStalled`.
@@ -39,7 +39,7 @@ export class ShutdownProgress {
   constructor(
     private readonly executor: Executor,
     private readonly leadership: Leadership,
-    private readonly reports: PeerReports,
+    private readonly reports: PeerReportStore,
   ) {}
 
   /**
@@ -56,7 +56,7 @@ export class ShutdownProgress {
     if (this.#lastProgressAt === null || hasChanged || this.#isBusy(config, now)) {
       this.#lastProgressAt = now;
     }
-    return since(this.#lastProgressAt, now) > Math.max(MIN_STALL_TIME, 2 * config.deadtime);
+    return millisBetween(this.#lastProgressAt, now) > Math.max(MIN_STALL_TIME, 2 * config.deadtime);
   }
 
   #isBusy({ nodes }: ClusterConfig, now: Instant): boolean {

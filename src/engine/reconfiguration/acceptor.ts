@@ -4,8 +4,8 @@
  */
 import {
   type Instant,
-  MAX_REASON_LENGTH,
-  type Settings,
+  MAX_SENT_EXPLANATION_LENGTH,
+  type RuntimeSettingsByKey,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 import {
@@ -15,16 +15,16 @@ import {
   selectTestableHealthChecks,
 } from "./check_trials.ts";
 import type { ConfigFileTaskRunner } from "./file_tasks.ts";
-import type { LoadedRevision } from "./loaded_revision.ts";
+import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
 import {
   ACCEPTED_REVISION_REGISTER,
   acceptedUncommittedRevision,
+  CONFIG_PAXOS_PROPOSAL_REGISTER,
   type ConfigChangePaxosVote,
   decryptRevisionContent,
+  type EncryptedConfigRevision,
   formatPaxosBallot,
   paxosVoteRegisterOf,
-  PROPOSAL_REGISTER,
-  type RevisionEntry,
 } from "./records.ts";
 import { isSameLogicalTimestamp } from "./register.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
@@ -33,8 +33,8 @@ import type { ConfigTransactionReplica } from "./replica.ts";
  * The runtime settings that this node last tried to save to disk, and the error if the write
  * failed.
  */
-export interface SettingsWriteResult {
-  readonly settings: Settings;
+export interface RuntimeSettingsSaveResult {
+  readonly settings: RuntimeSettingsByKey;
   readonly problem: string | null;
 }
 
@@ -42,7 +42,7 @@ const OTHER_FILE = "it has loaded a different cluster.toml. Make the files ident
   "reload, or overwrite them with: hb apply FILE --force";
 
 interface Checked {
-  /** The id of the proposed revision (`RevisionEntry`) that this node has validated. */
+  /** The id of the proposed revision (`EncryptedConfigRevision`) that this node has validated. */
   readonly id: string;
   readonly problem: string | null;
   readonly trials?: ProposedHealthChecksReport;
@@ -58,23 +58,24 @@ export class ConfigPaxosAcceptor {
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
-    private readonly loaded: LoadedRevision,
+    private readonly loaded: LoadedConfigRevisionTracker,
     private readonly tasks: ConfigFileTaskRunner,
   ) {
-    this.#staged = PROPOSAL_REGISTER.read(replica.settings)?.entry?.id ?? loaded.saved.staged?.id ??
+    this.#staged = CONFIG_PAXOS_PROPOSAL_REGISTER.read(replica.settings)?.entry?.id ??
+      loaded.saved.staged?.id ??
       null;
   }
 
-  settle(written: SettingsWriteResult | null, now: Instant): void {
+  settle(written: RuntimeSettingsSaveResult | null, now: Instant): void {
     const { settings, parts: { self } } = this.replica;
     const [proposal, ballot] = [
-      PROPOSAL_REGISTER.read(settings),
-      PROPOSAL_REGISTER.stamp(settings),
+      CONFIG_PAXOS_PROPOSAL_REGISTER.read(settings),
+      CONFIG_PAXOS_PROPOSAL_REGISTER.stamp(settings),
     ];
     if (proposal === null || ballot === null) return this.#discard();
     const { entry } = proposal;
     const vote = (state: ConfigChangePaxosVote["state"], problem = "") => {
-      const why = truncateWithEllipsis(problem, MAX_REASON_LENGTH);
+      const why = truncateWithEllipsis(problem, MAX_SENT_EXPLANATION_LENGTH);
       const trials = entry === null ? undefined : this.#checked?.trials;
       this.replica.publish(
         paxosVoteRegisterOf(self),
@@ -88,7 +89,8 @@ export class ConfigPaxosAcceptor {
       if (this.#checked.problem !== null) return vote("rejected", this.#checked.problem);
     }
     if (
-      written === null || !isSameLogicalTimestamp(PROPOSAL_REGISTER.stamp(written.settings), ballot)
+      written === null ||
+      !isSameLogicalTimestamp(CONFIG_PAXOS_PROPOSAL_REGISTER.stamp(written.settings), ballot)
     ) return;
     if (written.problem !== null) return vote("rejected", written.problem);
     vote(
@@ -98,7 +100,7 @@ export class ConfigPaxosAcceptor {
     );
   }
 
-  #stage(entry: RevisionEntry, now: Instant): void {
+  #stage(entry: EncryptedConfigRevision, now: Instant): void {
     if (this.tasks.isBusy) return;
     const { id } = entry;
     const conclude = (problem: string | null): void => void (this.#checked = { id, problem });

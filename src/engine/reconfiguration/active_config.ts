@@ -3,13 +3,13 @@ import { type ConfigDigests, digestOfQuorumConfig } from "../../config/mod.ts";
 import type { Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
-  mergeLinks,
+  mergeLinkConfigs,
   type Millis,
-  NO_MAJORITY_QUORUM_CONFIG,
+  NEVER_QUORATE_CONFIG,
   type NodeName,
   type QuorumConfig,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
@@ -40,8 +40,8 @@ export interface ActiveConfig {
 }
 
 /** The active configuration, together with the runtime settings and this node's connectivity. */
-export interface ClusterView extends ActiveConfig {
-  readonly settings: Settings;
+export interface ActiveConfigWithRuntimeState extends ActiveConfig {
+  readonly settings: RuntimeSettingsByKey;
   /** The time since this node was last partitioned from the others. Null if it never was. */
   readonly cutOffFor: Millis | null;
 }
@@ -91,7 +91,7 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
       keepalive: Math.max(config.keepalive, next?.keepalive ?? 0),
       quorumConfigs: [
         ...[config, ...joint && next !== null ? [next] : []].map(quorumConfigOf),
-        ...outdated ? [{ ...NO_MAJORITY_QUORUM_CONFIG, deadtime: config.deadtime }] : [],
+        ...outdated ? [{ ...NEVER_QUORATE_CONFIG, deadtime: config.deadtime }] : [],
       ],
     },
   };
@@ -106,7 +106,7 @@ function mergeConfigs(config: ClusterConfig, next: ClusterConfig, joint: boolean
   const combined = {
     ...config,
     keepalive: Math.min(config.keepalive, next.keepalive),
-    links: mergeLinks(config.links, next.links),
+    links: mergeLinkConfigs(config.links, next.links),
   };
   return joint
     ? {

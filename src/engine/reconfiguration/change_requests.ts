@@ -4,7 +4,7 @@
  */
 import {
   hashOfConfigText,
-  MAX_DISTRIBUTED_FILE_LENGTH,
+  MAX_DISTRIBUTED_CONFIG_CHARS,
   parseConfig,
   reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
@@ -15,7 +15,7 @@ import {
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 import type { RevisionInstaller } from "./installer.ts";
-import type { LoadedRevision } from "./loaded_revision.ts";
+import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
 import { buildRevisionProposal, type NewRevisionContent } from "./new_entry.ts";
 import {
   CONCURRENT_CHANGE_MESSAGE,
@@ -26,8 +26,8 @@ import {
 import {
   acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
+  type EncryptedConfigRevision,
   keyedDigestOfConfigText,
-  type RevisionEntry,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -57,7 +57,7 @@ export interface ConfigChangeOutcome extends Omit<PaxosRoundResult, "state"> {
    * The proposed revision of cluster.toml, without its encrypted text. Null if the request ended
    * before a revision was proposed.
    */
-  readonly entry: Omit<RevisionEntry, "sealed"> | null;
+  readonly entry: Omit<EncryptedConfigRevision, "sealed"> | null;
 }
 
 const OUTCOMES_KEPT = 32;
@@ -68,7 +68,7 @@ export class ConfigChangeRequestHandler {
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
-    private readonly loaded: LoadedRevision,
+    private readonly loaded: LoadedConfigRevisionTracker,
     private readonly installer: RevisionInstaller,
     private readonly proposer: ConfigChangeProposer,
   ) {}
@@ -137,8 +137,8 @@ export class ConfigChangeRequestHandler {
 
   #problemOf({ text, force, withoutQuorum }: ConfigChangeRequest): string | null {
     const { change, leadership } = this.replica.parts;
-    if (text.length > MAX_DISTRIBUTED_FILE_LENGTH) {
-      return `the file has ${text.length} characters; the limit is ${MAX_DISTRIBUTED_FILE_LENGTH}`;
+    if (text.length > MAX_DISTRIBUTED_CONFIG_CHARS) {
+      return `the file has ${text.length} characters; the limit is ${MAX_DISTRIBUTED_CONFIG_CHARS}`;
     }
     const { config } = parseConfig(text, "the file");
     if (config === null) return "the file has errors; run: hb check";

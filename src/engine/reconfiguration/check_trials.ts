@@ -17,21 +17,21 @@ import {
   virtualIpsOf,
 } from "../../config/mod.ts";
 import {
+  brandedNameSchema,
   healthCheckDisplayName,
   type HealthCheckResult,
   type Infer,
   type Instant,
-  nameSchema,
   type ResourceId,
   type ResourceReport,
   truncateWithEllipsis,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
-import type { ConfigChangeTracker } from "./config_change.ts";
+import type { ConfigActivationStateMachine } from "./config_change.ts";
 import type { ProposedHealthCheck } from "./config_io.ts";
 
 const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
-  resource: nameSchema<ResourceId>(),
+  resource: brandedNameSchema<ResourceId>(),
   name: v.string(),
   verdict: v.picklist(["passed", "failed", "unknown"]),
   detail: v.string(),
@@ -65,7 +65,7 @@ export const isProposedHealthCheckRejected = (
 ): boolean => verdict !== "passed" && excuse === null;
 
 export interface ProposedHealthCheckDependencies {
-  readonly change: ConfigChangeTracker;
+  readonly change: ConfigActivationStateMachine;
   readonly executor: Executor;
   readonly runtimeSettings: { readonly unmanaged: { here(id: ResourceId): boolean } };
 }

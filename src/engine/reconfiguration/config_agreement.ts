@@ -6,7 +6,7 @@ import type { Leadership } from "../coordinator/mod.ts";
 import {
   hasQuorum,
   isTwoNodeCluster,
-  lastHeartbeat,
+  lastHeartbeatOfAlivePeer,
   liveEchoFor,
   type Membership,
   totalVotesOf,
@@ -31,12 +31,12 @@ export interface ConfigChangeBlocker {
   readonly why: string;
 }
 
-export interface ConfigChangeContext {
+export interface MembershipAndLeadership {
   readonly membership: Membership;
   readonly leadership: Leadership;
 }
 
-interface Agreement extends ConfigChangeContext {
+interface Agreement extends MembershipAndLeadership {
   readonly self: NodeName;
   readonly active: ClusterConfig;
   readonly next: ClusterConfig;
@@ -158,7 +158,7 @@ function hasMajority({ self, active, next, membership }: Agreement, now: Instant
  */
 function grantsLeases(added: NodeName, membership: Membership): boolean {
   const receives = (receiver: NodeName, sender: NodeName): boolean => {
-    const heartbeat = lastHeartbeat(membership.peer(receiver));
+    const heartbeat = lastHeartbeatOfAlivePeer(membership.peer(receiver));
     return heartbeat !== null && liveEchoFor(heartbeat, sender) !== undefined;
   };
   const others = membership.names.filter((name) => name !== added && membership.isMutual(name));
@@ -189,12 +189,12 @@ function isSplitBrainPossible({ self, active, next, membership }: Agreement): bo
 export const advertisedQuorumConfigs = (
   membership: Membership,
 ): readonly AdvertisedQuorumConfig[] =>
-  membership.names.flatMap((name) => lastHeartbeat(membership.peer(name))?.terms ?? []);
+  membership.names.flatMap((name) => lastHeartbeatOfAlivePeer(membership.peer(name))?.terms ?? []);
 
 /** Returns the key fingerprints that the reachable peers advertise. */
 export const peerKeyFingerprintsOf = (membership: Membership): KeyFingerprintsByNode =>
   membership.names.flatMap((name) => {
-    const advertised = lastHeartbeat(membership.peer(name));
+    const advertised = lastHeartbeatOfAlivePeer(membership.peer(name));
     return advertised === null ? [] : [[name, advertised.keys] as const];
   });
 

@@ -24,7 +24,7 @@
  */
 import type { AgentTraitsMap } from "../executor/mod.ts";
 import {
-  changedQuorumKeys,
+  changedQuorumTomlKeys,
   ConfigDigests,
   digestOfQuorumConfig,
   reasonToRefuseLiveConfigChange,
@@ -34,15 +34,15 @@ import {
   type AdvertisedQuorumConfig,
   type ClusterConfig,
   type ClusterKeys,
+  digestListsOverlap,
   type Event,
   type Instant,
+  instantAfter,
   isVoteValidForQuorumConfig,
-  later,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  sameDigest,
-  since,
 } from "../../model/mod.ts";
 import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import { type ActiveConfig, deriveActiveConfig } from "./active_config.ts";
@@ -50,17 +50,17 @@ import {
   advertisedQuorumConfigs,
   type ConfigChangeBlocker,
   configChangeBlockersOf,
-  type ConfigChangeContext,
   delayBeforeShorterTimeouts,
+  type MembershipAndLeadership,
   type PeerConfigComparison,
   peerKeyFingerprintsOf,
 } from "./config_agreement.ts";
-import type { ConfigEffect, ConfigInput } from "./config_io.ts";
+import type { ReconfigurationEffect, ReconfigurationEngineInput } from "./config_io.ts";
 import { KeyRotation } from "./key_rotation.ts";
 import type { StartupConfigState } from "./resume.ts";
 
 /** The status of this node's configuration relative to the other nodes. */
-export interface ConfigChangeStatus {
+export interface ConfigActivationStatus {
   /**
    * True if this node cannot get quorum, because other nodes have activated a later quorum
    * configuration.
@@ -104,7 +104,7 @@ type Stage = "settled" | "proposed" | "keeping" | "joint";
 /** The delay before a failed disk write is retried. */
 const WRITE_RETRY_DELAY: Millis = 5000;
 
-export class ConfigChangeTracker {
+export class ConfigActivationStateMachine {
   readonly #self: NodeName;
   #loaded: Loaded;
   #next: Loaded | null;
@@ -147,7 +147,7 @@ export class ConfigChangeTracker {
    * result carries the same number.
    */
   #serial = 0;
-  readonly #out: ConfigEffect[] = [];
+  readonly #out: ReconfigurationEffect[] = [];
   #hasChanged = false;
 
   constructor({ self, config, number, next, keys, agents }: ChangeInit) {
@@ -198,9 +198,9 @@ export class ConfigChangeTracker {
     };
   }
 
-  get view(): ConfigChangeStatus {
+  get view(): ConfigActivationStatus {
     const next = this.#next === null ? null : {
-      changes: changedQuorumKeys(this.#loaded.config, this.#next.config),
+      changes: changedQuorumTomlKeys(this.#loaded.config, this.#next.config),
       awaited: this.#obstacles,
     };
     return { outdated: this.#isOutdated, next, keyless: this.#keys.keyless };
@@ -212,7 +212,7 @@ export class ConfigChangeTracker {
       return this.#retryAt ?? NEVER;
     }
     const duration = delayBeforeShorterTimeouts(this.#loaded.config, this.#next.config);
-    return this.#retryAt ?? later(this.#agreedAt, duration);
+    return this.#retryAt ?? instantAfter(this.#agreedAt, duration);
   }
 
   /**
@@ -228,10 +228,10 @@ export class ConfigChangeTracker {
     if (!isVoteValidForQuorumConfig(terms, { digest: this.#advertisedQuorumConfig.inForce })) {
       return "terms";
     }
-    return sameDigest(configDigest, this.#active.configDigest) ? "same" : "other";
+    return digestListsOverlap(configDigest, this.#active.configDigest) ? "same" : "other";
   }
 
-  drain(): readonly ConfigEffect[] {
+  drain(): readonly ReconfigurationEffect[] {
     return this.#out.splice(0);
   }
 
@@ -252,8 +252,8 @@ export class ConfigChangeTracker {
 
   /** Handles a valid configuration from a reload. */
   load(
-    { config, keys, agents }: ConfigInput & { kind: "reconfigure" },
-    view: ConfigChangeContext,
+    { config, keys, agents }: ReconfigurationEngineInput & { kind: "reconfigure" },
+    view: MembershipAndLeadership,
     now: Instant,
   ): readonly Event[] {
     this.#keys.load(keys);
@@ -282,12 +282,15 @@ export class ConfigChangeTracker {
     }
     this.#former = this.#next;
     this.#propose(loaded);
-    return [{ kind: "configProposed", changes: changedQuorumKeys(this.#loaded.config, config) }];
+    return [{
+      kind: "configProposed",
+      changes: changedQuorumTomlKeys(this.#loaded.config, config),
+    }];
   }
 
   /** Handles the result of the disk write that a `config` effect requested. */
   noteSaved(
-    { serial, problem }: ConfigInput & { kind: "configKept" },
+    { serial, problem }: ReconfigurationEngineInput & { kind: "configKept" },
     now: Instant,
   ): readonly Event[] {
     // Only the result of the latest write matters. An earlier write may not have contained the
@@ -295,7 +298,7 @@ export class ConfigChangeTracker {
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
       this.#enter("proposed");
-      this.#retryAt = later(now, WRITE_RETRY_DELAY);
+      this.#retryAt = instantAfter(now, WRITE_RETRY_DELAY);
       return [{ kind: "configNotKept", problem }];
     }
     this.#enter("joint");
@@ -303,18 +306,18 @@ export class ConfigChangeTracker {
   }
 
   /** Advances the key rotation and the configuration change, if that is safe. */
-  settle(view: ConfigChangeContext, now: Instant): readonly Event[] {
+  settle(view: MembershipAndLeadership, now: Instant): readonly Event[] {
     return [...this.#settleKeys(view, now), ...this.#settleQuorumConfig(view, now)];
   }
 
-  #settleKeys({ membership }: ConfigChangeContext, now: Instant): readonly Event[] {
+  #settleKeys({ membership }: MembershipAndLeadership, now: Instant): readonly Event[] {
     if (!this.#keys.isChanging) return [];
     const news = this.#keys.settle(peerKeyFingerprintsOf(membership), membership.deadtime, now);
     if (news !== null) this.#enter(this.#stage);
     return news ?? [];
   }
 
-  #settleQuorumConfig(view: ConfigChangeContext, now: Instant): readonly Event[] {
+  #settleQuorumConfig(view: MembershipAndLeadership, now: Instant): readonly Event[] {
     const advertised = advertisedQuorumConfigs(view.membership);
     this.#compare(advertised, view, now);
     if (this.#retryAt !== null && now >= this.#retryAt) this.#retryAt = null;
@@ -358,7 +361,7 @@ export class ConfigChangeTracker {
    */
   #isLastToChange(
     advertised: readonly AdvertisedQuorumConfig[],
-    { membership }: ConfigChangeContext,
+    { membership }: MembershipAndLeadership,
   ): boolean {
     return advertised.length > 0 && advertised.length === membership.names.length &&
       advertised.every(({ inForce, number, next }) =>
@@ -381,7 +384,7 @@ export class ConfigChangeTracker {
 
   #compare(
     advertised: readonly AdvertisedQuorumConfig[],
-    { leadership }: ConfigChangeContext,
+    { leadership }: MembershipAndLeadership,
     now: Instant,
   ): void {
     const alike = advertised.filter(({ inForce }) => this.#isActive(inForce));
@@ -421,7 +424,7 @@ export class ConfigChangeTracker {
 
   #hasSeenOtherCluster(duration: Millis, now: Instant): boolean {
     return this.#number === 0 && this.#otherClusterSeenAt !== null &&
-      since(this.#otherClusterSeenAt, now) < duration;
+      millisBetween(this.#otherClusterSeenAt, now) < duration;
   }
 
   /**

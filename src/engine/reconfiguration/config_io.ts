@@ -36,7 +36,7 @@ export type ConfigFileTask =
   /** Removes the temporary copy of cluster.toml that the action "stage" wrote. */
   | { readonly action: "discard" };
 
-export interface ConfigFileResult {
+export interface ConfigFileTaskResult {
   /** Null on success. */
   readonly problem: string | null;
   /** The hash of cluster.toml before the task, or null if it was not read. */
@@ -48,7 +48,7 @@ export interface ConfigFileResult {
   readonly checks?: readonly HealthCheckResult[];
 }
 
-export type ConfigInput =
+export type ReconfigurationEngineInput =
   /**
    * The daemon has reloaded cluster.toml and found it valid. The new configuration becomes active
    * either at once or after all nodes have loaded it.
@@ -61,14 +61,14 @@ export type ConfigInput =
     readonly text: string;
   }
   /** The result of a task on cluster.toml that a `file` effect requested. */
-  | { readonly kind: "fileAnswered" } & ConfigFileResult
+  | { readonly kind: "fileAnswered" } & ConfigFileTaskResult
   /**
    * The daemon's answer to a `config` effect, which asked it to save the configuration to disk.
    * `problem` is null on success.
    */
   | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null };
 
-export type ConfigEffect =
+export type ReconfigurationEffect =
   /**
    * Asks the daemon to save the active configuration, and during joint consensus also the next one.
    * `working` is a merged configuration that is compatible with both. The daemon uses it to set up

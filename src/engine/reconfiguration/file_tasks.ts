@@ -1,9 +1,9 @@
 /** Runs one task on cluster.toml at a time, so that two writes never overlap. */
 import type { Instant } from "../../model/mod.ts";
-import type { ConfigFileResult, ConfigFileTask } from "./config_io.ts";
+import type { ConfigFileTask, ConfigFileTaskResult } from "./config_io.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
-type Continuation = (result: ConfigFileResult, now: Instant) => void;
+type Continuation = (result: ConfigFileTaskResult, now: Instant) => void;
 
 export class ConfigFileTaskRunner {
   #continuation: Continuation | null = null;
@@ -24,7 +24,7 @@ export class ConfigFileTaskRunner {
     this.replica.out.push({ kind: "file", ...task });
   }
 
-  finish(result: ConfigFileResult, now: Instant): void {
+  finish(result: ConfigFileTaskResult, now: Instant): void {
     const continuation = this.#continuation;
     this.#continuation = null;
     continuation?.(result, now);

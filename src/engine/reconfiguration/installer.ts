@@ -5,19 +5,19 @@
 import { hashOfConfigText } from "../../config/mod.ts";
 import {
   type Instant,
-  later,
-  MAX_REASON_LENGTH,
+  instantAfter,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 import type { ConfigFileTaskRunner } from "./file_tasks.ts";
-import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
+import type { LoadedConfigRevisionTracker, SavedConfigRevision } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
+  configInstallResultRegisterOf,
   type ConfigRevisionContent,
   decryptRevisionContent,
-  installResultRegisterOf,
-  type RevisionEntry,
+  type EncryptedConfigRevision,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -25,20 +25,20 @@ const RETRY_INSTALL: Millis = 3000;
 
 export class RevisionInstaller {
   #running: {
-    readonly entry: RevisionEntry;
+    readonly entry: EncryptedConfigRevision;
     readonly text: string;
-    readonly discarded: SavedRevision["discarded"];
+    readonly discarded: SavedConfigRevision["discarded"];
   } | null = null;
   #failure: { readonly id: string; readonly why: string; readonly retryAt: Instant } | null = null;
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
-    private readonly loaded: LoadedRevision,
+    private readonly loaded: LoadedConfigRevisionTracker,
     private readonly tasks: ConfigFileTaskRunner,
   ) {}
 
   /** The committed revision of cluster.toml that this node has yet to install, or null. */
-  get due(): RevisionEntry | null {
+  get due(): EncryptedConfigRevision | null {
     const head = this.loaded.missing;
     return head === null || this.#isSuperseded(head) ? null : head;
   }
@@ -92,11 +92,11 @@ export class RevisionInstaller {
    * Returns true if this committed version of cluster.toml is obsolete. That is so if a node has
    * since reloaded a different file, and no reachable peer still uses this version.
    */
-  #isSuperseded({ id }: RevisionEntry): boolean {
+  #isSuperseded({ id }: EncryptedConfigRevision): boolean {
     const { settings, parts: { self, leadership, change } } = this.replica;
     const nodesThat = (state: string) =>
       change.active.order.filter((node) => {
-        const install = installResultRegisterOf(node).read(settings);
+        const install = configInstallResultRegisterOf(node).read(settings);
         return install?.id === id && install.state === state;
       });
     return nodesThat("replaced").length > 0 &&
@@ -104,7 +104,7 @@ export class RevisionInstaller {
   }
 
   #install(
-    entry: RevisionEntry,
+    entry: EncryptedConfigRevision,
     { text, ancestors, completeFrom, reloaded }: ConfigRevisionContent,
   ): void {
     const { passed, staged } = this.loaded.saved;
@@ -124,12 +124,16 @@ export class RevisionInstaller {
     });
   }
 
-  #fail({ id, revision: { number } }: RevisionEntry, problem: string, now: Instant): void {
-    const why = truncateWithEllipsis(problem, MAX_REASON_LENGTH);
+  #fail(
+    { id, revision: { number } }: EncryptedConfigRevision,
+    problem: string,
+    now: Instant,
+  ): void {
+    const why = truncateWithEllipsis(problem, MAX_SENT_EXPLANATION_LENGTH);
     if (this.#failure?.id !== id || this.#failure.why !== why) {
       this.replica.out.emit({ kind: "revisionNotInstalled", number, why });
     }
-    this.#failure = { id, why, retryAt: later(now, RETRY_INSTALL) };
+    this.#failure = { id, why, retryAt: instantAfter(now, RETRY_INSTALL) };
   }
 
   #report(now: Instant): void {
@@ -137,7 +141,7 @@ export class RevisionInstaller {
     const head = COMMITTED_REVISION_REGISTER.read(replica.settings);
     if (head === null) return;
     const { id, revision: { number } } = head;
-    const register = installResultRegisterOf(replica.parts.self);
+    const register = configInstallResultRegisterOf(replica.parts.self);
     if (this.due === null) {
       const state = passed?.id === id && passed.hash === hash ? "installed" : "replaced";
       replica.publish(register, { id, number, state, why: "" }, now);

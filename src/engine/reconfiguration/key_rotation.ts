@@ -16,8 +16,8 @@ import {
   type Event,
   type Instant,
   type Millis,
+  millisBetween,
   type NodeName,
-  since,
 } from "../../model/mod.ts";
 
 /**
@@ -98,7 +98,7 @@ export class KeyRotation {
     );
     this.#rotatedAt = areRotated ? this.#rotatedAt ?? now : null;
     // Messages that were signed with an old key may still be in flight.
-    if (this.#rotatedAt === null || since(this.#rotatedAt, now) < deadtime) return null;
+    if (this.#rotatedAt === null || millisBetween(this.#rotatedAt, now) < deadtime) return null;
     this.#rotatedAt = null;
     this.#old = [];
     return [{ kind: "keysDropped" }];

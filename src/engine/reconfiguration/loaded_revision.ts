@@ -14,14 +14,14 @@ import {
 } from "../../model/mod.ts";
 import {
   COMMITTED_REVISION_REGISTER,
-  installResultRegisterOf,
+  configInstallResultRegisterOf,
+  type EncryptedConfigRevision,
   keyedDigestOfConfigText,
   REVISION_ANCESTOR_SCHEMA,
-  type RevisionEntry,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
-export const SAVED_REVISION_SCHEMA = v.object({
+export const SAVED_CONFIG_REVISION_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   hash: NAME_SCHEMA,
   /**
@@ -43,7 +43,7 @@ export const SAVED_REVISION_SCHEMA = v.object({
    */
   discarded: v.nullable(v.object({ number: WHOLE_NUMBER_SCHEMA, backup: NAME_SCHEMA })),
 });
-export interface SavedRevision extends Infer<typeof SAVED_REVISION_SCHEMA> {}
+export interface SavedConfigRevision extends Infer<typeof SAVED_CONFIG_REVISION_SCHEMA> {}
 
 /**
  * The number of earlier cluster.toml versions that a node remembers. They are used to recognize the
@@ -52,15 +52,15 @@ export interface SavedRevision extends Infer<typeof SAVED_REVISION_SCHEMA> {}
  */
 export const MAX_REMEMBERED_REVISIONS = 32;
 
-export class LoadedRevision {
-  saved: SavedRevision;
+export class LoadedConfigRevisionTracker {
+  saved: SavedConfigRevision;
   /** Whether the loaded file is still the one that this daemon found at its start. */
   isFromStart = true;
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
     public text: string,
-    saved: SavedRevision | null,
+    saved: SavedConfigRevision | null,
     now: Instant,
   ) {
     const before = this.saved = saved ?? this.#initial(now);
@@ -73,7 +73,7 @@ export class LoadedRevision {
   }
 
   /** The latest committed revision if this node has never loaded it; otherwise null. */
-  get missing(): RevisionEntry | null {
+  get missing(): EncryptedConfigRevision | null {
     const head = COMMITTED_REVISION_REGISTER.read(this.replica.settings);
     return head?.id === this.saved.passed?.id ? null : head;
   }
@@ -97,9 +97,9 @@ export class LoadedRevision {
   }
 
   install(
-    { id, revision }: RevisionEntry,
+    { id, revision }: EncryptedConfigRevision,
     text: string,
-    discarded: SavedRevision["discarded"],
+    discarded: SavedConfigRevision["discarded"],
   ): void {
     const hash = hashOfConfigText(text);
     this.text = text;
@@ -111,7 +111,7 @@ export class LoadedRevision {
    * Records a committed version of cluster.toml as already loaded, but does not activate it. Use
    * this if the node loaded the same text earlier and has since loaded another file.
    */
-  pass(entry: RevisionEntry): void {
+  pass(entry: EncryptedConfigRevision): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
   }
 
@@ -138,7 +138,7 @@ export class LoadedRevision {
     this.#activate({ revision: shared?.revision ?? own, hash, earlier, discarded: null });
   }
 
-  ancestorOf(entry: RevisionEntry | null): SavedRevision["passed"] {
+  ancestorOf(entry: EncryptedConfigRevision | null): SavedConfigRevision["passed"] {
     if (entry === null) return null;
     const hash = hashOfConfigText(this.replica.contentOf(entry)?.text ?? entry.sealed);
     return { id: entry.id, number: entry.revision.number, hash };
@@ -149,11 +149,11 @@ export class LoadedRevision {
    * A downgrade to an older hb also loses the record, but keeps the runtime settings. So the
    * installed version is looked up in the runtime settings.
    */
-  #initial(now: Instant): SavedRevision {
+  #initial(now: Instant): SavedConfigRevision {
     const { settings, parts: { self } } = this.replica;
     const [head, own] = [
       COMMITTED_REVISION_REGISTER.read(settings),
-      installResultRegisterOf(self).read(settings),
+      configInstallResultRegisterOf(self).read(settings),
     ];
     const installed = own?.id === head?.id && own?.state !== "failed" ? head : null;
     const passed = this.ancestorOf(installed);
@@ -168,7 +168,7 @@ export class LoadedRevision {
     return { number, digest, parent, who: null, node, when: Math.round(wall.at(now)), what };
   }
 
-  #activate(changes: Partial<SavedRevision>): void {
+  #activate(changes: Partial<SavedConfigRevision>): void {
     this.saved = { ...this.saved, ...changes };
     this.replica.out.push({ kind: "revision", revision: this.saved.revision, text: this.text });
   }

@@ -5,29 +5,29 @@
  *
  * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */
-export { type ActiveConfig, type ClusterView } from "./active_config.ts";
+export { type ActiveConfig, type ActiveConfigWithRuntimeState } from "./active_config.ts";
 export {
   describeProposedHealthCheckResult,
   isProposedHealthCheckRejected,
   type ProposedHealthCheckResult,
 } from "./check_trials.ts";
 export { ConfigMismatchTracker } from "./config_agreement.ts";
-export { type ConfigChangeStatus, ConfigChangeTracker } from "./config_change.ts";
+export { ConfigActivationStateMachine, type ConfigActivationStatus } from "./config_change.ts";
 export {
-  type ConfigEffect,
-  type ConfigFileResult,
   type ConfigFileTask,
-  type ConfigInput,
+  type ConfigFileTaskResult,
   type ProposedHealthCheck,
+  type ReconfigurationEffect,
+  type ReconfigurationEngineInput,
 } from "./config_io.ts";
 export { type ConfigChangeRequest } from "./change_requests.ts";
-export { SAVED_REVISION_SCHEMA } from "./loaded_revision.ts";
-export { resumeConfig, type SavedConfigState, type StartupConfigState } from "./resume.ts";
+export { SAVED_CONFIG_REVISION_SCHEMA } from "./loaded_revision.ts";
+export { chooseStartupConfig, type SavedConfigState, type StartupConfigState } from "./resume.ts";
 export {
-  type ConfigFileRequest,
-  type ConfigRevisionsView,
+  type ConfigFileChangeRequest,
+  type ConfigRolloutStatus,
   ConfigTransactions,
-  isConfigFileRequest,
+  isConfigFileChangeRequest,
   type NodeHealthCheckTestResults,
 } from "./transactions.ts";
 export { outdatedTwoNodePeerWarning } from "./two_node_peer.ts";

@@ -6,15 +6,15 @@ import {
   MAX_SETTINGS_BYTES,
   type SettingLogicalTimestamp,
 } from "../../model/mod.ts";
-import { type LoadedRevision, MAX_REMEMBERED_REVISIONS } from "./loaded_revision.ts";
+import { type LoadedConfigRevisionTracker, MAX_REMEMBERED_REVISIONS } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
   committedConfigRevisionId,
+  CONFIG_PAXOS_PROPOSAL_REGISTER,
   type ConfigRevisionContent,
+  type EncryptedConfigRevision,
   encryptRevisionContent,
   formatPaxosBallot,
-  PROPOSAL_REGISTER,
-  type RevisionEntry,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -27,11 +27,11 @@ export type NewRevisionContent = Omit<ConfigRevisionContent, keyof Ancestry>;
  */
 export function buildRevisionProposal(
   replica: ConfigTransactionReplica,
-  loaded: LoadedRevision,
+  loaded: LoadedConfigRevisionTracker,
   content: NewRevisionContent,
   revision: ConfigRevision,
   now: Instant,
-): { readonly ballot: SettingLogicalTimestamp; readonly entry: RevisionEntry } | null {
+): { readonly ballot: SettingLogicalTimestamp; readonly entry: EncryptedConfigRevision } | null {
   const { settings, parts: { change } } = replica;
   const sealed = encryptRevisionContent(
     { ...content, ...ancestryOf(replica, loaded) },
@@ -40,7 +40,7 @@ export function buildRevisionProposal(
   // Check the size limit of the replicated settings. They will contain the encrypted cluster.toml
   // twice: as the Paxos proposal and as the accepted value.
   if (jsonByteLength(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
-  const ballot = replica.nextStamp(PROPOSAL_REGISTER, now);
+  const ballot = replica.nextStamp(CONFIG_PAXOS_PROPOSAL_REGISTER, now);
   return {
     ballot,
     entry: {
@@ -56,7 +56,10 @@ export function buildRevisionProposal(
  * Returns the earlier versions of cluster.toml that the proposed version descends from. Other nodes
  * may overwrite their file if it is one of these versions.
  */
-function ancestryOf(replica: ConfigTransactionReplica, loaded: LoadedRevision): Ancestry {
+function ancestryOf(
+  replica: ConfigTransactionReplica,
+  loaded: LoadedConfigRevisionTracker,
+): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
   const head = COMMITTED_REVISION_REGISTER.read(replica.settings);
   const before = replica.contentOf(head);

@@ -10,7 +10,7 @@
 import { isAcknowledgementQuorum } from "../coordinator/mod.ts";
 import {
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
   type SettingLogicalTimestamp,
@@ -20,12 +20,12 @@ import {
   acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
   committedConfigRevisionId,
+  CONFIG_PAXOS_PROPOSAL_REGISTER,
   type ConfigChangePaxosVote,
+  type EncryptedConfigRevision,
   formatPaxosBallot,
   makeLogicalTimestamp,
   paxosVoteRegisterOf,
-  PROPOSAL_REGISTER,
-  type RevisionEntry,
 } from "./records.ts";
 import { isSameLogicalTimestamp } from "./register.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
@@ -60,7 +60,7 @@ export interface PaxosRound {
    * The proposed revision. Null if this round only completes a revision that an earlier round
    * accepted but did not commit.
    */
-  readonly entry: RevisionEntry | null;
+  readonly entry: EncryptedConfigRevision | null;
   /**
    * If true, the Paxos round is a dry run. It ends without a commit once all online nodes have
    * validated the new cluster.toml.
@@ -72,7 +72,7 @@ export interface PaxosRound {
 
 interface RunningRound extends PaxosRound {
   readonly until: Instant;
-  accepted: RevisionEntry | null;
+  accepted: EncryptedConfigRevision | null;
 }
 
 export class ConfigChangeProposer {
@@ -82,17 +82,21 @@ export class ConfigChangeProposer {
 
   /** Whether this node or an online peer is running a Paxos round. */
   get isBusy(): boolean {
-    const proposal = PROPOSAL_REGISTER.read(this.replica.settings);
+    const proposal = CONFIG_PAXOS_PROPOSAL_REGISTER.read(this.replica.settings);
     return this.#round !== null ||
       (proposal !== null && this.replica.onlinePeers.includes(proposal.node));
   }
 
   begin(round: PaxosRound, now: Instant): void {
     const { settings, parts: { self, membership } } = this.replica;
-    const until = later(now, ROUND_LIMIT + membership.deadtime);
+    const until = instantAfter(now, ROUND_LIMIT + membership.deadtime);
     this.#round = { ...round, until, accepted: null };
     this.replica.update(
-      PROPOSAL_REGISTER.write(settings, { node: self, entry: round.entry }, round.ballot),
+      CONFIG_PAXOS_PROPOSAL_REGISTER.write(
+        settings,
+        { node: self, entry: round.entry },
+        round.ballot,
+      ),
     );
   }
 
@@ -100,7 +104,7 @@ export class ConfigChangeProposer {
     const round = this.#round;
     if (round === null) return this.#recover(now);
     const { settings, parts: { leadership } } = this.replica;
-    if (!isSameLogicalTimestamp(PROPOSAL_REGISTER.stamp(settings), round.ballot)) {
+    if (!isSameLogicalTimestamp(CONFIG_PAXOS_PROPOSAL_REGISTER.stamp(settings), round.ballot)) {
       return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
     }
     if (round.accepted === null) this.#prepare(round, now);
@@ -136,7 +140,7 @@ export class ConfigChangeProposer {
     this.replica.update(ACCEPTED_REVISION_REGISTER.write(settings, entry, round.ballot));
   }
 
-  #commit(round: RunningRound, entry: RevisionEntry, now: Instant): void {
+  #commit(round: RunningRound, entry: EncryptedConfigRevision, now: Instant): void {
     if (!this.#hasQuorum(round, "accepted", now)) return;
     const settings = ACCEPTED_REVISION_REGISTER.clear(this.replica.settings, round.ballot);
     this.replica.update(
@@ -156,7 +160,7 @@ export class ConfigChangeProposer {
   #end(round: PaxosRound, state: PaxosRoundResult["state"], why: string): void {
     this.#round = null;
     round.onEnd?.({ state, why, votes: this.#votes(round) });
-    this.replica.update(PROPOSAL_REGISTER.clear(this.replica.settings, round.ballot));
+    this.replica.update(CONFIG_PAXOS_PROPOSAL_REGISTER.clear(this.replica.settings, round.ballot));
   }
 
   /**
@@ -170,13 +174,16 @@ export class ConfigChangeProposer {
     if (this.isBusy) return;
     const leads = leadership.coordinating !== null && leadership.quorum.held;
     const [proposal, ballot] = [
-      PROPOSAL_REGISTER.read(settings),
-      PROPOSAL_REGISTER.stamp(settings),
+      CONFIG_PAXOS_PROPOSAL_REGISTER.read(settings),
+      CONFIG_PAXOS_PROPOSAL_REGISTER.stamp(settings),
     ];
     if (leads && acceptedUncommittedRevision(settings) !== null) {
-      this.begin({ ballot: replica.nextStamp(PROPOSAL_REGISTER, now), entry: null }, now);
+      this.begin(
+        { ballot: replica.nextStamp(CONFIG_PAXOS_PROPOSAL_REGISTER, now), entry: null },
+        now,
+      );
     } else if (proposal !== null && ballot !== null && (leads || proposal.node === self)) {
-      replica.update(PROPOSAL_REGISTER.clear(settings, ballot));
+      replica.update(CONFIG_PAXOS_PROPOSAL_REGISTER.clear(settings, ballot));
     }
   }
 

@@ -6,14 +6,14 @@ import * as v from "valibot";
 import { decryptConfigText, digestOfEncryptedText, encryptConfigText } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
+  brandedNameSchema,
   type ClusterKeys,
   type Infer,
   NAME_SCHEMA,
-  nameSchema,
   type NodeName,
   REVISION_SCHEMA,
+  type RuntimeSettingsByKey,
   type SettingLogicalTimestamp,
-  type Settings,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import { PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA } from "./check_trials.ts";
@@ -29,7 +29,7 @@ const REVISION_ENTRY_SCHEMA = v.object({
   sealed: v.string(),
 });
 /** A revision of cluster.toml, in the form in which it is proposed and replicated. */
-export interface RevisionEntry extends Infer<typeof REVISION_ENTRY_SCHEMA> {}
+export interface EncryptedConfigRevision extends Infer<typeof REVISION_ENTRY_SCHEMA> {}
 
 export const REVISION_ANCESTOR_SCHEMA = v.object({
   id: NAME_SCHEMA,
@@ -80,15 +80,15 @@ export interface ConfigRevisionContent extends Infer<typeof REVISION_CONTENT_SCH
  * timestamp is the ballot. `entry` is null if the round proposes nothing new, and only finishes a
  * revision that was already accepted.
  */
-export const PROPOSAL_REGISTER = new ReplicatedJsonRegister(
+export const CONFIG_PAXOS_PROPOSAL_REGISTER = new ReplicatedJsonRegister(
   "proposal",
-  v.object({ node: nameSchema<NodeName>(), entry: v.nullable(REVISION_ENTRY_SCHEMA) }),
+  v.object({ node: brandedNameSchema<NodeName>(), entry: v.nullable(REVISION_ENTRY_SCHEMA) }),
 );
 /**
  * The replicated value that stores the cluster.toml revision accepted in Paxos phase 2. Its logical
  * timestamp is the Paxos ballot.
  */
-export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<RevisionEntry>(
+export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedConfigRevision>(
   "accepted",
   REVISION_ENTRY_SCHEMA,
 );
@@ -96,7 +96,7 @@ export const ACCEPTED_REVISION_REGISTER = new ReplicatedJsonRegister<RevisionEnt
  * The latest committed revision, stamped with its number and id. The id breaks the tie if two
  * partitions commit the same number.
  */
-export const COMMITTED_REVISION_REGISTER = new ReplicatedJsonRegister<RevisionEntry>(
+export const COMMITTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedConfigRevision>(
   "committed",
   REVISION_ENTRY_SCHEMA,
 );
@@ -151,7 +151,7 @@ function perNode<Value>(
  * node writes only its own.
  */
 export const paxosVoteRegisterOf = perNode<ConfigChangePaxosVote>("vote", VOTE_SCHEMA);
-export const installResultRegisterOf = perNode<RevisionInstallRecord>(
+export const configInstallResultRegisterOf = perNode<RevisionInstallRecord>(
   "install",
   INSTALL_RECORD_SCHEMA,
 );
@@ -171,14 +171,16 @@ export const makeLogicalTimestamp = (
 export const formatPaxosBallot = ({ counter, by }: SettingLogicalTimestamp): string =>
   `${counter} ${by}`;
 
-export const committedConfigRevisionId = (settings: Settings): string | null =>
+export const committedConfigRevisionId = (settings: RuntimeSettingsByKey): string | null =>
   COMMITTED_REVISION_REGISTER.read(settings)?.id ?? null;
 
 /**
  * Returns the cluster.toml revision that was accepted in Paxos but is not committed yet, or null. A
  * majority may already have accepted it, so no other revision may replace it.
  */
-export function acceptedUncommittedRevision(settings: Settings): RevisionEntry | null {
+export function acceptedUncommittedRevision(
+  settings: RuntimeSettingsByKey,
+): EncryptedConfigRevision | null {
   const entry = ACCEPTED_REVISION_REGISTER.read(settings);
   return entry !== null && entry.after === committedConfigRevisionId(settings) ? entry : null;
 }
@@ -189,10 +191,10 @@ export const keyedDigestOfConfigText = (text: string, keys: ClusterKeys): string
 export const encryptRevisionContent = (content: ConfigRevisionContent, keys: ClusterKeys): string =>
   encryptConfigText(JSON.stringify(content), keys);
 
-const opened = new WeakMap<RevisionEntry, ConfigRevisionContent>();
+const opened = new WeakMap<EncryptedConfigRevision, ConfigRevisionContent>();
 
 export function decryptRevisionContent(
-  entry: RevisionEntry,
+  entry: EncryptedConfigRevision,
   keys: ClusterKeys,
 ): Result<ConfigRevisionContent, string> {
   const known = opened.get(entry);

@@ -4,13 +4,13 @@
  */
 import { decryptConfigText } from "../../config/mod.ts";
 import { MAX_NAME_LENGTH } from "../../model/mod.ts";
-import type { LoadedRevision } from "./loaded_revision.ts";
+import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
 import {
   COMMITTED_REVISION_REGISTER,
   type ConfigRevisionContent,
+  type EncryptedConfigRevision,
   encryptRevisionContent,
   makeLogicalTimestamp,
-  type RevisionEntry,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -24,7 +24,7 @@ export class RevisionReencryptor {
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
-    private readonly loaded: LoadedRevision,
+    private readonly loaded: LoadedConfigRevisionTracker,
   ) {}
 
   settle(): void {
@@ -57,7 +57,7 @@ export class RevisionReencryptor {
    * list of earlier revisions is lost.
    */
   #rebuild(
-    { id, revision: { number: completeFrom } }: RevisionEntry,
+    { id, revision: { number: completeFrom } }: EncryptedConfigRevision,
   ): ConfigRevisionContent | null {
     const { text, saved: { hash, passed } } = this.loaded;
     return passed?.id === id && passed.hash === hash

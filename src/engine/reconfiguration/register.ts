@@ -5,10 +5,10 @@
  */
 import * as v from "valibot";
 import {
-  MAX_TEXT_LENGTH,
-  mergeSettings,
+  MAX_VALUE_OR_MESSAGE_LENGTH,
+  mergeRuntimeSettings,
+  type RuntimeSettingsByKey,
   type SettingLogicalTimestamp,
-  type Settings,
 } from "../../model/mod.ts";
 
 export class ReplicatedJsonRegister<Value> {
@@ -27,14 +27,14 @@ export class ReplicatedJsonRegister<Value> {
   /**
    * Returns the stored value. Returns null if there is none, or if this hb version cannot parse it.
    */
-  read(settings: Settings): Value | null {
+  read(settings: RuntimeSettingsByKey): Value | null {
     const first = settings[this.#key(0)];
     if (first === undefined || first.value === null) return null;
     if (!this.#parsed.has(first)) this.#parsed.set(first, this.#parse(settings, first.stamp));
     return this.#parsed.get(first) ?? null;
   }
 
-  stamp(settings: Settings): SettingLogicalTimestamp | null {
+  stamp(settings: RuntimeSettingsByKey): SettingLogicalTimestamp | null {
     return settings[this.#key(0)]?.stamp ?? null;
   }
 
@@ -42,14 +42,25 @@ export class ReplicatedJsonRegister<Value> {
    * Returns the settings with `value` stored. Has no effect if the register already has this stamp
    * or a higher one.
    */
-  write(settings: Settings, value: Value | null, stamp: SettingLogicalTimestamp): Settings {
+  write(
+    settings: RuntimeSettingsByKey,
+    value: Value | null,
+    stamp: SettingLogicalTimestamp,
+  ): RuntimeSettingsByKey {
     const json = value === null ? "" : JSON.stringify(value);
-    const entries: Record<string, Settings[string]> = {};
-    for (let at = 0; at * MAX_TEXT_LENGTH < json.length || this.#key(at) in settings; at++) {
-      const piece = json.slice(at * MAX_TEXT_LENGTH, (at + 1) * MAX_TEXT_LENGTH);
+    const entries: Record<string, RuntimeSettingsByKey[string]> = {};
+    for (
+      let at = 0;
+      at * MAX_VALUE_OR_MESSAGE_LENGTH < json.length || this.#key(at) in settings;
+      at++
+    ) {
+      const piece = json.slice(
+        at * MAX_VALUE_OR_MESSAGE_LENGTH,
+        (at + 1) * MAX_VALUE_OR_MESSAGE_LENGTH,
+      );
       entries[this.#key(at)] = { value: piece === "" ? null : piece, stamp };
     }
-    return mergeSettings(settings, entries);
+    return mergeRuntimeSettings(settings, entries);
   }
 
   /**
@@ -57,7 +68,10 @@ export class ReplicatedJsonRegister<Value> {
    * slightly higher timestamp, made by appending "!" to the writer's name. Any later write still
    * wins, because "!" sorts before every character that a name can contain.
    */
-  clear(settings: Settings, { counter, by }: SettingLogicalTimestamp): Settings {
+  clear(
+    settings: RuntimeSettingsByKey,
+    { counter, by }: SettingLogicalTimestamp,
+  ): RuntimeSettingsByKey {
     return this.write(settings, null, { counter, by: `${by}!` as SettingLogicalTimestamp["by"] });
   }
 
@@ -65,7 +79,7 @@ export class ReplicatedJsonRegister<Value> {
     return `revision/${this.name}/${piece}`;
   }
 
-  #parse(settings: Settings, stamp: SettingLogicalTimestamp): Value | null {
+  #parse(settings: RuntimeSettingsByKey, stamp: SettingLogicalTimestamp): Value | null {
     let json = "";
     for (let at = 0; isSameLogicalTimestamp(settings[this.#key(at)]?.stamp ?? null, stamp); at++) {
       json += settings[this.#key(at)]?.value ?? "";

@@ -9,12 +9,12 @@
  */
 import {
   type Instant,
-  later,
-  MAX_REQUEST_BYTES,
+  instantAfter,
+  MAX_HTTP_REQUEST_BODY_BYTES,
   type Millis,
   type NodeName,
 } from "../../model/mod.ts";
-import type { LoadedRevision } from "./loaded_revision.ts";
+import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
 import { buildRevisionProposal } from "./new_entry.ts";
 import type { ConfigChangeProposer, PaxosRoundResult } from "./proposer.ts";
 import {
@@ -47,7 +47,7 @@ export class ReloadedConfigCommitter {
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
-    private readonly loaded: LoadedRevision,
+    private readonly loaded: LoadedConfigRevisionTracker,
     private readonly proposer: ConfigChangeProposer,
   ) {}
 
@@ -78,7 +78,7 @@ export class ReloadedConfigCommitter {
 
   #obstacle(): string | null {
     const { replica } = this;
-    if (this.loaded.text.length > MAX_REQUEST_BYTES) return TOO_LARGE;
+    if (this.loaded.text.length > MAX_HTTP_REQUEST_BODY_BYTES) return TOO_LARGE;
     const old = replica.onlinePeersLacking("reloadCommits");
     if (old.length > 0) return `an older hb runs on ${old.join(", ")}`;
     const digest = this.#currentDigest();
@@ -108,7 +108,8 @@ export class ReloadedConfigCommitter {
   #isBackingOff(now: Instant): boolean {
     if (this.#attempt?.of !== this.#subject) return false;
     const { at, result } = this.#attempt;
-    return now < later(at, result.state === "refused" ? RETRY_AFTER_REFUSAL : RETRY_AFTER_CONFLICT);
+    return now <
+      instantAfter(at, result.state === "refused" ? RETRY_AFTER_REFUSAL : RETRY_AFTER_CONFLICT);
   }
 
   #propose(now: Instant): void {

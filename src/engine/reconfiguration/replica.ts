@@ -3,7 +3,7 @@
  * also exposes the cluster state to the code that proposes, accepts and installs those changes.
  */
 import type { Leadership } from "../coordinator/mod.ts";
-import { lastHeartbeat, type Membership } from "../membership/mod.ts";
+import { lastHeartbeatOfAlivePeer, type Membership } from "../membership/mod.ts";
 import {
   EffectQueue,
   type Event,
@@ -11,19 +11,19 @@ import {
   MAX_LOGICAL_TIMESTAMP,
   type NodeName,
   nodesLackingFeature,
+  type RuntimeSettingsByKey,
   type SettingLogicalTimestamp,
-  type Settings,
   type WallClock,
 } from "../../model/mod.ts";
 import type { ProposedHealthCheckDependencies } from "./check_trials.ts";
-import type { ConfigEffect } from "./config_io.ts";
+import type { ReconfigurationEffect } from "./config_io.ts";
 import {
   type ConfigRevisionContent,
   decryptRevisionContent,
+  type EncryptedConfigRevision,
   type LoadedRevisionRecord,
   loadedRevisionRegisterOf,
   makeLogicalTimestamp,
-  type RevisionEntry,
 } from "./records.ts";
 import type { ReplicatedJsonRegister } from "./register.ts";
 
@@ -34,12 +34,12 @@ export interface ConfigReplicaDependencies extends ProposedHealthCheckDependenci
   readonly membership: Membership;
   readonly wall: WallClock;
   readonly runtimeSettings: ProposedHealthCheckDependencies["runtimeSettings"] & {
-    readonly settings: Settings;
-    adopt(settings: Settings): readonly Event[];
+    readonly settings: RuntimeSettingsByKey;
+    adopt(settings: RuntimeSettingsByKey): readonly Event[];
   };
 }
 
-export type ConfigTransactionEffect = ConfigEffect | {
+export type ConfigTransactionEffect = ReconfigurationEffect | {
   readonly kind: "report";
   readonly event: Event;
 };
@@ -49,11 +49,11 @@ export class ConfigTransactionReplica {
 
   constructor(readonly parts: ConfigReplicaDependencies) {}
 
-  get settings(): Settings {
+  get settings(): RuntimeSettingsByKey {
     return this.parts.runtimeSettings.settings;
   }
 
-  update(settings: Settings): void {
+  update(settings: RuntimeSettingsByKey): void {
     this.out.emit(...this.parts.runtimeSettings.adopt(settings));
   }
 
@@ -74,7 +74,7 @@ export class ConfigTransactionReplica {
   onlinePeersLacking(feature: Parameters<typeof nodesLackingFeature>[0]): readonly NodeName[] {
     const peers = this.onlinePeers.map((name) => ({
       name,
-      hb: lastHeartbeat(this.parts.membership.peer(name))?.release ?? null,
+      hb: lastHeartbeatOfAlivePeer(this.parts.membership.peer(name))?.release ?? null,
     }));
     return nodesLackingFeature(feature, peers);
   }
@@ -83,7 +83,7 @@ export class ConfigTransactionReplica {
    * Returns the decrypted content of a revision. Null if `entry` is null or this node cannot
    * decrypt it.
    */
-  contentOf(entry: RevisionEntry | null): ConfigRevisionContent | null {
+  contentOf(entry: EncryptedConfigRevision | null): ConfigRevisionContent | null {
     const content = entry === null ? null : decryptRevisionContent(entry, this.parts.change.keys);
     return content?.ok ? content.value : null;
   }

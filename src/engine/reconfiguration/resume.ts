@@ -43,7 +43,7 @@ export interface SavedConfigState {
  * Some changes are impossible in a running cluster, and require stopping all hosts first. A file
  * with such a change takes effect immediately.
  */
-export function resumeConfig(
+export function chooseStartupConfig(
   file: ClusterConfig,
   saved: SavedConfigState | null,
 ): StartupConfigState {

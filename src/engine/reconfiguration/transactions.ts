@@ -7,29 +7,29 @@ import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type ConfigRevision,
+  digestListsOverlap,
   type Instant,
+  millisBetween,
   type NodeName,
-  sameDigest,
-  since,
 } from "../../model/mod.ts";
-import { ConfigPaxosAcceptor, type SettingsWriteResult } from "./acceptor.ts";
+import { ConfigPaxosAcceptor, type RuntimeSettingsSaveResult } from "./acceptor.ts";
 import {
   type ConfigChangeOutcome,
   type ConfigChangeRequest,
   ConfigChangeRequestHandler,
 } from "./change_requests.ts";
 import type { ProposedHealthChecksReport } from "./check_trials.ts";
-import type { ConfigFileResult } from "./config_io.ts";
+import type { ConfigFileTaskResult } from "./config_io.ts";
 import { ConfigFileTaskRunner } from "./file_tasks.ts";
 import { RevisionInstaller } from "./installer.ts";
-import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
+import { LoadedConfigRevisionTracker, type SavedConfigRevision } from "./loaded_revision.ts";
 import { ConfigChangeProposer } from "./proposer.ts";
 import {
   acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
   committedConfigRevisionId,
-  installResultRegisterOf,
-  type RevisionEntry,
+  configInstallResultRegisterOf,
+  type EncryptedConfigRevision,
   type RevisionInstallRecord,
 } from "./records.ts";
 import { RevisionReencryptor } from "./reencryption.ts";
@@ -40,9 +40,9 @@ import {
   ConfigTransactionReplica,
 } from "./replica.ts";
 import { OutdatedTwoNodePeerTracker } from "./two_node_peer.ts";
-import { type ConfigValidationView, TwoStepConfigRequests } from "./two_step_requests.ts";
+import { ConfigValidateThenApplyHandler, type ConfigValidationView } from "./two_step_requests.ts";
 
-export type ConfigFileRequest =
+export type ConfigFileChangeRequest =
   | { readonly kind: "changeConfig" } & ConfigChangeRequest
   /**
    * A change in two requests: `giveFile` validates the new cluster.toml, and `applyFile` applies
@@ -51,15 +51,16 @@ export type ConfigFileRequest =
   | { readonly kind: "giveFile"; readonly text: string }
   | { readonly kind: "applyFile"; readonly text: string };
 
-export const isConfigFileRequest = (
+export const isConfigFileChangeRequest = (
   request: { readonly kind: string },
-): request is ConfigFileRequest => ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
+): request is ConfigFileChangeRequest =>
+  ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
 
 export interface NodeHealthCheckTestResults extends ProposedHealthChecksReport {
   readonly node: NodeName;
 }
 
-export interface ConfigRevisionsView {
+export interface ConfigRolloutStatus {
   readonly loaded: ConfigRevision;
   /** The last committed revision that each node has tried to install. */
   readonly installs: readonly (Omit<RevisionInstallRecord, "id"> & { readonly node: NodeName })[];
@@ -76,7 +77,7 @@ export interface ConfigRevisionsView {
      */
     readonly trials?: readonly NodeHealthCheckTestResults[];
   })[];
-  readonly discarded: SavedRevision["discarded"];
+  readonly discarded: SavedConfigRevision["discarded"];
   /**
    * Why the cluster has not committed the cluster.toml that this node has loaded. Absent if the
    * file is committed, or is about to be.
@@ -91,27 +92,27 @@ export interface ConfigRevisionsView {
 
 export class ConfigTransactions {
   readonly #replica: ConfigTransactionReplica;
-  readonly #loaded: LoadedRevision;
+  readonly #loaded: LoadedConfigRevisionTracker;
   readonly #tasks: ConfigFileTaskRunner;
   readonly #installer: RevisionInstaller;
   readonly #acceptor: ConfigPaxosAcceptor;
   readonly #proposer: ConfigChangeProposer;
   readonly #requests: ConfigChangeRequestHandler;
-  readonly #twoStep: TwoStepConfigRequests;
+  readonly #twoStep: ConfigValidateThenApplyHandler;
   readonly #reloadCommit: ReloadedConfigCommitter;
   readonly #twoNodePeer: OutdatedTwoNodePeerTracker;
   readonly #reencryption: RevisionReencryptor;
-  readonly #parsed = new WeakMap<RevisionEntry, ClusterConfig | null>();
+  readonly #parsed = new WeakMap<EncryptedConfigRevision, ClusterConfig | null>();
   #behindSince: Instant | null = null;
 
   constructor(
     parts: ConfigReplicaDependencies,
     text: string,
-    saved: SavedRevision | null,
+    saved: SavedConfigRevision | null,
     now: Instant,
   ) {
     const replica = this.#replica = new ConfigTransactionReplica(parts);
-    const loaded = this.#loaded = new LoadedRevision(replica, text, saved, now);
+    const loaded = this.#loaded = new LoadedConfigRevisionTracker(replica, text, saved, now);
     const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
     this.#installer = new RevisionInstaller(replica, loaded, tasks);
     this.#acceptor = new ConfigPaxosAcceptor(replica, loaded, tasks);
@@ -122,13 +123,13 @@ export class ConfigTransactions {
       this.#installer,
       this.#proposer,
     );
-    this.#twoStep = new TwoStepConfigRequests(replica, loaded, this.#requests);
+    this.#twoStep = new ConfigValidateThenApplyHandler(replica, loaded, this.#requests);
     this.#reencryption = new RevisionReencryptor(replica, loaded);
     this.#reloadCommit = new ReloadedConfigCommitter(replica, loaded, this.#proposer);
     this.#twoNodePeer = new OutdatedTwoNodePeerTracker(replica);
   }
 
-  get saved(): SavedRevision {
+  get saved(): SavedConfigRevision {
     return this.#loaded.saved;
   }
 
@@ -150,20 +151,20 @@ export class ConfigTransactions {
     this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
     if (this.#behindSince === null) return false;
     const { deadtime } = this.#replica.parts.change.active.config;
-    return this.#installer.problem !== null || since(this.#behindSince, now) >= deadtime;
+    return this.#installer.problem !== null || millisBetween(this.#behindSince, now) >= deadtime;
   }
 
   /**
    * Whether this revision of cluster.toml differs from the active configuration only in comments or
    * formatting.
    */
-  #equalsActive(entry: RevisionEntry): boolean {
+  #equalsActive(entry: EncryptedConfigRevision): boolean {
     const config = getOrInsertComputed(this.#parsed, entry, () => {
       const text = this.#replica.contentOf(entry)?.text;
       return text === undefined ? null : parseConfig(text, "cluster.toml").config;
     });
     const { digests, configDigest } = this.#replica.parts.change.active;
-    return config !== null && sameDigest(digests.ofConfig(config), configDigest);
+    return config !== null && digestListsOverlap(digests.ofConfig(config), configDigest);
   }
 
   /**
@@ -195,7 +196,7 @@ export class ConfigTransactions {
     const { settings } = this.#replica;
     const [id, install] = [
       committedConfigRevisionId(settings),
-      installResultRegisterOf(node).read(settings),
+      configInstallResultRegisterOf(node).read(settings),
     ];
     if (id === null) return null;
     if (install?.id !== id) return "installing";
@@ -205,7 +206,7 @@ export class ConfigTransactions {
   /**
    * Handles a request to change cluster.toml. Returns the reason for an immediate refusal, or null.
    */
-  request(request: ConfigFileRequest, by: string | null, now: Instant): string | null {
+  request(request: ConfigFileChangeRequest, by: string | null, now: Instant): string | null {
     switch (request.kind) {
       case "changeConfig":
         return this.#requests.submit(request, by, request.dryRun ?? false, now);
@@ -220,7 +221,7 @@ export class ConfigTransactions {
     if (!this.#installer.recognize(text)) this.#loaded.reload(text, now);
   }
 
-  finishTask(result: ConfigFileResult, now: Instant): void {
+  finishTask(result: ConfigFileTaskResult, now: Instant): void {
     this.#tasks.finish(result, now);
   }
 
@@ -229,7 +230,10 @@ export class ConfigTransactions {
    * Paxos proposer each read what the others write. They are therefore run in a loop until the
    * replicated settings stop changing.
    */
-  settle(written: SettingsWriteResult | null, now: Instant): readonly ConfigTransactionEffect[] {
+  settle(
+    written: RuntimeSettingsSaveResult | null,
+    now: Instant,
+  ): readonly ConfigTransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
       this.#reencryption.settle();
@@ -249,10 +253,10 @@ export class ConfigTransactions {
     return this.#twoStep.view(now);
   }
 
-  get view(): ConfigRevisionsView {
+  get view(): ConfigRolloutStatus {
     const { settings, parts: { change } } = this.#replica;
     const installs = change.active.order.flatMap((node) => {
-      const install = installResultRegisterOf(node).read(settings);
+      const install = configInstallResultRegisterOf(node).read(settings);
       if (install === null) return [];
       return [{ node, number: install.number, state: install.state, why: install.why }];
     });

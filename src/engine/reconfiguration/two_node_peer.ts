@@ -6,12 +6,20 @@
  * until the offline peer has activated the new configuration.
  */
 import * as v from "valibot";
-import { lastHeartbeat } from "../membership/mod.ts";
-import { type Instant, isTwoNodeCluster, nameSchema, type NodeName } from "../../model/mod.ts";
+import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
+import {
+  brandedNameSchema,
+  type Instant,
+  isTwoNodeCluster,
+  type NodeName,
+} from "../../model/mod.ts";
 import { ReplicatedJsonRegister } from "./register.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
-const TWO_NODE_PEER = new ReplicatedJsonRegister("twoNodePeer", v.nullable(nameSchema<NodeName>()));
+const TWO_NODE_PEER = new ReplicatedJsonRegister(
+  "twoNodePeer",
+  v.nullable(brandedNameSchema<NodeName>()),
+);
 
 export const outdatedTwoNodePeerWarning = (peer: NodeName): string =>
   `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
@@ -47,7 +55,7 @@ export class OutdatedTwoNodePeerTracker {
     const { outdated } = this;
     if (outdated === null) return;
     const { membership, change } = replica.parts;
-    const active = lastHeartbeat(membership.peer(outdated))?.terms?.inForce;
+    const active = lastHeartbeatOfAlivePeer(membership.peer(outdated))?.terms?.inForce;
     if (active === change.heartbeatFields.terms?.inForce) replica.publish(TWO_NODE_PEER, null, now);
   }
 

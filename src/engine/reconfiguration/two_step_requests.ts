@@ -8,12 +8,12 @@
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
 import type { ConfigChangeRequest, ConfigChangeRequestHandler } from "./change_requests.ts";
-import type { LoadedRevision } from "./loaded_revision.ts";
+import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
 import { CONCURRENT_CHANGE_MESSAGE } from "./proposer.ts";
 import {
   COMMITTED_REVISION_REGISTER,
   committedConfigRevisionId,
-  installResultRegisterOf,
+  configInstallResultRegisterOf,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -39,12 +39,12 @@ const REQUEST = { id: "give-file", what: "apply", login: null, force: false, wit
  */
 const VERDICT_RETENTION = 60_000;
 
-export class TwoStepConfigRequests {
+export class ConfigValidateThenApplyHandler {
   #lastRequest: { readonly request: ConfigChangeRequest; readonly at: Instant } | null = null;
 
   constructor(
     private readonly replica: ConfigTransactionReplica,
-    private readonly loaded: LoadedRevision,
+    private readonly loaded: LoadedConfigRevisionTracker,
     private readonly requests: ConfigChangeRequestHandler,
   ) {}
 
@@ -101,7 +101,7 @@ export class TwoStepConfigRequests {
     const head = COMMITTED_REVISION_REGISTER.read(settings);
     if (head === null) return null;
     const verdicts = change.active.order.flatMap((node): ConfigValidationView["verdicts"] => {
-      const install = installResultRegisterOf(node).read(settings);
+      const install = configInstallResultRegisterOf(node).read(settings);
       if (install?.id !== head.id) return [];
       return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];
     });

@@ -22,15 +22,15 @@ export interface SchedulerInput {
   /** Whether this partition has quorum. */
   readonly quorum: boolean;
   /** The nodes, in configuration order. */
-  readonly nodes: readonly NodeInput[];
+  readonly nodes: readonly SchedulerNodeInput[];
   /**
    * The top-level resources, in configuration order. The scheduler uses this order to break ties.
    */
-  readonly resources: readonly ResourceInput[];
+  readonly resources: readonly SchedulerResourceInput[];
   /** Returns the resource defaults for an orphaned resource. If absent, there are no defaults. */
   readonly defaultsOf?: (agent: AgentName) => ResourceMetaAttributes;
   readonly constraints: SchedulerConstraints;
-  readonly tickets: readonly TicketInput[];
+  readonly tickets: readonly SchedulerTicketState[];
   /** The state of each resource on each node, in the order in which it was recorded. */
   readonly facts: readonly ResourceStateOnNode[];
   /**
@@ -38,7 +38,7 @@ export interface SchedulerInput {
    * empty history counts too.
    */
   readonly reported?: readonly string[];
-  readonly failures: readonly FailureInput[];
+  readonly failures: readonly SchedulerFailCount[];
   /**
    * The operation histories from which the resource states (`facts`) were derived, if available. A
    * simulation appends operations to them and derives the states again.
@@ -198,7 +198,7 @@ export interface ClusterOptions {
   readonly unfencing: boolean;
 }
 
-export interface NodeInput {
+export interface SchedulerNodeInput {
   readonly id: string;
   readonly name: string;
   /** A `member` is a full cluster node. A `ping` node runs no resources. */
@@ -237,7 +237,10 @@ export interface AgentName {
   readonly type: string;
 }
 
-export type ResourceInput = PrimitiveInput | GroupInput | CloneInput;
+export type SchedulerResourceInput =
+  | SchedulerPrimitiveInput
+  | SchedulerGroupInput
+  | SchedulerCloneInput;
 
 interface ResourceBase {
   readonly id: string;
@@ -247,7 +250,7 @@ interface ResourceBase {
   readonly defaults: ResourceMetaAttributes;
 }
 
-export interface PrimitiveInput extends ResourceBase {
+export interface SchedulerPrimitiveInput extends ResourceBase {
   readonly kind: "primitive";
   readonly agent: AgentName;
   /**
@@ -265,17 +268,17 @@ export interface PrimitiveInput extends ResourceBase {
   readonly params: ReadonlyMap<string, string>;
 }
 
-export interface GroupInput extends ResourceBase {
+export interface SchedulerGroupInput extends ResourceBase {
   readonly kind: "group";
-  readonly members: readonly PrimitiveInput[];
+  readonly members: readonly SchedulerPrimitiveInput[];
 }
 
-export interface CloneInput extends ResourceBase {
+export interface SchedulerCloneInput extends ResourceBase {
   readonly kind: "clone";
-  readonly child: PrimitiveInput | GroupInput;
+  readonly child: SchedulerPrimitiveInput | SchedulerGroupInput;
 }
 
-export interface TicketInput {
+export interface SchedulerTicketState {
   readonly id: string;
   readonly granted: boolean;
   readonly standby: boolean;
@@ -306,7 +309,7 @@ export interface ResourceStateOnNode {
    * The required reaction to the resource's failure, or null if it has not failed. `recover` means
    * a restart. `ban` is the reaction to a fatal start failure.
    */
-  readonly reaction: FailureReaction | null;
+  readonly reaction: SchedulerOnFailPolicy | null;
   /**
    * The role to which the resource must change because of a failure. Null if no failure forces a
    * role.
@@ -379,7 +382,7 @@ export interface LiveMigrationState {
   readonly stopOn?: string;
 }
 
-export type FailureReaction = OnFail | "ban" | "recover" | "restart-container";
+export type SchedulerOnFailPolicy = OnFail | "ban" | "recover" | "restart-container";
 
 export interface RecurringOperationState {
   readonly name: string;
@@ -406,7 +409,7 @@ export interface RecurringOperationState {
 }
 
 /** Failures of one operation of one resource on one node. */
-export interface FailureInput {
+export interface SchedulerFailCount {
   /** The resource's name in the history, without `:N` for anonymous clone instances. */
   readonly resource: string;
   readonly node: string;

@@ -8,22 +8,22 @@
  *
  * `run.ts` runs these steps on one `WorkingSet`:
  *
- *     unpack/  unpackWorkingSet            build nodes and resources, with state and failures
- *     act/     clearPastFailures           clear expired failures
- *     assign/  unpackPlacementConstraints  attach locations, colocations and tickets to resources
- *     order/   unpackOrderConstraints      turn order constraints into orderings
- *     assign/  applyIndependentNodeScores  score nodes by locations, stickiness and failures
- *     order/   addInternalConstraints      add orderings inside resources, groups and clones
- *     act/     applyConfigChanges          restart or reload resources whose definition changed
- *     assign/  assignAllResources          choose each resource's node and each instance's role
- *     assign/  avoidInstanceSwaps          in a running cluster, keep identical instances in place
- *     act/     scheduleProbes              probe resources whose state is unknown
- *     act/     clearOrphanFailcounts       clear the fail counts of removed resources
- *     act/     createResourceActions       create the actions from the current role to the next
- *     run.ts   applyObstacles              make actions with an obstacle unrunnable
- *     act/     scheduleFencing…            fence unclean nodes and shut down leaving nodes
- *     order/   applyOrderings              turn orderings into edges and propagate flags
- *     order/   markActionsInPlan           select the required, runnable actions
+ *     unpack/  unpackWorkingSet                 build nodes and resources, with state and failures
+ *     act/     clearObsoleteFailcounts          clear expired failures
+ *     assign/  unpackPlacementConstraints       attach locations, colocations and tickets to resources
+ *     order/   unpackOrderConstraints           turn order constraints into orderings
+ *     assign/  applyNonColocationNodeScores     score nodes by locations, stickiness and failures
+ *     order/   addInternalConstraints           add orderings inside resources, groups and clones
+ *     act/     scheduleActionsForConfigChanges  restart or reload resources whose definition changed
+ *     assign/  assignAllResources               choose each resource's node and each instance's role
+ *     assign/  avoidInstanceSwaps               in a running cluster, keep identical instances in place
+ *     act/     scheduleProbes                   probe resources whose state is unknown
+ *     act/     clearOrphanFailcounts            clear the fail counts of removed resources
+ *     act/     createResourceActions            create the actions from the current role to the next
+ *     run.ts   applyObstacles                   make actions with an obstacle unrunnable
+ *     act/     scheduleFencing…                 fence unclean nodes and shut down leaving nodes
+ *     order/   applyOrderings                   turn orderings into edges and propagate flags
+ *     order/   selectActionsForPlan             select the required, runnable actions
  *
  * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
  *
@@ -44,27 +44,27 @@
  */
 export {
   activeNodesOf,
+  colocationClosureOf,
   computePlan,
   computePlanInStages,
   configuredInstancesOf,
   type ConfiguredResourceInstance,
   currentSchedulerInput,
   forecastPlan,
-  hasExternalChange,
+  hasChangeNotCausedByPlan,
   initialScheduleInput,
   inputForCycleRetry,
   isPausedBySchedulingCycle,
   isWronglyActiveOnSeveralNodes,
   nextScheduleInput,
   nodeReadinessComparisonKey,
+  predictPlanOutcomeInStages,
   type PreviousPlan,
   type ProjectedPlan,
-  projectPlanInStages,
   resourcesLinkedByConstraints,
   resourceStatusOn,
   retryDelayAfterPlanCycle,
   type ScheduleInput,
-  withColocatedResources,
   withSimulatedEvents,
 } from "./planner/mod.ts";
 export {
@@ -74,29 +74,29 @@ export {
   type PlannedActionId,
   type PlannedFencing,
   prerequisitesOf,
-  type Transition,
+  type TransitionPlan,
 } from "./transition_plan.ts";
 
 export type {
   AgentErrorBan,
   AgentName,
-  CloneInput,
   ClusterOptions,
-  FailureInput,
-  FailureReaction,
-  GroupInput,
   LiveMigrationState,
-  NodeInput,
   OperationHistories,
   OperationHistoryUpdate,
-  PrimitiveInput,
   RecurringOperationState,
-  ResourceInput,
   ResourceStateOnNode,
+  SchedulerCloneInput,
   SchedulerConstraints,
+  SchedulerFailCount,
+  SchedulerGroupInput,
   SchedulerInput,
+  SchedulerNodeInput,
+  SchedulerOnFailPolicy,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
+  SchedulerTicketState,
   SimulatedEvent,
-  TicketInput,
 } from "./input.ts";
 export { runScheduler } from "./run.ts";
 export {
@@ -106,7 +106,11 @@ export {
 } from "./assign/mod.ts";
 export { unpackWorkingSet } from "./unpack/mod.ts";
 export { schedulerInputAfterPlan } from "./outcome.ts";
-export { type HealthScores, nodeHealthScoresFor, parseScoreText } from "./score_text.ts";
+export {
+  type NodeHealthColorScores,
+  nodeHealthColorScoresFor,
+  parseScoreText,
+} from "./score_text.ts";
 export { compareVersions, evaluateRule, type RuleContext } from "./rule.ts";
 export {
   childrenOf,
@@ -116,10 +120,10 @@ export {
   type Group,
   nameInOperationHistory,
   type NodeScoreComponent,
+  OperationHistoryNameIndex,
   type Primitive,
   primitivesOf,
   type Resource,
-  ResourceHistoryNames,
   roleRank,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,

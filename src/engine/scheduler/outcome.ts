@@ -4,20 +4,20 @@
  * Only actions that run a resource agent change resource states. Other actions, such as a node
  * shutdown or a cleanup, have no agent result and change nothing.
  */
-import { isTrueText } from "../../model/mod.ts";
+import { parsesAsBooleanTrue } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type {
-  NodeInput,
   OperationHistoryUpdate,
   ResourceStateOnNode,
   SchedulerInput,
+  SchedulerNodeInput,
 } from "./input.ts";
 import {
   enclosingCloneOf,
   type GraphAction,
   OCF_EXIT_STATUS,
+  OperationHistoryNameIndex,
   type Primitive,
-  ResourceHistoryNames,
   roleRank,
   type WorkingSet,
 } from "./state/mod.ts";
@@ -31,7 +31,7 @@ export function schedulerInputAfterPlan(
   working: WorkingSet,
   order: readonly GraphAction[] = working.actions.filter(({ inPlan }) => inPlan),
 ): SchedulerInput {
-  const names = new ResourceHistoryNames(working);
+  const names = new OperationHistoryNameIndex(working);
   const fenced = new Set<string>();
   const histories = input.histories?.after(stepsOf(order, names));
   const facts = new FactTable(input, names);
@@ -61,7 +61,7 @@ export function schedulerInputAfterPlan(
  */
 const stepsOf = (
   order: readonly GraphAction[],
-  names: ResourceHistoryNames,
+  names: OperationHistoryNameIndex,
 ): readonly OperationHistoryUpdate[] =>
   order.flatMap((action): readonly OperationHistoryUpdate[] => {
     const { resource, node, task, interval, meta } = action;
@@ -91,7 +91,7 @@ const UNRECORDED: ReadonlySet<string> = new Set([
 ]);
 
 /** The node after fencing: offline, and without its transient attributes. */
-function switchedOff(node: NodeInput): NodeInput {
+function switchedOff(node: SchedulerNodeInput): SchedulerNodeInput {
   const attributes = node.permanent ?? node.attributes;
   return {
     ...node,
@@ -100,8 +100,8 @@ function switchedOff(node: NodeInput): NodeInput {
     pending: false,
     shutdown: false,
     seen: true,
-    standby: isTrueText(attributes.get("standby")),
-    maintenance: isTrueText(attributes.get("maintenance")),
+    standby: parsesAsBooleanTrue(attributes.get("standby")),
+    maintenance: parsesAsBooleanTrue(attributes.get("maintenance")),
     attributes,
   };
 }
@@ -205,7 +205,7 @@ class FactTable {
 
   constructor(
     { nodes, facts, reported = [] }: SchedulerInput,
-    private readonly names: ResourceHistoryNames,
+    private readonly names: OperationHistoryNameIndex,
   ) {
     for (const name of reported) this.#of(name);
     for (const fact of facts) this.#of(fact.node).set(fact.resource, fact);

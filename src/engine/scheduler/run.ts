@@ -1,18 +1,18 @@
 /** Runs the scheduler's stages in order. */
-import { reasonText } from "../../model/mod.ts";
+import { formatReasonClause } from "../../model/mod.ts";
 import type { SchedulerInput } from "./input.ts";
 import type { WorkingSet } from "./state/mod.ts";
 import { unpackWorkingSet } from "./unpack/mod.ts";
 import {
-  applyConfigChanges,
+  clearObsoleteFailcounts,
   clearOrphanFailcounts,
-  clearPastFailures,
   createResourceActions,
+  scheduleActionsForConfigChanges,
   scheduleFencingAndShutdowns,
   scheduleProbes,
 } from "./act/mod.ts";
 import {
-  applyIndependentNodeScores,
+  applyNonColocationNodeScores,
   assignAllResources,
   avoidInstanceSwaps,
   unpackPlacementConstraints,
@@ -20,7 +20,7 @@ import {
 import {
   addInternalConstraints,
   applyOrderings,
-  markActionsInPlan,
+  selectActionsForPlan,
   unpackOrderConstraints,
 } from "./order/mod.ts";
 
@@ -29,7 +29,7 @@ import {
  * the components of each score.
  */
 export function runScheduler(input: SchedulerInput, explain = false): WorkingSet {
-  return runToCompletion(runSchedulerInStages(input, explain));
+  return runGeneratorToCompletion(runSchedulerInStages(input, explain));
 }
 
 /** Runs the scheduler and yields between stages, so that a daemon can send heartbeats. */
@@ -39,14 +39,14 @@ export function* runSchedulerInStages(
 ): Generator<void, WorkingSet> {
   const working = unpackWorkingSet(input, explain);
   yield;
-  clearPastFailures(working);
+  clearObsoleteFailcounts(working);
   unpackPlacementConstraints(working);
   unpackOrderConstraints(working);
-  applyIndependentNodeScores(working);
+  applyNonColocationNodeScores(working);
   yield;
   addInternalConstraints(working);
   yield;
-  applyConfigChanges(working);
+  scheduleActionsForConfigChanges(working);
   yield;
   assignAllResources(working);
   if (input.ensureConvergence) avoidInstanceSwaps(working);
@@ -60,12 +60,12 @@ export function* runSchedulerInStages(
   yield;
   applyOrderings(working);
   yield;
-  markActionsInPlan(working);
+  selectActionsForPlan(working);
   return working;
 }
 
 /** Runs a staged computation to its end without pausing. */
-export function runToCompletion<Result>(stages: Generator<void, Result>): Result {
+export function runGeneratorToCompletion<Result>(stages: Generator<void, Result>): Result {
   for (;;) {
     const { done, value } = stages.next();
     if (done) return value;
@@ -88,7 +88,7 @@ function applyObstacles({ input, byId }: WorkingSet): void {
       );
       if (obstacle === undefined) continue;
       action.runnable = false;
-      action.reason = reasonText(obstacle.reason);
+      action.reason = formatReasonClause(obstacle.reason);
     }
   }
 }

@@ -3,7 +3,7 @@ import { INFINITY, type Score } from "../../model/mod.ts";
 import type { ClusterOptions } from "./input.ts";
 
 /** The score of each node health colour. */
-export interface HealthScores {
+export interface NodeHealthColorScores {
   readonly red: Score;
   readonly yellow: Score;
   readonly green: Score;
@@ -13,7 +13,7 @@ export interface HealthScores {
  * Parses a score: `INFINITY`, a node health colour (red, yellow or green), or an integer at the
  * start of the text. Returns 0 for any other text.
  */
-export function parseScoreText(text: string, health: HealthScores | null): Score {
+export function parseScoreText(text: string, health: NodeHealthColorScores | null): Score {
   switch (text.toLowerCase()) {
     case "infinity":
     case "+infinity":
@@ -32,9 +32,9 @@ export function parseScoreText(text: string, health: HealthScores | null): Score
 }
 
 /** The score of each health colour under this node-health-strategy. Source: Pacemaker Explained. */
-export function nodeHealthScoresFor(
+export function nodeHealthColorScoresFor(
   { strategy, red, yellow, green }: ClusterOptions["nodeHealth"],
-): HealthScores {
+): NodeHealthColorScores {
   switch (strategy) {
     case "none":
       return { red: 0, yellow: 0, green: 0 };

@@ -10,7 +10,7 @@ import type {
 } from "../../model/mod.ts";
 import type { BlockedActionReason } from "./input.ts";
 
-export interface Transition {
+export interface TransitionPlan {
   readonly actions: readonly PlannedAction[];
   /**
    * The nodes to fence. Actions that must wait for this fencing are left out of the plan. They

@@ -7,11 +7,11 @@ import {
   jsonByteLength,
   MAX_NAME_LENGTH,
   MAX_PERMANENT_ATTRIBUTE_BYTES,
-  MAX_TEXT_LENGTH,
+  MAX_VALUE_OR_MESSAGE_LENGTH,
   type NodeName,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
-import type { SettingKind } from "./setting_kind.ts";
+import type { RuntimeSettingDefinition } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** An `attribute` is read by rules. A `utilization` value is a capacity that resources consume. */
@@ -23,8 +23,8 @@ type Now = [by: NodeName, wallSeconds: number];
  * Sets a permanent node attribute or utilization value, which overrides the configuration. Null
  * removes the override.
  */
-export const setPermanentNodeValue = (
-  settings: Settings,
+export const setNodeAttributeOrUtilization = (
+  settings: RuntimeSettingsByKey,
   { kind, node, name, value }: {
     readonly kind: AttributeOrUtilization;
     readonly node: NodeName;
@@ -32,14 +32,14 @@ export const setPermanentNodeValue = (
     readonly value: string | null;
   },
   ...now: Now
-): Result<Settings, string> =>
+): Result<RuntimeSettingsByKey, string> =>
   setFreeFormValue(settings, RUNTIME_SETTING_KINDS[kind], [node, name], value, now);
 
 /**
  * The node's attributes or utilization: the configured values, overridden by the runtime settings.
  */
 export const nodeAttributesOrUtilizationOf = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   kind: AttributeOrUtilization,
   node: NodeName,
   configured: Readonly<Record<string, string>>,
@@ -49,16 +49,17 @@ export const nodeAttributesOrUtilizationOf = (
 });
 
 export const setClusterProperty = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   name: string,
   value: string | null,
   ...now: Now
-): Result<Settings, string> =>
+): Result<RuntimeSettingsByKey, string> =>
   setFreeFormValue(settings, RUNTIME_SETTING_KINDS.property, [name], value, now);
 
 /** The cluster properties that agents have set. */
-export const clusterPropertiesIn = (settings: Settings): Readonly<Record<string, string>> =>
-  RUNTIME_SETTING_KINDS.property.valuesIn(settings);
+export const clusterPropertiesIn = (
+  settings: RuntimeSettingsByKey,
+): Readonly<Record<string, string>> => RUNTIME_SETTING_KINDS.property.valuesIn(settings);
 
 /**
  * The kinds of runtime settings for which agents and administrators may choose any name. One size
@@ -71,12 +72,12 @@ const FREE_FORM_KINDS = [
 ];
 
 function setFreeFormValue<Names extends readonly [...string[], string]>(
-  settings: Settings,
-  kind: SettingKind<Names, string>,
+  settings: RuntimeSettingsByKey,
+  kind: RuntimeSettingDefinition<Names, string>,
   names: Names,
   value: string | null,
   now: Now,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const key = kind.keyOf(names);
   if (key.length > MAX_NAME_LENGTH) return refuse(`The name is too long: ${key}`);
   const problem = explainInvalidAttribute(names.at(-1) ?? "", value);
@@ -114,8 +115,8 @@ export function explainInvalidAttribute(name: string, value: string | null): str
       "control characters, and must not be a reserved name such as __proto__";
   }
   if (value === null) return null;
-  if (value.length > MAX_TEXT_LENGTH) {
-    return `An attribute value is limited to ${MAX_TEXT_LENGTH} characters; ${name} would have ` +
+  if (value.length > MAX_VALUE_OR_MESSAGE_LENGTH) {
+    return `An attribute value is limited to ${MAX_VALUE_OR_MESSAGE_LENGTH} characters; ${name} would have ` +
       `${value.length}`;
   }
   return INVALID_XML_CHAR.test(value)

@@ -2,10 +2,10 @@
 import {
   type BanScope,
   type ClusterConfig,
-  configPartsByName,
   type NodeName,
   type ResourceBan,
-  type Settings,
+  resourceHierarchyByName,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
@@ -19,10 +19,14 @@ function storedNames(ban: BanName): [string, string] {
   return [resource, id];
 }
 
-export const banKey = (ban: BanName): string => RUNTIME_SETTING_KINDS.ban.keyOf(storedNames(ban));
+export const runtimeSettingKeyOfBan = (ban: BanName): string =>
+  RUNTIME_SETTING_KINDS.ban.keyOf(storedNames(ban));
 
 /** The bans in the runtime settings, sorted so that all nodes list them in the same order. */
-export const bansIn = (settings: Settings, config: ClusterConfig): readonly ResourceBan[] =>
+export const bansInRuntimeSettings = (
+  settings: RuntimeSettingsByKey,
+  config: ClusterConfig,
+): readonly ResourceBan[] =>
   RUNTIME_SETTING_KINDS.ban.entriesIn(settings).toSorted((one, other) =>
     one.key < other.key ? -1 : 1
   )
@@ -43,7 +47,7 @@ function currentName(stored: BanName, config: ClusterConfig): BanName {
   const suffix = `-${stored.resource}`;
   if (!stored.id.startsWith(HANDLER_PREFIX) || !stored.id.endsWith(suffix)) return stored;
   const volume = stored.id.slice(HANDLER_PREFIX.length, -suffix.length);
-  const parts = configPartsByName(config);
+  const parts = resourceHierarchyByName(config);
   const owners = config.resources.filter(({ params }) => params["drbd_resource"] === volume)
     .flatMap(({ id }) => parts.get(id)?.parents.at(-1)?.name ?? [])
     .filter((name) => config.clones.some((one) => one.name === name && one.meta.promotable));
@@ -67,11 +71,11 @@ export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
  * current time, whereas this function only adds 1.
  */
 export function updateBanUnlessSuperseded(
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   name: BanName,
   scope: BanScope | null,
   by: NodeName,
-): Settings {
-  const counter = (settings[banKey(name)]?.stamp.counter ?? 0) + 1;
+): RuntimeSettingsByKey {
+  const counter = (settings[runtimeSettingKeyOfBan(name)]?.stamp.counter ?? 0) + 1;
   return { ...settings, ...setBan({}, name, scope, by, counter) };
 }

@@ -7,10 +7,10 @@
  */
 import {
   MAX_NAME_LENGTH,
-  MAX_TEXT_LENGTH,
+  MAX_VALUE_OR_MESSAGE_LENGTH,
   type NodeName,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
 import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
@@ -18,7 +18,10 @@ import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
 /** The resources that a node may keep running without a lease. */
 export type LeaseExemptResources = "all" | readonly ResourceId[];
 
-export function leaseExemptionOf(settings: Settings, node: NodeName): LeaseExemptResources {
+export function leaseExemptionOf(
+  settings: RuntimeSettingsByKey,
+  node: NodeName,
+): LeaseExemptResources {
   const names = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
     value.split(" ")
   );
@@ -29,7 +32,10 @@ export function leaseExemptionOf(settings: Settings, node: NodeName): LeaseExemp
  * A string that changes whenever the node's lease exemption is written. Null if the node has no
  * exemption.
  */
-export function leaseExemptionRevision(settings: Settings, node: NodeName): string | null {
+export function leaseExemptionChangeToken(
+  settings: RuntimeSettingsByKey,
+  node: NodeName,
+): string | null {
   const parts = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node)
     .map(({ stamp, value }) => `${stamp.counter} ${value}`);
   return parts.length === 0 ? null : parts.toSorted().join("\n");
@@ -40,11 +46,11 @@ export function leaseExemptionRevision(settings: Settings, node: NodeName): stri
  * removes the setting.
  */
 export function writeLeaseExemption(
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   node: NodeName,
   exemption: LeaseExemptResources,
   by: NodeName,
-): Settings {
+): RuntimeSettingsByKey {
   const cleared = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node)
     .reduce(
       (all, { names }) => RUNTIME_SETTING_KINDS.exemption.write(all, names, null, by, 0),
@@ -62,10 +68,10 @@ export function writeLeaseExemption(
  * together with the node's current generation.
  */
 export const publishLeaseExemption = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   { node, generation }: NodeGeneration,
   exemption: LeaseExemptResources,
-): Settings =>
+): RuntimeSettingsByKey =>
   RUNTIME_SETTING_KINDS.exemptionAuthor.change(
     writeLeaseExemption(settings, node, exemption, node),
     [node],
@@ -80,7 +86,7 @@ export const publishLeaseExemption = (
  * list.
  */
 export const currentLeaseExemptionOf = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   { node, generation }: NodeGeneration,
 ): LeaseExemptResources =>
   RUNTIME_SETTING_KINDS.exemptionAuthor.valueIn(settings, node) === generation
@@ -90,7 +96,8 @@ export const currentLeaseExemptionOf = (
 function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {
   const values: string[] = [];
   for (const id of ids) {
-    const hasRoom = (values.at(-1)?.length ?? Infinity) < MAX_TEXT_LENGTH - MAX_NAME_LENGTH;
+    const hasRoom =
+      (values.at(-1)?.length ?? Infinity) < MAX_VALUE_OR_MESSAGE_LENGTH - MAX_NAME_LENGTH;
     values.push(hasRoom ? `${values.pop()} ${id}` : id);
   }
   return values;

@@ -3,12 +3,12 @@
  * confirmations that a node is off. Each expires when the daemon that accepted it exits, because it
  * may be outdated by then.
  */
-import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
+import type { FenceAction, NodeName, RuntimeSettingsByKey } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** Whether the daemon process that accepted a fence request is still running. */
-export type IsGenerationAlive = (asker: NodeGeneration) => boolean;
+export type GenerationLivenessPredicate = (asker: NodeGeneration) => boolean;
 
 export interface FenceRequest {
   readonly node: NodeName;
@@ -24,11 +24,11 @@ export interface PendingFenceRequest extends FenceRequest {
 }
 
 export const requestFence = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   { node, action }: FenceRequest,
   by: NodeGeneration,
   wallSeconds: number,
-): Settings =>
+): RuntimeSettingsByKey =>
   RUNTIME_SETTING_KINDS.fence.write(
     settings,
     [node],
@@ -39,11 +39,11 @@ export const requestFence = (
 
 /** Records an administrator's confirmation that a generation of a node is off. */
 export const recordFenceConfirmation = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   { node, generation }: NodeGeneration,
   by: NodeGeneration,
   wallSeconds: number,
-): Settings =>
+): RuntimeSettingsByKey =>
   RUNTIME_SETTING_KINDS.confirmed.write(
     settings,
     [node],
@@ -53,8 +53,8 @@ export const recordFenceConfirmation = (
   );
 
 export const fenceRequestsIn = (
-  settings: Settings,
-  isGenerationAlive: IsGenerationAlive,
+  settings: RuntimeSettingsByKey,
+  isGenerationAlive: GenerationLivenessPredicate,
 ): readonly PendingFenceRequest[] =>
   RUNTIME_SETTING_KINDS.fence.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))
@@ -65,18 +65,21 @@ export const fenceRequestsIn = (
     }));
 
 export const fenceConfirmationsIn = (
-  settings: Settings,
-  isGenerationAlive: IsGenerationAlive,
+  settings: RuntimeSettingsByKey,
+  isGenerationAlive: GenerationLivenessPredicate,
 ): readonly NodeGeneration[] =>
   RUNTIME_SETTING_KINDS.confirmed.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))
     .map(({ names: [node], value: [generation] }) => ({ node, generation }));
 
-export const clearFenceRequest = (settings: Settings, node: NodeName, by: NodeName): Settings =>
-  RUNTIME_SETTING_KINDS.fence.change(settings, [node], null, by, 0);
-
-export const clearFenceConfirmation = (
-  settings: Settings,
+export const clearFenceRequest = (
+  settings: RuntimeSettingsByKey,
   node: NodeName,
   by: NodeName,
-): Settings => RUNTIME_SETTING_KINDS.confirmed.change(settings, [node], null, by, 0);
+): RuntimeSettingsByKey => RUNTIME_SETTING_KINDS.fence.change(settings, [node], null, by, 0);
+
+export const clearFenceConfirmation = (
+  settings: RuntimeSettingsByKey,
+  node: NodeName,
+  by: NodeName,
+): RuntimeSettingsByKey => RUNTIME_SETTING_KINDS.confirmed.change(settings, [node], null, by, 0);

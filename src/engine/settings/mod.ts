@@ -11,13 +11,18 @@ export {
   explainInvalidAttribute,
   nodeAttributesOrUtilizationOf,
   setClusterProperty,
-  setPermanentNodeValue,
+  setNodeAttributeOrUtilization,
 } from "./attributes.ts";
-export { banKey, bansIn, setBan, updateBanUnlessSuperseded } from "./bans.ts";
+export {
+  bansInRuntimeSettings,
+  runtimeSettingKeyOfBan,
+  setBan,
+  updateBanUnlessSuperseded,
+} from "./bans.ts";
 export {
   currentLeaseExemptionOf,
+  leaseExemptionChangeToken,
   leaseExemptionOf,
-  leaseExemptionRevision,
   publishLeaseExemption,
   writeLeaseExemption,
 } from "./exemptions.ts";
@@ -26,7 +31,7 @@ export {
   clearFenceRequest,
   fenceConfirmationsIn,
   fenceRequestsIn,
-  type IsGenerationAlive,
+  type GenerationLivenessPredicate,
   recordFenceConfirmation,
   requestFence,
 } from "./fence_requests.ts";
@@ -49,8 +54,8 @@ export { describeSetting } from "./setting_kinds.ts";
 export {
   acknowledgeSplitBrains,
   recordSplitBrains,
-  type SplitBrain,
   unacknowledgedSplitBrainsIn,
+  type UnitSplitBrainRecord,
 } from "./split_brains.ts";
 export {
   maintenanceSettingKey,

@@ -3,18 +3,18 @@
  * target roles and maintenance.
  */
 import {
-  mergeSettings,
+  mergeRuntimeSettings,
   type NodeName,
   type ResourceId,
   type RuntimeResourceOverrides,
+  type RuntimeSettingsByKey,
   type SettingLogicalTimestamp,
-  type Settings,
   type UnitName,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
 
-export const isNodeInStandby = (settings: Settings, node: NodeName): boolean =>
+export const isNodeInStandby = (settings: RuntimeSettingsByKey, node: NodeName): boolean =>
   RUNTIME_SETTING_KINDS.standby.valueIn(settings, node) === true;
 
 export const setNodeStandby: SettingWriter<[node: NodeName, on: boolean]> = (
@@ -31,7 +31,7 @@ export interface PendingMove {
   readonly to: NodeName | null;
 }
 
-export const pendingMoves = (settings: Settings): readonly PendingMove[] =>
+export const pendingMoves = (settings: RuntimeSettingsByKey): readonly PendingMove[] =>
   RUNTIME_SETTING_KINDS.move.entriesIn(settings).map(({ names: [unit], value }) => ({
     unit,
     to: nodeIn(value),
@@ -56,7 +56,7 @@ export const requestCleanup: SettingWriter<
 > = (settings, resources, node, ...now) =>
   (resources ?? [SETTING_WILDCARD]).reduce(
     (all, resource) =>
-      mergeSettings(
+      mergeRuntimeSettings(
         all,
         RUNTIME_SETTING_KINDS.cleanup.write(
           settings,
@@ -81,7 +81,7 @@ export interface PendingCleanup {
  * requested again has a higher counter, and is returned again.
  */
 export const pendingCleanupsForNode = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   node: NodeName,
   done: Readonly<Record<string, number>>,
 ): readonly PendingCleanup[] =>
@@ -142,10 +142,10 @@ export const setRuntimeOverride: SettingWriter<[wish: RuntimeOverride]> = (
   }
 };
 
-export const isInMaintenance = (settings: Settings, node: NodeName): boolean =>
+export const isInMaintenance = (settings: RuntimeSettingsByKey, node: NodeName): boolean =>
   RUNTIME_SETTING_KINDS.nodeMaintenance.valueIn(settings, node) === true;
 
-export const runtimeOverridesIn = (settings: Settings): RuntimeResourceOverrides => ({
+export const runtimeOverridesIn = (settings: RuntimeSettingsByKey): RuntimeResourceOverrides => ({
   targetRoles: RUNTIME_SETTING_KINDS.target.valuesIn(settings),
   managed: RUNTIME_SETTING_KINDS.managed.valuesIn(settings),
   restarting: Object.keys(RUNTIME_SETTING_KINDS.restart.valuesIn(settings)).sort(),
@@ -153,5 +153,5 @@ export const runtimeOverridesIn = (settings: Settings): RuntimeResourceOverrides
 });
 
 /** The node to which a restarting resource returns. Null if any node will do. */
-export const nodeToRestartOn = (settings: Settings, name: string): NodeName | null =>
+export const nodeToRestartOn = (settings: RuntimeSettingsByKey, name: string): NodeName | null =>
   nodeIn(RUNTIME_SETTING_KINDS.restart.valueIn(settings, name));

@@ -2,7 +2,7 @@
  * Clears the permanent runtime settings of a resource, group or clone: those that do not end by
  * themselves.
  */
-import { hasDefaultBanId, writeSetting } from "../../model/mod.ts";
+import { hasDefaultBanId, withRuntimeSetting } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
@@ -25,4 +25,4 @@ export const clearResourceSettings: SettingWriter<[matches: (name: string) => bo
     ),
   ]
     .filter(({ names: [name] }) => matches(name))
-    .reduce((all, { key }) => writeSetting(all, key, null, ...now), settings);
+    .reduce((all, { key }) => withRuntimeSetting(all, key, null, ...now), settings);

@@ -6,9 +6,9 @@ import { assert } from "../../base/mod.ts";
 import {
   type NodeName,
   type RuntimeSetting,
+  type RuntimeSettingsByKey,
   type SettingLogicalTimestamp,
-  type Settings,
-  writeSetting,
+  withRuntimeSetting,
 } from "../../model/mod.ts";
 
 /**
@@ -16,9 +16,9 @@ import {
  * accepted the administrator's command.
  */
 export type SettingWriter<Of extends readonly unknown[]> = (
-  settings: Settings,
+  settings: RuntimeSettingsByKey,
   ...args: [...Of, by: NodeName, wallSeconds: number]
-) => Settings;
+) => RuntimeSettingsByKey;
 
 export interface SettingCodec<Value> {
   readonly write: (value: Value) => string;
@@ -37,22 +37,25 @@ interface Entry<Names, Value> {
 }
 
 /**
- * Caches the runtime settings grouped by key prefix. A `Settings` object is immutable, so each is
- * grouped only once.
+ * Caches the runtime settings grouped by key prefix. A `RuntimeSettingsByKey` object is immutable,
+ * so each is grouped only once.
  */
 const entriesByPrefix = new WeakMap<
-  Settings,
+  RuntimeSettingsByKey,
   ReadonlyMap<string, readonly [string, RuntimeSetting][]>
 >();
 
-function entriesWith(prefix: string, settings: Settings): readonly [string, RuntimeSetting][] {
+function entriesWith(
+  prefix: string,
+  settings: RuntimeSettingsByKey,
+): readonly [string, RuntimeSetting][] {
   const byPrefix = entriesByPrefix.get(settings) ??
     Map.groupBy(Object.entries(settings), ([key]) => key.split("/", 1).join());
   entriesByPrefix.set(settings, byPrefix);
   return byPrefix.get(prefix) ?? [];
 }
 
-export class SettingKind<Names extends readonly string[], Value> {
+export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
   readonly #prefix: string;
   readonly #pattern: RegExp;
 
@@ -86,7 +89,7 @@ export class SettingKind<Names extends readonly string[], Value> {
   }
 
   /** The setting's value. Null if it is unset or cannot be parsed. */
-  valueIn(settings: Settings, ...names: Names): Value | null {
+  valueIn(settings: RuntimeSettingsByKey, ...names: Names): Value | null {
     const text = settings[this.keyOf(names)]?.value ?? null;
     return text === null ? null : this.value.read(text);
   }
@@ -95,7 +98,10 @@ export class SettingKind<Names extends readonly string[], Value> {
    * Returns all parsable settings of this kind. If `first` is given, only keys that begin with
    * those names are included: `db` selects `cleanup/db/n1`, for example.
    */
-  entriesIn(settings: Settings, ...first: readonly string[]): readonly Entry<Names, Value>[] {
+  entriesIn(
+    settings: RuntimeSettingsByKey,
+    ...first: readonly string[]
+  ): readonly Entry<Names, Value>[] {
     const start = [this.#prefix, ...first, ""].join("/");
     return entriesWith(this.#prefix, settings).flatMap(([key, { value: text, stamp }]) => {
       if (text === null || !key.startsWith(start)) return [];
@@ -105,7 +111,10 @@ export class SettingKind<Names extends readonly string[], Value> {
   }
 
   /** The values from `entriesIn`, keyed by the last name in each key. */
-  valuesIn(settings: Settings, ...first: readonly string[]): Readonly<Record<string, Value>> {
+  valuesIn(
+    settings: RuntimeSettingsByKey,
+    ...first: readonly string[]
+  ): Readonly<Record<string, Value>> {
     return Object.fromEntries(
       this.entriesIn(settings, ...first).map(({ names, value }) => [names.at(-1), value]),
     );
@@ -121,7 +130,7 @@ export class SettingKind<Names extends readonly string[], Value> {
     const isPlain = names.slice(0, -1).every((name) => !name.includes("/"));
     assert(isPlain, "only the last name in a key may have a slash; others are from cluster.toml");
     const text = value === null ? null : this.value.write(value);
-    return writeSetting(settings, this.keyOf(names), text, ...now);
+    return withRuntimeSetting(settings, this.keyOf(names), text, ...now);
   };
 
   /** Like `write`, but returns the settings untouched if the value is unchanged. */

@@ -21,7 +21,7 @@ import {
   type UnitName,
   type WallTime,
 } from "../../model/mod.ts";
-import { type SettingCodec, SettingKind } from "./setting_kind.ts";
+import { RuntimeSettingDefinition, type SettingCodec } from "./setting_kind.ts";
 
 /**
  * The wildcard. In a key it means all resources or nodes, and in a value it lets the planner choose
@@ -145,12 +145,12 @@ const describeOverrideKey = (key: string): string => {
 const isNow = (text: string | null): string => text === null ? "is no longer set" : `is ${text}`;
 
 export const RUNTIME_SETTING_KINDS = {
-  standby: new SettingKind<[NodeName], boolean>(
+  standby: new RuntimeSettingDefinition<[NodeName], boolean>(
     "standby/NODE",
     FLAG,
     (text, node) => `${node} is ${text === "on" ? "in standby" : "online"}`,
   ),
-  move: new SettingKind<[UnitName], NodeName | Any>(
+  move: new RuntimeSettingDefinition<[UnitName], NodeName | Any>(
     "move/UNIT",
     TARGET_NODE,
     (text, unit) =>
@@ -158,7 +158,7 @@ export const RUNTIME_SETTING_KINDS = {
         ? null
         : `move ${unit} ${text === SETTING_WILDCARD ? "elsewhere" : `to ${text}`}`,
   ),
-  ban: new SettingKind<[string, string], BanScope>(
+  ban: new RuntimeSettingDefinition<[string, string], BanScope>(
     "ban/RESOURCE/ID",
     BAN,
     (text, resource, id) => {
@@ -167,7 +167,7 @@ export const RUNTIME_SETTING_KINDS = {
       return scope === null ? `ban ${id} is lifted` : describeBan(resource, scope);
     },
   ),
-  cleanup: new SettingKind<[ResourceId | Any, NodeName | Any], string>(
+  cleanup: new RuntimeSettingDefinition<[ResourceId | Any, NodeName | Any], string>(
     "cleanup/RESOURCE/NODE",
     TEXT,
     (_text, resource, node) => {
@@ -175,23 +175,23 @@ export const RUNTIME_SETTING_KINDS = {
       return `cleanup of ${what} on ${node === SETTING_WILDCARD ? "every node" : node}`;
     },
   ),
-  target: new SettingKind<[string], "started" | "stopped">(
+  target: new RuntimeSettingDefinition<[string], "started" | "stopped">(
     "target/NAME",
     oneOf(TARGET_ROLE_SCHEMA.options),
     (text, name) => `${name} ${text === null ? "is enabled" : `has target role ${text}`}`,
   ),
-  managed: new SettingKind<[string], boolean>(
+  managed: new RuntimeSettingDefinition<[string], boolean>(
     "managed/NAME",
     FLAG,
     (text, name) => `${name} is ${text === "off" ? "unmanaged" : "managed"}`,
   ),
   /** A restart in progress. The value is the node that the resource ran on and returns to. */
-  restart: new SettingKind<[string], NodeName | Any>(
+  restart: new RuntimeSettingDefinition<[string], NodeName | Any>(
     "restart/NAME",
     TARGET_NODE,
     (text, name) => text === null ? null : `restart ${name}`,
   ),
-  maintenance: new SettingKind<[], boolean>(
+  maintenance: new RuntimeSettingDefinition<[], boolean>(
     "maintenance",
     FLAG,
     (text) =>
@@ -199,7 +199,7 @@ export const RUNTIME_SETTING_KINDS = {
         ? "cluster maintenance mode follows cluster.toml"
         : `the cluster is ${text === "on" ? "" : "not "}in maintenance`,
   ),
-  nodeMaintenance: new SettingKind<[NodeName], boolean>(
+  nodeMaintenance: new RuntimeSettingDefinition<[NodeName], boolean>(
     "maintenance/NODE",
     FLAG,
     (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
@@ -208,7 +208,7 @@ export const RUNTIME_SETTING_KINDS = {
    * The expiry of a time-limited standby, maintenance mode or ban, stored under the key of that
    * setting; see `time_limits.ts`.
    */
-  lifetime: new SettingKind<[string], RuntimeSettingExpiry>(
+  lifetime: new RuntimeSettingDefinition<[string], RuntimeSettingExpiry>(
     "lifetime/WISH",
     LIFETIME,
     (text, key) => {
@@ -219,7 +219,7 @@ export const RUNTIME_SETTING_KINDS = {
         : `${describeOverrideKey(key)} expires after ${formatMillis(lifetime.length)}`;
     },
   ),
-  fence: new SettingKind<[NodeName], readonly [FenceAction, number]>(
+  fence: new RuntimeSettingDefinition<[NodeName], readonly [FenceAction, number]>(
     "fence/NODE",
     withRequester(oneOf(FENCE_ACTION_SCHEMA.options)),
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
@@ -229,13 +229,13 @@ export const RUNTIME_SETTING_KINDS = {
    * generation numbers. The first belongs to the node that is off, and the second to the daemon
    * that accepted the command.
    */
-  confirmed: new SettingKind<[NodeName], readonly [number, number]>(
+  confirmed: new RuntimeSettingDefinition<[NodeName], readonly [number, number]>(
     "confirmed/NODE",
     withRequester(GENERATION_CODEC),
     (text, node) => text === null ? null : `${node} is confirmed powered off`,
   ),
   /** A split brain that no administrator has acknowledged yet; see `split_brains.ts`. */
-  splitBrain: new SettingKind<[string], SplitBrainRecord>(
+  splitBrain: new RuntimeSettingDefinition<[string], SplitBrainRecord>(
     "splitBrain/UNIT",
     SPLIT_BRAIN,
     (text, unit) =>
@@ -247,32 +247,36 @@ export const RUNTIME_SETTING_KINDS = {
    * The resources that a node may keep running after its lease expires, such as unmanaged ones; see
    * `exemptions.ts`.
    */
-  exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
+  exemption: new RuntimeSettingDefinition<[NodeName, string], string>(
+    "exemption/NODE/PART",
+    TEXT,
+    () => null,
+  ),
   /**
    * The generation of the daemon that wrote a node's `exemption` setting. That setting lists the
    * resources that the node may run without a lease.
    */
-  exemptionAuthor: new SettingKind<[NodeName], number>(
+  exemptionAuthor: new RuntimeSettingDefinition<[NodeName], number>(
     "exemptionAuthor/NODE",
     GENERATION_CODEC,
     () => null,
   ),
   /** A permanent node attribute, which rules can read. */
-  attribute: new SettingKind<[NodeName, string], string>(
+  attribute: new RuntimeSettingDefinition<[NodeName, string], string>(
     "attribute/NODE/NAME",
     TEXT,
     (text, node, name) => `attribute ${name} of ${node} ${isNow(text)}`,
   ),
   /** A node's capacity for one kind of utilization. */
-  utilization: new SettingKind<[NodeName, string], string>(
+  utilization: new RuntimeSettingDefinition<[NodeName, string], string>(
     "utilization/NODE/NAME",
     TEXT,
     (text, node, name) => `utilization ${name} of ${node} ${isNow(text)}`,
   ),
   /** The replicated records of configuration changes; see `reconfiguration/records.ts`. */
-  revision: new SettingKind<[string], string>("revision/RECORD", TEXT, () => null),
+  revision: new RuntimeSettingDefinition<[string], string>("revision/RECORD", TEXT, () => null),
   /** A cluster property that an agent has set. */
-  property: new SettingKind<[string], string>(
+  property: new RuntimeSettingDefinition<[string], string>(
     "property/NAME",
     TEXT,
     (text, name) => `property ${name} ${isNow(text)}`,

@@ -4,11 +4,11 @@
  * The records are stored as runtime settings, which every node saves and forwards, even if it runs
  * an older hb. A record therefore survives restarts and changes of the DC.
  */
-import { type Millis, type Settings, settingsSizeError } from "../../model/mod.ts";
+import { type Millis, type RuntimeSettingsByKey, settingsSizeError } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD, type SplitBrainRecord } from "./setting_kinds.ts";
 
-export interface SplitBrain extends SplitBrainRecord {
+export interface UnitSplitBrainRecord extends SplitBrainRecord {
   /**
    * The affected unit. Null for the one record that covers all further units once `MAX_RECORDS` is
    * reached.
@@ -32,7 +32,9 @@ const MAX_NODES = 8;
  */
 const CLOCK_TOLERANCE: Millis = 2000;
 
-export const unacknowledgedSplitBrainsIn = (settings: Settings): readonly SplitBrain[] =>
+export const unacknowledgedSplitBrainsIn = (
+  settings: RuntimeSettingsByKey,
+): readonly UnitSplitBrainRecord[] =>
   RUNTIME_SETTING_KINDS.splitBrain.entriesIn(settings)
     .map(({ names: [unit], value }) => ({
       unit: unit === SETTING_WILDCARD ? null : unit,

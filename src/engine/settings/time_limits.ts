@@ -6,9 +6,9 @@
 import {
   type Millis,
   type NodeName,
-  type Settings,
+  type RuntimeSettingsByKey,
   type WallTime,
-  writeSetting,
+  withRuntimeSetting,
 } from "../../model/mod.ts";
 import type { SettingWriter } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
@@ -54,7 +54,7 @@ export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | n
   const [by, seconds] = now;
   // Write the setting again to record this node as its last writer. The last writer must remove the
   // setting when its time limit passes.
-  const rewritten = writeSetting(settings, key, value, by, seconds);
+  const rewritten = withRuntimeSetting(settings, key, value, by, seconds);
   const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;
   return RUNTIME_SETTING_KINDS.lifetime.write(rewritten, [key], { until, length, of }, ...now);
@@ -64,7 +64,9 @@ export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | n
  * Returns the runtime settings that are in effect and have a time limit. A limit is ignored if the
  * setting was written again after the limit was set.
  */
-export const timeLimitedSettingsIn = (settings: Settings): readonly TimeLimitedSetting[] =>
+export const timeLimitedSettingsIn = (
+  settings: RuntimeSettingsByKey,
+): readonly TimeLimitedSetting[] =>
   RUNTIME_SETTING_KINDS.lifetime.entriesIn(settings).flatMap(
     ({ names: [key], value, stamp: { by } }) => {
       const override = settings[key];
@@ -88,7 +90,7 @@ export const timeLimitedSettingsIn = (settings: Settings): readonly TimeLimitedS
 /** Removes a runtime setting whose time limit has passed, and marks the limit as expired. */
 export const removeExpiredSetting: SettingWriter<[key: string]> = (settings, key, ...now) =>
   RUNTIME_SETTING_KINDS.lifetime.write(
-    writeSetting(settings, key, null, ...now),
+    withRuntimeSetting(settings, key, null, ...now),
     [key],
     "over",
     ...now,

@@ -7,13 +7,13 @@ import {
   type PlannedAction,
   type PlannedActionId,
   prerequisitesOf,
-  type Transition,
+  type TransitionPlan,
 } from "../scheduler/mod.ts";
 
 /** Returns a node's reported resources, or null if it has no current report. */
 export type NodeResourceReportLookup = (node: NodeName) => NodeReport["resources"] | null;
 /** Whether the DC has sent the node an action for the resource and still awaits the result. */
-export type HasUnfinishedAction = (resource: ResourceId, node: NodeName) => boolean;
+export type InFlightActionPredicate = (resource: ResourceId, node: NodeName) => boolean;
 
 interface PendingPostNotification {
   readonly notice: PlannedAction;
@@ -42,10 +42,10 @@ export class CloneNotificationTracker {
    * other actions are marked as waiting.
    */
   prepare(
-    transition: Transition,
+    transition: TransitionPlan,
     reportOf: NodeResourceReportLookup,
-    isUnderWay: HasUnfinishedAction,
-  ): Transition {
+    isUnderWay: InFlightActionPredicate,
+  ): TransitionPlan {
     this.#forget(transition, reportOf, isUnderWay);
     if (this.#sentPre.size === 0 && this.#pendingPost.size === 0) return transition;
     const delivered = new Set(
@@ -79,7 +79,7 @@ export class CloneNotificationTracker {
    * Records which actions the DC has just sent, in order to track their notifications. The second
    * argument must be the scheduler's original plan, not the one that `prepare` returned.
    */
-  begin(begun: readonly PlannedAction[], { actions }: Transition): void {
+  begin(begun: readonly PlannedAction[], { actions }: TransitionPlan): void {
     const byId = new Map(actions.map((action) => [action.id, action]));
     const notices = actions.filter(isPostNotification);
     for (const action of begun) {
@@ -127,9 +127,9 @@ export class CloneNotificationTracker {
   }
 
   #forget(
-    { actions }: Transition,
+    { actions }: TransitionPlan,
     reportOf: NodeResourceReportLookup,
-    isUnderWay: HasUnfinishedAction,
+    isUnderWay: InFlightActionPredicate,
   ): void {
     const planned = new Set(actions.map(({ id }) => id));
     for (const [id, { operations }] of this.#sentPre) {
@@ -168,7 +168,7 @@ const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
 function isOpen(
   { resource, node }: PlannedAction,
   reportOf: NodeResourceReportLookup,
-  isUnderWay: HasUnfinishedAction,
+  isUnderWay: InFlightActionPredicate,
 ): boolean {
   const reports = reportOf(node);
   if (reports === null || isUnderWay(resource, node)) return true;

@@ -11,7 +11,7 @@ import {
   type NodeReport,
   type ResourceId,
 } from "../../model/mod.ts";
-import type { PlannedAction, Transition } from "../scheduler/mod.ts";
+import type { PlannedAction, TransitionPlan } from "../scheduler/mod.ts";
 import type { DispatchedAction } from "../wire/mod.ts";
 
 interface InFlightAction {
@@ -51,7 +51,7 @@ export class InFlightActions {
    * dispatched longest ago then goes first.
    */
   dispatch(
-    transition: Transition,
+    transition: TransitionPlan,
     limits: ConcurrentActionLimits = NO_LIMITS,
   ): readonly PlannedAction[] {
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);

@@ -2,9 +2,9 @@
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
+  type HbReleaseInfo,
   type Millis,
   PROTOCOL_LEVEL_SCHEMA,
-  type Release,
   type SupportedProtocolLevels,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
@@ -38,18 +38,18 @@ export interface AddressedMessage<Kind extends WireMessage = Message> {
  * Why a message cannot be decoded. The `unknown…` values indicate a newer hb, and `malformed` an
  * invalid message.
  */
-export type DecodeErrorKind = "malformed" | "unknownKind" | "unknownLevel";
+export type MessageDecodeErrorKind = "malformed" | "unknownKind" | "unknownLevel";
 
 /** A message that this version cannot decode. */
-export interface DecodeError {
-  readonly why: DecodeErrorKind;
+export interface MessageDecodeError {
+  readonly why: MessageDecodeErrorKind;
   /** The timestamp in the header. Null if the header is unreadable too. */
   readonly at: Millis | null;
   /**
    * The sender's hb release. It is set only if the message is a heartbeat in a protocol level that
    * this node does not support.
    */
-  readonly release: Release | null;
+  readonly release: HbReleaseInfo | null;
 }
 
 /** The header fields. Like `release`, they have the same format in every protocol level. */
@@ -88,7 +88,7 @@ const heartbeatOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
 export function decodeMessage(
   bytes: Uint8Array,
   known: SupportedProtocolLevels,
-): Result<AddressedMessage<WireMessage>, DecodeError> {
+): Result<AddressedMessage<WireMessage>, MessageDecodeError> {
   let json: unknown;
   try {
     json = JSON.parse(utf8.decode.decode(bytes));

@@ -20,8 +20,12 @@ import {
   MAX_GENERATION,
   type NodeName,
 } from "../../model/mod.ts";
-import type { DecodeErrorKind } from "./addressed_message.ts";
-import { decryptBody, encryptBody, ENCRYPTION_OVERHEAD } from "./secret_body.ts";
+import type { MessageDecodeErrorKind } from "./addressed_message.ts";
+import {
+  decryptDatagramBody,
+  encryptDatagramBody,
+  ENCRYPTION_OVERHEAD_BYTES,
+} from "./secret_body.ts";
 import { RELAY_HEADER_LENGTH } from "./relayed.ts";
 
 export interface VerifiedEnvelope extends DatagramEnvelope {
@@ -44,7 +48,7 @@ export interface DatagramEnvelope {
 }
 
 /** Why a datagram was discarded. Each reason has its own counter. */
-export type RejectReason =
+export type DatagramRejectionReason =
   | "foreignProtocol"
   | "truncated"
   | "oversized"
@@ -54,7 +58,7 @@ export type RejectReason =
   | "unknownNode"
   | "replayed"
   | "unproven"
-  | DecodeErrorKind;
+  | MessageDecodeErrorKind;
 
 /**
  * The largest IP packet that hb sends: the minimum MTU of IPv6 (RFC 8200), which tunnels also
@@ -70,7 +74,7 @@ const BODY_LIMIT = 1200;
 
 /** The largest valid datagram: a full body with the longest names and key ID. */
 export const MAX_DATAGRAM_BYTES = RELAY_HEADER_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
-  ENCRYPTION_OVERHEAD +
+  ENCRYPTION_OVERHEAD_BYTES +
   BODY_LIMIT;
 
 const MAGIC = [0x48, 0x42] as const;
@@ -89,11 +93,11 @@ export function datagramBodyCapacity(cluster: string, from: NodeName, key: Clust
   const texts = 3 + text.encode.encode(key.id + cluster + from).length;
   const header = MAGIC.length + 1 + texts + MAC_LENGTH + FIXED_LENGTH;
   return MAX_PACKET_BYTES - IPV6_AND_UDP_HEADERS - RELAY_HEADER_LENGTH - header -
-    ENCRYPTION_OVERHEAD;
+    ENCRYPTION_OVERHEAD_BYTES;
 }
 
 /** Serializes and signs an envelope, and encrypts its body if `isSecret` is set. */
-export function sealEnvelope(
+export function encodeAndSignDatagram(
   envelope: DatagramEnvelope,
   key: ClusterKey,
   isSecret = false,
@@ -107,7 +111,7 @@ export function sealEnvelope(
   const signedAt = formAt + 2 + keyId.length + MAC_LENGTH;
   const fixedAt = signedAt + 1 + cluster.length + 1 + from.length;
   const bodyAt = fixedAt + FIXED_LENGTH;
-  const overhead = isSecret ? ENCRYPTION_OVERHEAD : 0;
+  const overhead = isSecret ? ENCRYPTION_OVERHEAD_BYTES : 0;
   const bytes = new Uint8Array(bodyAt + overhead + envelope.body.length);
   bytes.set(MAGIC);
   bytes.set([isSecret ? SECRET : PLAIN, keyId.length, ...keyId], formAt);
@@ -118,7 +122,10 @@ export function sealEnvelope(
   view.setUint16(fixedAt + 16, envelope.part);
   view.setUint16(fixedAt + 18, envelope.parts);
   const { body } = envelope;
-  bytes.set(isSecret ? encryptBody(bytes.subarray(signedAt, bodyAt), body, key) : body, bodyAt);
+  bytes.set(
+    isSecret ? encryptDatagramBody(bytes.subarray(signedAt, bodyAt), body, key) : body,
+    bodyAt,
+  );
   bytes.set(macOf(bytes, signedAt, key), signedAt - MAC_LENGTH);
   return bytes;
 }
@@ -127,11 +134,11 @@ export function sealEnvelope(
  * Verifies and parses a datagram for `cluster` that is signed with one of `keys`, or returns why it
  * is rejected.
  */
-export function openEnvelope(
+export function verifyAndParseDatagram(
   bytes: Uint8Array,
   cluster: string,
   keys: ClusterKeys,
-): Result<VerifiedEnvelope, RejectReason> {
+): Result<VerifiedEnvelope, DatagramRejectionReason> {
   if (bytes.length > MAX_DATAGRAM_BYTES) return refuse("oversized");
   if (MAGIC.some((byte, index) => bytes[index] !== byte)) return refuse("foreignProtocol");
   const form = bytes[MAGIC.length];
@@ -158,7 +165,7 @@ export function openEnvelope(
   // Reject an oversized generation or sequence number. This node would have to acknowledge it in a
   // heartbeat, which would make that heartbeat invalid.
   const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
-    (form === PLAIN || body.length >= ENCRYPTION_OVERHEAD);
+    (form === PLAIN || body.length >= ENCRYPTION_OVERHEAD_BYTES);
   if (!isGood) return refuse("malformed");
   return ok({
     cluster,
@@ -167,7 +174,7 @@ export function openEnvelope(
     seq,
     part: view.getUint16(16),
     parts: view.getUint16(18),
-    body: form === SECRET ? decryptBody(body, key) : body,
+    body: form === SECRET ? decryptDatagramBody(body, key) : body,
     mark: new DataView(signature.buffer, signature.byteOffset).getUint32(0),
   });
 }

@@ -6,7 +6,7 @@
 import * as v from "valibot";
 import {
   type Infer,
-  WALL_TIME_SCHEMA,
+  WALL_CLOCK_TIMESTAMP_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
   wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
@@ -41,11 +41,12 @@ export const EVENT_CHUNK_SCHEMA = v.object({
   /** True if the sender has older events that this transfer omits. */
   truncated: v.boolean(),
   /** The sender's wall clock, from which the receiver estimates the clock offset. */
-  wall: WALL_TIME_SCHEMA,
+  wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
 });
 export interface EventChunk extends Infer<typeof EVENT_CHUNK_SCHEMA> {}
 
-export type EventTransfer = GetEventsRequest | EventChunk;
+export type EventHistoryMessage = GetEventsRequest | EventChunk;
 
-export const isEventTransfer = (kind: string | undefined): kind is EventTransfer["kind"] =>
-  kind === "getEvents" || kind === "events";
+export const isEventHistoryMessageKind = (
+  kind: string | undefined,
+): kind is EventHistoryMessage["kind"] => kind === "getEvents" || kind === "events";

@@ -7,8 +7,8 @@
 import * as v from "valibot";
 import {
   CURRENT_FEATURE_SET_NUMBER,
+  type HbReleaseInfo,
   type NodeName,
-  type Release,
   RELEASE_SCHEMA,
   type SupportedProtocolLevels,
 } from "../../model/mod.ts";
@@ -28,7 +28,7 @@ export const PROTOCOL_LEVELS: SupportedProtocolLevels = {
 };
 
 /** The version and protocol levels assumed for a peer whose heartbeats have no `release` field. */
-const DEFAULT_RELEASE: Release = { version: null, lowest: 1, highest: 1 };
+const DEFAULT_RELEASE: HbReleaseInfo = { version: null, lowest: 1, highest: 1 };
 
 /** The `release` field of a heartbeat. It has the same format in every protocol level. */
 export const ADVERTISED_RELEASE_SCHEMA = v.optional(

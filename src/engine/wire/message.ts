@@ -5,17 +5,17 @@
 import * as v from "valibot";
 import {
   ADVERTISED_QUORUM_CONFIG_SCHEMA,
-  BOUNDED_TEXT_SCHEMA,
+  brandedNameSchema,
   DISPATCHED_ACTION_NAME_SCHEMA,
   EPOCH_SCHEMA,
   FENCE_ORDER_SCHEMA,
   GENERATION_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
   MAX_EPOCH,
   MAX_RESOURCE_INSTANCES,
   MAX_TRANSIENT_ATTRIBUTES,
   NAME_SCHEMA,
-  nameSchema,
   NODE_REPORT_SCHEMA,
   type NodeName,
   PENDING_FENCING_SCHEMA,
@@ -29,7 +29,7 @@ import {
 import { EVENT_CHUNK_SCHEMA, GET_EVENTS_SCHEMA } from "./event_transfer.ts";
 import { ADVERTISED_RELEASE_SCHEMA } from "./levels.ts";
 
-const node = nameSchema<NodeName>();
+const node = brandedNameSchema<NodeName>();
 
 /** Identifies one run of a node's daemon. */
 export const NODE_GENERATION_SCHEMA = v.object({ node, generation: GENERATION_SCHEMA });
@@ -193,8 +193,8 @@ const SHORT_HEARTBEAT = v.object({
 export interface ShortHeartbeat extends Infer<typeof SHORT_HEARTBEAT> {}
 
 const BLOCKED = v.object({
-  unit: nameSchema<UnitName>(),
-  why: BOUNDED_TEXT_SCHEMA,
+  unit: brandedNameSchema<UnitName>(),
+  why: LENGTH_LIMITED_TEXT_SCHEMA,
   /**
    * The node that blocks these resources because its state is unknown. Null if they are blocked for
    * another reason.
@@ -216,7 +216,7 @@ const REPORT = v.object({
      * The node attributes that changed since the earlier report that this delta is based on. Null
      * marks a deleted attribute.
      */
-    attributes: recordByNameSchema(v.nullable(BOUNDED_TEXT_SCHEMA)),
+    attributes: recordByNameSchema(v.nullable(LENGTH_LIMITED_TEXT_SCHEMA)),
     /**
      * The fencing part of the report, or null if it has not changed since the report that this
      * delta is based on. It is long and seldom changes.
@@ -224,7 +224,7 @@ const REPORT = v.object({
     fencing: v.nullable(NODE_REPORT_SCHEMA.entries.fencing),
   }),
   /** Resources that are no longer in the report. */
-  gone: v.array(nameSchema<ResourceId>()),
+  gone: v.array(brandedNameSchema<ResourceId>()),
   /** All runtime settings if any has changed, otherwise empty. */
   settings: SETTINGS_SCHEMA,
   /** The blocked units and their reasons, if the sender is the DC. */
@@ -238,7 +238,7 @@ export type NodeReportDelta = ReportMessage["report"];
 const ORDER = v.object({
   serial: WHOLE_NUMBER_SCHEMA,
   /** The resource ID, with the suffix `:N` for an instance of a globally unique clone. */
-  resource: nameSchema<ResourceId>(),
+  resource: brandedNameSchema<ResourceId>(),
   action: DISPATCHED_ACTION_NAME_SCHEMA,
   /**
    * Extra values for the OCF agent, which receives each as the variable `OCF_RESKEY_CRM_meta_NAME`.
@@ -257,7 +257,7 @@ const INSTRUCT = v.object({
   epoch: EPOCH_SCHEMA,
   orders: v.array(ORDER),
 });
-export interface OrdersMessage extends Infer<typeof INSTRUCT> {}
+export interface ActionDispatchMessage extends Infer<typeof INSTRUCT> {}
 
 /**
  * A message in which the DC tells a node to call fence devices. The DC resends each request until
@@ -268,14 +268,14 @@ const FENCE = v.object({
   epoch: EPOCH_SCHEMA,
   orders: v.array(FENCE_ORDER_SCHEMA),
 });
-export interface FenceMessage extends Infer<typeof FENCE> {}
+export interface FenceRequestMessage extends Infer<typeof FENCE> {}
 
 const ATTRIBUTE_WRITE = v.object({
   /** Increases with each write within one generation of the sender. */
   serial: WHOLE_NUMBER_SCHEMA,
   name: NAME_SCHEMA,
   /** Null deletes the attribute. */
-  value: v.nullable(BOUNDED_TEXT_SCHEMA),
+  value: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The attribute's new dampening delay in milliseconds. Absent if unchanged. */
   delay: v.optional(WHOLE_NUMBER_SCHEMA),
 });

@@ -6,27 +6,27 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type {
   ClusterKeys,
+  HbReleaseInfo,
   LastReceivedMessageId,
   LinkName,
   NodeName,
-  Release,
 } from "../../model/mod.ts";
 import { FragmentAssembler } from "./assembler.ts";
 import {
   datagramBodyCapacity,
   type DatagramEnvelope,
-  openEnvelope,
-  type RejectReason,
-  sealEnvelope,
+  type DatagramRejectionReason,
+  encodeAndSignDatagram,
+  verifyAndParseDatagram,
 } from "./envelope.ts";
 import {
   type AddressedMessage,
-  type DecodeError,
   decodeMessage,
   encodeMessage,
+  type MessageDecodeError,
 } from "./addressed_message.ts";
 import { expandShortHeartbeat, type FullHeartbeat, toShortHeartbeat } from "./short_heartbeat.ts";
-import { isEventTransfer } from "./event_transfer.ts";
+import { isEventHistoryMessageKind } from "./event_transfer.ts";
 import { ProtocolLevelNegotiation } from "./levels.ts";
 import type { Message } from "./message.ts";
 import { unwrapRelayedDatagram } from "./relayed.ts";
@@ -61,7 +61,7 @@ export interface ReceivedDatagram {
    * Why the message could not be decoded, or null. Such a message still shows that its sender is
    * alive.
    */
-  readonly refused: DecodeError | null;
+  readonly refused: MessageDecodeError | null;
   /**
    * True if a different datagram from this sender had the same generation and sequence number. That
    * reveals two hosts with the same identity, such as a cloned virtual machine.
@@ -142,7 +142,7 @@ export class MessageCodec {
     private keys: ClusterKeys,
     private peers: ReadonlySet<NodeName>,
     /** This node's hb version and protocol levels. */
-    readonly release: Release,
+    readonly release: HbReleaseInfo,
     /** Whether outgoing messages are encrypted. Incoming messages may have either form. */
     private isSecret = false,
   ) {
@@ -221,10 +221,10 @@ export class MessageCodec {
       this.#seq += 1;
       const body = whole.subarray(part * capacity, (part + 1) * capacity);
       const { cluster, self: from, generation } = this;
-      return sealEnvelope(
+      return encodeAndSignDatagram(
         { cluster, from, generation, seq: this.#seq, part, parts, body },
         this.keys[0],
-        this.isSecret || isEventTransfer(message.kind),
+        this.isSecret || isEventHistoryMessageKind(message.kind),
       );
     });
     const seq = this.#seq - parts + 1;
@@ -294,9 +294,12 @@ export class MessageCodec {
   /**
    * Decodes a datagram that arrived on `link`. The result is null for this node's own datagrams.
    */
-  read(bytes: Uint8Array, link: LinkName): Result<ReceivedDatagram | null, RejectReason> {
+  read(
+    bytes: Uint8Array,
+    link: LinkName,
+  ): Result<ReceivedDatagram | null, DatagramRejectionReason> {
     const { hops, datagram } = unwrapRelayedDatagram(bytes);
-    const opened = openEnvelope(datagram, this.cluster, this.keys);
+    const opened = verifyAndParseDatagram(datagram, this.cluster, this.keys);
     if (!opened.ok) return opened;
     const envelope = opened.value;
     const { from, generation, seq } = envelope;
@@ -357,7 +360,7 @@ export class MessageCodec {
   #readUnverified(
     envelope: DatagramEnvelope,
     hops: number,
-  ): Result<ReceivedDatagram, RejectReason> {
+  ): Result<ReceivedDatagram, DatagramRejectionReason> {
     const { from, generation, seq, parts } = envelope;
     if (parts > UNVERIFIED_PARTS_LIMIT) return refuse("unproven");
     const assembler = this.#unverifiedAssemblers.get(from) ??

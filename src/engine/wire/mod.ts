@@ -7,8 +7,8 @@
  *     in:   datagram ─► signature ─► generation ───► replay check ─► reassembly ─► Received
  *           relayed     envelope     message_codec   replay_window   assembler     addressed_message
  *
- * A rejected datagram is counted under its `RejectReason`. Any other message from a verified
- * generation shows that the sender is alive, even if this version cannot decode it.
+ * A rejected datagram is counted under its `DatagramRejectionReason`. Any other message from a
+ * verified generation shows that the sender is alive, even if this version cannot decode it.
  *
  * Invariants
  * - No input causes an exception.
@@ -19,27 +19,27 @@
  * Messages are JSON because the traffic is low and packet captures stay readable.
  * `docs/internals/protocol-versions.md` has the rules for changing them.
  */
-export type { DatagramEnvelope, RejectReason } from "./envelope.ts";
+export type { DatagramEnvelope, DatagramRejectionReason } from "./envelope.ts";
 export {
   datagramBodyCapacity,
+  encodeAndSignDatagram,
   MAX_DATAGRAM_BYTES,
   MAX_PACKET_BYTES,
-  openEnvelope,
-  sealEnvelope,
+  verifyAndParseDatagram,
 } from "./envelope.ts";
 export {
   type AddressedMessage,
-  type DecodeError,
   decodeMessage,
   encodeMessage,
+  type MessageDecodeError,
 } from "./addressed_message.ts";
-export { equalsIgnoringCounters } from "./short_heartbeat.ts";
+export { equalsIgnoringHeartbeatCounters } from "./short_heartbeat.ts";
 export {
   EVENT_CHUNK_LENGTH,
   type EventChunk,
-  type EventTransfer,
+  type EventHistoryMessage,
   type GetEventsRequest,
-  isEventTransfer,
+  isEventHistoryMessageKind,
 } from "./event_transfer.ts";
 export { haveCommonProtocolLevel, PROTOCOL_LEVELS } from "./levels.ts";
 export type * from "./message.ts";

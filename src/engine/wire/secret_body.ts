@@ -36,20 +36,24 @@ function deriveKeys(key: ClusterKey): DerivedKeys {
 }
 
 /** The number of bytes that encryption adds to a body. */
-export const ENCRYPTION_OVERHEAD = IV_LENGTH;
+export const ENCRYPTION_OVERHEAD_BYTES = IV_LENGTH;
 
 /**
  * Encrypts a datagram's body. The IV is derived from `body` and `header`. Each header is unique,
  * because it contains the sender, its generation and a sequence number.
  */
-export function encryptBody(header: Uint8Array, body: Uint8Array, key: ClusterKey): Uint8Array {
+export function encryptDatagramBody(
+  header: Uint8Array,
+  body: Uint8Array,
+  key: ClusterKey,
+): Uint8Array {
   const { start: ivHmac, body: secret } = deriveKeys(key);
   const iv = ivHmac.clone().update(header).update(body).digest().subarray(0, IV_LENGTH);
   return Buffer.concat([iv, runCipher(createCipheriv(CIPHER, secret, iv), body)]);
 }
 
 /** Decrypts a body. The caller must have verified the datagram's signature. */
-export const decryptBody = (body: Uint8Array, key: ClusterKey): Uint8Array =>
+export const decryptDatagramBody = (body: Uint8Array, key: ClusterKey): Uint8Array =>
   runCipher(
     createDecipheriv(CIPHER, deriveKeys(key).body, body.subarray(0, IV_LENGTH)),
     body.subarray(IV_LENGTH),

@@ -32,7 +32,8 @@ export function toShortHeartbeat(
   full: FullHeartbeat | null,
 ): ShortHeartbeat | null {
   const isUnchanged = message.kind === "keepalive" && full !== null &&
-    at < full.at + FULL_HEARTBEAT_INTERVAL && equalsIgnoringCounters(message, full.keepalive);
+    at < full.at + FULL_HEARTBEAT_INTERVAL &&
+    equalsIgnoringHeartbeatCounters(message, full.keepalive);
   if (!isUnchanged) return null;
   const { hears, listening, lent } = message;
   return {
@@ -65,7 +66,7 @@ const COUNTER_FIELDS = new Set(["seq", "listening", "lent"]);
  * Whether two messages are equal except for the fields that change in every heartbeat
  * (`COUNTER_FIELDS`).
  */
-export function equalsIgnoringCounters(one: unknown, other: unknown): boolean {
+export function equalsIgnoringHeartbeatCounters(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (!isObject(one) || !isObject(other)) return false;
   const keys = Object.keys(one);
@@ -73,7 +74,7 @@ export function equalsIgnoringCounters(one: unknown, other: unknown): boolean {
     keys.every((key) =>
       COUNTER_FIELDS.has(key)
         ? typeof one[key] === typeof other[key]
-        : equalsIgnoringCounters(one[key], other[key])
+        : equalsIgnoringHeartbeatCounters(one[key], other[key])
     );
 }
 

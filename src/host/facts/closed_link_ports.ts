@@ -7,13 +7,13 @@ import {
   type HostFacts,
 } from "../../config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../model/mod.ts";
-import { type FirewallCommands, readFirewalldRules } from "./firewalld.ts";
+import { type FirewalldHostIo, readFirewalldRules } from "./firewalld.ts";
 
 /** Returns a warning for each closed port, with the index of its link. */
 export async function closedLinkPorts(
   config: ClusterConfig,
   node: NodeName,
-  host: FirewallCommands & { readonly hostFacts: (keysFile: string) => HostFacts },
+  host: FirewalldHostIo & { readonly hostFacts: (keysFile: string) => HostFacts },
 ): Promise<readonly { readonly link: number; readonly message: string }[]> {
   const firewall = await readFirewalldRules(host, "udp");
   if (firewall === null) return [];

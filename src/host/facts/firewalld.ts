@@ -8,7 +8,7 @@ import {
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
-export interface FirewallCommands {
+export interface FirewalldHostIo {
   readonly runTool: (
     argv: readonly [string, ...string[]],
     keptBytes?: number,
@@ -23,7 +23,7 @@ const OUTPUT_BYTES = 512 * 1024;
  * precedes an upgrade.
  */
 export async function runFirewallCmd(
-  host: FirewallCommands,
+  host: FirewalldHostIo,
   scope: FirewallRuleSet,
   ...options: readonly string[]
 ): Promise<Result<string, string>> {
@@ -35,7 +35,7 @@ export async function runFirewallCmd(
 
 /** Reads firewalld's runtime and permanent zones. Returns null if firewalld is not running. */
 export async function readFirewalldRules(
-  host: FirewallCommands,
+  host: FirewalldHostIo,
   protocol: FirewallProtocol,
 ): Promise<Result<FirewalldRules, string> | null> {
   if ((await host.runTool(["systemctl", "is-active", "firewalld"])).status !== 0) return null;
@@ -67,7 +67,7 @@ const captures = (text: string, pattern: RegExp): readonly string[] =>
 async function readZone(
   text: string,
   protocol: FirewallProtocol,
-  host: FirewallCommands,
+  host: FirewalldHostIo,
 ): Promise<FirewallZone> {
   const field = (name: string): readonly string[] =>
     new RegExp(`^ +${name}:(.*)$`, "m").exec(text)?.[1]?.match(/\S+/g) ?? [];
@@ -94,7 +94,7 @@ async function readZone(
 async function servicePorts(
   name: string,
   protocol: FirewallProtocol,
-  host: FirewallCommands,
+  host: FirewalldHostIo,
 ): Promise<readonly string[]> {
   const port = new RegExp(`<port(?=[^>]*protocol=.${protocol})[^>]*\\sport=.([0-9-]+)`, "g");
   for (const directory of ["/etc/firewalld", "/usr/lib/firewalld"]) {

@@ -2,7 +2,7 @@
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readNetworkInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
-import { pathComponentFacts } from "./path.ts";
+import { readPathComponentPermissions } from "./path.ts";
 import { statOrNull } from "../file/stat.ts";
 import { describeReadError } from "../file/text_file.ts";
 
@@ -26,15 +26,15 @@ export function collectHostFacts(keysFile: string): HostFacts {
     })),
     keysFile: keysFileFacts(keysFile),
     fileExists,
-    wayTo: pathComponentFacts,
+    wayTo: readPathComponentPermissions,
     self: { uid: Deno.uid() ?? 0, gid: Deno.gid() ?? 0 },
     commandPath: (name) =>
-      COMMAND_PATH.map((directory) => `${directory}/${name}`).find(fileExists) ?? null,
+      CHILD_PROCESS_PATH_DIRS.map((directory) => `${directory}/${name}`).find(fileExists) ?? null,
   };
 }
 
 /** The PATH that agents and commands get. */
-export const COMMAND_PATH = [
+export const CHILD_PROCESS_PATH_DIRS = [
   "/usr/local/sbin",
   "/usr/local/bin",
   "/usr/sbin",
@@ -44,7 +44,10 @@ export const COMMAND_PATH = [
 ];
 
 /** The base environment of helper programs. They inherit no variable from hb. */
-export const COMMAND_ENV = { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8" } as const;
+export const CHILD_PROCESS_BASE_ENV = {
+  PATH: CHILD_PROCESS_PATH_DIRS.join(":"),
+  LANG: "C.UTF-8",
+} as const;
 
 const fileExists = (path: string): boolean => statOrNull(path) !== null;
 
@@ -82,7 +85,7 @@ export function lookUpGroupId(name: string): number | null {
 }
 
 /** Formats a user as `alice (uid 1001)`, or as `uid 1001` if /etc/passwd has no such user. */
-export function describeUser(uid: number): string {
+export function formatUserNameAndUid(uid: number): string {
   const name = entries("/etc/passwd").find(([, , id]) => id === String(uid))?.[0];
   return name === undefined ? `uid ${uid}` : `${name} (uid ${uid})`;
 }

@@ -12,7 +12,7 @@ const MAX_LINKS = 40;
  * following symbolic links. Returns an empty list if a component is missing.
  * @param path absolute, or relative to the working directory.
  */
-export function pathComponentFacts(path: string): readonly PathPermissions[] {
+export function readPathComponentPermissions(path: string): readonly PathPermissions[] {
   const way = [factsOf("/", Deno.lstatSync("/"))];
   const absolute = path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
   const ahead = partsOf(absolute);

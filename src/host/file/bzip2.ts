@@ -3,7 +3,7 @@
  * system's libbz2, which rpm and dpkg need anyway.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Bytes } from "../system/libc.ts";
+import type { FfiByteBuffer } from "../system/libc.ts";
 
 const LIBRARY = "libbz2.so.1";
 
@@ -12,11 +12,14 @@ const BZ_OK = 0;
 const BZ_OUTBUFF_FULL = -8;
 
 /** Checks for bzip2's magic bytes `BZh`. */
-export const isBzip2 = (bytes: Bytes): boolean =>
+export const isBzip2 = (bytes: FfiByteBuffer): boolean =>
   bytes[0] === 0x42 && bytes[1] === 0x5a && bytes[2] === 0x68;
 
 /** Decompresses bzip2 data of at most `maxBytes`. On failure, returns the reason. */
-export function unpackBzip2(packed: Bytes, maxBytes: number): Result<Bytes, string> {
+export function unpackBzip2(
+  packed: FfiByteBuffer,
+  maxBytes: number,
+): Result<FfiByteBuffer, string> {
   const library = open();
   if (library === null) {
     return refuse(

@@ -19,7 +19,10 @@ export async function writeFileDurably(
   const making = isThere ? {} : { create: true, truncate: true, mode: 0o600 };
   const file = await Deno.open(fresh, { write: true, ...making });
   try {
-    await writeAll(file, typeof content === "string" ? new TextEncoder().encode(content) : content);
+    await writeAllBytes(
+      file,
+      typeof content === "string" ? new TextEncoder().encode(content) : content,
+    );
     // An explicit chmod is not affected by the umask.
     await Deno.chmod(fresh, mode);
     await file.sync();
@@ -36,7 +39,7 @@ export async function writeFileDurably(
  * @param mode permission bits, subject to the umask.
  * @throws the file system's error.
  */
-export function replaceFileSync(path: string, text: string, mode: number): void {
+export function replaceFileWithoutFsync(path: string, text: string, mode: number): void {
   Deno.writeTextFileSync(`${path}.new`, text, { mode });
   Deno.renameSync(`${path}.new`, path);
 }
@@ -89,7 +92,7 @@ export async function writeFilesAtomically(
 }
 
 /** Writes all `bytes`, continuing after short writes. */
-export async function writeAll(
+export async function writeAllBytes(
   to: { write(bytes: Uint8Array): Promise<number> },
   bytes: Uint8Array,
 ): Promise<void> {

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { writeFileDurably } from "./durable_file.ts";
 
-export interface InstalledFile {
+export interface FileToInstall {
   readonly path: string;
   /** Permission bits, e.g. 0o644. */
   readonly mode: number;
@@ -14,9 +14,9 @@ export interface InstalledFile {
  * Whether a file to install is missing, already has the right content and mode (`same`), or differs
  * (`other`).
  */
-export type InstallState = "absent" | "same" | "other";
+export type FileOnDiskComparison = "absent" | "same" | "other";
 
-export async function compareWithFileOnDisk(file: InstalledFile): Promise<InstallState> {
+export async function compareWithFileOnDisk(file: FileToInstall): Promise<FileOnDiskComparison> {
   try {
     const { size, mode } = await Deno.stat(file.path);
     const content = await contentOf(file);
@@ -33,12 +33,12 @@ export async function compareWithFileOnDisk(file: InstalledFile): Promise<Instal
  * Writes the file atomically, and creates missing directories. A running program keeps using its
  * old file.
  */
-export async function writeInstalledFile(file: InstalledFile): Promise<void> {
+export async function installFileAtomically(file: FileToInstall): Promise<void> {
   const [, directory = "", name = ""] = /^(.*)\/([^/]*)$/.exec(file.path) ?? [];
   await Deno.mkdir(directory, { recursive: true, mode: 0o755 });
   await writeFileDurably(directory, name, await contentOf(file), file.mode);
 }
 
-async function contentOf({ text }: InstalledFile): Promise<Buffer> {
+async function contentOf({ text }: FileToInstall): Promise<Buffer> {
   return Buffer.from(text ?? await Deno.readFile(Deno.execPath()));
 }

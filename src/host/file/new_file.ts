@@ -2,7 +2,7 @@
  * Creates files on another thread. Deno opens files on the engine's thread, even in its async API,
  * and a busy disk may take half a second to create one.
  */
-import { type Bytes, cString, libc, O_CLOEXEC, O_WRONLY } from "../system/libc.ts";
+import { cString, type FfiByteBuffer, libc, O_CLOEXEC, O_WRONLY } from "../system/libc.ts";
 
 const O_CREAT = 0o100;
 const O_TRUNC = 0o1000;
@@ -21,7 +21,7 @@ export const createFileIfMissing = (path: string, mode: number): Promise<boolean
 /**
  * Keeps path buffers alive while another thread reads them, so that they are not garbage-collected.
  */
-const lent = new Set<Bytes>();
+const lent = new Set<FfiByteBuffer>();
 
 async function make(path: string, mode: number, how: number): Promise<boolean> {
   const flags = O_WRONLY | O_CREAT | O_CLOEXEC | how;

@@ -4,7 +4,7 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { isBzip2, unpackBzip2 } from "./bzip2.ts";
-import type { Bytes } from "../system/libc.ts";
+import type { FfiByteBuffer } from "../system/libc.ts";
 
 const MIB = 1024 * 1024;
 const STDIN = "/dev/stdin";
@@ -29,7 +29,10 @@ export async function readTextOrBzip2(path: string, maxMib = 4): Promise<Result<
  * Like `readTextOrBzip2`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
  * comments, becomes U+FFFD. Callers must not accept that character in a name or value.
  */
-export async function readLegacyText(path: string, maxMib = 4): Promise<Result<string, string>> {
+export async function readTextFileWithLossyDecoding(
+  path: string,
+  maxMib = 4,
+): Promise<Result<string, string>> {
   const bytes = await readUnpacked(path, maxMib);
   return bytes.ok
     ? ok(new TextDecoder(utf16Of(bytes.value) ?? "utf-8").decode(bytes.value))
@@ -37,19 +40,19 @@ export async function readLegacyText(path: string, maxMib = 4): Promise<Result<s
 }
 
 /** Returns the UTF-16 encoding that the byte order mark indicates, or null if there is none. */
-const utf16Of = ([first, second]: Bytes): string | null =>
+const utf16Of = ([first, second]: FfiByteBuffer): string | null =>
   first === 0xff && second === 0xfe
     ? "utf-16le"
     : first === 0xfe && second === 0xff
     ? "utf-16be"
     : null;
 
-async function readUnpacked(path: string, maxMib: number): Promise<Result<Bytes, string>> {
+async function readUnpacked(path: string, maxMib: number): Promise<Result<FfiByteBuffer, string>> {
   const bytes = await readBytes(path, maxMib);
   return bytes.ok && isBzip2(bytes.value) ? unpackBzip2(bytes.value, maxMib * MIB) : bytes;
 }
 
-async function readBytes(path: string, maxMib: number): Promise<Result<Bytes, string>> {
+async function readBytes(path: string, maxMib: number): Promise<Result<FfiByteBuffer, string>> {
   try {
     const unfit = path === STDIN ? null : explainUnfit(await Deno.stat(path), maxMib);
     if (unfit !== null) return refuse(unfit);
@@ -84,8 +87,8 @@ const tooLarge = (maxMib: number): string => `it is larger than ${maxMib} MiB`;
  * Reads the whole file, and fails once more than `maxMib` MiB have been read. A size check in
  * advance is not enough: a file may grow, and standard input has no known size.
  */
-async function readWhole(file: Source, maxMib: number): Promise<Result<Bytes, string>> {
-  const chunks: Bytes[] = [];
+async function readWhole(file: Source, maxMib: number): Promise<Result<FfiByteBuffer, string>> {
+  const chunks: FfiByteBuffer[] = [];
   let length = 0;
   try {
     for (;;) {
@@ -114,11 +117,11 @@ function decode(bytes: Uint8Array): Result<string, string> {
   }
 }
 
-export const NO_SUCH_FILE = "there is no such file";
+export const NO_SUCH_FILE_MESSAGE = "there is no such file";
 
 /** Describes a read error, to complete the message "Cannot read FILE: …". */
 export function describeReadError(error: unknown): string {
-  if (error instanceof Deno.errors.NotFound) return NO_SUCH_FILE;
+  if (error instanceof Deno.errors.NotFound) return NO_SUCH_FILE_MESSAGE;
   if (error instanceof Deno.errors.PermissionDenied) return "permission denied";
   return (error as Error).message;
 }

@@ -1,11 +1,11 @@
 /** The addresses of one interface, in the kernel's order. A change modifies the arrays in place. */
-import type { Bytes } from "../system/libc.ts";
+import type { FfiByteBuffer } from "../system/libc.ts";
 import type { InterfaceAddress } from "./interface_messages.ts";
 import type { IpAddress } from "../../base/mod.ts";
 
 export class AddressTable {
   readonly ipv4: InterfaceAddress[] = [];
-  readonly ipv6: InterfaceAddress<Bytes>[] = [];
+  readonly ipv6: InterfaceAddress<FfiByteBuffer>[] = [];
   readonly #byKey = new Map<string, InterfaceAddress<IpAddress>>();
 
   /**

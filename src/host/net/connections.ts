@@ -4,17 +4,17 @@
  * A client that waits on an idle connection sends nothing, so it never learns that the address has
  * moved. The kernel can send the reset only while the host still has the address.
  */
-import { type Millis, since } from "../../model/mod.ts";
+import { type Millis, millisBetween } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
-import { AF_INET, AF_INET6, type Bytes } from "../system/libc.ts";
+import { AF_INET, AF_INET6, type FfiByteBuffer } from "../system/libc.ts";
 import { ipAddressBytes } from "./ip.ts";
 import {
   buildNetlinkBody,
   dumpNetlinkObjectsUpTo,
   NETLINK_SOCK_DIAG,
-  netlinkChange,
-  netlinkChangeUnconfirmed,
   type NetlinkMessage,
+  sendNetlinkChangesWithoutAck,
+  sendNetlinkChangeWithAck,
 } from "./netlink.ts";
 import type { IpAddress } from "../../base/mod.ts";
 
@@ -44,7 +44,7 @@ const TIME_LIMIT: Millis = 100;
  * Resets the TCP connections of these local addresses. Returns null on success, or the reason why
  * some remain.
  */
-export function resetConnections(addresses: readonly IpAddress[]): string | null {
+export function resetTcpConnections(addresses: readonly IpAddress[]): string | null {
   const began = bootNow();
   const filter = sourceFilter(addresses);
   // An IPv6 socket also accepts IPv4 connections.
@@ -62,7 +62,7 @@ export function resetConnections(addresses: readonly IpAddress[]): string | null
       const problem = destroy(family, found.value);
       if (problem !== null) return problem;
       isComplete = found.value.length < CONNECTIONS_PER_PASS;
-      if (!isComplete && since(began, bootNow()) > TIME_LIMIT) {
+      if (!isComplete && millisBetween(began, bootNow()) > TIME_LIMIT) {
         return `there are too many to reset within ${TIME_LIMIT} ms`;
       }
     }
@@ -80,17 +80,17 @@ function destroy(family: number, sockets: readonly NetlinkMessage[]): string | n
     request(family, new Uint8Array(body.buffer, body.byteOffset + 4, SIZE_OF_SOCKET_ID))
   );
   if (first === undefined) return null;
-  const result = netlinkChange(SOCK_DESTROY, 0, first, NETLINK_SOCK_DIAG);
+  const result = sendNetlinkChangeWithAck(SOCK_DESTROY, 0, first, NETLINK_SOCK_DIAG);
   if (!result.ok && result.problem.name !== "ENOENT") {
     const { name, text } = result.problem;
     return name === "EOPNOTSUPP" ? "the kernel lacks CONFIG_INET_DIAG_DESTROY" : text;
   }
-  netlinkChangeUnconfirmed(SOCK_DESTROY, 0, others, NETLINK_SOCK_DIAG);
+  sendNetlinkChangesWithoutAck(SOCK_DESTROY, 0, others, NETLINK_SOCK_DIAG);
   return null;
 }
 
 /** Builds a struct inet_diag_req_v2. */
-function request(family: number, socketId: ArrayLike<number> = []): Bytes {
+function request(family: number, socketId: ArrayLike<number> = []): FfiByteBuffer {
   const bytes = new Uint8Array(8 + SIZE_OF_SOCKET_ID);
   bytes.set([family, IPPROTO_TCP, 0, 0, STATES, STATES >> 8]);
   bytes.set(socketId, 8);
@@ -114,7 +114,7 @@ const instruction = (code: number, yes: number, no: number): readonly number[] =
  * accepts a socket if the program reaches exactly its end, and rejects it after a jump beyond the
  * end. Source: net/ipv4/inet_diag.c.
  */
-function sourceFilter(addresses: readonly IpAddress[]): Bytes {
+function sourceFilter(addresses: readonly IpAddress[]): FfiByteBuffer {
   const jump = (distance: number) => instruction(INET_DIAG_BC_JMP, 4, distance);
   const parts = [jump(8)];
   let remaining = 4;

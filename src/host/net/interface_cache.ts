@@ -9,7 +9,7 @@
 import { ok, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
-import type { Bytes, SystemError } from "../system/libc.ts";
+import type { FfiByteBuffer, SystemError } from "../system/libc.ts";
 import { AddressTable } from "./address_table.ts";
 import {
   decodeAddressMessage,
@@ -106,7 +106,7 @@ export class InterfaceCache {
    * the kernel announces a new address with the `nodad` flag late, and only once the interface has
    * a carrier.
    */
-  refreshIpv6(index: number, address: Bytes): void {
+  refreshIpv6(index: number, address: FfiByteBuffer): void {
     this.update();
     const wanted = { address, prefix: 0, scope: 0, broadcast: null, label: null, refused: false };
     const found = requestNetlinkObject(RTM_GETADDR, encodeAddressMessage(index, wanted));

@@ -1,5 +1,5 @@
 /** Encodes and decodes the netlink messages for interfaces and addresses (rtnetlink(7)). */
-import { AF_INET, AF_INET6, type Bytes, cString } from "../system/libc.ts";
+import { AF_INET, AF_INET6, cString, type FfiByteBuffer } from "../system/libc.ts";
 import { ipv4Bytes } from "./ip.ts";
 import { buildNetlinkBody, type NetlinkMessage, readNetlinkAttributes } from "./netlink.ts";
 import { type IpAddress, ipv4FromBytes } from "../../base/mod.ts";
@@ -12,11 +12,11 @@ export interface NetworkInterface {
   /** True if the physical link is up (IFF_LOWER_UP). */
   readonly carrier: boolean;
   /** Null if the interface has no six-byte MAC address or does not use ARP. */
-  readonly mac: Bytes | null;
+  readonly mac: FfiByteBuffer | null;
   readonly isInfiniBand?: boolean;
   /** The IPv4 addresses in the kernel's order. The first is the default source address. */
   readonly addresses: readonly InterfaceAddress[];
-  readonly ipv6Addresses: readonly InterfaceAddress<Bytes>[];
+  readonly ipv6Addresses: readonly InterfaceAddress<FfiByteBuffer>[];
 }
 
 export interface InterfaceAddress<Ip extends IpAddress = number> {
@@ -123,18 +123,21 @@ export function decodeAddressMessage({ body }: NetlinkMessage): AddressEntry | n
 
 const DECODER = new TextDecoder();
 
-function readText(bytes: Bytes | undefined): string | null {
+function readText(bytes: FfiByteBuffer | undefined): string | null {
   return bytes === undefined ? null : DECODER.decode(bytes).replace(/\0.*$/s, "");
 }
 
-export function encodeAddressMessage(index: number, wanted: InterfaceAddress<IpAddress>): Bytes {
+export function encodeAddressMessage(
+  index: number,
+  wanted: InterfaceAddress<IpAddress>,
+): FfiByteBuffer {
   const { address, prefix, scope, broadcast, label, preferredLifetime = Infinity } = wanted;
   const isIpv4 = typeof address === "number";
   const header = new Uint8Array(SIZE_OF_IFADDRMSG);
   header.set([isIpv4 ? AF_INET : AF_INET6, prefix, isIpv4 ? 0 : IFA_F_NODAD, scope]);
   header.set([index, index >> 8, index >> 16, index >> 24], 4);
   const bytes = isIpv4 ? ipv4Bytes(address) : address;
-  const attributes: [number, Bytes][] = [[IFA_LOCAL, bytes], [IFA_ADDRESS, bytes]];
+  const attributes: [number, FfiByteBuffer][] = [[IFA_LOCAL, bytes], [IFA_ADDRESS, bytes]];
   if (broadcast !== null) attributes.push([IFA_BROADCAST, ipv4Bytes(broadcast)]);
   if (label !== null) attributes.push([IFA_LABEL, cString(label)]);
   if (preferredLifetime !== Infinity) {

@@ -10,8 +10,8 @@ import {
   RTM_DELADDR,
   RTM_NEWADDR,
 } from "./interface_messages.ts";
-import { netlinkChange, NLM_F_CREATE, NLM_F_EXCL } from "./netlink.ts";
-import { withSecondaryPromotion } from "./promote_secondaries.ts";
+import { NLM_F_CREATE, NLM_F_EXCL, sendNetlinkChangeWithAck } from "./netlink.ts";
+import { withPromoteSecondariesSysctl } from "./promote_secondaries.ts";
 
 export type { InterfaceAddress, NetworkInterface, NetworkInterfaces };
 
@@ -29,7 +29,7 @@ export function addAddressToInterface(
   index: number,
   address: InterfaceAddress<IpAddress>,
 ): Result<null, SystemError> {
-  const added = netlinkChange(
+  const added = sendNetlinkChangeWithAck(
     RTM_NEWADDR,
     NLM_F_CREATE | NLM_F_EXCL,
     encodeAddressMessage(index, address),
@@ -46,10 +46,11 @@ export function removeAddressFromInterface(
   from: NetworkInterface,
   address: InterfaceAddress<IpAddress>,
 ): Result<null, SystemError> {
-  const remove = () => netlinkChange(RTM_DELADDR, 0, encodeAddressMessage(from.index, address));
+  const remove = () =>
+    sendNetlinkChangeWithAck(RTM_DELADDR, 0, encodeAddressMessage(from.index, address));
   const secondaries = secondaryAddressesOf(from, address);
   if (secondaries.length === 0) return remove();
-  const removed = withSecondaryPromotion(from, remove);
+  const removed = withPromoteSecondariesSysctl(from, remove);
   if (!removed.ok) return removed;
   const now = readNetworkInterfaces();
   if (!now.ok) return removed;

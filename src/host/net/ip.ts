@@ -1,33 +1,33 @@
 /** Converts IP addresses to text, bytes and socket addresses. */
-import { AF_INET, AF_INET6, type Bytes, libc } from "../system/libc.ts";
+import { AF_INET, AF_INET6, type FfiByteBuffer, libc } from "../system/libc.ts";
 import type { IpAddress } from "../../base/mod.ts";
 
 export const formatIpv4 = (address: number): string =>
   [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join(".");
 
 /** Returns the address in network byte order. */
-export const ipv4Bytes = (address: number): Bytes =>
+export const ipv4Bytes = (address: number): FfiByteBuffer =>
   Uint8Array.of(address >>> 24, address >>> 16, address >>> 8, address);
 
-export function isSameAddress(one: IpAddress, other: IpAddress): boolean {
+export function isSameIpAddress(one: IpAddress, other: IpAddress): boolean {
   if (typeof one === "number" || typeof other === "number") return one === other;
   // Compare from the end, where the addresses of one subnet differ.
   for (let at = 15; at >= 0; at--) if (one[at] !== other[at]) return false;
   return true;
 }
 
-export const ipAddressBytes = (address: IpAddress): Bytes =>
+export const ipAddressBytes = (address: IpAddress): FfiByteBuffer =>
   typeof address === "number" ? ipv4Bytes(address) : address;
 
 /** Formats the address in its canonical short form (RFC 5952). */
-export function formatIpv6(address: Bytes): string {
+export function formatIpv6(address: FfiByteBuffer): string {
   const text = new Uint8Array(46);
   libc().inet_ntop(AF_INET6, address, text, text.length);
   return new TextDecoder().decode(text).replace(/\0.*$/s, "");
 }
 
 /** A struct sockaddr_in (ip(7)) or sockaddr_in6 (ipv6(7)). */
-export type SocketAddress = Bytes;
+export type SocketAddress = FfiByteBuffer;
 
 export function ipv4SocketAddress(address: number, port: number): SocketAddress {
   const bytes = new Uint8Array(16);
@@ -39,7 +39,7 @@ export function ipv4SocketAddress(address: number, port: number): SocketAddress 
 }
 
 /** @param scope the interface index for a link-local address. It may be 0 for other addresses. */
-export function ipv6SocketAddress(address: Bytes, scope: number, port = 0): SocketAddress {
+export function ipv6SocketAddress(address: FfiByteBuffer, scope: number, port = 0): SocketAddress {
   const bytes = new Uint8Array(28);
   const view = new DataView(bytes.buffer);
   view.setUint16(0, AF_INET6, true);

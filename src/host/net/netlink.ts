@@ -8,7 +8,7 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   AF_NETLINK,
-  type Bytes,
+  type FfiByteBuffer,
   lastSystemError,
   libc,
   MSG_DONTWAIT,
@@ -47,10 +47,10 @@ const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, SystemErr
   openSocket(AF_NETLINK, SOCK_RAW, protocol);
 
 /** Requests a change and waits for the kernel's acknowledgement. */
-export function netlinkChange(
+export function sendNetlinkChangeWithAck(
   type: number,
   flags: number,
-  body: Bytes,
+  body: FfiByteBuffer,
   protocol?: number,
 ): Result<null, SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK | flags, body, protocol);
@@ -61,10 +61,10 @@ export function netlinkChange(
  * Requests many changes in one system call. The kernel attempts each of them before this returns.
  * Errors are not reported, so the caller must verify the resulting state.
  */
-export function netlinkChangeUnconfirmed(
+export function sendNetlinkChangesWithoutAck(
   type: number,
   flags: number,
-  bodies: readonly Bytes[],
+  bodies: readonly FfiByteBuffer[],
   protocol?: number,
 ): void {
   if (bodies.length === 0) return;
@@ -77,7 +77,7 @@ export function netlinkChangeUnconfirmed(
 /** Requests a single object, e.g. the route to an address. */
 export function requestNetlinkObject(
   type: number,
-  body: Bytes,
+  body: FfiByteBuffer,
 ): Result<readonly NetlinkMessage[], SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body);
   return answer.ok ? ok(answer.value.messages) : answer;
@@ -86,7 +86,7 @@ export function requestNetlinkObject(
 /** Requests all objects of a kind, such as all links for RTM_GETLINK. */
 export function dumpNetlinkObjects(
   type: number,
-  body: Bytes,
+  body: FfiByteBuffer,
 ): Result<readonly NetlinkMessage[], SystemError> {
   for (let left = DUMP_TRIES;; left--) {
     const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body);
@@ -102,7 +102,7 @@ export function dumpNetlinkObjects(
 export function dumpNetlinkObjectsUpTo(
   limit: number,
   type: number,
-  body: Bytes,
+  body: FfiByteBuffer,
   protocol: number,
 ): Result<readonly NetlinkMessage[], SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body, protocol, limit);
@@ -144,8 +144,8 @@ export function readNetlinkNotifications(socket: number): readonly NetlinkMessag
 export function readNetlinkAttributes(
   body: DataView<ArrayBuffer>,
   offset: number,
-): Map<number, Bytes> {
-  const attributes = new Map<number, Bytes>();
+): Map<number, FfiByteBuffer> {
+  const attributes = new Map<number, FfiByteBuffer>();
   while (offset + 4 <= body.byteLength) {
     const length = body.getUint16(offset, true);
     if (length < 4 || offset + length > body.byteLength) break;
@@ -157,7 +157,10 @@ export function readNetlinkAttributes(
 }
 
 /** Builds a message body from its fixed part and its attributes. */
-export function buildNetlinkBody(fixed: Bytes, attributes: readonly [number, Bytes][]): Bytes {
+export function buildNetlinkBody(
+  fixed: FfiByteBuffer,
+  attributes: readonly [number, FfiByteBuffer][],
+): FfiByteBuffer {
   const size = attributes.reduce((sum, [, value]) => sum + align(4 + value.length), fixed.length);
   const body = new Uint8Array(size);
   body.set(fixed);
@@ -184,7 +187,7 @@ interface Answer {
 function exchange(
   type: number,
   flags: number,
-  body: Bytes,
+  body: FfiByteBuffer,
   protocol?: number,
   maxMessages: number = Infinity,
 ): Result<Answer, SystemError> {
@@ -203,7 +206,7 @@ function exchange(
 }
 
 /** One datagram with a struct nlmsghdr (netlink(7)) before each body. */
-function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Bytes {
+function withHeaders(type: number, flags: number, bodies: readonly FfiByteBuffer[]): FfiByteBuffer {
   const size = bodies.reduce((sum, { length }) => sum + HEADER + align(length), 0);
   const datagram = new Uint8Array(size);
   const view = new DataView(datagram.buffer);
@@ -220,7 +223,7 @@ function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Byt
 }
 
 /** The receive buffer. It can be shared, because reads are synchronous. */
-const RECEIVE_BUFFER: Bytes = new Uint8Array(65536);
+const RECEIVE_BUFFER: FfiByteBuffer = new Uint8Array(65536);
 
 function receiveAnswer(socket: number, maxMessages: number): Result<Answer, SystemError> {
   const messages: NetlinkMessage[] = [];
@@ -246,7 +249,7 @@ function receiveAnswer(socket: number, maxMessages: number): Result<Answer, Syst
 }
 
 /** The messages in one datagram. */
-function* messagesIn(bytes: Bytes): Generator<NetlinkMessage & { readonly flags: number }> {
+function* messagesIn(bytes: FfiByteBuffer): Generator<NetlinkMessage & { readonly flags: number }> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let offset = 0;
   while (offset + HEADER <= view.byteLength) {

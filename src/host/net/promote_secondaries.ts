@@ -1,13 +1,13 @@
 /**
  * The kernel's `promote_secondaries` setting of an interface (ip-sysctl in the kernel's manual).
  */
-import { AF_INET, type Bytes } from "../system/libc.ts";
+import { AF_INET, type FfiByteBuffer } from "../system/libc.ts";
 import { type NetworkInterface, RTM_GETLINK, SIZE_OF_IFINFOMSG } from "./interface_messages.ts";
 import {
   buildNetlinkBody,
-  netlinkChange,
   readNetlinkAttributes,
   requestNetlinkObject,
+  sendNetlinkChangeWithAck,
 } from "./netlink.ts";
 
 const RTM_SETLINK = 19;
@@ -20,7 +20,7 @@ const IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
  * that setting, removing a primary address also removes its secondary addresses, with their
  * lifetimes and routes.
  */
-export function withSecondaryPromotion<Value>(
+export function withPromoteSecondariesSysctl<Value>(
   { index }: NetworkInterface,
   remove: () => Value,
 ): Value {
@@ -40,20 +40,24 @@ function isDisabled(index: number): boolean {
   return settings?.[4 * (IPV4_DEVCONF_PROMOTE_SECONDARIES - 1)] === 0;
 }
 
-const nested = (bytes: Bytes | undefined, type: number): Bytes | undefined =>
+const nested = (bytes: FfiByteBuffer | undefined, type: number): FfiByteBuffer | undefined =>
   bytes &&
   readNetlinkAttributes(new DataView(bytes.buffer, bytes.byteOffset, bytes.length), 0).get(type);
 
 function set(index: number, value: 0 | 1): boolean {
   const attribute = [IPV4_DEVCONF_PROMOTE_SECONDARIES, IFLA_INET_CONF, AF_INET].reduce(
-    (inner: Bytes, type) => buildNetlinkBody(new Uint8Array(), [[type, inner]]),
+    (inner: FfiByteBuffer, type) => buildNetlinkBody(new Uint8Array(), [[type, inner]]),
     Uint8Array.of(value, 0, 0, 0),
   );
-  return netlinkChange(RTM_SETLINK, 0, buildNetlinkBody(header(index), [[IFLA_AF_SPEC, attribute]]))
+  return sendNetlinkChangeWithAck(
+    RTM_SETLINK,
+    0,
+    buildNetlinkBody(header(index), [[IFLA_AF_SPEC, attribute]]),
+  )
     .ok;
 }
 
-function header(index: number): Bytes {
+function header(index: number): FfiByteBuffer {
   const bytes = new Uint8Array(SIZE_OF_IFINFOMSG);
   new DataView(bytes.buffer).setInt32(4, index, true);
   return bytes;

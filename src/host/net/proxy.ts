@@ -2,7 +2,7 @@
  * Decides which HTTP requests use a proxy. The runtime would send every request to the proxy that
  * the environment names, including those to the arbiter and to other nodes.
  */
-import { isInNetwork, parseNetwork } from "../../config/mod.ts";
+import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 
 type ClientOptions = Parameters<typeof Deno.createHttpClient>[0];
 type Environment = Pick<Deno.Env, "get">;
@@ -58,7 +58,7 @@ export function selectProxyForUrl(url: URL, env: Environment = Deno.env): Select
  * with its subdomains.
  */
 function covers(entry: string, { hostname }: URL): boolean {
-  const network = parseNetwork(entry);
+  const network = parseIpNetwork(entry);
   if (network !== null) return isInNetwork(hostname.replaceAll(/[[\]]/g, ""), network);
   return entry === "*" || `.${hostname}`.endsWith(`.${entry.replace(/^\./, "").toLowerCase()}`);
 }

@@ -1,15 +1,15 @@
 /** Reads and changes routes (rtnetlink(7)). */
 import type { VipRoute } from "../../config/mod.ts";
 import { ok, parseIp, type Result } from "../../base/mod.ts";
-import { AF_INET, AF_INET6, type Bytes, cInt, type SystemError } from "../system/libc.ts";
+import { AF_INET, AF_INET6, cInt, type FfiByteBuffer, type SystemError } from "../system/libc.ts";
 import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
 import {
   buildNetlinkBody,
   dumpNetlinkObjects,
-  netlinkChange,
   NLM_F_CREATE,
   readNetlinkAttributes,
   requestNetlinkObject,
+  sendNetlinkChangeWithAck,
 } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
@@ -49,8 +49,8 @@ const INHERITED = [
 ];
 
 interface DefaultRoute {
-  readonly fixed: Bytes;
-  readonly attributes: ReadonlyMap<number, Bytes>;
+  readonly fixed: FfiByteBuffer;
+  readonly attributes: ReadonlyMap<number, FfiByteBuffer>;
 }
 
 /**
@@ -68,7 +68,7 @@ export function setDefaultRouteSource(index: number, source: number): Result<boo
   if (first === undefined) return ok(false);
   const wanted = ipv4Bytes(source);
   if (String(first.attributes.get(RTA_PREFSRC)) === String(wanted)) return ok(true);
-  const kept = INHERITED.flatMap((type): [number, Bytes][] => {
+  const kept = INHERITED.flatMap((type): [number, FfiByteBuffer][] => {
     const value = first.attributes.get(type);
     return value === undefined ? [] : [[type, value]];
   });
@@ -84,9 +84,9 @@ export function setDefaultRouteSource(index: number, source: number): Result<boo
     const isCopy = fixed[5] === RTPROT_STATIC &&
       String(attributes.get(RTA_PREFSRC)) === String(wanted) &&
       String(attributes.get(RTA_PRIORITY)) === String(first.attributes.get(RTA_PRIORITY));
-    if (isCopy) netlinkChange(RTM_DELROUTE, 0, buildNetlinkBody(fixed, [...attributes]));
+    if (isCopy) sendNetlinkChangeWithAck(RTM_DELROUTE, 0, buildNetlinkBody(fixed, [...attributes]));
   }
-  const added = netlinkChange(RTM_NEWROUTE, NLM_F_CREATE, body);
+  const added = sendNetlinkChangeWithAck(RTM_NEWROUTE, NLM_F_CREATE, body);
   return added.ok ? ok(true) : added;
 }
 
@@ -105,12 +105,12 @@ const ROUTE_TYPES: Readonly<Record<VipRoute["type"], number>> = {
 
 /** Puts the route before any other to the same destination, as `ip route prepend` does. */
 export function addRoute(route: VipRoute, index: number | null): Result<null, SystemError> {
-  const added = netlinkChange(RTM_NEWROUTE, NLM_F_CREATE, routeMessage(route, index));
+  const added = sendNetlinkChangeWithAck(RTM_NEWROUTE, NLM_F_CREATE, routeMessage(route, index));
   return added.ok || added.problem.name === "EEXIST" ? ok(null) : added;
 }
 
 export function removeRoute(route: VipRoute, index: number | null): Result<null, SystemError> {
-  const removed = netlinkChange(RTM_DELROUTE, 0, routeMessage(route, index));
+  const removed = sendNetlinkChangeWithAck(RTM_DELROUTE, 0, routeMessage(route, index));
   return removed.ok || removed.problem.name === "ESRCH" ? ok(null) : removed;
 }
 
@@ -120,7 +120,7 @@ export function removeRoute(route: VipRoute, index: number | null): Result<null,
  * @param index the index of the outgoing interface. If null, the kernel derives the interface from
  * the gateway.
  */
-function routeMessage(route: VipRoute, index: number | null): Bytes {
+function routeMessage(route: VipRoute, index: number | null): FfiByteBuffer {
   const { type, version, destination, prefix, gateway, source, metric, table, isOnLink } = route;
   const scope = type === "unicast" && gateway === null ? RT_SCOPE_LINK : 0;
   const fixed = new Uint8Array(RTMSG);
@@ -134,11 +134,11 @@ function routeMessage(route: VipRoute, index: number | null): Bytes {
     [RTA_PRIORITY, metric],
     [RTA_TABLE, table],
   ];
-  const encode = (value: string | number): Bytes =>
+  const encode = (value: string | number): FfiByteBuffer =>
     typeof value === "number" ? cInt(value) : ipAddressBytes(parseIp(value) ?? 0);
   return buildNetlinkBody(
     fixed,
-    values.flatMap(([key, value]): [number, Bytes][] =>
+    values.flatMap(([key, value]): [number, FfiByteBuffer][] =>
       value === null ? [] : [[key, encode(value)]]
     ),
   );
@@ -148,7 +148,7 @@ function routeMessage(route: VipRoute, index: number | null): Bytes {
  * Addresses for finding the default route. They are reserved for documentation (RFC 5737, RFC
  * 3849), so no other route should match them.
  */
-const REMOTE: Readonly<Record<4 | 6, Bytes>> = {
+const REMOTE: Readonly<Record<4 | 6, FfiByteBuffer>> = {
   4: Uint8Array.of(203, 0, 113, 251),
   6: Uint8Array.of(0x20, 0x01, 0x0d, 0xb8, ...new Uint8Array(12).fill(0xfb)),
 };
@@ -170,7 +170,7 @@ export function defaultRouteInterface(version: 4 | 6): Result<number | null, Sys
   return ok(body === undefined ? null : interfaceOf(readNetlinkAttributes(body, RTMSG)));
 }
 
-function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
+function interfaceOf(attributes: ReadonlyMap<number, FfiByteBuffer>): number | null {
   const out = attributes.get(RTA_OIF);
   return out === undefined ? null : new DataView(out.buffer, out.byteOffset).getInt32(0, true);
 }

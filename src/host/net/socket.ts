@@ -2,8 +2,8 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   AF_UNIX,
-  type Bytes,
   cInt,
+  type FfiByteBuffer,
   lastSystemError,
   libc,
   MSG_DONTWAIT,
@@ -31,9 +31,9 @@ export function openSocket(
 export function sendSocketDatagram(
   fd: number,
   bytes: Uint8Array,
-  to: Bytes | null,
+  to: FfiByteBuffer | null,
 ): SystemError | null {
-  const [lent, length] = [bytes as Bytes, BigInt(bytes.length)];
+  const [lent, length] = [bytes as FfiByteBuffer, BigInt(bytes.length)];
   const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
   const sent = libc().sendto(fd, lent, length, flags, to, to?.length ?? 0);
   return sent < 0n ? lastSystemError() : null;
@@ -44,9 +44,9 @@ export function readQueuedDatagrams(
   fd: number,
   maxBytes: number,
   maxCount = Infinity,
-): readonly Bytes[] {
+): readonly FfiByteBuffer[] {
   const buffer = new Uint8Array(maxBytes);
-  const found: Bytes[] = [];
+  const found: FfiByteBuffer[] = [];
   while (found.length < maxCount) {
     const length = libc().recv(fd, buffer, BigInt(maxBytes), MSG_DONTWAIT);
     if (length < 0n) break;
@@ -67,7 +67,10 @@ export function readSocketOption(fd: number, name: number, length: number): Data
  * Lists this process's sockets with their local addresses (struct sockaddr), because Deno does not
  * expose descriptors.
  */
-export function listOwnSockets(): readonly { readonly fd: number; readonly address: Bytes }[] {
+export function listOwnSockets(): readonly {
+  readonly fd: number;
+  readonly address: FfiByteBuffer;
+}[] {
   try {
     return [...Deno.readDirSync("/proc/self/fd")].flatMap(({ name }) => {
       const [fd, address] = [Number(name), new Uint8Array(128)];
@@ -100,7 +103,7 @@ export function sendToUnixSocket(path: string, text: string): SystemError | null
  * Builds a struct sockaddr_un (unix(7)). An abstract name begins with a zero byte and has no
  * terminator.
  */
-function unixAddress(path: string): Bytes {
+function unixAddress(path: string): FfiByteBuffer {
   const isAbstract = path.startsWith("@");
   const name = new TextEncoder().encode(isAbstract ? `\0${path.slice(1)}` : `${path}\0`);
   const address = new Uint8Array(2 + name.length);

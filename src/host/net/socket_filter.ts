@@ -3,7 +3,7 @@
  * (linux/filter.h).
  */
 import {
-  type Bytes,
+  type FfiByteBuffer,
   lastSystemError,
   libc,
   SO_ATTACH_FILTER,
@@ -52,7 +52,7 @@ export function attachSocketFilter(
   program.setUint16(0, instructions.length, true);
   const pointer = Deno.UnsafePointer.of(new Uint8Array(code.buffer));
   program.setBigUint64(8, BigInt(Deno.UnsafePointer.value(pointer)), true);
-  const bytes: Bytes = new Uint8Array(program.buffer);
+  const bytes: FfiByteBuffer = new Uint8Array(program.buffer);
   const answer = libc().setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, bytes, bytes.length);
   return answer === 0 ? null : lastSystemError();
 }

@@ -19,10 +19,10 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../file/text_file.ts";
 import {
-  type Bytes,
   cInt,
   cString,
   cStringArray,
+  type FfiByteBuffer,
   lastSystemError,
   libc,
   O_CLOEXEC,
@@ -138,7 +138,7 @@ const O_RDONLY = 0;
 const O_APPEND = 0o2000;
 const SIZE_OF_FILE_ACTIONS = 80;
 
-function fileActions({ stdin, stdout, stderr }: ShellSpawnOptions, gate: number): Bytes {
+function fileActions({ stdin, stdout, stderr }: ShellSpawnOptions, gate: number): FfiByteBuffer {
   const actions = new Uint8Array(SIZE_OF_FILE_ACTIONS);
   libc().posix_spawn_file_actions_init(actions);
   const open = (fd: number, path: string, flags: number) =>
@@ -166,7 +166,7 @@ const PRIORITY_AT = 264;
 const POLICY_AT = 268;
 
 /** Builds spawn attributes for a new session, with no signal blocked or ignored. */
-function attributes(scheduling: SchedulingParams | null): Bytes {
+function attributes(scheduling: SchedulingParams | null): FfiByteBuffer {
   const bytes = new Uint8Array(SIZE_OF_ATTRIBUTES);
   const [none, all] = [new Uint8Array(128), new Uint8Array(128).fill(0xff)];
   libc().posix_spawnattr_init(bytes);

@@ -3,9 +3,12 @@
  * and to verify readiness. Sources: execve(2), "Interpreter scripts" and ERRORS; proc(5),
  * mountinfo.
  */
-import type { AgentOutcome } from "../../engine/executor/mod.ts";
+import type { RawAgentRunResult } from "../../engine/executor/mod.ts";
 
-export type ExecProblem = Pick<AgentOutcome & { readonly kind: "notSpawned" }, "why" | "forbidden">;
+export type ExecFailureDiagnosis = Pick<
+  RawAgentRunResult & { readonly kind: "notSpawned" },
+  "why" | "forbidden"
+>;
 
 /** The number of bytes that the kernel reads to identify a file's format. */
 const FIRST_BYTES = 256;
@@ -14,7 +17,10 @@ const FIRST_BYTES = 256;
  * Returns why the file cannot be executed, or null if no cause was found.
  * @param path the PATH in which a `#!/usr/bin/env` line finds its interpreter.
  */
-export async function diagnoseExecFailure(file: string, path: string): Promise<ExecProblem | null> {
+export async function diagnoseExecFailure(
+  file: string,
+  path: string,
+): Promise<ExecFailureDiagnosis | null> {
   const found = await Deno.stat(file).catch(() => null);
   if (found === null || !found.isFile) return { why: `${file} does not exist; install it` };
   if (((found.mode ?? 0o111) & 0o111) === 0) {

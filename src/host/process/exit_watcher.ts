@@ -4,7 +4,7 @@
  */
 import type { Millis } from "../../model/mod.ts";
 import { EPOLL_EVENT } from "../system/architecture.ts";
-import { type Bytes, libc } from "../system/libc.ts";
+import { type FfiByteBuffer, libc } from "../system/libc.ts";
 import { processStartTimeOf } from "./start_time.ts";
 
 /** The system call number, which is the same on all architectures. */
@@ -47,7 +47,7 @@ export class ProcessExitWatcher {
   }
 
   async #listen(): Promise<void> {
-    const event: Bytes = new Uint8Array(EPOLL_EVENT.size);
+    const event: FfiByteBuffer = new Uint8Array(EPOLL_EVENT.size);
     while (true) {
       if (await libc().epollWaitBeside(this.#epoll, event, 1, -1) < 1) continue;
       const process = new DataView(event.buffer).getInt32(EPOLL_EVENT.dataOffset, true);

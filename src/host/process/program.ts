@@ -1,12 +1,12 @@
 /**
  * Runs a program with a timeout, captures its output, and kills its descendants if it times out.
  */
-import type { AgentInvocation, AgentOutcome } from "../../engine/executor/mod.ts";
-import { later, type Millis, redact } from "../../model/mod.ts";
-import { DEFAULT_OUTPUT_BYTES, ProgramInputPipe, ProgramOutputFile } from "./stdio.ts";
+import type { AgentInvocation, RawAgentRunResult } from "../../engine/executor/mod.ts";
+import { instantAfter, type Millis, redactSecretsInText } from "../../model/mod.ts";
+import { DEFAULT_OUTPUT_TAIL_BYTES, ProgramInputPipe, ProgramOutputFile } from "./stdio.ts";
 import { SHELL_PATH, type ShellSpawnOptions, type SpawnedChild, startChild } from "./child.ts";
 import { bootNow } from "../system/clock.ts";
-import { isResourceExhaustion } from "../system/libc.ts";
+import { isOutOfOsResourcesErrno } from "../system/libc.ts";
 import {
   killProcessTreeById,
   newProcessTreeId,
@@ -46,11 +46,11 @@ const RETRY_DELAY: Millis = 250;
  * or the file is still being written.
  */
 export async function retryTransientSpawn(
-  run: () => Promise<AgentOutcome>,
+  run: () => Promise<RawAgentRunResult>,
   timeout: Millis,
   signal?: AbortSignal,
-): Promise<AgentOutcome> {
-  const until = later(bootNow(), timeout - RETRY_DELAY);
+): Promise<RawAgentRunResult> {
+  const until = instantAfter(bootNow(), timeout - RETRY_DELAY);
   for (;;) {
     const outcome = await run();
     const isBegun = outcome.kind !== "notSpawned" || outcome.transient !== true;
@@ -67,7 +67,7 @@ export async function retryTransientSpawn(
 export async function runProgram(
   invocation: AgentInvocation,
   options: ProcessOptions,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   const output = new ProgramOutputFile();
   const trimming = setInterval(() => output.trim(), TRIM_EVERY);
   const input = options.input === undefined ? null : new ProgramInputPipe(options.input);
@@ -81,7 +81,7 @@ export async function runProgram(
     if (!child.ok) {
       const { name, text } = child.problem;
       const why = `Cannot start ${invocation.programs[0]}: ${text}`;
-      return isResourceExhaustion(name)
+      return isOutOfOsResourcesErrno(name)
         ? { kind: "notSpawned", why: `${why}; ${FREE_SOME}`, transient: true }
         : { kind: "notSpawned", why };
     }
@@ -103,7 +103,10 @@ export async function runProgram(
  *
  * @param timedOut the message to return if the program timed out.
  */
-export function describeProgramFailure(outcome: AgentOutcome, timedOut: string): string | null {
+export function describeProgramFailure(
+  outcome: RawAgentRunResult,
+  timedOut: string,
+): string | null {
   if (outcome.kind === "notSpawned") return outcome.why;
   if (outcome.kind === "timedOut") return timedOut;
   if (outcome.status === 0) return null;
@@ -193,13 +196,17 @@ function startOf(
 async function ending(
   child: SpawnedChild,
   invocation: AgentInvocation,
-  { timeout, signal, keptBytes = DEFAULT_OUTPUT_BYTES, secrets = [] }: ProcessOptions,
+  { timeout, signal, keptBytes = DEFAULT_OUTPUT_TAIL_BYTES, secrets = [] }: ProcessOptions,
   output: ProgramOutputFile,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   const start = bootNow();
   const readOutput = (inTime: boolean) => {
     const text = output.read(keptBytes);
-    return redact(text, secrets, !inTime || new TextEncoder().encode(text).length >= keptBytes);
+    return redactSecretsInText(
+      text,
+      secrets,
+      !inTime || new TextEncoder().encode(text).length >= keptBytes,
+    );
   };
   const status = await awaitWithTimeout(timeout, child.ended, signal);
   if (status !== null) {
@@ -214,7 +221,7 @@ async function ending(
   return { kind: "timedOut", after, output: readOutput(false) + stuck };
 }
 
-type NotSpawned = AgentOutcome & { readonly kind: "notSpawned" };
+type NotSpawned = RawAgentRunResult & { readonly kind: "notSpawned" };
 
 /** Returns why the program was never executed, or null if it ran and `status` is its own. */
 async function whyNotBegun(

@@ -1,6 +1,6 @@
 /** Runs the host's utilities, such as systemctl, groupadd and firewall-cmd. */
 import type { Millis } from "../../model/mod.ts";
-import { COMMAND_ENV, COMMAND_PATH } from "../facts/host.ts";
+import { CHILD_PROCESS_BASE_ENV, CHILD_PROCESS_PATH_DIRS } from "../facts/host.ts";
 import { retryTransientSpawn, runProgram } from "./program.ts";
 
 export interface HostUtilityResult {
@@ -15,7 +15,7 @@ export interface HostUtilityResult {
  */
 const SPAWN_RETRY_LIMIT: Millis = 2000;
 
-/** Runs a utility. `name` is an absolute path, or is searched in `COMMAND_PATH`. */
+/** Runs a utility. `name` is an absolute path, or is searched in `CHILD_PROCESS_PATH_DIRS`. */
 export async function runHostUtility(
   [name, ...args]: readonly [string, ...string[]],
   timeout: Millis = 60_000,
@@ -23,10 +23,10 @@ export async function runHostUtility(
 ): Promise<HostUtilityResult> {
   const [first, ...others] = name.startsWith("/")
     ? [name]
-    : COMMAND_PATH.map((directory) => `${directory}/${name}`);
+    : CHILD_PROCESS_PATH_DIRS.map((directory) => `${directory}/${name}`);
   const run = () =>
     runProgram(
-      { programs: [first ?? name, ...others], args, env: COMMAND_ENV },
+      { programs: [first ?? name, ...others], args, env: CHILD_PROCESS_BASE_ENV },
       { timeout, ...keptBytes === undefined ? {} : { keptBytes } },
     );
   const outcome = await retryTransientSpawn(run, Math.min(timeout, SPAWN_RETRY_LIMIT));

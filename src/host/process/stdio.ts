@@ -7,9 +7,9 @@
  * fill the memory.
  */
 import {
-  type Bytes,
   cString,
-  isResourceExhaustion,
+  type FfiByteBuffer,
+  isOutOfOsResourcesErrno,
   lastSystemError,
   libc,
   MFD_CLOEXEC,
@@ -18,7 +18,7 @@ import {
 } from "../system/libc.ts";
 
 /** The default number of bytes that are kept from the end of the output. */
-export const DEFAULT_OUTPUT_BYTES = 4096;
+export const DEFAULT_OUTPUT_TAIL_BYTES = 4096;
 
 /** The size above which the beginning of the output is dropped. */
 const MAX_BYTES = 1024 * 1024;
@@ -49,7 +49,7 @@ export class ProgramOutputFile {
     this.#fd = libc().memfd_create(cString("hb-agent"), MFD_CLOEXEC | MFD_ALLOW_SEALING);
     const refused = this.#fd < 0 ? lastSystemError().name : "EMFILE";
     this.#file = this.#fd < 0 ? null : reopen(this.#fd);
-    this.isLacking = this.#file === null && isResourceExhaustion(refused);
+    this.isLacking = this.#file === null && isOutOfOsResourcesErrno(refused);
     this.path = this.#file === null ? "/dev/null" : `/proc/${Deno.pid}/fd/${this.#fd}`;
   }
 
@@ -62,12 +62,12 @@ export class ProgramOutputFile {
   trim(): void {
     if (this.#closed || this.#file === null) return;
     if (this.#file.statSync().size < MAX_BYTES) return;
-    this.#removed = this.#end(DEFAULT_OUTPUT_BYTES);
+    this.#removed = this.#end(DEFAULT_OUTPUT_TAIL_BYTES);
     this.#file.truncateSync(0);
   }
 
   /** The last `limit` bytes of the output, as text. */
-  read(limit: number = DEFAULT_OUTPUT_BYTES): string {
+  read(limit: number = DEFAULT_OUTPUT_TAIL_BYTES): string {
     const end = this.#end(limit);
     const before = this.#removed.subarray(Math.max(0, this.#removed.length + end.length - limit));
     return new TextDecoder().decode(before) + new TextDecoder().decode(end);
@@ -111,7 +111,7 @@ export class ProgramInputPipe {
   readonly #fd: number;
 
   constructor(text: string) {
-    const bytes: Bytes = new Uint8Array(new TextEncoder().encode(text));
+    const bytes: FfiByteBuffer = new Uint8Array(new TextEncoder().encode(text));
     const ends = new Int32Array([-1, -1]);
     libc().pipe2(new Uint8Array(ends.buffer), O_NONBLOCK | O_CLOEXEC);
     const [reader = -1, writer = -1] = ends;

@@ -3,7 +3,7 @@
 import { getOwnProperty } from "../../base/mod.ts";
 
 /** A byte buffer that can be passed to libc. */
-export type Bytes = Uint8Array<ArrayBuffer>;
+export type FfiByteBuffer = Uint8Array<ArrayBuffer>;
 
 /** The errno of a failed call. */
 export interface SystemError {
@@ -83,7 +83,7 @@ const NAMES = {
 export type ErrnoName = typeof NAMES[keyof typeof NAMES] | `errno ${number}`;
 
 /** True if the error means that the host is out of descriptors, processes or memory. */
-export const isResourceExhaustion = (name: string): boolean => SCARCITY.has(name);
+export const isOutOfOsResourcesErrno = (name: string): boolean => SCARCITY.has(name);
 
 const SCARCITY: ReadonlySet<string> = new Set(["EAGAIN", "ENOMEM", "ENFILE", "EMFILE"]);
 
@@ -202,17 +202,18 @@ export function systemErrorOf(errno: number): SystemError {
 }
 
 /** Encodes text as a NUL-terminated C string. */
-export const cString = (text: string): Bytes =>
+export const cString = (text: string): FfiByteBuffer =>
   new Uint8Array(new TextEncoder().encode(`${text}\0`));
 
 /** Encodes a number as a C int. */
-export const cInt = (value: number): Bytes => new Uint8Array(new Int32Array([value]).buffer);
+export const cInt = (value: number): FfiByteBuffer =>
+  new Uint8Array(new Int32Array([value]).buffer);
 
 /**
  * Builds a null-terminated array of C strings, as execve(2) needs. The pointers and strings share
  * one buffer outside V8's heap, so they never move.
  */
-export function cStringArray(texts: readonly string[]): Bytes {
+export function cStringArray(texts: readonly string[]): FfiByteBuffer {
   const strings = new TextEncoder().encode(texts.map((text) => `${text}\0`).join(""));
   const start = (texts.length + 1) * 8;
   const memory = new ArrayBuffer(start + strings.length);

@@ -5,7 +5,7 @@
  * the thread until the last one ends. This queue runs tasks in short slices and sleeps between
  * them. A task that finds the queue idle runs without a timer.
  */
-import { type AgentAction, type Instant, type Millis, since } from "../../model/mod.ts";
+import { type AgentAction, type Instant, type Millis, millisBetween } from "../../model/mod.ts";
 import { bootNow } from "./clock.ts";
 
 /**
@@ -68,7 +68,7 @@ export class WorkQueue {
     this.#tasks.get(priority)?.add(task);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    queueMicrotask(() => this.#work(since(this.#idleSince, this.now()) >= PAUSE));
+    queueMicrotask(() => this.#work(millisBetween(this.#idleSince, this.now()) >= PAUSE));
   }
 
   /**
@@ -96,10 +96,10 @@ export class WorkQueue {
       if (isNewSlice) {
         const before = this.now();
         this.beforeSlice();
-        if (since(before, this.now()) > STALLED) this.beforeSlice();
+        if (millisBetween(before, this.now()) > STALLED) this.beforeSlice();
         this.#sliceBegan = this.now();
       }
-      while (since(this.#sliceBegan, this.now()) < SLICE) {
+      while (millisBetween(this.#sliceBegan, this.now()) < SLICE) {
         const tasks = this.#mostUrgent();
         const [task] = tasks ?? [];
         if (task === undefined) break;

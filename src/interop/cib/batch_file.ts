@@ -35,7 +35,7 @@ export interface PcsBatchFile {
  * is printed to standard output. Unlike a `pcs -f` file, such output usually cannot embed a copy of
  * cluster.toml.
  */
-export interface BatchConfigDigests {
+export interface ExportedCibDigests {
   /**
    * The digest of the hb configuration from which the CIB was generated. The next field, `view`, is
    * the digest of the generated `<configuration>` element.
@@ -56,7 +56,7 @@ export interface PcsBatchFileBaseline {
   readonly written: string;
 }
 
-export interface XmlBatchFile<Stamp = PcsBatchFileBaseline | BatchConfigDigests> {
+export interface PcsXmlBatchFile<Stamp = PcsBatchFileBaseline | ExportedCibDigests> {
   readonly stamp: Stamp;
   readonly xml: string;
   readonly source: string;
@@ -82,10 +82,10 @@ export const formatLegacyPcsBatchFile = ({ base, text }: PcsBatchFile): string =
  * Scripts often edit such a file with substitutions such as `s/30/60/`. The `~` keeps those from
  * matching inside the metadata.
  */
-const encode = (stamp: XmlBatchFile["stamp"]): string =>
+const encode = (stamp: PcsXmlBatchFile["stamp"]): string =>
   [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");
 
-function decode(encoded: string): XmlBatchFile["stamp"] | null {
+function decode(encoded: string): PcsXmlBatchFile["stamp"] | null {
   try {
     return JSON.parse(gunzipSync(Buffer.from(encoded.replaceAll("~", ""), "base64")).toString());
   } catch {
@@ -93,9 +93,9 @@ function decode(encoded: string): XmlBatchFile["stamp"] | null {
   }
 }
 
-export function formatBatchFile(
+export function formatPcsXmlBatchFile(
   xml: readonly string[],
-  batch: PcsBatchFile | BatchConfigDigests,
+  batch: PcsBatchFile | ExportedCibDigests,
 ): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
@@ -104,9 +104,9 @@ export function formatBatchFile(
 }
 
 /** Returns null if the content is not a batch file. */
-export function parseBatchFile(
+export function parsePcsBatchFile(
   content: string,
-): Result<PcsBatchFile | XmlBatchFile, string> | null {
+): Result<PcsBatchFile | PcsXmlBatchFile, string> | null {
   const [, base, text = ""] = TOML_FILE.exec(content) ?? [];
   if (base !== undefined) return ok({ base, text, isToml: true });
   const [, xml, encoded = "", source = "", appended = ""] = XML_FILE.exec(content) ?? [];

@@ -1,10 +1,10 @@
 /** Reads the cluster properties (`crm_config`). Names and defaults follow Pacemaker 2.1. */
-import { INFINITY, isTrueText, readBoolean } from "../../model/mod.ts";
-import { type ClusterOptions, nodeHealthScoresFor } from "../../engine/scheduler/mod.ts";
+import { INFINITY, parsePacemakerBoolean, parsesAsBooleanTrue } from "../../model/mod.ts";
+import { type ClusterOptions, nodeHealthColorScoresFor } from "../../engine/scheduler/mod.ts";
 import { elementAtPath, type XmlElement } from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readCibInterval, readCibKeyword, readCibScore } from "./value.ts";
+import { readCibEnumValue, readCibInterval, readCibScore } from "./value.ts";
 
 export function readClusterProperties(reading: CibReadContext): NvPairs {
   const element = elementAtPath(reading.configuration, "crm_config");
@@ -18,13 +18,13 @@ export function readClusterProperties(reading: CibReadContext): NvPairs {
  *
  * @param unfencing true if any resource requires unfencing or any fence device provides it.
  */
-export function readClusterOptions(
+export function schedulerOptionsFromCibProperties(
   cib: XmlElement,
   properties: NvPairs,
   unfencing: boolean,
 ): ClusterOptions {
   const flag = (name: string, byDefault: boolean): boolean =>
-    readBoolean(properties.get(name)) ?? byDefault;
+    parsePacemakerBoolean(properties.get(name)) ?? byDefault;
   const fencingEnabled = flag("stonith-enabled", true);
   return {
     clusterName: properties.get("cluster-name") ?? null,
@@ -63,10 +63,10 @@ function readNoQuorumPolicy(
   value: string | undefined,
   fencingEnabled: boolean,
 ): ClusterOptions["noQuorumPolicy"] {
-  const policy = readCibKeyword(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
+  const policy = readCibEnumValue(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
   if (policy !== "suicide") return policy;
-  const once = isTrueText(cib.attributes["no-quorum-panic"]) ||
-    isTrueText(cib.attributes["have-quorum"]);
+  const once = parsesAsBooleanTrue(cib.attributes["no-quorum-panic"]) ||
+    parsesAsBooleanTrue(cib.attributes["have-quorum"]);
   return fencingEnabled && once ? "fence" : "stop";
 }
 
@@ -77,13 +77,13 @@ function readNodeHealth(properties: NvPairs): ClusterOptions["nodeHealth"] {
   };
   const strategies = ["only-green", "migrate-on-red", "progressive", "custom"] as const;
   const health = {
-    strategy: readCibKeyword(properties.get("node-health-strategy"), strategies) ?? "none",
+    strategy: readCibEnumValue(properties.get("node-health-strategy"), strategies) ?? "none",
     base: score("node-health-base", 0),
     red: score("node-health-red", -INFINITY),
     yellow: score("node-health-yellow", 0),
     green: score("node-health-green", 0),
   } as const;
-  return { ...health, ...nodeHealthScoresFor(health) };
+  return { ...health, ...nodeHealthColorScoresFor(health) };
 }
 
 /** Unlike other options, `placement-strategy` is case-sensitive. */

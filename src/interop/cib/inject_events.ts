@@ -4,9 +4,9 @@
  */
 import { stripInstanceSuffix } from "../../model/mod.ts";
 import type {
-  PrimitiveInput,
-  ResourceInput,
   SchedulerInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
   SimulatedEvent,
 } from "../../engine/scheduler/mod.ts";
 import {
@@ -98,7 +98,7 @@ const latestCall = (state: XmlElement): number =>
 
 /** Returns the interval of the monitor for the resource's current role, or 0 if there is none. */
 function monitorOf(
-  resources: readonly ResourceInput[],
+  resources: readonly SchedulerResourceInput[],
   recorded: string,
   promoted: boolean,
 ): number {
@@ -111,7 +111,7 @@ function monitorOf(
   return monitor?.interval ?? 0;
 }
 
-function partsOf(resource: ResourceInput): readonly PrimitiveInput[] {
+function partsOf(resource: SchedulerResourceInput): readonly SchedulerPrimitiveInput[] {
   switch (resource.kind) {
     case "primitive":
       return [resource];

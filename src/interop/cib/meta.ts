@@ -1,17 +1,25 @@
 /** Parses the meta attributes of resources for the scheduler. An invalid value counts as unset. */
 import { getOwnProperty } from "../../base/mod.ts";
-import { INFINITY, isTrueText, readBoolean, type ResourceMetaAttributes } from "../../model/mod.ts";
-import type { HealthScores } from "../../engine/scheduler/mod.ts";
+import {
+  INFINITY,
+  parsePacemakerBoolean,
+  parsesAsBooleanTrue,
+  type ResourceMetaAttributes,
+} from "../../model/mod.ts";
+import type { NodeHealthColorScores } from "../../engine/scheduler/mod.ts";
 import type { NvPairs } from "./nvpairs.ts";
 import {
+  readCibEnumValue,
   readCibInteger,
   readCibInterval,
-  readCibKeyword,
   readCibRole,
   readCibScore,
 } from "./value.ts";
 
-export function readResourceMeta(pairs: NvPairs, health: HealthScores): ResourceMetaAttributes {
+export function readResourceMeta(
+  pairs: NvPairs,
+  health: NodeHealthColorScores,
+): ResourceMetaAttributes {
   let meta: ResourceMetaAttributes = {};
   for (const [name, value] of pairs) {
     const normal = value.toLowerCase() === "default"
@@ -38,7 +46,7 @@ const NORMAL: Readonly<Record<string, string>> = {
 /** The names of `promoted-max` and `promoted-node-max` before Pacemaker 2.1. */
 const FORMER: ReadonlySet<string> = new Set(["master-max", "master-node-max"]);
 
-type Reader = (value: string, health: HealthScores) => ResourceMetaAttributes;
+type Reader = (value: string, health: NodeHealthColorScores) => ResourceMetaAttributes;
 
 const number = (key: keyof ResourceMetaAttributes): Reader => (value) => {
   const read = readCibInteger(value);
@@ -46,7 +54,7 @@ const number = (key: keyof ResourceMetaAttributes): Reader => (value) => {
 };
 
 const flag = (key: keyof ResourceMetaAttributes): Reader => (value) => ({
-  [key]: isTrueText(value),
+  [key]: parsesAsBooleanTrue(value),
 });
 
 const READERS: Readonly<Record<string, Reader>> = {
@@ -60,7 +68,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   maintenance: flag("maintenance"),
   "resource-stickiness": (value, health) => ({ stickiness: readCibScore(value, health) }),
   requires: (value) => {
-    const requires = readCibKeyword(value, ["nothing", "quorum", "fencing", "unfencing"]);
+    const requires = readCibEnumValue(value, ["nothing", "quorum", "fencing", "unfencing"]);
     return requires === null ? {} : { requires };
   },
   "migration-threshold": (value, health) => {
@@ -72,10 +80,10 @@ const READERS: Readonly<Record<string, Reader>> = {
     failureTimeout: Math.floor(readCibInterval(value) / 1000) * 1000,
   }),
   "multiple-active": (value) => ({
-    multipleActive: readCibKeyword(value, ["stop_only", "block", "stop_unexpected"]) ??
+    multipleActive: readCibEnumValue(value, ["stop_only", "block", "stop_unexpected"]) ??
       "stop_start",
   }),
-  "restart-type": (value) => ({ restartType: readCibKeyword(value, ["restart"]) ?? "ignore" }),
+  "restart-type": (value) => ({ restartType: readCibEnumValue(value, ["restart"]) ?? "ignore" }),
   "allow-migrate": flag("allowMigrate"),
   "allow-unhealthy-nodes": flag("allowUnhealthyNodes"),
   // The remaining attributes apply only to groups and clones.
@@ -88,7 +96,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   "master-node-max": number("promotedNodeMax"),
   "globally-unique": flag("globallyUnique"),
   notify: flag("notify"),
-  ordered: (value) => ({ ordered: readBoolean(value) ?? false }),
+  ordered: (value) => ({ ordered: parsePacemakerBoolean(value) ?? false }),
   collocated: flag("colocated"),
   interleave: flag("interleave"),
   promotable: flag("promotable"),

@@ -14,7 +14,7 @@
  * `convert` uses the exported parsers for individual elements.
  */
 export { matchResourcePattern } from "./constraint/location.ts";
-export { readOrderConstraintAction, readRoleFilter } from "./constraint/resource_set.ts";
+export { readConstraintRoleFilter, readOrderConstraintAction } from "./constraint/resource_set.ts";
 export {
   childElementsNamed,
   descendantsOf,
@@ -33,19 +33,19 @@ export { type CibProblem, CibReadContext } from "./reading.ts";
 export { readCibRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";
 export {
+  parseCibDurationMillis,
   readCibInteger,
   readCibInterval,
   readCibRole,
   readCibScore,
-  readDurationMillis,
 } from "./value.ts";
 export {
-  type BatchConfigDigests,
-  formatBatchFile,
+  type ExportedCibDigests,
   formatLegacyPcsBatchFile,
-  parseBatchFile,
+  formatPcsXmlBatchFile,
+  parsePcsBatchFile,
   type PcsBatchFile,
   type PcsBatchFileBaseline,
   pcsBatchTextDigest,
-  type XmlBatchFile,
+  type PcsXmlBatchFile,
 } from "./batch_file.ts";

@@ -1,6 +1,6 @@
 /** Reads the configuration and the `node_state` of each node. */
-import { compareNames, isTrueText } from "../../model/mod.ts";
-import type { ClusterOptions, NodeInput } from "../../engine/scheduler/mod.ts";
+import { compareNames, parsesAsBooleanTrue } from "../../model/mod.ts";
+import type { ClusterOptions, SchedulerNodeInput } from "../../engine/scheduler/mod.ts";
 import {
   childElementsNamed,
   elementAtPath,
@@ -18,7 +18,7 @@ import { readCibInteger, readCibScore } from "./value.ts";
 export interface CibNode {
   readonly id: string;
   readonly name: string;
-  readonly kind: NodeInput["kind"];
+  readonly kind: SchedulerNodeInput["kind"];
   readonly dc: boolean;
   readonly attributes: NvPairs;
   /** The node attributes, without the transient ones. */
@@ -133,12 +133,12 @@ function readState(
     mergeNvSets(reading, transient, spec, node.attributes);
     nameSite(node.attributes, options);
   }
-  if (isTrueText(node.attributes.get("standby"))) node.standby = true;
-  if (isTrueText(node.attributes.get("maintenance"))) node.maintenance = true;
+  if (parsesAsBooleanTrue(node.attributes.get("standby"))) node.standby = true;
+  if (parsesAsBooleanTrue(node.attributes.get("maintenance"))) node.maintenance = true;
   node.unclean = null;
   node.seen = true;
   determineOnlineStatus(state, node, options);
-  const quorum = isTrueText(cib.attributes["have-quorum"]);
+  const quorum = parsesAsBooleanTrue(cib.attributes["have-quorum"]);
   if (!quorum && node.online && options.noQuorumPolicy === "fence") {
     markUnclean(node, "cluster does not have quorum");
   }
@@ -165,7 +165,7 @@ const is = (state: XmlElement, attribute: string, value: string): boolean =>
   state.attributes[attribute]?.toLowerCase() === value;
 
 function isOnlineWithoutFencing(state: XmlElement, node: CibNode): boolean {
-  if (!isTrueText(state.attributes["in_ccm"])) return false;
+  if (!parsesAsBooleanTrue(state.attributes["in_ccm"])) return false;
   if (is(state, "crmd", "online")) return is(state, "join", "member");
   if (node.expectedUp) markUnclean(node, "peer is unexpectedly down");
   return false;
@@ -176,7 +176,7 @@ function isOnlineWithoutFencing(state: XmlElement, node: CibNode): boolean {
  * as unclean.
  */
 function isOnlineWithFencing(state: XmlElement, node: CibNode): boolean {
-  const inCluster = isTrueText(state.attributes["in_ccm"]);
+  const inCluster = parsesAsBooleanTrue(state.attributes["in_ccm"]);
   const process = is(state, "crmd", "online");
   const terminate = mustTerminate(node.attributes.get("terminate"));
   const down = is(state, "expected", "down") || state.attributes["expected"] === undefined;
@@ -210,14 +210,14 @@ function expectJoin(node: CibNode): void {
 
 /** The `terminate` attribute is either a boolean or the timestamp of the fencing request. */
 const mustTerminate = (value: string | undefined): boolean =>
-  isTrueText(value) || /^[1-9]/.test(value ?? "");
+  parsesAsBooleanTrue(value) || /^[1-9]/.test(value ?? "");
 
 /**
  * Converts a CIB node to the scheduler's input. Probes are scheduled on it unless its
  * `probe_complete` attribute is false. Old Pacemaker versions set that attribute once all probes on
  * a node had run.
  */
-export const toNodeInput = (node: CibNode): NodeInput => ({
+export const toNodeInput = (node: CibNode): SchedulerNodeInput => ({
   ...node,
-  probes: isTrueText(node.attributes.get("probe_complete") ?? "true"),
+  probes: parsesAsBooleanTrue(node.attributes.get("probe_complete") ?? "true"),
 });

@@ -1,5 +1,10 @@
 /** Reads the operations of a resource, with `op_defaults` as the fallback for their settings. */
-import { type Millis, type OnFail, type OperationOptions, readBoolean } from "../../model/mod.ts";
+import {
+  type Millis,
+  type OnFail,
+  type OperationOptions,
+  parsePacemakerBoolean,
+} from "../../model/mod.ts";
 import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
 import {
   childElementsNamed,
@@ -9,7 +14,7 @@ import {
 } from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readCibInterval, readCibKeyword, readCibRole, readDurationMillis } from "./value.ts";
+import { parseCibDurationMillis, readCibEnumValue, readCibInterval, readCibRole } from "./value.ts";
 
 /** An `op` element with its parsed name, interval and enabled flag. */
 export interface CibOperation {
@@ -34,7 +39,7 @@ export function findCibOperations(
       element,
       name,
       interval: readCibInterval(interval),
-      enabled: readBoolean(enabled) ?? true,
+      enabled: parsePacemakerBoolean(enabled) ?? true,
     }];
   });
 }
@@ -100,7 +105,7 @@ export function extractOnFailOption(settings: NvPairs): Pick<OperationOptions, "
 
 /** Parses a timeout. A missing or invalid value gives Pacemaker's default of 20 s. */
 export function parseOperationTimeout(text: string | undefined): Millis {
-  const timeout = readDurationMillis(text);
+  const timeout = parseCibDurationMillis(text);
   return timeout === null || timeout < 0 ? 20_000 : timeout;
 }
 
@@ -108,7 +113,7 @@ export function parseOperationTimeout(text: string | undefined): Millis {
 export function parseOnFailKeyword(
   value: string | undefined,
 ): OnFail | "ban" | "restart-container" | null {
-  const word = readCibKeyword(value, ON_FAIL);
+  const word = readCibEnumValue(value, ON_FAIL);
   return word === "migrate" ? "ban" : word === "nothing" ? "ignore" : word;
 }
 
@@ -121,5 +126,5 @@ const ON_FAIL = [
  * True if the CIB comes from Pacemaker before 1.1.17, which keeps one fail count per resource
  * instead of one per operation.
  */
-export const hasFailcountsByResource = (cib: XmlElement): boolean =>
+export const usesLegacyPerResourceFailcounts = (cib: XmlElement): boolean =>
   compareVersions(cib.attributes["crm_feature_set"] ?? null, "3.0.13") < 0;

@@ -1,5 +1,9 @@
 /** A parsed primitive, with the context needed to interpret its operation history. */
-import type { AgentName, HealthScores, PrimitiveInput } from "../../engine/scheduler/mod.ts";
+import type {
+  AgentName,
+  NodeHealthColorScores,
+  SchedulerPrimitiveInput,
+} from "../../engine/scheduler/mod.ts";
 import { elementAtPath, type XmlElement } from "./element.ts";
 import { readResourceMeta } from "./meta.ts";
 import { mergeNvSets, type NvPairs, type NvSetRuleContext } from "./nvpairs.ts";
@@ -8,7 +12,7 @@ import type { CibReadContext } from "./reading.ts";
 
 export interface CibPrimitive {
   readonly element: XmlElement;
-  readonly input: PrimitiveInput;
+  readonly input: SchedulerPrimitiveInput;
   readonly operations: readonly CibOperation[];
   /** The operations with `on-fail=block`. */
   readonly blocking: readonly Pick<CibOperation, "name" | "interval">[];
@@ -36,21 +40,21 @@ export interface CibClone {
  */
 export function readOrphanPrimitive(
   reading: CibReadContext,
-  health: HealthScores,
+  health: NodeHealthColorScores,
   record: XmlElement,
 ): CibPrimitive {
   const { id = "" } = record.attributes;
-  const agent = readAgentName(record);
+  const agent = readAgentClassProviderType(record);
   const defaults = elementAtPath(reading.configuration, "rsc_defaults");
   const meta = mergeNvSets(
     reading,
     defaults,
-    META_ATTRIBUTE_SETS,
+    META_ATTRIBUTES_SET_SELECTOR,
     new Map(),
     ruleContextForAgent(agent),
   );
   const element = { name: "primitive", attributes: record.attributes, children: [] };
-  const input: PrimitiveInput = {
+  const input: SchedulerPrimitiveInput = {
     kind: "primitive",
     id,
     agent,
@@ -65,7 +69,7 @@ export function readOrphanPrimitive(
   return { element, input, ...none, meta, orphan: true };
 }
 
-export const readAgentName = ({ attributes }: XmlElement): AgentName => ({
+export const readAgentClassProviderType = ({ attributes }: XmlElement): AgentName => ({
   class: attributes["class"] ?? "",
   provider: attributes["provider"] ?? null,
   type: attributes["type"] ?? "",
@@ -88,7 +92,7 @@ export function effectiveResourceParams(
   return params;
 }
 
-export const META_ATTRIBUTE_SETS = { sets: "meta_attributes" };
+export const META_ATTRIBUTES_SET_SELECTOR = { sets: "meta_attributes" };
 
 export const ruleContextForAgent = (agent: AgentName | null): NvSetRuleContext =>
   agent === null ? { attributes: null } : { attributes: null, agent };

@@ -1,10 +1,14 @@
 /** Reads a whole CIB, processing its sections in dependency order. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { isTrueText, MAX_RESOURCE_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
+import {
+  MAX_RESOURCE_INSTANCES,
+  parsesAsBooleanTrue,
+  stripInstanceSuffix,
+} from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, SimulatedEvent } from "../../engine/scheduler/mod.ts";
-import { readClusterOptions, readClusterProperties } from "./cluster_options.ts";
+import { readClusterProperties, schedulerOptionsFromCibProperties } from "./cluster_options.ts";
 import { readCibConstraints } from "./constraint/constraints.ts";
-import { ConstraintReferences } from "./constraint/names.ts";
+import { ConstraintResourceIdResolver } from "./constraint/names.ts";
 import { readTicketStates } from "./constraint/ticket.ts";
 import {
   childElementsNamed,
@@ -16,11 +20,11 @@ import {
 import { OperationDigestComparer } from "./history/digest.ts";
 import { hasBlockingFailure } from "./history/expiry.ts";
 import { FailcountTotals } from "./history/failcount.ts";
-import { CibHistories } from "./history/histories.ts";
+import { CibOperationHistories } from "./history/histories.ts";
 import { OperationHistoryIndex } from "./history/records.ts";
 import { upgradeLegacyCibSchema } from "./legacy.ts";
 import { type CibNode, readCibNodes, toNodeInput } from "./node.ts";
-import { hasFailcountsByResource } from "./operation.ts";
+import { usesLegacyPerResourceFailcounts } from "./operation.ts";
 import { type CibProblem, CibReadContext } from "./reading.ts";
 import { type CibResources, readCibResources } from "./resource.ts";
 import { findSchemaViolations } from "./schema.ts";
@@ -97,7 +101,7 @@ function readAll(
   reading: CibReadContext,
 ): Omit<SchedulerInputFromCib, "supposing"> {
   const unfencing = usesUnfencing(reading.configuration);
-  const options = readClusterOptions(cib, readClusterProperties(reading), unfencing);
+  const options = schedulerOptionsFromCibProperties(cib, readClusterProperties(reading), unfencing);
   const nodes = readCibNodes(reading, cib, options);
   // Copy the nodes now, because reading the operation histories below can mark them as unclean. The
   // scheduler needs them unmarked: it marks them itself, in the order in which it processes the
@@ -111,10 +115,14 @@ function readAll(
       records.of(state).filter(({ entries }) => entries.length > 0).map(({ id }) => id)
     ),
   );
-  const names = new ConstraintReferences(reading.configuration, resources, recorded);
-  const quorum = isTrueText(cib.attributes["have-quorum"]);
-  const failcounts = new FailcountTotals(nodes, resources.primitives, hasFailcountsByResource(cib));
-  const histories = new CibHistories({
+  const names = new ConstraintResourceIdResolver(reading.configuration, resources, recorded);
+  const quorum = parsesAsBooleanTrue(cib.attributes["have-quorum"]);
+  const failcounts = new FailcountTotals(
+    nodes,
+    resources.primitives,
+    usesLegacyPerResourceFailcounts(cib),
+  );
+  const histories = new CibOperationHistories({
     reading,
     options,
     nodes,

@@ -2,11 +2,11 @@
 import { type ResourceMetaAttributes, supportsUniqueClones } from "../../model/mod.ts";
 import type {
   AgentName,
-  CloneInput,
   ClusterOptions,
-  GroupInput,
-  PrimitiveInput,
-  ResourceInput,
+  SchedulerCloneInput,
+  SchedulerGroupInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
 } from "../../engine/scheduler/mod.ts";
 import { descendantsOf, elementAtPath, type XmlElement } from "./element.ts";
 import { readResourceMeta } from "./meta.ts";
@@ -23,15 +23,15 @@ import {
   type CibClone,
   type CibPrimitive,
   effectiveResourceParams,
-  META_ATTRIBUTE_SETS,
-  readAgentName,
+  META_ATTRIBUTES_SET_SELECTOR,
+  readAgentClassProviderType,
   ruleContextForAgent,
 } from "./primitive.ts";
 import type { CibReadContext } from "./reading.ts";
 import { expandTemplate } from "./template.ts";
 
 export interface CibResources {
-  readonly inputs: readonly ResourceInput[];
+  readonly inputs: readonly SchedulerResourceInput[];
   /** All primitives by id, including those in groups and clones. */
   readonly primitives: ReadonlyMap<string, CibPrimitive>;
   /** The ids of the resources that use each template, by template id. */
@@ -68,19 +68,21 @@ class ResourceReader {
     this.#defaults = elementAtPath(reading.configuration, "rsc_defaults");
   }
 
-  readAll(): readonly ResourceInput[] {
-    return (this.#resources?.children ?? []).flatMap((element): readonly ResourceInput[] => {
-      if (element.name === "template") {
-        const { id } = element.attributes;
-        if (id !== undefined && !this.derived.has(id)) this.derived.set(id, []);
-        return [];
-      }
-      const input = this.#readResource(element);
-      return input === null ? [] : [input];
-    });
+  readAll(): readonly SchedulerResourceInput[] {
+    return (this.#resources?.children ?? []).flatMap(
+      (element): readonly SchedulerResourceInput[] => {
+        if (element.name === "template") {
+          const { id } = element.attributes;
+          if (id !== undefined && !this.derived.has(id)) this.derived.set(id, []);
+          return [];
+        }
+        const input = this.#readResource(element);
+        return input === null ? [] : [input];
+      },
+    );
   }
 
-  #readResource(element: XmlElement): ResourceInput | null {
+  #readResource(element: XmlElement): SchedulerResourceInput | null {
     if (element.attributes["id"] === undefined) {
       this.reading.warn(element, "has no id and is ignored");
       return null;
@@ -102,7 +104,7 @@ class ResourceReader {
     }
   }
 
-  #readClone(element: XmlElement): CloneInput | null {
+  #readClone(element: XmlElement): SchedulerCloneInput | null {
     const legacy = element.name === "master";
     const own = this.#resolvedMeta(element, NO_AGENT, []);
     const defaults = this.metaDefaults(NO_AGENT);
@@ -140,7 +142,7 @@ class ResourceReader {
     });
   }
 
-  #readGroup(element: XmlElement, { parents, clone }: Ancestry): GroupInput | null {
+  #readGroup(element: XmlElement, { parents, clone }: Ancestry): SchedulerGroupInput | null {
     const inside: Ancestry = { parents: [element, ...parents], clone };
     const members = element.children.flatMap((child) =>
       child.name === "primitive" ? this.#readPrimitive(child, inside) ?? [] : []
@@ -158,12 +160,15 @@ class ResourceReader {
     };
   }
 
-  #readPrimitive(original: XmlElement, { parents, clone }: Ancestry): PrimitiveInput | null {
+  #readPrimitive(
+    original: XmlElement,
+    { parents, clone }: Ancestry,
+  ): SchedulerPrimitiveInput | null {
     const { reading } = this;
     const element = expandTemplate(reading, original, this.#resources);
     if (element === null) return null;
     const id = idOf(element);
-    const agent = readAgentName(element);
+    const agent = readAgentClassProviderType(element);
     if (agent.type === "remote" && agent.provider === "pacemaker") {
       reading.refuse(element, "defines a remote node, which hb does not support");
     }
@@ -180,7 +185,7 @@ class ResourceReader {
           `${agent.class} agents do not support promotion`,
       );
     }
-    const input: PrimitiveInput = {
+    const input: SchedulerPrimitiveInput = {
       kind: "primitive",
       id,
       agent,
@@ -213,7 +218,7 @@ class ResourceReader {
     const pairs = mergeNvSets(
       this.reading,
       this.#defaults,
-      META_ATTRIBUTE_SETS,
+      META_ATTRIBUTES_SET_SELECTOR,
       new Map(),
       ruleContextForAgent(agent),
     );
@@ -241,7 +246,7 @@ class ResourceReader {
     return mergeNvSets(
       this.reading,
       this.#defaults,
-      META_ATTRIBUTE_SETS,
+      META_ATTRIBUTES_SET_SELECTOR,
       pairs,
       ruleContextForAgent(agent),
     );
@@ -254,7 +259,13 @@ class ResourceReader {
   ): NvPairs {
     const pairs: NvPairs = new Map();
     for (const one of [element, ...parents]) {
-      mergeNvSets(this.reading, one, META_ATTRIBUTE_SETS, pairs, ruleContextForAgent(agent));
+      mergeNvSets(
+        this.reading,
+        one,
+        META_ATTRIBUTES_SET_SELECTOR,
+        pairs,
+        ruleContextForAgent(agent),
+      );
     }
     return pairs;
   }
@@ -268,7 +279,7 @@ function containerOf(
   id: string,
   meta: NvPairs,
   clone: CibClone | null,
-): Pick<PrimitiveInput, "container"> {
+): Pick<SchedulerPrimitiveInput, "container"> {
   const container = meta.get("container");
   return container === undefined || container === id || clone !== null ? {} : { container };
 }

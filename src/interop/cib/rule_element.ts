@@ -3,7 +3,7 @@ import type { Rule } from "../../model/mod.ts";
 import { childElementsNamed, firstChildElementNamed, type XmlElement } from "./element.ts";
 import { addDuration, parseCibDurationAttributes, parseIsoDateTime } from "./iso_time.ts";
 import type { CibReadContext } from "./reading.ts";
-import { readCibInterval, readCibKeyword } from "./value.ts";
+import { readCibEnumValue, readCibInterval } from "./value.ts";
 
 /** The submatches of an `rsc-pattern`, which replace `%0`, `%1`, … in attribute names. */
 export type PatternSubmatches = readonly string[];
@@ -72,13 +72,18 @@ function readAttributeRule(
   matches: PatternSubmatches | null,
 ): Rule {
   const { attribute, value } = part.attributes;
-  const operation = readCibKeyword(part.attributes["operation"], OPERATIONS);
+  const operation = readCibEnumValue(part.attributes["operation"], OPERATIONS);
   if (attribute === undefined || operation === null) {
     reading.warn(part, "lacks an attribute or a valid operation and evaluates to false");
     return NEVER;
   }
-  const type = readCibKeyword(part.attributes["type"], ["string", "integer", "number", "version"]);
-  const valueSource = readCibKeyword(part.attributes["value-source"], ["param", "meta"]);
+  const type = readCibEnumValue(part.attributes["type"], [
+    "string",
+    "integer",
+    "number",
+    "version",
+  ]);
+  const valueSource = readCibEnumValue(part.attributes["value-source"], ["param", "meta"]);
   return {
     kind: "attribute",
     attribute: expandPatternSubmatches(attribute, matches),
@@ -100,7 +105,7 @@ export const expandPatternSubmatches = (text: string, matches: PatternSubmatches
 
 function readDateRule(reading: CibReadContext, part: XmlElement): Rule {
   const { operation: named = "in_range" } = part.attributes;
-  const operation = readCibKeyword(named, ["lt", "gt", "in_range", "date_spec"]);
+  const operation = readCibEnumValue(named, ["lt", "gt", "in_range", "date_spec"]);
   if (operation === null) {
     reading.warn(
       part,

@@ -3,7 +3,7 @@
  * Pacemaker rejects all other content. Without this check, hb would silently ignore or misread such
  * content.
  */
-import { readBoolean } from "../../model/mod.ts";
+import { parsePacemakerBoolean } from "../../model/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";
 import type { XmlElement } from "./element.ts";
 import { type CibProblem, describeCibElement } from "./reading.ts";
@@ -99,7 +99,7 @@ const ALLOWED: ReadonlyMap<string, readonly [attributes: Names, children: Names]
   ]),
 );
 
-const BOOLEAN = (text: string): boolean => readBoolean(text) !== null;
+const BOOLEAN = (text: string): boolean => parsePacemakerBoolean(text) !== null;
 const SCORE = (text: string): boolean => /^\s*[+-]?(\d+|INFINITY)\s*$/.test(text);
 const among = (words: string) => {
   const known = setOf(words);

@@ -2,11 +2,14 @@
  * Parses the scalar values of a CIB as leniently as Pacemaker does. Source: Pacemaker Explained.
  */
 import type { Millis, Role, Score } from "../../model/mod.ts";
-import { type HealthScores, parseScoreText as readText } from "../../engine/scheduler/mod.ts";
+import {
+  type NodeHealthColorScores,
+  parseScoreText as readText,
+} from "../../engine/scheduler/mod.ts";
 import { parseIsoDuration } from "./iso_time.ts";
 
 /** Returns the keyword that equals the text, ignoring case, or null if none does. */
-export const readCibKeyword = <const Word extends string>(
+export const readCibEnumValue = <const Word extends string>(
   text: string | undefined,
   words: readonly Word[],
 ): Word | null => words.find((word) => word === text?.toLowerCase()) ?? null;
@@ -18,8 +21,10 @@ export function readCibInteger(text: string | undefined): number | null {
 }
 
 /** Parses a score. A missing or invalid value is 0. */
-export const readCibScore = (text: string | undefined, health: HealthScores | null = null): Score =>
-  text === undefined ? 0 : readText(text, health);
+export const readCibScore = (
+  text: string | undefined,
+  health: NodeHealthColorScores | null = null,
+): Score => text === undefined ? 0 : readText(text, health);
 
 const UNITS: readonly (readonly [string, number])[] = [
   ["msec", 1],
@@ -35,7 +40,7 @@ const UNITS: readonly (readonly [string, number])[] = [
 ];
 
 /** Parses a duration such as `20`, `20s`, `5min` or `100ms`. Null if it is invalid. */
-export function readDurationMillis(text: string | undefined): Millis | null {
+export function parseCibDurationMillis(text: string | undefined): Millis | null {
   const found = /^\s*([+-]?\d+)\s*(.*)$/s.exec(text ?? "");
   if (found === null) return null;
   const [, number = "", unit = ""] = found;
@@ -45,17 +50,17 @@ export function readDurationMillis(text: string | undefined): Millis | null {
 }
 
 /**
- * Parses an interval like `readDurationMillis`, or in ISO 8601 format (`PT5M`). An invalid value is
- * 0.
+ * Parses an interval like `parseCibDurationMillis`, or in ISO 8601 format (`PT5M`). An invalid
+ * value is 0.
  */
 export const readCibInterval = (text: string | undefined): Millis =>
-  Math.max(0, (text?.startsWith("P") ? parseIsoDuration(text) : readDurationMillis(text)) ?? 0);
+  Math.max(0, (text?.startsWith("P") ? parseIsoDuration(text) : parseCibDurationMillis(text)) ?? 0);
 
 /**
  * Parses a role, including the deprecated names Master and Slave. Null if the text is not a role.
  */
 export function readCibRole(text: string | undefined): Role | null {
-  const word = readCibKeyword(text, [...ROLES, "slave", "master"]);
+  const word = readCibEnumValue(text, [...ROLES, "slave", "master"]);
   return word === "slave" ? "unpromoted" : word === "master" ? "promoted" : word;
 }
 

@@ -10,16 +10,16 @@ import {
   tomlCommentLines,
   wrapTomlComment,
 } from "./draft.ts";
-import { formatHeartbeatSecrets } from "./heartbeat/authkeys.ts";
+import { formatAuthkeysAsComments } from "./heartbeat/authkeys.ts";
 import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
 import type { PcsAgentsByName } from "./pcs/agents.ts";
 import { convertPcsScripts, isPcsListing, isPcsScript } from "./pcs/script.ts";
 import {
-  type ConversionDiagnostic,
-  ConversionOutcomes,
-  type StatementOutcome,
+  type StatementConversionDiagnostic,
+  type StatementConversionOutcome,
+  StatementConversionTracker,
 } from "./statement.ts";
 import type { ConversionTask, InputFile, LocalHostFacts } from "./task.ts";
 
@@ -30,7 +30,7 @@ export interface ConversionResult {
   readonly keys: string;
   readonly attachments: readonly ExtraConvertedFile[];
   /** Notes on how each statement of the input files was converted, in file and line order. */
-  readonly remarks: readonly ConversionDiagnostic[];
+  readonly remarks: readonly StatementConversionDiagnostic[];
   /** Messages about the problems that remain in the new configuration. */
   readonly open: readonly string[];
 }
@@ -56,7 +56,7 @@ export function convertConfigFiles(
   host: LocalHostFacts | null,
   agents: PcsAgentsByName = new Map(),
 ): ConversionResult {
-  const account = new ConversionOutcomes();
+  const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   const scripts = files.filter(isPcsScript);
   const task = {
@@ -73,7 +73,7 @@ export function convertConfigFiles(
   convertHeartbeat(task, host);
   convertPacemaker(task);
   convertKeepalived(task, host);
-  const keys = generateKeysFileText(randomBytes) + formatHeartbeatSecrets(task);
+  const keys = generateKeysFileText(randomBytes) + formatAuthkeysAsComments(task);
   const lines = convertPcsScripts(task, scripts, agents);
   for (const statement of account.unhandled) {
     account.left(statement, "hb convert does not recognize this setting");
@@ -110,11 +110,11 @@ const NOTHING_TO_RUN =
   "No resources found: also pass haresources or cib.xml to hb convert, or add a [[resource]]";
 
 function inOrder(
-  remarks: readonly ConversionDiagnostic[],
+  remarks: readonly StatementConversionDiagnostic[],
   files: readonly InputFile[],
-): readonly ConversionDiagnostic[] {
+): readonly StatementConversionDiagnostic[] {
   const places = new Map(files.map(({ name }, index) => [name, index]));
-  const place = ({ statement }: ConversionDiagnostic) => places.get(statement.file) ?? 0;
+  const place = ({ statement }: StatementConversionDiagnostic) => places.get(statement.file) ?? 0;
   return remarks.toSorted((one, other) =>
     place(one) - place(other) || one.statement.line - other.statement.line ||
     one.statement.column - other.statement.column
@@ -122,7 +122,10 @@ function inOrder(
 }
 
 /** Returns an error message for each non-empty file that no converter recognized. */
-const unread = (files: readonly InputFile[], account: ConversionOutcomes): readonly string[] => {
+const unread = (
+  files: readonly InputFile[],
+  account: StatementConversionTracker,
+): readonly string[] => {
   const read = new Set(account.statements.map(({ file }) => file));
   return files.flatMap(({ name, text }) =>
     read.has(name) || !/^[ \t]*[^\s#]/m.test(text) ? [] : [
@@ -143,7 +146,7 @@ function problemsOf(text: string): readonly string[] {
     );
 }
 
-const TITLES: Partial<Readonly<Record<StatementOutcome, string>>> = {
+const TITLES: Partial<Readonly<Record<StatementConversionOutcome, string>>> = {
   refused: "ERRORS in the original files:",
   left: "REVIEW these settings, which could not be converted exactly:",
   needless: "No longer needed:",
@@ -154,9 +157,9 @@ const TITLES: Partial<Readonly<Record<StatementOutcome, string>>> = {
  * same remark.
  */
 function remarksAsComments(
-  remarks: readonly ConversionDiagnostic[],
-  fates: readonly StatementOutcome[],
-  account: ConversionOutcomes,
+  remarks: readonly StatementConversionDiagnostic[],
+  fates: readonly StatementConversionOutcome[],
+  account: StatementConversionTracker,
 ): readonly string[] {
   return fates.flatMap((fate) => {
     const those = Map.groupBy(remarks.filter((each) => each.fate === fate), ({ text }) => text);

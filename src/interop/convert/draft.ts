@@ -2,9 +2,9 @@
  * Builds cluster.toml during a conversion. Tables are kept in a fixed order, and each key records
  * its origin.
  */
-import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
+import { formatTomlValue, parseIpNetwork, type TomlValue } from "../../config/mod.ts";
 import { escapeUnprintable, isPrototypeKey } from "../../base/mod.ts";
-import type { ConversionOutcomes, SourceStatement } from "./statement.ts";
+import type { SourceStatement, StatementConversionTracker } from "./statement.ts";
 
 /**
  * The source of a value in the generated cluster.toml: the input statements that it comes from, or
@@ -70,23 +70,23 @@ export interface ExtraConvertedFile {
 
 export class ConvertedConfigBuilder {
   readonly attachments: ExtraConvertedFile[] = [];
-  readonly #tables: DraftTable[] = [];
+  readonly #tables: ConvertedTomlTableBuilder[] = [];
 
-  constructor(readonly account: ConversionOutcomes) {}
+  constructor(readonly account: StatementConversionTracker) {}
 
   /**
    * Adds a table. A `[single]` table can occur only once, so a second call returns the existing
    * one.
    */
-  table(header: ConfigTableHeader): DraftTable {
+  table(header: ConfigTableHeader): ConvertedTomlTableBuilder {
     const there = header.startsWith("[[") ? undefined : this.tables(header)[0];
     if (there !== undefined) return there;
-    const table = new DraftTable(header, this.account);
+    const table = new ConvertedTomlTableBuilder(header, this.account);
     this.#tables.push(table);
     return table;
   }
 
-  tables(header: ConfigTableHeader): readonly DraftTable[] {
+  tables(header: ConfigTableHeader): readonly ConvertedTomlTableBuilder[] {
     return this.#tables.filter((table) => table.header === header);
   }
 
@@ -126,19 +126,20 @@ export const toValidConfigObjectName = (wanted: string, maxLength: number): stri
  * netmask.
  */
 export function prefixLengthOfNetmask(netmask: string): number | undefined {
-  const mask = parseNetwork(netmask)?.address;
+  const mask = parseIpNetwork(netmask)?.address;
   const bits = typeof mask === "number" ? mask.toString(2) : "";
   return bits.length === 32 ? /^(1+)0*$/.exec(bits)?.[1]?.length : undefined;
 }
 
-const tableOrderOf = ({ header }: DraftTable): number => ORDER.findIndex((each) => each === header);
+const tableOrderOf = ({ header }: ConvertedTomlTableBuilder): number =>
+  ORDER.findIndex((each) => each === header);
 
-export class DraftTable {
+export class ConvertedTomlTableBuilder {
   readonly #entries: Entry[] = [];
   readonly #notes: string[] = [];
-  readonly #inner: DraftTable[] = [];
+  readonly #inner: ConvertedTomlTableBuilder[] = [];
 
-  constructor(readonly header: string, readonly account: ConversionOutcomes) {}
+  constructor(readonly header: string, readonly account: StatementConversionTracker) {}
 
   /**
    * Sets a key and marks its input statements as converted. Setting a key again replaces its value,
@@ -169,8 +170,8 @@ export class DraftTable {
   }
 
   /** Adds a nested table: `inner("operation")` on `[[resource]]` gives `[[resource.operation]]`. */
-  inner(name: string): DraftTable {
-    const table = new DraftTable(
+  inner(name: string): ConvertedTomlTableBuilder {
+    const table = new ConvertedTomlTableBuilder(
       `[[${this.header.replaceAll(/[[\]]/g, "")}.${name}]]`,
       this.account,
     );
@@ -195,7 +196,7 @@ export class DraftTable {
       ...this.#notes.flatMap((note) => wrapTomlComment(note)),
       ...this.#entries.flatMap(({ key, value }, at) =>
         withComment(
-          `${key} = ${tomlValue(value)}`,
+          `${key} = ${formatTomlValue(value)}`,
           isOne || words[at] === words[at - 1] ? "" : words[at] ?? "",
         )
       ),

@@ -1,7 +1,7 @@
 /**
  * Converts Heartbeat, Pacemaker and keepalived configurations to cluster.toml and a keys file.
  *
- *     files ─ parser ─► statements ─ rules ─► ConfigDraft ─► cluster.toml, citing its sources
+ *     files ─ parser ─► statements ─ rules ─► config builder ─► cluster.toml, citing its sources
  *                           └─► outcomes: carried · changed · needless · left · refused
  *
  * `heartbeat/`, `keepalived/` and `pacemaker/` convert one source format each. `pcs/` parses pcs
@@ -13,24 +13,24 @@
  * - A comment marks each value that is missing from the source or that the converter changed.
  * - The output passes `parseConfig`, unless the source has errors that cannot be corrected.
  *
- * The output is built in a `ConfigDraft` instead of a `ClusterConfig`, because administrators will
- * edit it. It keeps only their own settings, in their order, and records the source of each key.
+ * The output is built in a `ParsedConfigTables` instead of a `ClusterConfig`, because
+ * administrators will edit it. It keeps only their own settings, in their order, and records the
+ * source of each key.
  */
 export { type ConversionResult, convertConfigFiles, convertibleFileNames } from "./convert.ts";
-export type { ConversionDiagnostic } from "./statement.ts";
+export type { StatementConversionDiagnostic } from "./statement.ts";
 export type { InputFile, LocalHostFacts } from "./task.ts";
 export type { CibChange, NameValuePairUpdates } from "./edit/cib_change.ts";
 export { applyCibChanges, cibChangesToConfigEdit } from "./edit/apply_changes.ts";
 export { applyPcsBatchFileEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
 export { pacemakerPropertiesInToml } from "./pacemaker/properties.ts";
 export {
+  type AgentNameAndMetadata,
   defaultOperationsOfAgent,
   findPcsAgent,
-  type PcsAgent,
   type PcsAgentsByName,
 } from "./pcs/agents.ts";
 export {
-  checkPcsUsage,
   findPcsSubcommand,
   parseNameValueWords,
   parsePcsCommandLine,
@@ -39,6 +39,7 @@ export {
   type PcsSubcommand,
   type PcsSyntax,
   throwPcsError,
+  validatePcsArguments,
 } from "./pcs/command_line.ts";
 export { parseIncompleteClusterConfig } from "./pcs/intermediate.ts";
 export { agentOfPcsCommand } from "./pcs/resources.ts";
@@ -55,7 +56,7 @@ export {
   PCS_EDIT_SUBCOMMANDS,
   PCS_LISTING_SUBCOMMANDS,
   type PcsEditSubcommand,
-  type PcsListing,
+  type PcsListingSubcommandName,
   rejectUnsupportedPcsCommand,
 } from "./pcs/subcommands.ts";
 export { parseCrmConfigureArguments, readCrmScript } from "./edit/crm_changes.ts";

@@ -1,12 +1,20 @@
 /** The reason why a setting of the input has no key in the generated cluster.toml. */
-export interface OmissionReason {
+export interface SettingOmissionReason {
   readonly fate: "needless" | "left";
-  /** The explanation for the administrator, in the format of `ConversionDiagnostic.text`. */
+  /**
+   * The explanation for the administrator, in the format of `StatementConversionDiagnostic.text`.
+   */
   readonly text: string;
 }
 
-export const reasonNotNeeded = (text: string): OmissionReason => ({ fate: "needless", text });
-export const reasonNotConverted = (text: string): OmissionReason => ({ fate: "left", text });
+export const omittedAsUnnecessary = (text: string): SettingOmissionReason => ({
+  fate: "needless",
+  text,
+});
+export const omittedAsUnconverted = (text: string): SettingOmissionReason => ({
+  fate: "left",
+  text,
+});
 
 /**
  * Builds a map from each keyword to the reason why it is omitted from cluster.toml. A key in the
@@ -15,9 +23,9 @@ export const reasonNotConverted = (text: string): OmissionReason => ({ fate: "le
 export const omissionReasonsByKeyword = (
   ofNeedless: Readonly<Record<string, string>>,
   ofLeft: Readonly<Record<string, string>>,
-): ReadonlyMap<string, OmissionReason> =>
+): ReadonlyMap<string, SettingOmissionReason> =>
   new Map(
-    ([[ofNeedless, reasonNotNeeded], [ofLeft, reasonNotConverted]] as const).flatMap((
+    ([[ofNeedless, omittedAsUnnecessary], [ofLeft, omittedAsUnconverted]] as const).flatMap((
       [texts, reason],
     ) =>
       Object.entries(texts).flatMap(([words, text]) =>

@@ -12,7 +12,7 @@ export interface SourceStatement {
   readonly text: string;
 }
 
-export type StatementOutcome =
+export type StatementConversionOutcome =
   /** The statement was converted to keys in cluster.toml. */
   | "carried"
   /** The statement was converted, but with a different value or effect. */
@@ -24,17 +24,17 @@ export type StatementOutcome =
   /** The statement has an error that the original software also rejects or misreads. */
   | "refused";
 
-export interface ConversionDiagnostic {
+export interface StatementConversionDiagnostic {
   readonly statement: SourceStatement;
-  readonly fate: Exclude<StatementOutcome, "carried">;
+  readonly fate: Exclude<StatementConversionOutcome, "carried">;
   /** The reason and the advice, as a sentence without a final full stop. */
   readonly text: string;
 }
 
 /** Records the outcomes of all statements, so that no setting is dropped silently. */
-export class ConversionOutcomes {
-  readonly #fates = new Map<SourceStatement, Set<StatementOutcome>>();
-  readonly #remarks: ConversionDiagnostic[] = [];
+export class StatementConversionTracker {
+  readonly #fates = new Map<SourceStatement, Set<StatementConversionOutcome>>();
+  readonly #remarks: StatementConversionDiagnostic[] = [];
   readonly #changes = new Map<SourceStatement, readonly string[]>();
   readonly #files = new Set<string>();
 
@@ -47,8 +47,8 @@ export class ConversionOutcomes {
   }
 
   /**
-   * Marks an input statement as converted to cluster.toml. `DraftTable.set` does this
-   * automatically.
+   * Marks an input statement as converted to cluster.toml. `ConvertedTomlTableBuilder.set` does
+   * this automatically.
    */
   carried(statement: SourceStatement): void {
     this.#add(statement, "carried");
@@ -80,7 +80,7 @@ export class ConversionOutcomes {
    * first of them.
    */
   gathered(
-    fate: ConversionDiagnostic["fate"],
+    fate: StatementConversionDiagnostic["fate"],
     statements: readonly SourceStatement[],
     text: string,
   ): void {
@@ -90,7 +90,7 @@ export class ConversionOutcomes {
     this.#remark(first, fate, text);
   }
 
-  outcomesOf(statement: SourceStatement): ReadonlySet<StatementOutcome> {
+  outcomesOf(statement: SourceStatement): ReadonlySet<StatementConversionOutcome> {
     return this.#fates.get(statement) ?? new Set();
   }
 
@@ -99,7 +99,7 @@ export class ConversionOutcomes {
   }
 
   /** All remarks, in the order in which they were added. */
-  get remarks(): readonly ConversionDiagnostic[] {
+  get remarks(): readonly StatementConversionDiagnostic[] {
     return this.#remarks;
   }
 
@@ -130,12 +130,16 @@ export class ConversionOutcomes {
     return name;
   }
 
-  #remark(statement: SourceStatement, fate: ConversionDiagnostic["fate"], text: string): void {
+  #remark(
+    statement: SourceStatement,
+    fate: StatementConversionDiagnostic["fate"],
+    text: string,
+  ): void {
     this.#add(statement, fate);
     this.#remarks.push({ statement, fate, text });
   }
 
-  #add(statement: SourceStatement, fate: StatementOutcome): void {
+  #add(statement: SourceStatement, fate: StatementConversionOutcome): void {
     const fates = this.#fates.get(statement) ?? new Set();
     this.#fates.set(statement, fates.add(fate));
   }

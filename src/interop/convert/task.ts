@@ -1,7 +1,7 @@
 /** The input that all converters share. */
 import type { HostFacts } from "../../config/mod.ts";
 import type { ConvertedConfigBuilder } from "./draft.ts";
-import { baseNameOf, type ConversionOutcomes } from "./statement.ts";
+import { baseNameOf, type StatementConversionTracker } from "./statement.ts";
 
 export interface InputFile {
   /** The file name as messages show it: `ha.cf`, or the path that was given. */
@@ -13,7 +13,7 @@ export interface ConversionTask {
   /** All input files. Each converter selects the files of its own format. */
   readonly files: readonly InputFile[];
   readonly draft: ConvertedConfigBuilder;
-  readonly account: ConversionOutcomes;
+  readonly account: StatementConversionTracker;
   /** A cryptographically secure source of random bytes for new keys. */
   readonly randomBytes: (count: number) => Uint8Array;
 }

@@ -14,5 +14,5 @@ export const TOOL_REFUSAL_CONTROL_PATH = "/tool/refused";
  * Returns true if a tool call failed with an error message. "No such object" does not count,
  * because it is the normal answer to a query for an unset attribute.
  */
-export const isRefusedToolCall = (status: number, errors: readonly string[]): boolean =>
+export const didToolCallFailWithMessage = (status: number, errors: readonly string[]): boolean =>
   status !== ToolExitStatus.ok && status !== ToolExitStatus.noSuch && errors.length > 0;

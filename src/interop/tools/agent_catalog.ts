@@ -1,12 +1,12 @@
 /** Lists and describes the installed agents, for `pcs resource`, `pcs stonith` and `crm ra`. */
 import {
+  type AgentNameAndMetadata,
   defaultOperationsOfAgent,
   findPcsAgent,
-  type PcsAgent,
   throwPcsError,
 } from "../convert/mod.ts";
-import { requirePcsHost } from "./pcs/host.ts";
-import type { ToolCall } from "./tool.ts";
+import { requirePcsHostAccess } from "./pcs/host.ts";
+import type { ImitatedToolInvocation } from "./tool.ts";
 
 const FENCE = "stonith:";
 
@@ -29,8 +29,11 @@ export const AGENT_STANDARDS: readonly string[] = ["lsb", "ocf", "service", "sys
  * Lists the OCF providers.
  * @param type if given, only providers that have an agent of this name are listed.
  */
-export async function listOcfProviders(call: ToolCall, type?: string): Promise<readonly string[]> {
-  const names = (await requirePcsHost(call).listAgents()).filter((name) =>
+export async function listOcfProviders(
+  call: ImitatedToolInvocation,
+  type?: string,
+): Promise<readonly string[]> {
+  const names = (await requirePcsHostAccess(call).listAgents()).filter((name) =>
     name.startsWith("ocf:") && typeOf(name) === (type ?? typeOf(name))
   );
   return sorted(names.map((name) => name.split(":")[1] ?? ""));
@@ -40,13 +43,16 @@ export async function listOcfProviders(call: ToolCall, type?: string): Promise<r
  * Lists the agent names without their standard and provider.
  * @param scope `STANDARD[:PROVIDER]`; by default, all resource agents.
  */
-export async function listAgentTypes(call: ToolCall, scope?: string): Promise<readonly string[]> {
+export async function listAgentTypes(
+  call: ImitatedToolInvocation,
+  scope?: string,
+): Promise<readonly string[]> {
   const prefixes = scope === undefined
     ? AGENT_STANDARDS
     : scope === "service"
     ? ["lsb", "systemd"]
     : [scope];
-  const names = (await requirePcsHost(call).listAgents()).filter((name) =>
+  const names = (await requirePcsHostAccess(call).listAgents()).filter((name) =>
     prefixes.some((prefix) => name.startsWith(`${prefix.replace(/:$/, "")}:`))
   );
   return names.length > 0
@@ -54,7 +60,7 @@ export async function listAgentTypes(call: ToolCall, scope?: string): Promise<re
     : throwPcsError(`No agents found for ${scope}`);
 }
 
-function titleOf({ name, metadata }: PcsAgent): string {
+function titleOf({ name, metadata }: AgentNameAndMetadata): string {
   const summary = metadata?.ok ? oneLine(metadata.value.shortdesc) : "";
   return name.replace(FENCE, "") + (summary && ` - ${summary}`);
 }
@@ -62,12 +68,12 @@ function titleOf({ name, metadata }: PcsAgent): string {
 const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, " ");
 
 export async function listAgentsWithSummaries(
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   kind: "resource" | "stonith",
   filter: string,
   withSummary: boolean,
 ): Promise<readonly string[]> {
-  const host = requirePcsHost(call);
+  const host = requirePcsHostAccess(call);
   const names = sorted(await host.listAgents()).filter((name) =>
     (kind === "stonith" ? [kind] : AGENT_STANDARDS).includes(name.split(":")[0] ?? "") &&
     name.replace(FENCE, "").toLowerCase().includes(filter.toLowerCase())
@@ -84,11 +90,11 @@ export async function listAgentsWithSummaries(
  * @param full includes the deprecated parameters.
  */
 export async function formatPcsAgentDescription(
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   typed: string,
   full: boolean,
 ): Promise<readonly string[]> {
-  const agent = findPcsAgent(typed, await requirePcsHost(call).findAgents([typed]), false);
+  const agent = findPcsAgent(typed, await requirePcsHostAccess(call).findAgents([typed]), false);
   if (!agent.metadata?.ok) {
     throwPcsError(
       `${agent.name} has no meta-data; hb describes only OCF agents and fence_* agents`,

@@ -4,20 +4,20 @@ import type { Millis } from "../../model/mod.ts";
 import {
   defineToolWithOptions,
   hasToolOption,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import {
-  failTool,
-  sendChangeRequest,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  printErrorAndReturnExitStatus,
+  sendToolControlRequest,
   ToolExitStatus,
   withClusterStatus,
 } from "./tool.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   "name=": "n name",
   "update=": "U update v attr-value B update-both",
   "delay only": "Y update-delay",
@@ -37,12 +37,23 @@ const SPELLINGS: OptionSpellings = {
 export const attrdUpdaterTool = defineToolWithOptions(
   SPELLINGS,
   async (options, call): Promise<number> => {
-    const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
-    // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does nothing.
+    const command = lastGivenOptionAmong(options, [
+      "update",
+      "delete",
+      "query",
+      "refresh",
+      "delay only",
+    ]);
+    // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does
+    // nothing.
     if (command === "refresh") return ToolExitStatus.ok;
     const name = toolOptionValue(options, "name");
     if (name === undefined) {
-      return failTool(call, ToolExitStatus.usage, "Command requires --name argument");
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.usage,
+        "Command requires --name argument",
+      );
     }
     switch (command) {
       case "update":
@@ -54,7 +65,7 @@ export const attrdUpdaterTool = defineToolWithOptions(
       case "query":
         return await query(name, options, call);
       case undefined:
-        return failTool(
+        return printErrorAndReturnExitStatus(
           call,
           ToolExitStatus.usage,
           "Must specify one of: update, delete, query, refresh",
@@ -67,11 +78,17 @@ async function write(
   name: string,
   value: string | null,
   options: Options,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<number> {
   const delay = await delayOf(options, call);
   const ask = (node: string) =>
-    sendChangeRequest(call, "/control/attribute", { node, name, value, scope: "reboot", ...delay });
+    sendToolControlRequest(call, "/control/attribute", {
+      node,
+      name,
+      value,
+      scope: "reboot",
+      ...delay,
+    });
   const node = toolOptionValue(options, "node") ?? call.environment("HB_NODE");
   return node === undefined
     ? await withClusterStatus(call, ({ snapshot }) => ask(snapshot.node))
@@ -82,10 +99,13 @@ async function write(
  * Parses `--delay`. An invalid delay only causes a warning and the attribute is still written,
  * because location rules may depend on it.
  */
-async function delayOf(options: Options, call: ToolCall): Promise<{ readonly delay?: Millis }> {
+async function delayOf(
+  options: Options,
+  call: ImitatedToolInvocation,
+): Promise<{ readonly delay?: Millis }> {
   const text = toolOptionValue(options, "delay");
   if (text === undefined) return {};
-  const delay = (await import("../cib/mod.ts")).readDurationMillis(text);
+  const delay = (await import("../cib/mod.ts")).parseCibDurationMillis(text);
   if (delay !== null && delay >= 0 && Number.isSafeInteger(delay)) return { delay };
   call.printError(
     `WARNING: ${call.name}: ignoring the invalid delay ${text}; use a time such as 5s`,
@@ -93,7 +113,11 @@ async function delayOf(options: Options, call: ToolCall): Promise<{ readonly del
   return {};
 }
 
-const updateDelay = (name: string, options: Options, call: ToolCall): Promise<number> =>
+const updateDelay = (
+  name: string,
+  options: Options,
+  call: ImitatedToolInvocation,
+): Promise<number> =>
   withClusterStatus(call, ({ snapshot }) => {
     const wanted = toolOptionValue(options, "node") ?? snapshot.node;
     const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
@@ -104,13 +128,13 @@ const updateDelay = (name: string, options: Options, call: ToolCall): Promise<nu
   });
 
 /** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
-function query(name: string, options: Options, call: ToolCall): Promise<number> {
+function query(name: string, options: Options, call: ImitatedToolInvocation): Promise<number> {
   return withClusterStatus(call, ({ snapshot }) => {
     const wanted = toolOptionValue(options, "node") ?? snapshot.node;
     const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
     if (set.length === 0) {
       const why = `Could not query value of ${name}: attribute does not exist`;
-      return failTool(call, ToolExitStatus.noSuch, why);
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.noSuch, why);
     }
     for (const node of set) {
       if (!hasToolOption(options, "all") && (node.name as string) !== wanted) continue;

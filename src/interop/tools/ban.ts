@@ -5,31 +5,31 @@
 import { removeConfigObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import { banAndMoveConstraintIds } from "../../model/mod.ts";
-import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, UnitView } from "../../engine/node/mod.ts";
 import { chooseDefaultNodeToBan, forceFieldIfDaemonSupportsIt } from "../../views/status/mod.ts";
 import { hasToolOption, type Options, toolOptionValue } from "./options.ts";
 import {
-  failTool,
-  sendChangeRequest,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
+  sendToolControlRequest,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
 } from "./tool.ts";
 
 export async function banResource(
   resource: string,
   unit: UnitView,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
   options: Options,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<number> {
   const lifetime = toolOptionValue(options, "lifetime");
   const lasts = lifetime === undefined
     ? undefined
     : (await import("../cib/mod.ts")).readCibInterval(lifetime);
   if (lasts === 0) {
-    return failTool(
+    return printErrorAndReturnExitStatus(
       call,
       ToolExitStatus.usage,
       `Invalid lifetime ${lifetime}: use ISO 8601, for example PT30M`,
@@ -37,7 +37,7 @@ export async function banResource(
   }
   const named = toolOptionValue(options, "node");
   const node = named === undefined ? chooseDefaultNodeToBan(unit, snapshot) : ok(named);
-  if (!node.ok) return failTool(call, ToolExitStatus.usage, node.problem);
+  if (!node.ok) return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, node.problem);
   const body = {
     resource,
     nodes: [node.value],
@@ -45,7 +45,7 @@ export async function banResource(
     lasts,
   };
   const force = forceFieldIfDaemonSupportsIt(hasToolOption(options, "force"), snapshot);
-  const status = await sendChangeRequest(call, "/control/ban", { ...body, ...force });
+  const status = await sendToolControlRequest(call, "/control/ban", { ...body, ...force });
   if (status === ToolExitStatus.ok && !hasToolOption(options, "quiet")) {
     call.print(
       `WARNING: The ban of ${resource} applies even if ${node.value} is the last node in the ` +
@@ -58,11 +58,11 @@ export async function banResource(
 export function clearResourceBans(
   resource: string,
   options: Options,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const [node, promoted] = [toolOptionValue(options, "node"), hasToolOption(options, "promoted")];
   const lift = () =>
-    sendChangeRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
+    sendToolControlRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
   // If a resource agent calls this tool, the tool runs inside the daemon, and `call.config` is
   // null. It must not parse the configuration there. So it clears only the ban in the runtime
   // settings, and leaves the location constraints alone.
@@ -79,9 +79,9 @@ export const clearMovesAndBans = (
   resource: string,
   node: string | undefined,
   promoted: boolean,
-  call: ToolCall,
-  lift?: () => Promise<ToolOutcome>,
-): Promise<ToolOutcome> =>
+  call: ImitatedToolInvocation,
+  lift?: () => Promise<ImitatedToolOutcome>,
+): Promise<ImitatedToolOutcome> =>
   withActiveConfig(call, (config) => {
     const ids = banAndMoveConstraintIds(config, resource, node, promoted);
     const hb = [["clear", resource, ...node ? [node] : [], ...promoted ? ["--promoted"] : []]];

@@ -5,9 +5,9 @@ import {
   isBanBeingLiftedFromOtherNodes,
   type ResourceBan,
 } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { bansByNode } from "../../views/status/mod.ts";
-import { element, elementIfHasChildren } from "./xml.ts";
+import { buildXmlElement, elementIfHasChildren } from "./xml.ts";
 
 const score = "-INFINITY";
 
@@ -16,7 +16,7 @@ const score = "-INFINITY";
  * is shown only once a quorum has stored it. DRBD resumes writing as soon as it sees its
  * constraint, so by then the ban must be safe from loss.
  */
-export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
+export const bansInCib = ({ bans = [], node }: ClusterStatusSnapshot): readonly ResourceBan[] =>
   bans.filter((ban) =>
     (!ban.unconfirmed || hasDefaultBanId(ban)) && !isBanBeingLiftedFromOtherNodes(ban, node)
   );
@@ -25,22 +25,27 @@ export function banConstraintElement(ban: ResourceBan): XmlElement {
   const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;
   const role = !promoted ? "Started" : legacyRole ? "Master" : "Promoted";
   if (!except && nodes.length === 1) {
-    return element("rsc_location", { id, rsc, role, node: nodes.join(), score });
+    return buildXmlElement("rsc_location", { id, rsc, role, node: nodes.join(), score });
   }
   const operation = except ? "ne" : "eq";
   const expressions = nodes.map((value, index) =>
-    element("expression", { id: `${id}-expr-${index}`, attribute: "#uname", operation, value })
+    buildXmlElement("expression", {
+      id: `${id}-expr-${index}`,
+      attribute: "#uname",
+      operation,
+      value,
+    })
   );
   const rule = { id: `${id}-rule`, role, score, ...except ? {} : { "boolean-op": "or" } };
-  return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
+  return buildXmlElement("rsc_location", { id, rsc }, [buildXmlElement("rule", rule, expressions)]);
 }
 
-export const crmMonBanElements = (snapshot: Snapshot): readonly XmlElement[] =>
+export const crmMonBanElements = (snapshot: ClusterStatusSnapshot): readonly XmlElement[] =>
   elementIfHasChildren(
     "bans",
     {},
     bansByNode(snapshot).map(({ id, resource, node, promoted }) =>
-      element("ban", {
+      buildXmlElement("ban", {
         id,
         resource,
         node,

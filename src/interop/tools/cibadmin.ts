@@ -7,27 +7,27 @@ import { findResourceElement } from "./cib_writer/resources.ts";
 import { buildCibFromConfig, cibSectionOf } from "./cib_writer/write_cib.ts";
 import {
   hasToolOption,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
   parseToolOptions,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
-  failTool,
   failWithNoSuchObject,
   failWithUnsupportedFeature,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
-import { element, printXml } from "./xml.ts";
+import { buildXmlElement, printXml } from "./xml.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   query: "Q query",
   create: "C create",
   modify: "M modify",
@@ -52,16 +52,16 @@ const SPELLINGS: OptionSpellings = {
 const COMMANDS = ["query", "create", "modify", "replace", "delete", "patch"] as const;
 const UNSAFE = 107;
 
-export async function cibadminTool(call: ToolCall): Promise<ToolOutcome> {
+export async function runCibadmin(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const read = parseToolOptions(call.args, SPELLINGS);
   if (!read.ok) {
     const why =
       `hb supports only queries and bans; use cluster.toml for other changes (${read.problem})`;
-    return failTool(call, ToolExitStatus.unimplemented, why);
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.unimplemented, why);
   }
   const options = read.value;
   if (hasToolOption(options, "upgrade")) return upgrade(call, hasToolOption(options, "force"));
-  const command = lastOptionOf(options, COMMANDS);
+  const command = lastGivenOptionAmong(options, COMMANDS);
   if (command === undefined) {
     return failWithUnsupportedFeature(call, "this cibadmin command", "cibadmin --query");
   }
@@ -84,7 +84,7 @@ export async function cibadminTool(call: ToolCall): Promise<ToolOutcome> {
   });
 }
 
-async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
+async function query(options: Options, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const section = toolOptionValue(options, "section") ?? "all";
   const path = toolOptionValue(options, "xpath") ?? null;
   const file = call.environment("CIB_file");
@@ -110,7 +110,7 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
     if (named === undefined) {
-      return failTool(
+      return printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.unimplemented,
         `hb does not support the XPath query ${path}`,
@@ -125,12 +125,12 @@ async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
  * Implements `cibadmin --upgrade`. Without --force, it refuses as Pacemaker does, because scripts
  * expect that. With --force, it succeeds without changing anything.
  */
-function upgrade(call: ToolCall, force: boolean): number {
+function upgrade(call: ImitatedToolInvocation, force: boolean): number {
   if (!force) {
     const why =
       "The supplied command is considered dangerous and requires --force. hb has no CIB, so " +
       "no upgrade is needed";
-    return failTool(call, UNSAFE, why);
+    return printErrorAndReturnExitStatus(call, UNSAFE, why);
   }
   call.print(
     "There is nothing to upgrade: hb has no CIB, and it reads cluster.toml files from all " +
@@ -140,7 +140,7 @@ function upgrade(call: ToolCall, force: boolean): number {
 }
 
 /** Prints a section. An unknown section name prints the whole CIB, as in Pacemaker. */
-function printSection(whole: XmlElement, name: string, call: ToolCall): number {
+function printSection(whole: XmlElement, name: string, call: ImitatedToolInvocation): number {
   call.print(printXml(cibSectionOf(whole, name) ?? whole));
   return ToolExitStatus.ok;
 }
@@ -175,10 +175,10 @@ function find(
     );
 }
 
-function printMatches(found: readonly XmlElement[], call: ToolCall): number {
+function printMatches(found: readonly XmlElement[], call: ImitatedToolInvocation): number {
   if (found.length === 0) return failWithNoSuchObject(call);
   const [first] = found;
   const isOne = found.length === 1 && first !== undefined;
-  call.print(printXml(isOne ? first : element("xpath-query", {}, found)));
+  call.print(printXml(isOne ? first : buildXmlElement("xpath-query", {}, found)));
   return ToolExitStatus.ok;
 }

@@ -1,20 +1,20 @@
 /** cl_status: prints the state of nodes and links, with Heartbeat 3's wording and exit statuses. */
 import { getOwnProperty } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import { heartbeatResourcePlacementsOf } from "./heartbeat.ts";
 import {
   hasToolOption,
   type Options,
-  type OptionSpellings,
   parseToolOptions,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import {
-  failTool,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
@@ -22,7 +22,7 @@ import {
 /** The exit statuses, as observed with Heartbeat 3.0.6. */
 const Status = { ok: 0, no: 1, wrong: 11, noLink: 13 } as const;
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   sentence: "m",
   verbose: "v",
   ping: "p",
@@ -30,14 +30,14 @@ const SPELLINGS: OptionSpellings = {
 };
 
 interface SubCommandInput {
-  readonly call: ToolCall;
-  readonly snapshot: Snapshot;
+  readonly call: ImitatedToolInvocation;
+  readonly snapshot: ClusterStatusSnapshot;
   readonly options: Options;
   /** The operands after the sub-command. */
   readonly operands: readonly string[];
 }
 
-type SubCommand = (question: SubCommandInput) => ToolOutcome | Promise<ToolOutcome>;
+type SubCommand = (question: SubCommandInput) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>;
 
 const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
   hbstatus: ({ call, snapshot, options }) => {
@@ -83,7 +83,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     if (links === null) return unknownNode(call);
     const found = links.filter(({ link }) => link === wanted.replace(/^[a-z]+:/, ""));
     if (found.length === 0) {
-      return failTool(call, Status.noLink, "Cannot get heartbeat link status");
+      return printErrorAndReturnExitStatus(call, Status.noLink, "Cannot get heartbeat link status");
     }
     const up = found.some((link) => link.up);
     const answer = formatLinkState(up);
@@ -92,7 +92,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     return up ? Status.ok : Status.no;
   },
   clientstatus: ({ call }) =>
-    failTool(
+    printErrorAndReturnExitStatus(
       call,
       Status.no,
       "hb does not support Heartbeat API clients; use hb status to list nodes and resources",
@@ -107,7 +107,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     }),
 };
 
-export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
+export async function clStatus(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const [name, ...args] = call.args;
   if (name === undefined || name === "-h" || name === "--help") {
     call.print([
@@ -120,9 +120,11 @@ export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
     return withHeartbeatStatus(await parameter(call, args));
   }
   const run = getOwnProperty(SUB_COMMANDS, name);
-  if (run === undefined) return failTool(call, Status.wrong, `${name}: invalid sub-command.`);
+  if (run === undefined) {
+    return printErrorAndReturnExitStatus(call, Status.wrong, `${name}: invalid sub-command.`);
+  }
   const read = parseToolOptions(args, SPELLINGS);
-  if (!read.ok) return failTool(call, Status.wrong, read.problem);
+  if (!read.ok) return printErrorAndReturnExitStatus(call, Status.wrong, read.problem);
   const document = await call.status();
   if (!document.ok && name === "hbstatus") {
     call.print("Heartbeat is stopped on this machine.");
@@ -136,7 +138,7 @@ export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
   return withHeartbeatStatus(outcome);
 }
 
-const withHeartbeatStatus = (outcome: ToolOutcome): ToolOutcome =>
+const withHeartbeatStatus = (outcome: ImitatedToolOutcome): ImitatedToolOutcome =>
   outcome === ToolExitStatus.disconnected ? Status.no : outcome;
 
 /**
@@ -144,11 +146,13 @@ const withHeartbeatStatus = (outcome: ToolOutcome): ToolOutcome =>
  * default, and a full sentence with the option `-m`.
  */
 function nodePropertyCommand(
-  propertyOf: (name: string, snapshot: Snapshot) => string | null,
+  propertyOf: (name: string, snapshot: ClusterStatusSnapshot) => string | null,
   sentenceOf: (name: string, answer: string) => string,
 ): SubCommand {
   return ({ call, snapshot, options, operands: [name] }) => {
-    if (name === undefined) return failTool(call, Status.wrong, "Not enough parameters.");
+    if (name === undefined) {
+      return printErrorAndReturnExitStatus(call, Status.wrong, "Not enough parameters.");
+    }
     const answer = typeOf(name, snapshot) === null ? null : propertyOf(name, snapshot);
     if (answer === null) return unknownNode(call);
     call.print(hasToolOption(options, "sentence") ? sentenceOf(name, answer) : answer);
@@ -156,21 +160,21 @@ function nodePropertyCommand(
   };
 }
 
-const unknownNode = (call: ToolCall): number =>
-  failTool(call, Status.wrong, "Error. May be due to incorrect node name");
+const unknownNode = (call: ImitatedToolInvocation): number =>
+  printErrorAndReturnExitStatus(call, Status.wrong, "Error. May be due to incorrect node name");
 
 const formatLinkState = (up: boolean): string => up ? "up" : "dead";
 
-const nodeOf = (name: string, { nodes }: Snapshot): NodeView | undefined =>
+const nodeOf = (name: string, { nodes }: ClusterStatusSnapshot): NodeView | undefined =>
   nodes.find((node) => node.name as string === name);
 
 /**
  * Maps each ping node (an external host that tests connectivity) to whether this node reaches it.
  */
-const pingsOf = (snapshot: Snapshot): Readonly<Record<string, boolean>> =>
+const pingsOf = (snapshot: ClusterStatusSnapshot): Readonly<Record<string, boolean>> =>
   nodeOf(snapshot.node, snapshot)?.pings ?? {};
 
-function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
+function typeOf(name: string, snapshot: ClusterStatusSnapshot): "normal" | "ping" | null {
   if (nodeOf(name, snapshot) !== undefined) return "normal";
   return getOwnProperty(pingsOf(snapshot), name) === undefined ? null : "ping";
 }
@@ -179,7 +183,7 @@ function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
  * Returns Heartbeat's node status: `active` for a member, `up` for a reachable node that has not
  * joined yet, `ping` for a reachable ping node, or `dead`.
  */
-function stateOf(name: string, snapshot: Snapshot): string | null {
+function stateOf(name: string, snapshot: ClusterStatusSnapshot): string | null {
   const node = nodeOf(name, snapshot);
   if (node === undefined) {
     const reached = getOwnProperty(pingsOf(snapshot), name);
@@ -196,7 +200,7 @@ interface Link {
 }
 
 /** Returns the state of the heartbeat links to the named node, or null if there is no such node. */
-function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
+function linksOf(name: string, snapshot: ClusterStatusSnapshot): readonly Link[] | null {
   const reached = getOwnProperty(pingsOf(snapshot), name);
   if (reached !== undefined) return [{ link: name, up: reached }];
   const node = nodeOf(name, snapshot);
@@ -206,8 +210,8 @@ function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
 }
 
 function printNodes(
-  call: ToolCall,
-  snapshot: Snapshot,
+  call: ImitatedToolInvocation,
+  snapshot: ClusterStatusSnapshot,
   kind: "all" | "normal" | "ping",
   verbose: boolean,
 ): void {
@@ -231,7 +235,7 @@ function printNodes(
   }
 }
 
-function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
+function resourceStatusOf(snapshot: ClusterStatusSnapshot, config: ClusterConfig): string {
   const resources = snapshot.units.flatMap((unit) => unit.resources);
   const isBusy = ({ node, busy }: typeof resources[number]["on"][number]) =>
     node === snapshot.node && (busy === "start" || busy === "stop");
@@ -247,11 +251,14 @@ function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
  * `cl_status hbparameter`: prints an ha.cf parameter with its value from cluster.toml. Times are in
  * milliseconds.
  */
-async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolOutcome> {
+async function parameter(
+  call: ImitatedToolInvocation,
+  args: readonly string[],
+): Promise<ImitatedToolOutcome> {
   const read = parseToolOptions(args, { ...SPELLINGS, "name=": "p" });
   const name = read.ok ? toolOptionValue(read.value, "name") : undefined;
   if (!read.ok || name === undefined) {
-    return failTool(call, Status.wrong, "parameter name required");
+    return printErrorAndReturnExitStatus(call, Status.wrong, "parameter name required");
   }
   return await withActiveConfig(call, (config) => {
     const values: Readonly<Record<string, string>> = {
@@ -267,7 +274,7 @@ async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolO
     };
     const value = getOwnProperty(values, name);
     if (value === undefined) {
-      return failTool(call, Status.no, `Cannot get parameter ${name}'s value`);
+      return printErrorAndReturnExitStatus(call, Status.no, `Cannot get parameter ${name}'s value`);
     }
     const sentence = `Heartbeat parameter ${name}'s value: ${value}`;
     call.print(hasToolOption(read.value, "sentence") ? sentence : value);

@@ -13,12 +13,12 @@ import { crmResourceTool } from "./crm_resource.ts";
 import { runCrmSimulateCommand } from "./crm_simulate.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  type Tool,
-  type ToolCall,
+  type ImitatedTool,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
@@ -31,7 +31,10 @@ interface CrmSubcommand {
    * Runs the subcommand.
    * @param words the operands after the subcommand.
    */
-  readonly run: (words: readonly string[], call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
+  readonly run: (
+    words: readonly string[],
+    call: ImitatedToolInvocation,
+  ) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>;
 }
 
 const subcommand = (usage: string, run: CrmSubcommand["run"]): CrmSubcommand => ({
@@ -49,7 +52,7 @@ const byHb = (
 /** Builds a crm subcommand that runs another tool, such as crm_resource. */
 const byTool = (
   usage: string,
-  tool: Tool,
+  tool: ImitatedTool,
   args: (given: readonly string[]) => readonly string[],
 ): CrmSubcommand => subcommand(usage, (given, call) => tool({ ...call, args: args(given) }));
 
@@ -74,7 +77,7 @@ type ActionOptions = (name: string, value: string) => Readonly<Record<string, re
 
 const attribute = (
   of: string,
-  tool: Tool,
+  tool: ImitatedTool,
   options: readonly string[],
   actionOptions: ActionOptions,
 ): CrmSubcommand =>
@@ -83,7 +86,7 @@ const attribute = (
     ([name = "", how = "", key = "", ...values], call) => {
       const [value] = values;
       if (values.length !== (how === "set" ? 1 : 0)) {
-        return failTool(
+        return printErrorAndReturnExitStatus(
           call,
           ToolExitStatus.usage,
           "set needs exactly one value; delete and show need none",
@@ -91,7 +94,7 @@ const attribute = (
       }
       const actionArgs = getOwnProperty(actionOptions(key, value ?? ""), how);
       return actionArgs === undefined
-        ? failTool(
+        ? printErrorAndReturnExitStatus(
           call,
           ToolExitStatus.usage,
           `Unknown action ${how}: expected set, delete or show`,
@@ -128,7 +131,10 @@ const configuring = (
  * Returns `["--force"]` if the user passed crm's -F or --force option. The operand `force` of a
  * move or ban has the same effect. Otherwise returns an empty list.
  */
-const forceOption = ({ args }: ToolCall, words: readonly string[] = []): readonly string[] =>
+const forceOption = (
+  { args }: ImitatedToolInvocation,
+  words: readonly string[] = [],
+): readonly string[] =>
   args.includes("-F") || args.includes("--force") || words.includes("force") ? ["--force"] : [];
 
 const BAN: CrmSubcommand = subcommand("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
@@ -136,7 +142,7 @@ const BAN: CrmSubcommand = subcommand("RESOURCE [NODE] [LIFETIME]", async (words
   const lifetime = /^PT?\d/.test(rest.at(-1) ?? "") ? rest.pop() : undefined;
   const millis = (await import("../cib/mod.ts")).readCibInterval(lifetime);
   if (rest.length > 1 || (lifetime !== undefined && millis === 0)) {
-    return failTool(
+    return printErrorAndReturnExitStatus(
       call,
       ToolExitStatus.usage,
       `Invalid lifetime ${rest[1] ?? lifetime}: use ISO 8601, such as PT5M`,
@@ -281,7 +287,11 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
       withActiveConfig(call, (config) =>
         withClusterStatus(call, async ({ snapshot }) => {
           if (words[0] === "xml") {
-            return failTool(call, ToolExitStatus.usage, "use cibadmin --query");
+            return printErrorAndReturnExitStatus(
+              call,
+              ToolExitStatus.usage,
+              "use cibadmin --query",
+            );
           }
           const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
           const shown = await configForDisplay(call, config, words.includes("--show-secrets"));
@@ -289,7 +299,11 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
             .filter(({ name }) => names.length === 0 || names.includes(name));
           const lost = names.find((name) => found.every((object) => object.name !== name));
           if (lost !== undefined) {
-            return failTool(call, ToolExitStatus.error, `object ${lost} does not exist`);
+            return printErrorAndReturnExitStatus(
+              call,
+              ToolExitStatus.error,
+              `object ${lost} does not exist`,
+            );
           }
           call.print(found.flatMap(({ lines }) => lines));
           return ToolExitStatus.ok;
@@ -377,7 +391,7 @@ const GLOBAL_OPTIONS = [
 ];
 
 /** Runs a crm command. As in crmsh, the exit status of every failure is 1. */
-export async function crmTool(call: ToolCall): Promise<ToolOutcome> {
+export async function crmTool(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const typed = call.args.slice(call.args.findIndex((word) => !GLOBAL_OPTIONS.includes(word)));
   const words = call.args.every((word) => GLOBAL_OPTIONS.includes(word)) ? [] : typed;
   const outcome = await dispatch(unabbreviated(words), call);
@@ -400,7 +414,10 @@ function unabbreviated(words: readonly string[]): readonly string[] {
   return words.map((word, at) => at === 0 ? level : at === 1 ? complete(word, commands) : word);
 }
 
-function dispatch(words: readonly string[], call: ToolCall): ToolOutcome | Promise<ToolOutcome> {
+function dispatch(
+  words: readonly string[],
+  call: ImitatedToolInvocation,
+): ImitatedToolOutcome | Promise<ImitatedToolOutcome> {
   const [first = "", second = ""] = words;
   if (first === "" || first === "help" || first === "-h" || first === "--help") {
     call.print(["hb supports these crm commands:", ...usages(() => true)]);
@@ -411,7 +428,11 @@ function dispatch(words: readonly string[], call: ToolCall): ToolOutcome | Promi
     if (found === undefined) continue;
     const rest = words.slice(length);
     if (rest.length >= found.minOperands) return found.run(rest, call);
-    return failTool(call, ToolExitStatus.usage, `usage: crm ${typedName} ${found.usage}`);
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.usage,
+      `usage: crm ${typedName} ${found.usage}`,
+    );
   }
   if (first === "configure") return runCrmConfigure(words.slice(1), call);
   const near = usages((name) => name.startsWith(`${first} `));

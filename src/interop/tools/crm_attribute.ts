@@ -4,31 +4,31 @@
  */
 import { equivalentConfigKeyHint } from "../../config/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";
-import { formatScore, INFINITY, isTrueText } from "../../model/mod.ts";
-import type { ResourceOnNode } from "../../engine/node/mod.ts";
+import { formatScore, INFINITY, parsesAsBooleanTrue } from "../../model/mod.ts";
+import type { ResourceStatusOnNode } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
   defineToolWithOptions,
   hasToolOption,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
   parseToolOptions,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
-  failTool,
   failWithNoSuchObject,
   failWithUnsupportedFeature,
-  sendChangeRequest,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
+  sendToolControlRequest,
   ToolExitStatus,
-  type ToolOutcome,
   withClusterStatus,
 } from "./tool.ts";
 
-const COMMON: OptionSpellings = {
+const COMMON: ToolOptionAliases = {
   query: "G query get-value",
   "update=": "v update attr-value",
   delete: "D delete delete-attr",
@@ -39,7 +39,7 @@ const COMMON: OptionSpellings = {
   verbose: "V verbose",
 };
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   ...COMMON,
   "name=": "n name attr-name",
   "type=": "t type",
@@ -63,10 +63,12 @@ interface Target {
 
 export const runCrmAttribute = defineToolWithOptions(
   SPELLINGS,
-  async (options, call): Promise<ToolOutcome> => {
+  async (options, call): Promise<ImitatedToolOutcome> => {
     const target = targetOf(options, call);
-    if (typeof target === "string") return failTool(call, ToolExitStatus.usage, target);
-    switch (lastOptionOf(options, ["update", "delete", "query"])) {
+    if (typeof target === "string") {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, target);
+    }
+    switch (lastGivenOptionAmong(options, ["update", "delete", "query"])) {
       case "update":
         return await write(target, toolOptionValue(options, "update") ?? "", call);
       case "delete":
@@ -79,7 +81,7 @@ export const runCrmAttribute = defineToolWithOptions(
 );
 
 /** Returns the attribute that the options select, or an error message. */
-function targetOf(options: Options, { environment }: ToolCall): Target | string {
+function targetOf(options: Options, { environment }: ImitatedToolInvocation): Target | string {
   const promotion = promotionOf(options, environment("OCF_RESOURCE_INSTANCE"));
   if (promotion === null) {
     return "-p/--promotion must be called from an OCF resource agent or with a resource ID specified";
@@ -127,10 +129,18 @@ function scopeOf(options: Options, node: boolean): Scope | null {
   }
 }
 
-async function write(target: Target, value: string | null, call: ToolCall): Promise<ToolOutcome> {
+async function write(
+  target: Target,
+  value: string | null,
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const { scope, node, name } = target;
   if (name === "") {
-    return failTool(call, ToolExitStatus.usage, "must specify attribute name or pattern");
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.usage,
+      "must specify attribute name or pattern",
+    );
   }
   if (scope === "crm_config") return await writeProperty(name, value, call);
   const at = node ?? call.environment("HB_NODE");
@@ -150,11 +160,11 @@ async function write(target: Target, value: string | null, call: ToolCall): Prom
 async function writeProperty(
   name: string,
   value: string | null,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   if (name === "maintenance-mode") {
-    return await sendChangeRequest(call, "/control/maintenance", {
-      on: isTrueText(value),
+    return await sendToolControlRequest(call, "/control/maintenance", {
+      on: parsesAsBooleanTrue(value),
       node: null,
     });
   }
@@ -164,7 +174,7 @@ async function writeProperty(
       kind: "property",
       values: new Map([[name, value]]),
     }])
-    : await sendChangeRequest(call, "/control/property", { name, value, ...origin(call) });
+    : await sendToolControlRequest(call, "/control/property", { name, value, ...origin(call) });
 }
 
 /**
@@ -175,20 +185,27 @@ async function writeNodeAttribute(
   node: string,
   { scope, utilization, name }: Target,
   value: string | null,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<number> {
   if (name === "standby" || name === "maintenance") {
     if (scope === "status") {
       return failWithUnsupportedFeature(call, `${name} until a reboot`, "--lifetime forever");
     }
     return name === "maintenance"
-      ? await sendChangeRequest(call, "/control/maintenance", { on: isTrueText(value), node })
-      : await sendChangeRequest(call, `/control/${isTrueText(value) ? "standby" : "online"}`, {
+      ? await sendToolControlRequest(call, "/control/maintenance", {
+        on: parsesAsBooleanTrue(value),
         node,
-      });
+      })
+      : await sendToolControlRequest(
+        call,
+        `/control/${parsesAsBooleanTrue(value) ? "standby" : "online"}`,
+        {
+          node,
+        },
+      );
   }
   const kept = utilization ? "utilization" : scope === "status" ? "reboot" : "forever";
-  return await sendChangeRequest(call, "/control/attribute", {
+  return await sendToolControlRequest(call, "/control/attribute", {
     node,
     name,
     value,
@@ -201,14 +218,14 @@ async function writeNodeAttribute(
  * Returns the field that marks a request as coming from a resource agent, or `{}` for other
  * callers. The daemon lets agents store permanent attributes and properties even without quorum.
  */
-const origin = (call: ToolCall): { readonly fromAgent?: true } =>
+const origin = (call: ImitatedToolInvocation): { readonly fromAgent?: true } =>
   call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };
 
 function query(
   target: Target,
   document: StatusDocument,
   options: Options,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): number {
   const { scope, node, name } = target;
   const fallback = toolOptionValue(options, "default");
@@ -249,18 +266,20 @@ function valuesOf(
   return scope === "status" ? attributes.transient : attributes.permanent;
 }
 
-const RESOURCE_SPELLINGS: OptionSpellings = { ...COMMON, "resource=": "r resource resource-id" };
+const RESOURCE_SPELLINGS: ToolOptionAliases = { ...COMMON, "resource=": "r resource resource-id" };
 
 /**
  * Implements crm_master, which reads or writes a promotion score. By default the score survives a
  * reboot, whereas one set with `crm_attribute --promotion` does not.
  */
-export async function runCrmMaster(call: ToolCall): Promise<ToolOutcome> {
+export async function runCrmMaster(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const read = parseToolOptions(call.args, RESOURCE_SPELLINGS);
-  if (!read.ok) return failTool(call, ToolExitStatus.error, read.problem);
+  if (!read.ok) return printErrorAndReturnExitStatus(call, ToolExitStatus.error, read.problem);
   const resource = toolOptionValue(read.value, "resource") ??
     call.environment("OCF_RESOURCE_INSTANCE");
-  if (!resource) return failTool(call, ToolExitStatus.error, "No resource specified");
+  if (!resource) {
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.error, "No resource specified");
+  }
   return await runCrmAttribute({
     ...call,
     args: ["-n", `master-${resource}`, "--lifetime", "forever", ...forwardedOptions(read.value)],
@@ -270,14 +289,18 @@ export async function runCrmMaster(call: ToolCall): Promise<ToolOutcome> {
 export const runCrmStandby = defineToolWithOptions(
   RESOURCE_SPELLINGS,
   async (options, call): Promise<number> => {
-    const command = lastOptionOf(options, ["query", "update", "delete"]) ?? "query";
+    const command = lastGivenOptionAmong(options, ["query", "update", "delete"]) ?? "query";
     return await withClusterStatus(call, async ({ snapshot }) => {
       const node = toolOptionValue(options, "node") ?? snapshot.node;
       const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
-      if (seen === undefined) return failTool(call, ToolExitStatus.noSuch, `Unknown node ${node}`);
+      if (seen === undefined) {
+        return printErrorAndReturnExitStatus(call, ToolExitStatus.noSuch, `Unknown node ${node}`);
+      }
       if (command !== "query") {
-        const on = command === "update" && isTrueText(toolOptionValue(options, "update"));
-        return await sendChangeRequest(call, `/control/${on ? "standby" : "online"}`, { node });
+        const on = command === "update" && parsesAsBooleanTrue(toolOptionValue(options, "update"));
+        return await sendToolControlRequest(call, `/control/${on ? "standby" : "online"}`, {
+          node,
+        });
       }
       const value = seen.standby ? "on" : "off";
       call.print(
@@ -289,7 +312,7 @@ export const runCrmStandby = defineToolWithOptions(
   ToolExitStatus.error,
 );
 
-const FAILCOUNT_SPELLINGS: OptionSpellings = {
+const FAILCOUNT_SPELLINGS: ToolOptionAliases = {
   ...RESOURCE_SPELLINGS,
   "operation=": "n operation",
   "interval=": "I interval",
@@ -300,14 +323,21 @@ export const runCrmFailcount = defineToolWithOptions(
   async (options, call): Promise<number> => {
     const resource = toolOptionValue(options, "resource");
     if (resource === undefined) {
-      return failTool(call, ToolExitStatus.usage, "No resource name specified");
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.usage,
+        "No resource name specified",
+      );
     }
     const node = toolOptionValue(options, "node");
-    if (lastOptionOf(options, ["query", "delete"]) === "delete") {
+    if (lastGivenOptionAmong(options, ["query", "delete"]) === "delete") {
       return await withClusterStatus(
         call,
         ({ snapshot }) =>
-          sendChangeRequest(call, "/control/cleanup", { resource, node: node ?? snapshot.node }),
+          sendToolControlRequest(call, "/control/cleanup", {
+            resource,
+            node: node ?? snapshot.node,
+          }),
       );
     }
     return await withClusterStatus(call, (document) => {
@@ -330,7 +360,9 @@ function countFailures(
   { snapshot }: StatusDocument,
 ): string {
   const on = node ?? snapshot.node;
-  const here: ResourceOnNode | undefined = snapshot.units.flatMap(({ resources }) => resources)
+  const here: ResourceStatusOnNode | undefined = snapshot.units.flatMap(({ resources }) =>
+    resources
+  )
     .find(({ id }) => (id as string) === resource)?.on
     .find((place) => (place.node as string) === on);
   const operation = toolOptionValue(options, "operation");

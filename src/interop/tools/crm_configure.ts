@@ -10,7 +10,7 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { printRule } from "../../config/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
   capitalizeFirst,
   effectiveMetaAttributePairs,
@@ -30,7 +30,7 @@ interface CrmObject {
 
 export function formatCrmConfigObjects(
   config: ClusterConfig,
-  { properties }: Snapshot,
+  { properties }: ClusterStatusSnapshot,
 ): readonly CrmObject[] {
   const { defaults, fencing, locations, colocations, orders } = config;
   const others = [...config.colocationSets, ...config.orderSets];

@@ -1,16 +1,16 @@
 /** The `crm configure` commands that change the configuration. Each call is one transaction. */
 import type { CibChange } from "../convert/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
-import { readBoolean, stripInstanceSuffix } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import { parsePacemakerBoolean, stripInstanceSuffix } from "../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { formatCrmNodeObjects } from "./crm_configure.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
@@ -22,13 +22,13 @@ import {
  */
 export async function runCrmConfigure(
   words: readonly string[],
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const [command, first = ""] = words;
   if (command === undefined) return await runScript("-", false, call);
   const [, mode] = /^property maintenance-mode=(\w+)$/i
     .exec(words.filter((word) => !/^\$id=|:$/.test(word)).join(" ")) ?? [];
-  const isEnabled = readBoolean(mode);
+  const isEnabled = parsePacemakerBoolean(mode);
   if (isEnabled !== null) return { hb: [["maintenance", isEnabled ? "on" : "off"]] };
   const { parseCrmConfigureArguments } = await import("../convert/mod.ts");
   const what = `run crm configure ${command} ${first.replace(/=.*/s, "")}`;
@@ -37,8 +37,8 @@ export async function runCrmConfigure(
 
 export function runCrmConfigureLoad(
   words: readonly string[],
-  call: ToolCall,
-): ToolOutcome | Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): ImitatedToolOutcome | Promise<ImitatedToolOutcome> {
   const [method, path = "", ...rest] = words;
   if (method !== "update") {
     return failWithUnsupportedFeature(
@@ -48,12 +48,20 @@ export function runCrmConfigureLoad(
     );
   }
   if (rest.length > 0) {
-    return failTool(call, ToolExitStatus.usage, "usage: crm configure load update FILE");
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.usage,
+      "usage: crm configure load update FILE",
+    );
   }
   return runScript(path, true, call);
 }
 
-const runScript = (path: string, replace: boolean, call: ToolCall): Promise<ToolOutcome> =>
+const runScript = (
+  path: string,
+  replace: boolean,
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> =>
   withActiveConfig(call, async (config) => {
     const file = path === "-" ? "stdin" : path;
     if (path === "-" && call.watched) {
@@ -62,7 +70,11 @@ const runScript = (path: string, replace: boolean, call: ToolCall): Promise<Tool
     const text = await call.host?.readFile(path === "-" ? "/dev/stdin" : path) ??
       refuse("the daemon does not read files for commands");
     if (!text.ok) {
-      return failTool(call, ToolExitStatus.error, `Cannot read ${file}: ${text.problem}`);
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.error,
+        `Cannot read ${file}: ${text.problem}`,
+      );
     }
     const { readCrmScript } = await import("../convert/mod.ts");
     const nodeLines = formatCrmNodeObjects(config).flatMap(({ lines }) => lines).join("\n");
@@ -73,13 +85,21 @@ const runScript = (path: string, replace: boolean, call: ToolCall): Promise<Tool
 function request(
   what: string,
   changes: Result<readonly CibChange[], string>,
-  call: ToolCall,
-): ToolOutcome | Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): ImitatedToolOutcome | Promise<ImitatedToolOutcome> {
   if (!changes.ok) {
-    return failTool(call, ToolExitStatus.usage, `${changes.problem}; nothing was changed`);
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.usage,
+      `${changes.problem}; nothing was changed`,
+    );
   }
   if (changes.value.length === 0) {
-    return failTool(call, ToolExitStatus.usage, "the input contains no changes");
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.usage,
+      "the input contains no changes",
+    );
   }
   const isForced = call.args.includes("-F") || call.args.includes("--force");
   return withClusterStatus(call, ({ snapshot }) => {
@@ -88,7 +108,7 @@ function request(
       .find((id) => mayBeRunning(id, snapshot));
     return active === undefined || isForced
       ? requestCibChanges(call, what, changes.value)
-      : failTool(
+      : printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.error,
         `Cannot delete ${active}: it is not stopped; run crm resource stop ${active}, or add --force`,
@@ -96,7 +116,7 @@ function request(
   });
 }
 
-const mayBeRunning = (name: string, { units }: Snapshot): boolean =>
+const mayBeRunning = (name: string, { units }: ClusterStatusSnapshot): boolean =>
   units.flatMap(({ resources }) => resources).some(({ id, on }) =>
     stripInstanceSuffix(id) === name && on.some(({ state }) => state !== "stopped")
   );

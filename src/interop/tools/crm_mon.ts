@@ -14,19 +14,19 @@ import {
   defineToolWithOptions,
   hasToolOption,
   type Options,
-  type OptionSpellings,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
 } from "./tool.ts";
-import { element, elementIfHasChildren, printXml } from "./xml.ts";
+import { buildXmlElement, elementIfHasChildren, printXml } from "./xml.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   once: "1 one-shot",
   "interval=": "i interval",
   "by node": "n group-by-node",
@@ -59,7 +59,7 @@ const SPELLINGS: OptionSpellings = {
 
 export const crmMonTool = defineToolWithOptions(
   SPELLINGS,
-  async (options, call): Promise<ToolOutcome> => {
+  async (options, call): Promise<ImitatedToolOutcome> => {
     if (hasToolOption(options, "daemon")) {
       const instead = "the status page, /metrics or hb status --nagios";
       return failWithUnsupportedFeature(
@@ -80,9 +80,13 @@ export const crmMonTool = defineToolWithOptions(
     }
     if (hasToolOption(options, "simple")) return await simple(call);
     const format = formatOf(options);
-    if (format === null) return failTool(call, ToolExitStatus.usage, "Invalid output format");
+    if (format === null) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, "Invalid output format");
+    }
     const sections = selectMonSections(options, format === "xml" || format === "old xml");
-    if (!sections.ok) return failTool(call, ToolExitStatus.usage, sections.problem);
+    if (!sections.ok) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, sections.problem);
+    }
     if (call.watched && format === "text" && !hasToolOption(options, "once") && isPlain(options)) {
       return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
     }
@@ -104,20 +108,20 @@ const NO_CONNECTION = "Connection to cluster failed: Connection refused";
  * Returns crm_mon's two error lines for a failed connection. The first gives the cause; the second
  * is the fixed text that monitoring plugins search for.
  */
-export const formatConnectionErrors = (cause: string): readonly string[] => [
+export const crmMonConnectionErrorLines = (cause: string): readonly string[] => [
   `error: ${cause}`,
   `crm_mon: ${NO_CONNECTION}`,
 ];
 
-function disconnected(cause: string, format: Format, call: ToolCall): number {
-  const errors = formatConnectionErrors(cause);
+function disconnected(cause: string, format: Format, call: ImitatedToolInvocation): number {
+  const errors = crmMonConnectionErrorLines(cause);
   if (format === "xml") {
     const list = elementIfHasChildren(
       "errors",
       {},
-      errors.map((text) => ({ ...element("error"), text })),
+      errors.map((text) => ({ ...buildXmlElement("error"), text })),
     );
-    const status = element(
+    const status = buildXmlElement(
       "status",
       { code: ToolExitStatus.disconnected, message: "Not connected" },
       list,
@@ -134,7 +138,7 @@ function disconnected(cause: string, format: Format, call: ToolCall): number {
  * `crm_mon -s`, a Nagios plugin: prints one line and exits with 0, 1 or 2. Pacemaker 2.1.5 reports
  * the same results, but prints another line first and exits with 0 after a warning.
  */
-async function simple(call: ToolCall): Promise<number> {
+async function simple(call: ImitatedToolInvocation): Promise<number> {
   const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
   if (!document.ok) {
     call.print(`CLUSTER CRIT: ${NO_CONNECTION}`);
@@ -196,7 +200,7 @@ function show(
   format: Format,
   options: Options,
   sections: ReadonlySet<MonSection>,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): readonly string[] {
   const byNode = hasToolOption(options, "by node");
   const view = (): CrmMonView =>
@@ -222,16 +226,21 @@ function show(
     case "old xml":
       return oldXmlResult(buildCrmMonXml(view(), sections, byNode));
     case "xml": {
-      const status = element("status", { code: ToolExitStatus.ok, message: "OK" });
+      const status = buildXmlElement("status", { code: ToolExitStatus.ok, message: "OK" });
       return xmlResult([...buildCrmMonXml(view(), sections, byNode), status], call);
     }
   }
 }
 
 const oldXmlResult = (children: readonly XmlElement[]): readonly string[] =>
-  printXml(element("crm_mon", { version: PACEMAKER_VERSION }, children));
+  printXml(buildXmlElement("crm_mon", { version: PACEMAKER_VERSION }, children));
 
-function xmlResult(children: readonly XmlElement[], { name, args }: ToolCall): readonly string[] {
+function xmlResult(
+  children: readonly XmlElement[],
+  { name, args }: ImitatedToolInvocation,
+): readonly string[] {
   const request = [name, ...args].join(" ");
-  return printXml(element("pacemaker-result", { "api-version": "2.25", request }, children));
+  return printXml(
+    buildXmlElement("pacemaker-result", { "api-version": "2.25", request }, children),
+  );
 }

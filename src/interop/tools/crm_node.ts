@@ -3,14 +3,14 @@ import type { TextLines } from "../../base/mod.ts";
 import { isPartitionMember, type StatusDocument } from "../../views/status/mod.ts";
 import {
   defineToolWithOptions,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
-import { failTool, ToolExitStatus, withClusterStatus } from "./tool.ts";
+import { printErrorAndReturnExitStatus, ToolExitStatus, withClusterStatus } from "./tool.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   id: "i cluster-id",
   list: "l list",
   name: "n name",
@@ -26,9 +26,13 @@ const COMMANDS = ["id", "list", "name", "partition", "quorum", "name of"] as con
 export const crmNodeTool = defineToolWithOptions(
   SPELLINGS,
   async (options, call): Promise<number> => {
-    const command = lastOptionOf(options, COMMANDS);
+    const command = lastGivenOptionAmong(options, COMMANDS);
     if (command === undefined) {
-      return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.usage,
+        "Must specify a command option",
+      );
     }
     const own = call.environment("HB_NODE");
     if (command === "name" && own !== undefined) {
@@ -37,7 +41,9 @@ export const crmNodeTool = defineToolWithOptions(
     }
     return await withClusterStatus(call, (document) => {
       const answer = answerOf(command, document, options);
-      if (answer === null) return failTool(call, ToolExitStatus.noSuch, "There is no such node");
+      if (answer === null) {
+        return printErrorAndReturnExitStatus(call, ToolExitStatus.noSuch, "There is no such node");
+      }
       if (answer !== "") call.print(answer);
       return ToolExitStatus.ok;
     });

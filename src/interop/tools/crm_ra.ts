@@ -6,20 +6,26 @@ import {
   listAgentTypes,
   listOcfProviders,
 } from "./agent_catalog.ts";
-import { failTool, type ToolCall, ToolExitStatus } from "./tool.ts";
+import {
+  type ImitatedToolInvocation,
+  printErrorAndReturnExitStatus,
+  ToolExitStatus,
+} from "./tool.ts";
 
 export type CrmRaSubcommand = "classes" | "list" | "providers" | "info";
 
 export async function runCrmRa(
   query: CrmRaSubcommand,
   words: readonly string[],
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<number> {
   try {
     call.print(await answer(query, words, call));
     return ToolExitStatus.ok;
   } catch (error) {
-    if (error instanceof PcsError) return failTool(call, ToolExitStatus.error, error.message);
+    if (error instanceof PcsError) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.error, error.message);
+    }
     throw error;
   }
 }
@@ -27,7 +33,7 @@ export async function runCrmRa(
 async function answer(
   query: CrmRaSubcommand,
   words: readonly string[],
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<readonly string[]> {
   const [name = ""] = words;
   switch (query) {

@@ -6,9 +6,9 @@ import { escapeUnprintableInData, getOwnProperty } from "../../base/mod.ts";
 import { type ClusterConfig, isVirtualIp, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
-  activeReportsOf,
+  activeResourceStatesOf,
   forceFieldIfDaemonSupportsIt,
-  partlyActiveNodesOf,
+  nodesWithAnyResourceActive,
   resourceGroupAndCloneNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
@@ -20,9 +20,9 @@ import { formatOperationLines } from "./operation_lines.ts";
 import {
   defineToolWithOptions,
   hasToolOption,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import {
@@ -34,18 +34,18 @@ import {
 import { requestCibChanges } from "./request_changes.ts";
 import { configForDisplay } from "./shown_config.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  sendChangeRequest,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
+  sendToolControlRequest,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
 import { printXml } from "./xml.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   "resource=": "r resource",
   "node=": "N node H",
   locate: "W locate",
@@ -117,8 +117,8 @@ const COMMANDS = [
 
 export const crmResourceTool = defineToolWithOptions(
   SPELLINGS,
-  async (options, call): Promise<ToolOutcome> => {
-    const missing = lastOptionOf(options, Object.keys(ALTERNATIVES));
+  async (options, call): Promise<ImitatedToolOutcome> => {
+    const missing = lastGivenOptionAmong(options, Object.keys(ALTERNATIVES));
     if (missing !== undefined) {
       return failWithUnsupportedFeature(
         call,
@@ -128,13 +128,13 @@ export const crmResourceTool = defineToolWithOptions(
     }
     const resource = toolOptionValue(options, "resource") ?? null;
     const node = toolOptionValue(options, "node") ?? null;
-    const command = lastOptionOf(options, COMMANDS);
+    const command = lastGivenOptionAmong(options, COMMANDS);
     switch (command) {
       case "set":
       case "unset":
         return await set(resource ?? "", command, options, call);
       case "cleanup":
-        return await sendChangeRequest(call, "/control/cleanup", { resource, node });
+        return await sendToolControlRequest(call, "/control/cleanup", { resource, node });
       case "move":
         if (hasToolOption(options, "lifetime")) {
           return failWithUnsupportedFeature(
@@ -144,12 +144,12 @@ export const crmResourceTool = defineToolWithOptions(
           );
         }
         if (!hasToolOption(options, "force")) {
-          return await sendChangeRequest(call, "/control/move", { resource, node });
+          return await sendToolControlRequest(call, "/control/move", { resource, node });
         }
         return await withClusterStatus(
           call,
           ({ snapshot }) =>
-            sendChangeRequest(call, "/control/move", {
+            sendToolControlRequest(call, "/control/move", {
               resource,
               node,
               ...forceFieldIfDaemonSupportsIt(true, snapshot),
@@ -160,7 +160,11 @@ export const crmResourceTool = defineToolWithOptions(
         // `--clear --expired` has nothing to do, because hb removes expired bans automatically.
         if (command === "clear" && hasToolOption(options, "expired")) return ToolExitStatus.ok;
         if (resource === null) {
-          return failTool(call, ToolExitStatus.usage, "Must supply a resource id with -r");
+          return printErrorAndReturnExitStatus(
+            call,
+            ToolExitStatus.usage,
+            "Must supply a resource id with -r",
+          );
         }
         return await withClusterStatus(call, (document) => {
           const { snapshot } = document;
@@ -185,7 +189,11 @@ export const crmResourceTool = defineToolWithOptions(
           return ToolExitStatus.ok;
         });
       case undefined:
-        return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+        return printErrorAndReturnExitStatus(
+          call,
+          ToolExitStatus.usage,
+          "Must specify a command option",
+        );
       default:
         return await withClusterStatus(
           call,
@@ -201,7 +209,7 @@ function runQuery(
   resource: string | null,
   options: Options,
   document: StatusDocument,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): number {
   const { snapshot } = document;
   if (resource !== null && find(resource, document) === null) return notFound(resource, call);
@@ -230,7 +238,9 @@ function runQuery(
 }
 
 function whyLine(unit: UnitView, { snapshot }: StatusDocument): string {
-  if (partlyActiveNodesOf(unit, snapshot).length > 0) return `Resource ${unit.name} is running`;
+  if (nodesWithAnyResourceActive(unit, snapshot).length > 0) {
+    return `Resource ${unit.name} is running`;
+  }
   const why = unit.targetRole === "stopped" ? "it is disabled" : unit.blocked;
   return `Resource ${unit.name} is not running${why === null ? "" : `: ${why}`}`;
 }
@@ -243,15 +253,15 @@ async function set(
   resource: string,
   command: "set" | "unset",
   options: Options,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const name = toolOptionValue(options, command) ?? "";
   const value = command === "set" ? toolOptionValue(options, "value") ?? null : null;
   if (command === "set" && value === null) {
-    return failTool(call, ToolExitStatus.usage, "-p needs a value: -v VALUE");
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, "-p needs a value: -v VALUE");
   }
   const controlPath = hasToolOption(options, "meta") ? controlPathForMeta(name, value) : null;
-  if (controlPath !== null) return await sendChangeRequest(call, controlPath, { resource });
+  if (controlPath !== null) return await sendToolControlRequest(call, controlPath, { resource });
   if (hasToolOption(options, "utilization")) {
     return failWithUnsupportedFeature(
       call,
@@ -288,11 +298,11 @@ function locate(
   name: string | null,
   options: Options,
   document: StatusDocument,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): number {
   const found = find(name, document);
   if (found === null) return notFound(name, call);
-  const places = activeReportsOf(found, document.snapshot);
+  const places = activeResourceStatesOf(found, document.snapshot);
   if (places.length === 0) {
     call.printError(`resource ${name} is NOT running`);
     return ToolExitStatus.ok;
@@ -310,7 +320,11 @@ function locate(
  * Prints an attribute. Meta attributes come from the cluster status if it includes them, and all
  * other values from cluster.toml.
  */
-async function get(name: string | null, options: Options, call: ToolCall): Promise<ToolOutcome> {
+async function get(
+  name: string | null,
+  options: Options,
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const attribute = toolOptionValue(options, "get") ?? "";
   return await withClusterStatus(call, (document) => {
     const found = find(name, document);
@@ -391,7 +405,11 @@ function metaOf({ unit, resources: [resource] }: Found, name: string): string | 
   return getOwnProperty(meta, name);
 }
 
-function notFound(name: string | null, call: ToolCall): number {
+function notFound(name: string | null, call: ImitatedToolInvocation): number {
   call.printError(`${call.name}: Resource '${name}' not found`);
-  return failTool(call, ToolExitStatus.noSuch, "Error performing operation: No such object");
+  return printErrorAndReturnExitStatus(
+    call,
+    ToolExitStatus.noSuch,
+    "Error performing operation: No such object",
+  );
 }

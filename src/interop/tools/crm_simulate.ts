@@ -3,19 +3,19 @@ import {
   defineToolWithOptions,
   hasToolOption,
   type Options,
-  type OptionSpellings,
   parseToolOptions,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
 } from "./tool.ts";
 
-const SOURCE: OptionSpellings = {
+const SOURCE: ToolOptionAliases = {
   live: "L live-check",
   "file=": "x xml-file",
   pipe: "p xml-pipe",
@@ -23,7 +23,7 @@ const SOURCE: OptionSpellings = {
   quiet: "Q quiet",
 };
 
-const SIMULATE: OptionSpellings = {
+const SIMULATE: ToolOptionAliases = {
   ...SOURCE,
   run: "R run S simulate",
   scores: "s show-scores",
@@ -37,11 +37,11 @@ const SIMULATE: OptionSpellings = {
 /** The syntax of an injected failure (`--op-inject`): `web_monitor_10000@n1=7`. */
 const FAILURE = /^(.+)_[a-z_]+_\d+@(.+)=\d+$/;
 
-export function runCrmSimulateCommand(call: ToolCall): ToolOutcome {
+export function runCrmSimulateCommand(call: ImitatedToolInvocation): ImitatedToolOutcome {
   const read = parseToolOptions(call.args, SIMULATE);
   if (!read.ok) {
     const why = `${read.problem}; see hb help simulate for the supported options`;
-    return failTool(call, ToolExitStatus.usage, why);
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, why);
   }
   const source = sourceOf(read.value);
   if (source === null) return withoutSource(call);
@@ -53,7 +53,7 @@ export function runCrmSimulateCommand(call: ToolCall): ToolOutcome {
       const [, resource, node] = FAILURE.exec(value ?? "") ?? [];
       if (resource === undefined) {
         const why = `Cannot parse ${value}: expected RESOURCE_TASK_INTERVAL@NODE=STATUS`;
-        return failTool(call, ToolExitStatus.usage, why);
+        return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, why);
       }
       scenarioArgs.push("--fail", `${resource}@${node}`);
     }
@@ -62,18 +62,25 @@ export function runCrmSimulateCommand(call: ToolCall): ToolOutcome {
   return { hb: [["simulate", ...source, ...scenarioArgs, ...scores]] };
 }
 
-const VERIFY: OptionSpellings = { ...SOURCE, "text=": "X xml-text", "save=": "S save-xml" };
+const VERIFY: ToolOptionAliases = { ...SOURCE, "text=": "X xml-text", "save=": "S save-xml" };
 
-export const runCrmVerifyCommand = defineToolWithOptions(VERIFY, (options, call): ToolOutcome => {
-  if (hasToolOption(options, "text") || hasToolOption(options, "save")) {
-    return failWithUnsupportedFeature(call, "this crm_verify option", "crm_verify --xml-file FILE");
-  }
-  const source = sourceOf(options);
-  if (source === null) return withoutSource(call);
-  const [first = ""] = source;
-  if (first === "--cib") return { hb: [["simulate", ...source, "--verify"]] };
-  return { hb: [["check", ...isTomlFile(first) ? [first] : []]] };
-});
+export const runCrmVerifyCommand = defineToolWithOptions(
+  VERIFY,
+  (options, call): ImitatedToolOutcome => {
+    if (hasToolOption(options, "text") || hasToolOption(options, "save")) {
+      return failWithUnsupportedFeature(
+        call,
+        "this crm_verify option",
+        "crm_verify --xml-file FILE",
+      );
+    }
+    const source = sourceOf(options);
+    if (source === null) return withoutSource(call);
+    const [first = ""] = source;
+    if (first === "--cib") return { hb: [["simulate", ...source, "--verify"]] };
+    return { hb: [["check", ...isTomlFile(first) ? [first] : []]] };
+  },
+);
 
 /**
  * Returns the `hb simulate` arguments that select the configuration (a file, standard input or the
@@ -88,8 +95,8 @@ function sourceOf(options: Options): readonly string[] | null {
 
 const isTomlFile = (file: string): boolean => file.endsWith(".toml");
 
-const withoutSource = (call: ToolCall): number =>
-  failTool(
+const withoutSource = (call: ImitatedToolInvocation): number =>
+  printErrorAndReturnExitStatus(
     call,
     ToolExitStatus.error,
     "No configuration source specified: use -L for the running cluster, or -x FILE",

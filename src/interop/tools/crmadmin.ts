@@ -3,22 +3,22 @@ import { isPartitionMember } from "../../views/status/mod.ts";
 import {
   defineToolWithOptions,
   hasToolOption,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withClusterStatus,
 } from "./tool.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   dc: "D dc_lookup",
   "nodes?": "N nodes",
   "status=": "S status",
@@ -35,10 +35,14 @@ const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as cons
 
 export const crmadmin = defineToolWithOptions(
   SPELLINGS,
-  async (options, call): Promise<ToolOutcome> => {
-    const command = lastOptionOf(options, COMMANDS);
+  async (options, call): Promise<ImitatedToolOutcome> => {
+    const command = lastGivenOptionAmong(options, COMMANDS);
     if (command === undefined) {
-      return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.usage,
+        "Must specify a command option",
+      );
     }
     if (command === "election") {
       return failWithUnsupportedFeature(call, "forcing a DC election", "hb move or hb standby");
@@ -76,16 +80,24 @@ export const crmadmin = defineToolWithOptions(
  * Waits for a new heartbeat from the node. Membership does not prove that it is alive, because a
  * crashed node remains a member for deadtime.
  */
-function ping(options: Options, call: ToolCall): Promise<ToolOutcome> {
+function ping(options: Options, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const name = toolOptionValue(options, "status") ?? "";
   return retryUntilTimeout(options, call, async (elapsed) => {
     const status = await call.status();
-    if (!status.ok) return failTool(call, ToolExitStatus.disconnected, status.problem);
+    if (!status.ok) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.disconnected, status.problem);
+    }
     const { nodes, coordinator } = status.value.snapshot;
     const node = nodes.find((each) => each.name as string === name);
-    if (node === undefined) return failTool(call, ToolExitStatus.noSuch, `Unknown node ${name}`);
+    if (node === undefined) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.noSuch, `Unknown node ${name}`);
+    }
     if (!isPartitionMember(node)) {
-      return failTool(call, ToolExitStatus.error, `${name} is ${node.standing}`);
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.error,
+        `${name} is ${node.standing}`,
+      );
     }
     if (node.heardAgo !== null && node.heardAgo >= elapsed) return `no heartbeat from ${name}`;
     const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";

@@ -1,13 +1,13 @@
 /** Heartbeat's own commands: hb_standby, hb_takeover, heartbeat and haresources2cib. */
 import { getOwnProperty } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, unitsOf } from "../../model/mod.ts";
-import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, UnitView } from "../../engine/node/mod.ts";
 import { firstActiveNodeOf } from "../../views/status/mod.ts";
 import {
-  failTool,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
@@ -29,7 +29,7 @@ export interface HeartbeatResourcePlacement {
  * has none.
  */
 export function heartbeatResourcePlacementsOf(
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
   config: ClusterConfig,
 ): readonly HeartbeatResourcePlacement[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
@@ -45,18 +45,18 @@ export function heartbeatResourcePlacementsOf(
  * hb_standby: moves resources away from this node once. Unlike `hb standby`, it does not prevent
  * their return.
  */
-export const hbStandby = (call: ToolCall): Promise<ToolOutcome> =>
+export const hbStandby = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
   handOver(call, (holder, self) => holder === self, () => []);
 
 /** hb_takeover: moves resources from the other node to this one. */
-export const hbTakeover = (call: ToolCall): Promise<ToolOutcome> =>
+export const hbTakeover = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
   handOver(call, (holder, self) => holder !== self, (self) => [self]);
 
 async function handOver(
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   isSourceNode: (holder: NodeName, self: NodeName) => boolean,
   to: (self: NodeName) => readonly string[],
-): Promise<ToolOutcome> {
+): Promise<ImitatedToolOutcome> {
   const [which = "all", ...more] = call.args;
   const wanted = getOwnProperty(LOCALITIES, which);
   if (wanted === undefined || more.length > 0) {
@@ -67,7 +67,7 @@ async function handOver(
     ]);
     return ToolExitStatus.error;
   }
-  const choose = (snapshot: Snapshot, config: ClusterConfig): ToolOutcome => {
+  const choose = (snapshot: ClusterStatusSnapshot, config: ClusterConfig): ImitatedToolOutcome => {
     const self = snapshot.node;
     const moving = heartbeatResourcePlacementsOf(snapshot, config)
       .filter(({ activeNode, locality }) =>
@@ -100,7 +100,7 @@ const LOCALITIES: Readonly<Record<string, readonly Locality[]>> = {
  * The heartbeat command. `-s` reports whether the daemon is running. Options that start or stop
  * it fail and name the systemctl command to use.
  */
-export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {
+export async function heartbeatTool(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const [first = ""] = call.args;
   if (first === "-s") {
     const document = await call.status();
@@ -120,7 +120,7 @@ export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {
     "-R": "systemctl restart hb",
     "-D": "hb check, which reports invalid and missing keys",
   };
-  return failTool(
+  return printErrorAndReturnExitStatus(
     call,
     ToolExitStatus.error,
     `hb runs as a systemd service; use ${
@@ -133,7 +133,7 @@ export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {
 const NOT_RUNNING = 3;
 
 /** Runs `hb convert`. Usage: haresources2cib.py [--stdout] [-c HA.CF] [HARESOURCES] */
-export function haresources2cib({ args }: ToolCall): ToolOutcome {
+export function haresources2cib({ args }: ImitatedToolInvocation): ImitatedToolOutcome {
   const files = args.filter((word) => !word.startsWith("-"));
   return { hb: [["convert", ...files.length === 0 ? ["/etc/ha.d"] : files]] };
 }

@@ -5,7 +5,7 @@
  *
  *     an agent ─► /run/hb/bin/crm_attribute ─► the daemon, else hb tool crm_attribute … ─► runTool
  *     an administrator ─► crm_mon, a symlink to hb ─► hb tool crm_mon … ─► runTool
- *                                             runTool ─► status · control socket · HbCommandsRequest
+ *                                             runTool ─► status · control socket · HbCommandsToRun
  *
  * Invariants
  * - Options, output and exit statuses match Pacemaker 2.1, Heartbeat 3 and crmsh 4.
@@ -14,14 +14,14 @@
  */
 export {
   AGENT_CALL_QUERY_STRING,
-  isRefusedToolCall,
+  didToolCallFailWithMessage,
   TOOL_REFUSAL_CONTROL_PATH,
 } from "./agent_calls.ts";
-export type { ClusterSetupRequest, NodeAdminRequest } from "./pcs/cluster_request.ts";
-export { runTool, TOOL_NAMES, TOOL_NAMES_FOR_AGENTS } from "./run_tool.ts";
+export type { ClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
+export { IMITATED_TOOL_NAMES, runImitatedTool, TOOL_NAMES_FOR_AGENTS } from "./run_tool.ts";
 export type {
-  ConfigEditRequest,
-  HbCommandsRequest,
+  ConfigEditToApply,
+  HbCommandsToRun,
+  ImitatedToolOutcome,
   ToolDependencies,
-  ToolOutcome,
 } from "./tool.ts";

@@ -1,5 +1,9 @@
 /** Formats resource operations, one per line, as `crm_resource -O` prints them. */
-import { formatAgentRef, type HistoryEntry, stripInstanceSuffix } from "../../model/mod.ts";
+import {
+  type FinishedOperationReport,
+  formatAgentRef,
+  stripInstanceSuffix,
+} from "../../model/mod.ts";
 import {
   allReportedResources,
   formatWallTime,
@@ -39,7 +43,7 @@ export function formatOperationLines(
 /**
  * Formats one completed operation. The call ID is always 0, because hb does not number operations.
  */
-function formatOperation(id: string, node: string, entry: HistoryEntry): string {
+function formatOperation(id: string, node: string, entry: FinishedOperationReport): string {
   const { status, wall, took, meaning } = entry;
   const done = status === null ? meaning : "complete";
   return `${formatPacemakerOperationKey(id, entry)} (node=${node}, call=0, rc=${status ?? 1}, ` +
@@ -49,5 +53,5 @@ function formatOperation(id: string, node: string, entry: HistoryEntry): string 
 /** Returns Pacemaker's operation key, such as `web_monitor_10000`. */
 export const formatPacemakerOperationKey = (
   id: string,
-  { action, interval }: Pick<HistoryEntry, "action" | "interval">,
+  { action, interval }: Pick<FinishedOperationReport, "action" | "interval">,
 ): string => `${id}_${action === "probe" ? "monitor" : action}_${interval}`;

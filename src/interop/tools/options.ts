@@ -1,13 +1,18 @@
 /** Parses command-line options in the style of Pacemaker's and Heartbeat's tools. */
 import {
-  type OptionKind,
+  type OptionValueRequirement,
   type ParsedCommandLine as Options,
-  readCommandLine,
+  parseOptionsAndOperands,
   refuse,
   type Result,
 } from "../../base/mod.ts";
 
-import { failTool, type ToolCall, ToolExitStatus, type ToolOutcome } from "./tool.ts";
+import {
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
+  ToolExitStatus,
+} from "./tool.ts";
 
 export type { ParsedCommandLine as Options } from "../../base/mod.ts";
 
@@ -16,9 +21,11 @@ export type { ParsedCommandLine as Options } from "../../base/mod.ts";
  * The suffix `=` marks a required value, and `?` an optional one. If a spelling appears twice, the
  * later entry wins.
  */
-export type OptionSpellings = Readonly<Record<string, string>>;
+export type ToolOptionAliases = Readonly<Record<string, string>>;
 
-const kindsOf = (spellings: OptionSpellings): Record<string, readonly [string, OptionKind]> =>
+const kindsOf = (
+  spellings: ToolOptionAliases,
+): Record<string, readonly [string, OptionValueRequirement]> =>
   Object.fromEntries(
     Object.entries(spellings).flatMap(([entry, all]) => {
       const [, meaning = "", mark] = /^(.*?)([=?]?)$/.exec(entry) ?? [];
@@ -29,23 +36,23 @@ const kindsOf = (spellings: OptionSpellings): Record<string, readonly [string, O
 
 export function parseToolOptions(
   args: readonly string[],
-  spellings: OptionSpellings,
+  spellings: ToolOptionAliases,
 ): Result<Options, string> {
-  const read = readCommandLine(args, kindsOf(spellings));
+  const read = parseOptionsAndOperands(args, kindsOf(spellings));
   if (read.ok) return read;
   const { kind, word } = read.problem;
   return refuse(kind === "unknown" ? `Unknown option ${word}` : `Missing argument for ${word}`);
 }
 
 /** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
-export const defineToolWithOptions = <End extends ToolOutcome>(
-  spellings: OptionSpellings,
-  run: (options: Options, call: ToolCall) => End | Promise<End>,
+export const defineToolWithOptions = <End extends ImitatedToolOutcome>(
+  spellings: ToolOptionAliases,
+  run: (options: Options, call: ImitatedToolInvocation) => End | Promise<End>,
   usageStatus: number = ToolExitStatus.usage,
 ) =>
-async (call: ToolCall): Promise<End | number> => {
+async (call: ImitatedToolInvocation): Promise<End | number> => {
   const read = parseToolOptions(call.args, spellings);
-  if (!read.ok) return failTool(call, usageStatus, read.problem);
+  if (!read.ok) return printErrorAndReturnExitStatus(call, usageStatus, read.problem);
   const node = toolOptionValue(read.value, "node");
   if (node === undefined) return await run(read.value, call);
   const name = await configuredNodeName(node, call);
@@ -59,7 +66,7 @@ async (call: ToolCall): Promise<End | number> => {
  * Returns a node name as the configuration spells it, because Pacemaker ignores its case. An
  * unknown name is returned unchanged.
  */
-async function configuredNodeName(typed: string, call: ToolCall): Promise<string> {
+async function configuredNodeName(typed: string, call: ImitatedToolInvocation): Promise<string> {
   const matches = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
   const local = call.environment("HB_NODE");
   if (local !== undefined && matches(local)) return local;
@@ -76,7 +83,7 @@ export const hasToolOption = ({ given }: Options, meaning: string): boolean =>
   given.some(([each]) => each === meaning);
 
 /** Returns whichever of these options appears last on the command line. */
-export const lastOptionOf = <Meaning extends string>(
+export const lastGivenOptionAmong = <Meaning extends string>(
   { given }: Options,
   meanings: readonly Meaning[],
 ): Meaning | undefined =>

@@ -3,7 +3,7 @@
  * crm's syntax.
  */
 import {
-  ACTIONS_WITH_TIMEOUT,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
   type AgentRef,
   type CloneConfig,
   type ClusterConfig,
@@ -83,10 +83,12 @@ export function pacemakerOperationsOf(resource: ResourceConfig): readonly Pacema
     Object.entries(options).flatMap(([name, value]) => value ? [[name, value] as const] : []);
   const timeOf = (time: Millis | undefined) =>
     time === undefined ? undefined : formatPacemakerTime(time);
-  const once = ACTIONS_WITH_TIMEOUT.filter((action) => action !== "monitor").flatMap((name) => {
-    const options = pairs({ timeout: timeOf(timeouts[name]), "on-fail": onFail[name] });
-    return options.length === 0 ? [] : [{ name, interval: "0s", options, params: [] }];
-  });
+  const once = ACTIONS_WITH_CONFIGURABLE_TIMEOUT.filter((action) => action !== "monitor").flatMap(
+    (name) => {
+      const options = pairs({ timeout: timeOf(timeouts[name]), "on-fail": onFail[name] });
+      return options.length === 0 ? [] : [{ name, interval: "0s", options, params: [] }];
+    },
+  );
   const recurring = monitors.map((monitor) => ({
     name: "monitor",
     interval: formatPacemakerTime(monitor.interval),

@@ -1,13 +1,13 @@
 /** Applies a list of CIB changes as one configuration transaction. */
-import { isTrueText } from "../../model/mod.ts";
+import { parsesAsBooleanTrue } from "../../model/mod.ts";
 import { listConfigObjects } from "../../config/mod.ts";
 import type { CibChange } from "../convert/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
-  failTool,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "./tool.ts";
@@ -19,17 +19,17 @@ import {
  * history, so it must contain no parameter values.
  */
 export const requestCibChanges = (
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   what: string,
   changes: readonly CibChange[],
-): Promise<ToolOutcome> =>
+): Promise<ImitatedToolOutcome> =>
   withActiveConfig(call, async (_, text) => {
     // Import the CIB converter only when it is needed. The daemon loads this file too, but never
     // converts a CIB.
     const { applyCibChanges, cibChangesToConfigEdit } = await import("../convert/mod.ts");
     const applied = applyCibChanges(text, changes, true);
     if (!applied.ok) {
-      return failTool(
+      return printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.usage,
         `Cannot ${what}: ${applied.problem}; nothing was changed`,
@@ -53,7 +53,7 @@ export const requestCibChanges = (
 export function commandsToSyncRuntimeSettings(
   changes: readonly CibChange[],
   remaining: readonly string[],
-  overrides: Snapshot["wishes"],
+  overrides: ClusterStatusSnapshot["wishes"],
 ): readonly (readonly string[])[] {
   const commands = new Map<string, readonly string[]>();
   for (const change of changes.map(withImpliedMeta)) {
@@ -61,7 +61,7 @@ export function commandsToSyncRuntimeSettings(
       change.kind === "property" && overrides.maintenance !== null &&
       change.values.has("maintenance-mode")
     ) {
-      const on = isTrueText(change.values.get("maintenance-mode") ?? null);
+      const on = parsesAsBooleanTrue(change.values.get("maintenance-mode") ?? null);
       commands.set("maintenance", ["maintenance", on ? "on" : "off"]);
     }
     if (change.kind !== "meta" || !remaining.includes(change.id)) continue;
@@ -69,7 +69,7 @@ export function commandsToSyncRuntimeSettings(
     const [role, managed] = [values.get("target-role"), values.get("is-managed")];
     if (managed !== undefined && Object.hasOwn(overrides.managed, id)) {
       commands.set(`managed ${id}`, [
-        managed === null || isTrueText(managed) ? "manage" : "unmanage",
+        managed === null || parsesAsBooleanTrue(managed) ? "manage" : "unmanage",
         id,
       ]);
     }

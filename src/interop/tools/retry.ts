@@ -2,11 +2,11 @@
 import type { Millis } from "../../model/mod.ts";
 import { type Options, toolOptionValue } from "./options.ts";
 import {
-  failTool,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   rerunOutsideDaemon,
-  type ToolCall,
   ToolExitStatus,
-  type ToolOutcome,
 } from "./tool.ts";
 
 /** The default timeout of cibadmin and crmadmin. */
@@ -17,7 +17,7 @@ const PAUSE: Millis = 200;
  * One attempt of a retried request. Returns the tool's result, or a string that explains why
  * another attempt is needed.
  */
-type Attempt = (elapsed: Millis) => Promise<ToolOutcome | string>;
+type Attempt = (elapsed: Millis) => Promise<ImitatedToolOutcome | string>;
 
 /**
  * Repeats `attempt` until it returns an outcome or --timeout expires. A running attempt is not
@@ -25,14 +25,14 @@ type Attempt = (elapsed: Millis) => Promise<ToolOutcome | string>;
  */
 export async function retryUntilTimeout(
   options: Options,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   attempt: Attempt,
-): Promise<ToolOutcome> {
+): Promise<ImitatedToolOutcome> {
   const { clock } = call;
   if (clock === undefined) return rerunOutsideDaemon(call);
   const given = toolOptionValue(options, "timeout") ?? "0";
   if (!/^[\dP]/.test(given)) {
-    return failTool(call, ToolExitStatus.usage, `Invalid timeout: ${given}`);
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, `Invalid timeout: ${given}`);
   }
   const timeout = (await import("../cib/mod.ts")).readCibInterval(given) || DEFAULT_TIMEOUT;
   const start = clock.now();
@@ -40,7 +40,7 @@ export async function retryUntilTimeout(
     const outcome = await attempt(clock.now() - start);
     if (typeof outcome !== "string") return outcome;
     if (clock.now() - start >= timeout) {
-      return failTool(call, ToolExitStatus.timeout, `Timed out: ${outcome}`);
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.timeout, `Timed out: ${outcome}`);
     }
     await clock.pause(PAUSE);
   }

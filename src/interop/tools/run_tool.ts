@@ -1,7 +1,7 @@
 /** Looks up and runs the imitated Pacemaker and Heartbeat tools by name. */
 import { escapeUnprintable, escapeUnprintableLines, getOwnProperty } from "../../base/mod.ts";
 import { attrdUpdaterTool } from "./attrd_updater.ts";
-import { cibadminTool } from "./cibadmin.ts";
+import { runCibadmin } from "./cibadmin.ts";
 import { clStatus } from "./cl_status.ts";
 import { crmTool } from "./crm.ts";
 import { runCrmAttribute, runCrmFailcount, runCrmMaster, runCrmStandby } from "./crm_attribute.ts";
@@ -14,17 +14,17 @@ import { haresources2cib, hbStandby, hbTakeover, heartbeatTool } from "./heartbe
 import { PACEMAKER_VERSION } from "./mon/view.ts";
 import { stonithAdminTool } from "./stonith_admin.ts";
 import {
-  type Tool,
-  type ToolCall,
+  type ImitatedTool,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
   type ToolDependencies,
   ToolExitStatus,
-  type ToolOutcome,
 } from "./tool.ts";
 
 /** Tools that resource agents find on their PATH. */
-const FOR_AGENTS: Readonly<Record<string, Tool>> = {
+const FOR_AGENTS: Readonly<Record<string, ImitatedTool>> = {
   attrd_updater: attrdUpdaterTool,
-  cibadmin: cibadminTool,
+  cibadmin: runCibadmin,
   crm_attribute: runCrmAttribute,
   crm_diff: async (call) => (await import("./cib_changes/patch.ts")).crmDiffTool(call),
   crm_failcount: runCrmFailcount,
@@ -40,7 +40,7 @@ const FOR_AGENTS: Readonly<Record<string, Tool>> = {
   stonith_admin: stonithAdminTool,
 };
 
-const TOOLS: Readonly<Record<string, Tool>> = {
+const TOOLS: Readonly<Record<string, ImitatedTool>> = {
   ...FOR_AGENTS,
   cl_status: clStatus,
   crm: crmTool,
@@ -55,18 +55,18 @@ const TOOLS: Readonly<Record<string, Tool>> = {
 };
 
 export const TOOL_NAMES_FOR_AGENTS: readonly string[] = Object.keys(FOR_AGENTS);
-export const TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
+export const IMITATED_TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
 
 /** Runs the named tool. Returns null if there is no such tool. */
-export async function runTool(
+export async function runImitatedTool(
   name: string,
   args: readonly string[],
   world: ToolDependencies,
-): Promise<ToolOutcome | null> {
+): Promise<ImitatedToolOutcome | null> {
   const tool = getOwnProperty(TOOLS, name);
   if (tool === undefined) return null;
   const { print, printError } = world;
-  const call: ToolCall = {
+  const call: ImitatedToolInvocation = {
     ...world,
     name,
     args,
@@ -84,7 +84,7 @@ export async function runTool(
 /** The pcs release that hb imitates. */
 const PCS_VERSION = "0.11.5";
 
-function printVersion({ name, print }: ToolCall): number {
+function printVersion({ name, print }: ImitatedToolInvocation): number {
   print(name === "pcs" ? PCS_VERSION : `Pacemaker ${PACEMAKER_VERSION}`);
   return ToolExitStatus.ok;
 }

@@ -1,7 +1,7 @@
 /** Prepares the configuration for printing by redacting its secrets. */
 import { redactConfig } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { ToolCall } from "./tool.ts";
+import type { ImitatedToolInvocation } from "./tool.ts";
 
 /**
  * Environment variables that identify an automated caller. hb sets the first for resource agents,
@@ -9,7 +9,7 @@ import type { ToolCall } from "./tool.ts";
  */
 const CALLER_VARIABLES: readonly string[] = ["OCF_RESOURCE_INSTANCE", "DRBD_RESOURCE"];
 
-export const isCalledByAgentOrDrbdHandler = (call: ToolCall): boolean =>
+export const isCalledByAgentOrDrbdHandler = (call: ImitatedToolInvocation): boolean =>
   CALLER_VARIABLES.some((name) => call.environment(name));
 
 /**
@@ -18,7 +18,7 @@ export const isCalledByAgentOrDrbdHandler = (call: ToolCall): boolean =>
  * be delayed by the redaction, which reads the agents' meta-data.
  */
 export async function configForDisplay(
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   config: ClusterConfig,
   showSecrets: boolean,
 ): Promise<ClusterConfig> {

@@ -4,21 +4,21 @@
  */
 import {
   defineToolWithOptions,
-  lastOptionOf,
+  lastGivenOptionAmong,
   type Options,
-  type OptionSpellings,
+  type ToolOptionAliases,
   toolOptionValue,
 } from "./options.ts";
 import {
-  failTool,
   failWithUnsupportedFeature,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withClusterStatus,
 } from "./tool.ts";
 
-const SPELLINGS: OptionSpellings = {
+const SPELLINGS: ToolOptionAliases = {
   devices: "L list-registered",
   "devices for=": "l list",
   "targets=": "s list-targets",
@@ -58,8 +58,8 @@ const COMMANDS = [
 
 export const stonithAdminTool = defineToolWithOptions(
   SPELLINGS,
-  async (options, call): Promise<ToolOutcome> => {
-    const command = lastOptionOf(options, COMMANDS);
+  async (options, call): Promise<ImitatedToolOutcome> => {
+    const command = lastGivenOptionAmong(options, COMMANDS);
     const name = command === undefined ? "" : toolOptionValue(options, command) ?? "";
     switch (command) {
       case "devices":
@@ -101,7 +101,11 @@ export const stonithAdminTool = defineToolWithOptions(
           "a [[fence]] in cluster.toml",
         );
       case undefined:
-        return failTool(call, ToolExitStatus.usage, "Must specify a command option");
+        return printErrorAndReturnExitStatus(
+          call,
+          ToolExitStatus.usage,
+          "Must specify a command option",
+        );
     }
   },
 );
@@ -113,7 +117,7 @@ const timeoutOption = (options: Options): readonly string[] => {
 };
 
 /** Lists the devices that can fence `node`, or all devices if it is null. */
-const devices = (call: ToolCall, node: string | null): Promise<ToolOutcome> =>
+const devices = (call: ImitatedToolInvocation, node: string | null): Promise<ImitatedToolOutcome> =>
   withClusterStatus(call, ({ snapshot }) => {
     const found = snapshot.fencing.devices.filter((device) =>
       node === null || device.targets.some((target) => target as string === node)
@@ -123,11 +127,15 @@ const devices = (call: ToolCall, node: string | null): Promise<ToolOutcome> =>
     return found.length === 0 && node !== null ? ToolExitStatus.noSuch : ToolExitStatus.ok;
   });
 
-const targets = (call: ToolCall, name: string): Promise<ToolOutcome> =>
+const targets = (call: ImitatedToolInvocation, name: string): Promise<ImitatedToolOutcome> =>
   withClusterStatus(call, ({ snapshot }) => {
     const device = snapshot.fencing.devices.find((each) => each.name as string === name);
     if (device === undefined) {
-      return failTool(call, ToolExitStatus.noSuch, `Unknown fence device ${name}`);
+      return printErrorAndReturnExitStatus(
+        call,
+        ToolExitStatus.noSuch,
+        `Unknown fence device ${name}`,
+      );
     }
     device.targets.forEach((target) => call.print(target));
     return ToolExitStatus.ok;

@@ -3,8 +3,8 @@
  * steps.
  */
 import {
-  type AgentDescriptions,
-  type ConfigEdit,
+  type AgentMetadataByName,
+  type ConfigTextTransform,
   parseConfig,
   type ParsedConfig,
 } from "../../config/mod.ts";
@@ -12,7 +12,7 @@ import type { PcsAgentsByName } from "../convert/mod.ts";
 import type { Result, TextLines } from "../../base/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { describeMissingQuorum, type StatusDocument } from "../../views/status/mod.ts";
-import type { ClusterSetupRequest, NodeAdminRequest } from "./pcs/cluster_request.ts";
+import type { ClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
 
 export interface ToolDependencies {
   /** Writes one line to standard output, and appends a newline. */
@@ -39,9 +39,9 @@ export interface ToolDependencies {
   /** True if the output is a terminal, which may be updated in place. */
   readonly watched: boolean;
   /** Access to the host's files, agents and SSH. Absent if the tool runs inside the daemon. */
-  readonly host?: PcsHostAccess;
+  readonly host?: PcsToolDependencies;
   /** Reads the meta-data of the configured agents. Absent inside the daemon. */
-  readonly describeAgents?: (config: ClusterConfig) => Promise<AgentDescriptions>;
+  readonly describeAgents?: (config: ClusterConfig) => Promise<AgentMetadataByName>;
   /** The clock for retries. Absent inside the daemon, which must not wait. */
   readonly clock?: {
     readonly now: () => Millis;
@@ -50,7 +50,7 @@ export interface ToolDependencies {
 }
 
 /** The facilities that `pcs` needs beyond those of the other tools. */
-export interface PcsHostAccess {
+export interface PcsToolDependencies {
   readonly readFile: (path: string) => Promise<Result<string, string>>;
   /** Replaces the file atomically, with mode 0600. Returns an error message, or null on success. */
   readonly writeFile: (path: string, text: string) => Promise<string | null>;
@@ -58,9 +58,9 @@ export interface PcsHostAccess {
   /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
   readonly listAgents: () => Promise<readonly string[]>;
   /** Runs the request on the hosts over SSH. Returns the exit status. */
-  readonly administer: (request: NodeAdminRequest | ClusterSetupRequest) => Promise<number>;
+  readonly administer: (request: PcsNodeActionRequest | ClusterSetupRequest) => Promise<number>;
   /** Runs hb commands or applies a configuration edit. Returns the exit status. */
-  readonly run: (request: HbCommandsRequest | ConfigEditRequest) => Promise<number>;
+  readonly run: (request: HbCommandsToRun | ConfigEditToApply) => Promise<number>;
   /**
    * Waits until no action is pending. If `started` names a resource, it then checks that this
    * resource is running. Returns an error message, or null on success.
@@ -69,7 +69,7 @@ export interface PcsHostAccess {
 }
 
 /** hb commands to run in place of the tool. They run in order until one fails. */
-export interface HbCommandsRequest {
+export interface HbCommandsToRun {
   readonly hb: readonly (readonly string[])[];
   /**
    * The exit status to use if a command fails. If absent, hb's exit status is translated to
@@ -79,18 +79,18 @@ export interface HbCommandsRequest {
 }
 
 /** An edit of cluster.toml that hb applies to all nodes. */
-export interface ConfigEditRequest extends Pick<HbCommandsRequest, "failed"> {
+export interface ConfigEditToApply extends Pick<HbCommandsToRun, "failed"> {
   /**
    * A short description of the edit, such as "clear web". It appears in error messages ("Cannot
    * clear web"), so it must not contain secrets.
    */
   readonly what: string;
-  readonly edit: ConfigEdit;
+  readonly edit: ConfigTextTransform;
   /** hb commands to run once the edit is active. */
-  readonly afterwards?: HbCommandsRequest["hb"];
+  readonly afterwards?: HbCommandsToRun["hb"];
 }
 
-export interface ToolCall extends ToolDependencies {
+export interface ImitatedToolInvocation extends ToolDependencies {
   /** The name by which the tool was invoked. */
   readonly name: string;
   readonly args: readonly string[];
@@ -108,8 +108,10 @@ export interface ToolCall extends ToolDependencies {
  * hb commands to run, or a configuration edit to apply. A command that returns work must not have
  * printed or changed anything yet.
  */
-export type ToolOutcome = number | HbCommandsRequest | ConfigEditRequest;
-export type Tool = (call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
+export type ImitatedToolOutcome = number | HbCommandsToRun | ConfigEditToApply;
+export type ImitatedTool = (
+  call: ImitatedToolInvocation,
+) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>;
 
 /** Exit statuses from Pacemaker's crm_exit_t, plus OCF's 3 (unimplemented). */
 export const ToolExitStatus = {
@@ -126,30 +128,38 @@ export const ToolExitStatus = {
 } as const;
 
 /** Prints `NAME: WHY` as an error. @returns `status`. */
-export function failTool({ name, printError }: ToolCall, status: number, why: string): number {
+export function printErrorAndReturnExitStatus(
+  { name, printError }: ImitatedToolInvocation,
+  status: number,
+  why: string,
+): number {
   printError(`${name}: ${why}`);
   return status;
 }
 
-export const failWithNoSuchObject = (call: ToolCall): number =>
-  failTool(call, ToolExitStatus.noSuch, "Error performing operation: No such device or address");
+export const failWithNoSuchObject = (call: ImitatedToolInvocation): number =>
+  printErrorAndReturnExitStatus(
+    call,
+    ToolExitStatus.noSuch,
+    "Error performing operation: No such device or address",
+  );
 
 /** Calls `next` with the cluster status, or fails if the status is unavailable. */
-export async function withClusterStatus<End extends ToolOutcome>(
-  call: ToolCall,
+export async function withClusterStatus<End extends ImitatedToolOutcome>(
+  call: ImitatedToolInvocation,
   next: (document: StatusDocument) => End | Promise<End>,
 ): Promise<End | number> {
   const document = await call.status();
   return document.ok
     ? await next(document.value)
-    : failTool(call, ToolExitStatus.disconnected, document.problem);
+    : printErrorAndReturnExitStatus(call, ToolExitStatus.disconnected, document.problem);
 }
 
 /**
  * Returns a request to run the same command again as `hb tool NAME ARGS…`, in a process outside the
  * daemon.
  */
-export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommandsRequest => ({
+export const rerunOutsideDaemon = ({ name, args }: ImitatedToolInvocation): HbCommandsToRun => ({
   hb: [["tool", name, ...args]],
 });
 
@@ -159,19 +169,25 @@ export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommandsRequest 
  * process.
  */
 export async function withActiveConfig(
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   next: (
     config: ClusterConfig,
     text: string,
     parsed: ParsedConfig,
-  ) => ToolOutcome | Promise<ToolOutcome>,
-): Promise<ToolOutcome> {
+  ) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>,
+): Promise<ImitatedToolOutcome> {
   if (call.config === null) return rerunOutsideDaemon(call);
   const text = await call.config();
-  if (!text.ok) return failTool(call, ToolExitStatus.disconnected, text.problem);
+  if (!text.ok) {
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.disconnected, text.problem);
+  }
   const parsed = parseConfig(text.value, "cluster.toml");
   return parsed.config === null
-    ? failTool(call, ToolExitStatus.error, "Cannot read the active configuration; run: hb check")
+    ? printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.error,
+      "Cannot read the active configuration; run: hb check",
+    )
     : await next(parsed.config, text.value, parsed);
 }
 
@@ -179,13 +195,13 @@ export async function withActiveConfig(
  * Sends a change request to the daemon, and prints any refusal or quorum warning.
  * @returns the exit status.
  */
-export async function sendChangeRequest(
-  call: ToolCall,
+export async function sendToolControlRequest(
+  call: ImitatedToolInvocation,
   path: string,
   body: unknown,
 ): Promise<number> {
   const problem = await call.ask(path, body);
-  if (problem !== null) return failTool(call, ToolExitStatus.error, problem);
+  if (problem !== null) return printErrorAndReturnExitStatus(call, ToolExitStatus.error, problem);
   const status = ALLOWED_WITHOUT_QUORUM.includes(path) ? await call.status() : null;
   const unknown = status?.ok ? describeMissingQuorum(status.value.snapshot) : null;
   if (unknown !== null) call.printError(`${call.name}: warning: ${unknown}`);
@@ -204,12 +220,12 @@ const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
 
 /** Reports that hb does not support a feature, and names the alternative. */
 export const failWithUnsupportedFeature = (
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   what: string,
   instead: string,
   status?: number,
 ): number =>
-  failTool(
+  printErrorAndReturnExitStatus(
     call,
     status ?? ToolExitStatus.unimplemented,
     `hb does not support ${what}; use ${instead}`,

@@ -4,7 +4,7 @@ import { escapeUnprintable } from "../../base/mod.ts";
 
 export type XmlAttributeValues = Readonly<Record<string, string | number | boolean>>;
 
-export const element = (
+export const buildXmlElement = (
   name: string,
   attributes: XmlAttributeValues = {},
   children: readonly XmlElement[] = [],
@@ -24,14 +24,15 @@ export const elementIfHasChildren = (
   name: string,
   attributes: XmlAttributeValues,
   children: readonly XmlElement[],
-): readonly XmlElement[] => children.length === 0 ? [] : [element(name, attributes, children)];
+): readonly XmlElement[] =>
+  children.length === 0 ? [] : [buildXmlElement(name, attributes, children)];
 
 /** Builds `<nvpair id="ID-NAME" name="NAME" value="VALUE"/>` for each pair. */
 export const buildNvpairElements = (
   id: string,
   values: readonly (readonly [name: string, value: string])[],
 ): readonly XmlElement[] =>
-  values.map(([name, value]) => element("nvpair", { id: `${id}-${name}`, name, value }));
+  values.map(([name, value]) => buildXmlElement("nvpair", { id: `${id}-${name}`, name, value }));
 
 /** Prints one element per line, because agents parse the output with grep. */
 export function printXml(

@@ -21,7 +21,7 @@ export const MAX_TESTED_RESOURCE_INSTANCES = 2000;
 export const MAX_NAME_LENGTH = 255;
 
 /** The maximum length of a value or message. Receivers reject longer ones. */
-export const MAX_TEXT_LENGTH = 4096;
+export const MAX_VALUE_OR_MESSAGE_LENGTH = 4096;
 
 /** The maximum number of transient attributes per node. */
 export const MAX_TRANSIENT_ATTRIBUTES = 500;
@@ -47,13 +47,13 @@ export const MAX_SETTINGS_BYTES = 4 * 1024 * 1024;
  * The maximum size of an HTTP request body: a cluster.toml of 64 KiB, and the other fields of a
  * change.
  */
-export const MAX_REQUEST_BYTES = 66 * 1024;
+export const MAX_HTTP_REQUEST_BODY_BYTES = 66 * 1024;
 
 /**
  * The maximum length of an error message or explanation that is sent to other nodes. The
  * originating node logs the full text.
  */
-export const MAX_REASON_LENGTH = 1000;
+export const MAX_SENT_EXPLANATION_LENGTH = 1000;
 
 /**
  * The upper limits of the epoch counter. A state file with a value above `MAX_SAVED_EPOCH` is

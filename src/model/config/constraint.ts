@@ -46,14 +46,14 @@ export interface ColocationConstraint {
   readonly influence: boolean | null;
 }
 
-export type OrderedAction = "start" | "stop" | "promote" | "demote";
+export type OrderConstraintAction = "start" | "stop" | "promote" | "demote";
 
 export interface OrderConstraint {
   readonly id: string;
   readonly first: string;
-  readonly firstAction: OrderedAction;
+  readonly firstAction: OrderConstraintAction;
   readonly then: string;
-  readonly thenAction: OrderedAction;
+  readonly thenAction: OrderConstraintAction;
   readonly kind: "mandatory" | "optional" | "serialize";
   readonly symmetrical: boolean;
   /**
@@ -78,7 +78,7 @@ export interface ResourceSet {
    */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
-  readonly action: OrderedAction | null;
+  readonly action: OrderConstraintAction | null;
   readonly role: Role | null;
   /** The set's own colocation score, or null to use the constraint's. */
   readonly score: Score | null;

@@ -1,9 +1,13 @@
 /** Finds the units that a unit depends on through mandatory order and colocation constraints. */
 import type { ClusterConfig } from "./cluster.ts";
-import type { OrderedAction } from "./constraint.ts";
+import type { OrderConstraintAction } from "./constraint.ts";
 import type { UnitName } from "../names.ts";
 import type { RuntimeResourceOverrides } from "../state/overrides.ts";
-import { type ConfigPart, configPartsByName, effectiveMeta } from "./part.ts";
+import {
+  effectiveMetaAttributes,
+  resourceHierarchyByName,
+  type ResourceHierarchyEntry,
+} from "./part.ts";
 import { INFINITY } from "../score.ts";
 import type { Unit } from "./unit.ts";
 
@@ -14,22 +18,25 @@ type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "cl
  * Returns a lookup function that explains why a resource, group or clone must stay stopped. The
  * lookup returns the first direct or indirect dependency whose target role is "stopped", or null.
  */
-export function createDisabledDependencyFinder(
+export function createStoppedDependencyLookup(
   config: Configured,
   units: readonly Unit[],
   overrides: RuntimeResourceOverrides,
 ): (unit: UnitName) => string | null {
   // The dependency graph is built lazily, because most callers never query a unit.
   let known:
-    | { readonly needs: DependencyGraph; readonly parts: ReadonlyMap<string, ConfigPart> }
+    | {
+      readonly needs: DependencyGraph;
+      readonly parts: ReadonlyMap<string, ResourceHierarchyEntry>;
+    }
     | null = null;
   return (unit) => {
-    known ??= { needs: new DependencyGraph(config, units), parts: configPartsByName(config) };
+    known ??= { needs: new DependencyGraph(config, units), parts: resourceHierarchyByName(config) };
     const { needs, parts } = known;
     return needs.missing(unit, (name) => {
       const part = parts.get(name);
       return part !== undefined &&
-        effectiveMeta(part, config.defaults, overrides).targetRole === "stopped";
+        effectiveMetaAttributes(part, config.defaults, overrides).targetRole === "stopped";
     });
   };
 }
@@ -95,7 +102,7 @@ class DependencyGraph {
   }
 }
 
-const isUp = (action: OrderedAction): boolean => action === "start" || action === "promote";
+const isUp = (action: OrderConstraintAction): boolean => action === "start" || action === "promote";
 
 const namesOf = ({ name, clone, members }: Unit): readonly string[] => [
   name,

@@ -2,8 +2,8 @@
 import * as v from "valibot";
 import { CERTIFICATE_VALIDITY_SCHEMA, type CertificateValidity } from "../state/certificate.ts";
 import {
-  BOUNDED_TEXT_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
   recordByNameSchema,
   SAVED_FIELD_SCHEMAS,
 } from "../schema.ts";
@@ -80,9 +80,9 @@ export type HealthCheckResult =
  * that the check cannot run.
  */
 export const HEALTH_CHECK_STATUS_SCHEMA = v.object({
-  name: BOUNDED_TEXT_SCHEMA,
+  name: LENGTH_LIMITED_TEXT_SCHEMA,
   state: v.picklist(["pending", "passing", "failing", "unknown"]),
-  detail: BOUNDED_TEXT_SCHEMA,
+  detail: LENGTH_LIMITED_TEXT_SCHEMA,
   certificate: v.optional(CERTIFICATE_VALIDITY_SCHEMA),
 });
 export interface HealthCheckStatus extends Infer<typeof HEALTH_CHECK_STATUS_SCHEMA> {}
@@ -123,7 +123,7 @@ export interface RiseFallCounter {
  * Applies one result to a health check's state, which flips after `rise` consecutive passes or
  * `fall` consecutive failures. An unknown result changes nothing.
  */
-export function countHealthCheckResult(
+export function advanceRiseFallCounter(
   count: RiseFallCounter,
   { verdict }: Pick<HealthCheckResult, "verdict">,
   { rise, fall }: Pick<HealthCheck, "rise" | "fall">,

@@ -3,9 +3,9 @@ import * as v from "valibot";
 import type { LinkName, NodeName } from "../names.ts";
 import { getOwnProperty } from "../../base/mod.ts";
 import {
+  brandedNameSchema,
   type Infer,
   NAME_SCHEMA,
-  nameSchema,
   recordByNameSchema,
   WHOLE_NUMBER_SCHEMA,
   wholeNumberSchemaUpTo,
@@ -13,10 +13,10 @@ import {
 import type { Millis } from "../time.ts";
 
 const NETWORK_LINK = {
-  name: nameSchema<LinkName>(),
+  name: brandedNameSchema<LinkName>(),
   /** The network interface for nodes that `interfaces` does not list; see `linkInterfaceOnNode`. */
   interface: NAME_SCHEMA,
-  interfaces: v.optional(recordByNameSchema(NAME_SCHEMA, nameSchema<NodeName>())),
+  interfaces: v.optional(recordByNameSchema(NAME_SCHEMA, brandedNameSchema<NodeName>())),
   port: wholeNumberSchemaUpTo(65535),
 };
 
@@ -34,13 +34,13 @@ export const LINK_CONFIG_SCHEMA = v.variant("kind", [
     kind: v.literal("ucast"),
     ...NETWORK_LINK,
     /** Each node's address on this link, all IPv4 or all IPv6. */
-    addresses: recordByNameSchema(v.string(), nameSchema<NodeName>()),
+    addresses: recordByNameSchema(v.string(), brandedNameSchema<NodeName>()),
   }),
   v.object({
     kind: v.literal("serial"),
-    name: nameSchema<LinkName>(),
+    name: brandedNameSchema<LinkName>(),
     /** The nodes at the two ends, each with its device, such as `/dev/ttyS0`. */
-    devices: recordByNameSchema(v.string(), nameSchema<NodeName>()),
+    devices: recordByNameSchema(v.string(), brandedNameSchema<NodeName>()),
     baud: WHOLE_NUMBER_SCHEMA,
   }),
 ]);
@@ -67,7 +67,7 @@ export const linkInterfaceOnNode = (link: NetworkLinkConfig, node: NodeName): st
 const BITS_PER_BYTE = 10;
 
 /** The time to transmit this many bytes over a serial link. */
-export const serialTransmitTime = (
+export const serialTransmitDurationMs = (
   bytes: number,
   { baud }: Pick<SerialLinkConfig, "baud">,
 ): Millis => bytes * BITS_PER_BYTE * 1000 / baud;

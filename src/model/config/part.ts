@@ -4,15 +4,15 @@
  */
 import type { ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
-import { applyOverrides, type RuntimeResourceOverrides } from "../state/overrides.ts";
+import { applyRuntimeMetaOverrides, type RuntimeResourceOverrides } from "../state/overrides.ts";
 import type { ResourceMetaAttributes } from "./resource_options.ts";
 
-export interface ConfigPart {
+export interface ResourceHierarchyEntry {
   readonly name: string;
   /** The meta attributes that cluster.toml sets directly on this resource, group or clone. */
   readonly meta: ResourceMetaAttributes;
   /** The group and the clone that contain this resource or group, innermost first. */
-  readonly parents: readonly ConfigPart[];
+  readonly parents: readonly ResourceHierarchyEntry[];
   /** The names of all members. For a clone, this includes the cloned group. */
   readonly memberNames: readonly string[];
   /** The primitive resources in this group or clone. A primitive resource lists itself. */
@@ -21,12 +21,12 @@ export interface ConfigPart {
 
 type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "defaults">;
 
-export function configPartsByName(
+export function resourceHierarchyByName(
   { groups, resources, clones }: Configured,
-): ReadonlyMap<string, ConfigPart> {
-  const parts = new Map<string, ConfigPart>();
-  const cloneOf = new Map<string, ConfigPart>();
-  const groupOf = new Map<string, ConfigPart>();
+): ReadonlyMap<string, ResourceHierarchyEntry> {
+  const parts = new Map<string, ResourceHierarchyEntry>();
+  const cloneOf = new Map<string, ResourceHierarchyEntry>();
+  const groupOf = new Map<string, ResourceHierarchyEntry>();
   const members = new Map(groups.map((group) => [group.name as string, group.members]));
   for (const { name, of, meta } of clones) {
     const inGroup = members.get(of);
@@ -55,13 +55,15 @@ export function configPartsByName(
  * Returns the effective meta attributes of a resource, group or clone, including inherited ones and
  * runtime overrides.
  */
-export function effectiveMeta(
-  part: ConfigPart,
+export function effectiveMetaAttributes(
+  part: ResourceHierarchyEntry,
   defaults: ResourceMetaAttributes,
   overrides: RuntimeResourceOverrides,
 ): ResourceMetaAttributes {
   const [outer] = part.parents;
-  const inherited = outer === undefined ? defaults : effectiveMeta(outer, defaults, overrides);
+  const inherited = outer === undefined
+    ? defaults
+    : effectiveMetaAttributes(outer, defaults, overrides);
   const names = [part.name, ...part.parents.map(({ name }) => name)];
-  return { ...inherited, ...applyOverrides(part.meta, names, overrides) };
+  return { ...inherited, ...applyRuntimeMetaOverrides(part.meta, names, overrides) };
 }

@@ -67,7 +67,7 @@ export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string
 }
 
 /** A quorum configuration under which no node ever has a majority. */
-export const NO_MAJORITY_QUORUM_CONFIG: Omit<QuorumConfig, "deadtime"> = {
+export const NEVER_QUORATE_CONFIG: Omit<QuorumConfig, "deadtime"> = {
   digest: "",
   nodes: [],
   arbiter: null,
@@ -100,7 +100,7 @@ const storeOf = (arbiter: ArbiterConfig | null) =>
  * Merges the links of two configurations, so that nodes stay connected while only some have
  * switched.
  */
-export function mergeLinks(
+export function mergeLinkConfigs(
   one: readonly LinkConfig[],
   other: readonly LinkConfig[],
 ): readonly LinkConfig[] {
@@ -120,7 +120,7 @@ export function mergeLinks(
  * Returns the links whose port, kind or address differs between two configurations. Such a link
  * cannot work for both configurations at once.
  */
-export function incompatibleLinks(
+export function linksWithChangedEndpoints(
   one: readonly LinkConfig[],
   other: readonly LinkConfig[],
 ): readonly LinkName[] {

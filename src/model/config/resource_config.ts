@@ -7,9 +7,9 @@ import { AGENT_REF_SCHEMA } from "./agent_ref.ts";
 import { HEALTH_CHECK_SCHEMA } from "./health_check.ts";
 import type { NodeName, ResourceId } from "../names.ts";
 import {
-  ACTIONS_WITH_TIMEOUT,
-  type ActionWithTimeout,
-  OPERATION_ROLE_SCHEMA,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
+  type ActionWithConfigurableTimeout,
+  OPERATION_PROMOTION_ROLE_SCHEMA,
 } from "../state/report.ts";
 import type { OnFail, ResourceMetaAttributes } from "./resource_options.ts";
 import {
@@ -24,9 +24,13 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
   v.pipe(
     v.record(v.string(), v.unknown()),
     v.transform((all) =>
-      Object.fromEntries(ACTIONS_WITH_TIMEOUT.flatMap((key) => key in all ? [[key, all[key]]] : []))
+      Object.fromEntries(
+        ACTIONS_WITH_CONFIGURABLE_TIMEOUT.flatMap((key) => key in all ? [[key, all[key]]] : []),
+      )
     ),
-    narrowSchemaType<Partial<Record<ActionWithTimeout, Value>>>(v.record(v.string(), value)),
+    narrowSchemaType<Partial<Record<ActionWithConfigurableTimeout, Value>>>(
+      v.record(v.string(), value),
+    ),
   );
 
 const { number, duration, addedLater } = SAVED_FIELD_SCHEMAS;
@@ -48,7 +52,7 @@ const MONITOR_CONFIG = v.object({
   /** OCF_CHECK_LEVEL; 0 is the ordinary monitor. */
   depth: duration,
   /** The role of a promotable clone in which the monitor runs. Null means started or unpromoted. */
-  role: addedLater(OPERATION_ROLE_SCHEMA),
+  role: addedLater(OPERATION_PROMOTION_ROLE_SCHEMA),
   /** If absent, the resource's monitor timeout or its default applies. */
   timeout: v.optional(duration),
   onFail: v.optional(ON_FAIL),

@@ -3,11 +3,11 @@ import * as v from "valibot";
 import { MAX_SAVED_LOGICAL_TIMESTAMP } from "./bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
-  BOUNDED_TEXT_SCHEMA,
+  brandedNameSchema,
   type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
   NAME_SCHEMA,
-  nameSchema,
-  WALL_TIME_SCHEMA,
+  WALL_CLOCK_TIMESTAMP_SCHEMA,
   wholeNumberSchemaUpTo,
 } from "../schema.ts";
 
@@ -25,11 +25,11 @@ export const REVISION_SCHEMA = v.object({
   /** The digest of the revision that this one was based on, or null for the first revision. */
   parent: v.nullable(NAME_SCHEMA),
   /** The user who made the change, or null if unknown, as for a reload. */
-  who: v.nullable(BOUNDED_TEXT_SCHEMA),
+  who: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The node on which the change was made. */
-  node: nameSchema<NodeName>(),
-  when: WALL_TIME_SCHEMA,
+  node: brandedNameSchema<NodeName>(),
+  when: WALL_CLOCK_TIMESTAMP_SCHEMA,
   /** A summary of the command, such as "set defaults.stickiness" or "reload". */
-  what: BOUNDED_TEXT_SCHEMA,
+  what: LENGTH_LIMITED_TEXT_SCHEMA,
 });
 export interface ConfigRevision extends Infer<typeof REVISION_SCHEMA> {}

@@ -86,7 +86,11 @@ export const REDACTED = "****";
  * Replaces each secret in the text. @param isTruncated if true, a partial secret at either end is
  * replaced too.
  */
-export function redact(text: string, secrets: readonly string[], isTruncated = false): string {
+export function redactSecretsInText(
+  text: string,
+  secrets: readonly string[],
+  isTruncated = false,
+): string {
   const whole = secrets.reduce((rest, secret) => rest.replaceAll(secret, REDACTED), text);
   return isTruncated ? redactEdges(whole, secrets) : whole;
 }

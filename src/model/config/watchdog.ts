@@ -1,6 +1,6 @@
 /** The watchdog device, which resets the host if hb stops feeding it. */
 import * as v from "valibot";
-import { BOUNDED_TEXT_SCHEMA, type Infer } from "../schema.ts";
+import { type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 export interface WatchdogConfig {
@@ -26,6 +26,6 @@ export const WATCHDOG_DEVICE_STATUS_SCHEMA = v.object({
   /** The configured timeout. Present only if the kernel's watchdog driver uses a longer one. */
   requested: v.optional(v.number()),
   /** Why the watchdog is not armed, or null if it is. */
-  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
+  problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface WatchdogDeviceStatus extends Infer<typeof WATCHDOG_DEVICE_STATUS_SCHEMA> {}

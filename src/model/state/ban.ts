@@ -3,11 +3,11 @@ import type { ClusterConfig } from "../config/cluster.ts";
 import * as v from "valibot";
 import { nodesLackingFeature } from "../features.ts";
 import type { NodeName } from "../names.ts";
-import { type Infer, nameSchema } from "../schema.ts";
+import { brandedNameSchema, type Infer } from "../schema.ts";
 import type { Unit } from "../config/unit.ts";
 
 export const BAN_SCOPE_SCHEMA = v.object({
-  nodes: v.array(nameSchema<NodeName>()),
+  nodes: v.array(brandedNameSchema<NodeName>()),
   /** If true, the ban applies to all nodes except `nodes`, including nodes that are added later. */
   except: v.boolean(),
   /** If true, only the promoted role is banned. */

@@ -7,10 +7,10 @@ import type { ClusterConfig } from "../config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
 import type { RuntimeResourceOverrides } from "./overrides.ts";
-import type { ReadinessReport } from "./readiness.ts";
+import type { StandbyReadinessReport } from "./readiness.ts";
 import type { UncleanReason } from "../reason.ts";
 import type { DispatchedActionName, ResourceReport } from "./report.ts";
-import type { AbsentNodeEvidence } from "./stop_evidence.ts";
+import type { AbsentNodeStopEvidence } from "./stop_evidence.ts";
 
 export interface ClusterState {
   readonly config: ClusterConfig;
@@ -71,7 +71,7 @@ export interface ClusterNodeState {
    */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
   /** For a node that no longer sends reports: the evidence that its resources have stopped. */
-  readonly departure?: AbsentNodeEvidence;
+  readonly departure?: AbsentNodeStopEvidence;
   /** Why the node must be fenced, or null if it need not be. */
   readonly unclean: UncleanReason | null;
   /** Why fencing the node has failed so far, or null if it has not. */
@@ -82,7 +82,7 @@ export interface ClusterNodeState {
    */
   readonly unfencing?: "pending" | "blocked";
   /** Whether the node could start each resource. Absent if that is unknown. */
-  readonly readiness?: ReadinessReport;
+  readonly readiness?: StandbyReadinessReport;
   /**
    * The number of ping nodes that the node reaches. Null if none is configured, or if the nodes'
    * counts are not comparable yet.

@@ -6,15 +6,15 @@ import * as v from "valibot";
 import { MAX_EPOCH } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
-  type FieldSchemas,
   GENERATION_SCHEMA,
   type Infer,
   WHOLE_NUMBER_SCHEMA,
   wholeNumberSchemaUpTo,
   WIRE_FIELD_SCHEMAS,
+  type WireOrSavedFieldSchemas,
 } from "../schema.ts";
 
-const epoch = ({ name }: FieldSchemas) =>
+const epoch = ({ name }: WireOrSavedFieldSchemas) =>
   v.object({
     counter: wholeNumberSchemaUpTo(MAX_EPOCH),
     node: name<NodeName>(),
@@ -28,9 +28,9 @@ export interface Epoch extends Infer<typeof EPOCH_SCHEMA> {}
  * The schema of the ID of an action that the DC dispatches for a resource or fence device. Such an
  * action is called an order. Later orders have higher serial numbers.
  */
-export const orderIdSchema = (strictness: FieldSchemas) =>
+export const dispatchedActionIdSchema = (strictness: WireOrSavedFieldSchemas) =>
   v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER_SCHEMA });
-export interface OrderId extends Infer<ReturnType<typeof orderIdSchema>> {}
+export interface DispatchedActionId extends Infer<ReturnType<typeof dispatchedActionIdSchema>> {}
 
 /**
  * Compares two epochs by counter, then generation, then node name. The result is negative if `one`

@@ -1,39 +1,45 @@
 /** The results of health checks that standby nodes send to a virtual IP. */
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
-import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema, WHOLE_NUMBER_SCHEMA } from "../schema.ts";
+import {
+  brandedNameSchema,
+  type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
+  WHOLE_NUMBER_SCHEMA,
+} from "../schema.ts";
 
 /**
  * A health check of a virtual IP that failed from a standby node. It causes a warning only after
  * the active node confirms that the check passes locally.
  */
 const EXTERNAL_FAILURE = v.object({
-  resource: nameSchema<ResourceId>(),
-  active: nameSchema<NodeName>(),
-  detail: BOUNDED_TEXT_SCHEMA,
+  resource: brandedNameSchema<ResourceId>(),
+  active: brandedNameSchema<NodeName>(),
+  detail: LENGTH_LIMITED_TEXT_SCHEMA,
   /**
    * The number of consecutive failed health checks. Counting stops once the active node has
    * confirmed the problem, because each new value would have to be sent in a report.
    */
   attempts: WHOLE_NUMBER_SCHEMA,
 });
-export interface ExternalCheckFailure extends Infer<typeof EXTERNAL_FAILURE> {}
+export interface StandbyHealthCheckFailure extends Infer<typeof EXTERNAL_FAILURE> {}
 
 /**
  * A service that a standby node cannot reach, although its health check passes on the active node.
  */
 const UNREACHABLE_SERVICE = v.object({
-  resource: nameSchema<ResourceId>(),
-  check: BOUNDED_TEXT_SCHEMA,
-  from: nameSchema<NodeName>(),
-  detail: BOUNDED_TEXT_SCHEMA,
+  resource: brandedNameSchema<ResourceId>(),
+  check: LENGTH_LIMITED_TEXT_SCHEMA,
+  from: brandedNameSchema<NodeName>(),
+  detail: LENGTH_LIMITED_TEXT_SCHEMA,
   /** The likely cause and its remedy. */
-  advice: BOUNDED_TEXT_SCHEMA,
+  advice: LENGTH_LIMITED_TEXT_SCHEMA,
 });
-export interface UnreachableService extends Infer<typeof UNREACHABLE_SERVICE> {}
+export interface ServiceUnreachableFromStandby extends Infer<typeof UNREACHABLE_SERVICE> {}
 
-export const EXTERNAL_CHECK_REPORT_SCHEMA = v.object({
+export const STANDBY_HEALTH_CHECK_REPORT_SCHEMA = v.object({
   failures: v.array(EXTERNAL_FAILURE),
   unreachable: v.array(UNREACHABLE_SERVICE),
 });
-export interface ExternalCheckReport extends Infer<typeof EXTERNAL_CHECK_REPORT_SCHEMA> {}
+export interface StandbyHealthCheckReport
+  extends Infer<typeof STANDBY_HEALTH_CHECK_REPORT_SCHEMA> {}

@@ -5,9 +5,9 @@
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";
 import {
+  brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
-  nameSchema,
   recordByNameSchema,
   WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
@@ -35,7 +35,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * When the lease that each peer granted to this node expires. Peers that granted no lease are
    * omitted.
    */
-  peers: recordByNameSchema(EXPIRY, nameSchema<NodeName>()),
+  peers: recordByNameSchema(EXPIRY, brandedNameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
   /**
@@ -52,7 +52,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * The absent nodes whose votes this node counted as its own, because an administrator forced
    * quorum.
    */
-  proxyFor: v.optional(v.array(nameSchema<NodeName>())),
+  proxyFor: v.optional(v.array(brandedNameSchema<NodeName>())),
   /**
    * The generation and sequence number of the last message from each peer. A later message of the
    * same generation has a higher number, which proves that it is not a replay. The restarted daemon
@@ -60,7 +60,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    */
   heard: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),
-    nameSchema<NodeName>(),
+    brandedNameSchema<NodeName>(),
   ),
 });
 export interface InheritedLease extends Infer<typeof INHERITED_LEASE_SCHEMA> {}

@@ -6,7 +6,7 @@ import { type Infer, recordByNameSchema } from "../schema.ts";
 export const TARGET_ROLE_SCHEMA = v.picklist(["started", "stopped"]);
 
 /** The overrides, keyed by the name of a resource, group or clone. */
-export const OVERRIDES_SCHEMA = v.object({
+export const RUNTIME_RESOURCE_OVERRIDES_SCHEMA = v.object({
   targetRoles: recordByNameSchema(TARGET_ROLE_SCHEMA),
   managed: recordByNameSchema(v.boolean()),
   /**
@@ -17,7 +17,7 @@ export const OVERRIDES_SCHEMA = v.object({
   /** Cluster-wide maintenance mode, or null to use the configuration. */
   maintenance: v.nullable(v.boolean()),
 });
-export interface RuntimeResourceOverrides extends Infer<typeof OVERRIDES_SCHEMA> {}
+export interface RuntimeResourceOverrides extends Infer<typeof RUNTIME_RESOURCE_OVERRIDES_SCHEMA> {}
 
 export const NO_RUNTIME_RESOURCE_OVERRIDES: RuntimeResourceOverrides = {
   targetRoles: {},
@@ -33,7 +33,7 @@ export const NO_RUNTIME_RESOURCE_OVERRIDES: RuntimeResourceOverrides = {
  *
  * @param names the name of the resource, followed by those of its group and clone, innermost first.
  */
-export function applyOverrides(
+export function applyRuntimeMetaOverrides(
   meta: ResourceMetaAttributes,
   names: readonly string[],
   { targetRoles, managed, restarting }: RuntimeResourceOverrides,

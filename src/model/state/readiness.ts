@@ -2,17 +2,17 @@
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
 import {
-  BOUNDED_TEXT_SCHEMA,
+  brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
-  nameSchema,
+  LENGTH_LIMITED_TEXT_SCHEMA,
   recordByNameSchema,
   WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
 
-const REASONS = recordByNameSchema(BOUNDED_TEXT_SCHEMA, nameSchema<ResourceId>());
+const REASONS = recordByNameSchema(LENGTH_LIMITED_TEXT_SCHEMA, brandedNameSchema<ResourceId>());
 
-export const READINESS_REPORT_SCHEMA = v.object({
+export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
   /**
    * The state of the verification: `starting` if the daemon has no result yet, and `outdated` if
    * the result predates the active configuration.
@@ -35,7 +35,7 @@ export const READINESS_REPORT_SCHEMA = v.object({
    */
   answered: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),
-    nameSchema<NodeName>(),
+    brandedNameSchema<NodeName>(),
   ),
 });
-export interface ReadinessReport extends Infer<typeof READINESS_REPORT_SCHEMA> {}
+export interface StandbyReadinessReport extends Infer<typeof STANDBY_READINESS_REPORT_SCHEMA> {}

@@ -1,25 +1,25 @@
 /** A node's report of its own resources (Pacemaker: resource history). Only that node writes it. */
 import * as v from "valibot";
-import { EPOCH_SCHEMA, orderIdSchema } from "./epoch.ts";
-import { EXTERNAL_CHECK_REPORT_SCHEMA } from "./external_check.ts";
+import { dispatchedActionIdSchema, EPOCH_SCHEMA } from "./epoch.ts";
+import { STANDBY_HEALTH_CHECK_REPORT_SCHEMA } from "./external_check.ts";
 import { FENCING_REPORT_SCHEMA } from "../fencing.ts";
 import { HEALTH_CHECK_STATUS_SCHEMA } from "../config/health_check.ts";
 import type { NodeName, PingNodeName, ResourceId } from "../names.ts";
 import {
-  BOUNDED_TEXT_SCHEMA,
-  type FieldSchemas,
+  brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
   NAME_SCHEMA,
-  nameSchema,
   recordByNameSchema,
-  WALL_TIME_SCHEMA,
+  WALL_CLOCK_TIMESTAMP_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
   WIRE_FIELD_SCHEMAS,
+  type WireOrSavedFieldSchemas,
 } from "../schema.ts";
 import { GENERATION_END_REASON_SCHEMA } from "./node_entry.ts";
-import { READINESS_REPORT_SCHEMA } from "./readiness.ts";
-import { RETRY_STATUS_SCHEMA } from "./retry.ts";
+import { STANDBY_READINESS_REPORT_SCHEMA } from "./readiness.ts";
+import { FAILED_RESOURCE_RETRY_STATUS_SCHEMA } from "./retry.ts";
 import { SBD_REPORT_SCHEMA } from "../sbd.ts";
 import { STRAY_RESOURCE_SCHEMA } from "./stray.ts";
 import { WATCHDOG_DEVICE_STATUS_SCHEMA } from "../config/watchdog.ts";
@@ -33,7 +33,7 @@ const RESOURCE_STATE = v.picklist(["unknown", "stopped", "started", "failed", "s
 export type ResourceState = Infer<typeof RESOURCE_STATE>;
 
 /** The actions that have a configurable timeout. */
-export const ACTIONS_WITH_TIMEOUT = [
+export const ACTIONS_WITH_CONFIGURABLE_TIMEOUT = [
   "start",
   "stop",
   "monitor",
@@ -44,11 +44,11 @@ export const ACTIONS_WITH_TIMEOUT = [
   "migrate_to",
   "migrate_from",
 ] as const;
-export type ActionWithTimeout = typeof ACTIONS_WITH_TIMEOUT[number];
+export type ActionWithConfigurableTimeout = typeof ACTIONS_WITH_CONFIGURABLE_TIMEOUT[number];
 
 /** The actions that the DC can order. They are Pacemaker's, except for `announce`. */
 export const DISPATCHED_ACTION_NAME_SCHEMA = v.picklist([
-  ...ACTIONS_WITH_TIMEOUT.filter((action) => action !== "monitor"),
+  ...ACTIONS_WITH_CONFIGURABLE_TIMEOUT.filter((action) => action !== "monitor"),
   "announce",
 ]);
 export type DispatchedActionName = Infer<typeof DISPATCHED_ACTION_NAME_SCHEMA>;
@@ -60,24 +60,26 @@ export type DispatchedActionName = Infer<typeof DISPATCHED_ACTION_NAME_SCHEMA>;
 const AGENT_ACTION = v.picklist(["probe", "monitor", ...DISPATCHED_ACTION_NAME_SCHEMA.options]);
 export type AgentAction = Infer<typeof AGENT_ACTION>;
 
-export const OPERATION_ROLE_SCHEMA = v.picklist(["promoted", "unpromoted"]);
+export const OPERATION_PROMOTION_ROLE_SCHEMA = v.picklist(["promoted", "unpromoted"]);
 /** The role that an operation applies to, or null if it does not depend on the role. */
-export type OperationRole = Infer<typeof OPERATION_ROLE_SCHEMA> | null;
+export type OperationPromotionRole = Infer<typeof OPERATION_PROMOTION_ROLE_SCHEMA> | null;
 
 /** The schema of one finished operation in the history that administrators read. */
-export const historyEntrySchema = ({ sentence, number, duration, addedLater }: FieldSchemas) =>
+export const historyEntrySchema = (
+  { sentence, number, duration, addedLater }: WireOrSavedFieldSchemas,
+) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
     /** For a monitor, the role that it expected. */
-    role: addedLater(OPERATION_ROLE_SCHEMA),
+    role: addedLater(OPERATION_PROMOTION_ROLE_SCHEMA),
     /** The agent's exit status. Null if it timed out or the host could not run it. */
     status: v.nullable(number),
     /** The result as crm_mon prints it: `ok`, `not running`, `timed out`. */
     meaning: sentence,
     /** The agent's exit reason: one line, truncated. */
     reason: sentence,
-    wall: WALL_TIME_SCHEMA,
+    wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
     took: number,
     /**
      * True if the agent is missing or not executable. The exit status in `status` then comes from
@@ -91,24 +93,24 @@ export const historyEntrySchema = ({ sentence, number, duration, addedLater }: F
     checkInterval: v.optional(duration),
   });
 export const HISTORY_ENTRY_SCHEMA = historyEntrySchema(WIRE_FIELD_SCHEMAS);
-export interface HistoryEntry extends Infer<typeof HISTORY_ENTRY_SCHEMA> {}
+export interface FinishedOperationReport extends Infer<typeof HISTORY_ENTRY_SCHEMA> {}
 
 /** The failures of one operation since the last cleanup or expiry. */
-export const operationFailuresSchema = ({ duration, addedLater }: FieldSchemas) =>
+export const operationFailuresSchema = ({ duration, addedLater }: WireOrSavedFieldSchemas) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
-    role: addedLater(OPERATION_ROLE_SCHEMA),
+    role: addedLater(OPERATION_PROMOTION_ROLE_SCHEMA),
     /** The fail count. INFINITY marks a failure that a retry cannot fix. */
     count: WHOLE_NUMBER_SCHEMA,
     /** The time of the last failure. */
-    wall: WALL_TIME_SCHEMA,
+    wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
   });
 const OPERATION_FAILURES = operationFailuresSchema(WIRE_FIELD_SCHEMAS);
 export interface OperationFailures extends Infer<typeof OPERATION_FAILURES> {}
 
 /** A live migration in progress on this node, to or from `node`. */
-export const liveMigrationReportSchema = ({ name }: FieldSchemas) =>
+export const liveMigrationReportSchema = ({ name }: WireOrSavedFieldSchemas) =>
   v.object({ kind: v.picklist(["to", "from"]), node: name<NodeName>() });
 export interface LiveMigrationReport extends Infer<ReturnType<typeof liveMigrationReportSchema>> {}
 
@@ -128,7 +130,7 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * has finished.
    */
   instruction: v.nullable(
-    v.object({ ...orderIdSchema(WIRE_FIELD_SCHEMAS).entries, finished: v.boolean() }),
+    v.object({ ...dispatchedActionIdSchema(WIRE_FIELD_SCHEMAS).entries, finished: v.boolean() }),
   ),
   /** The failures since the last cleanup or expiry. INFINITY bans the resource from this node. */
   failcount: WHOLE_NUMBER_SCHEMA,
@@ -152,14 +154,14 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   /** How long the resource had been running on this node when the report was written. */
   startedFor: v.nullable(v.number()),
   /** A warning about a running resource, for example that another host answers for its address. */
-  remark: v.nullable(BOUNDED_TEXT_SCHEMA),
+  remark: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The status of the resource's health check. Absent unless one is active. */
   check: v.optional(HEALTH_CHECK_STATUS_SCHEMA),
   /**
    * The state of the back-off before hb retries the failed resource. Absent if the resource has no
    * failure to retry.
    */
-  retry: v.optional(RETRY_STATUS_SCHEMA),
+  retry: v.optional(FAILED_RESOURCE_RETRY_STATUS_SCHEMA),
   /**
    * Present if hb's view of the resource may be outdated, because an administrator may have started
    * or stopped it by hand. The value is explained in `engine/node/resources/manual_control.ts`.
@@ -219,27 +221,27 @@ const UNSAVED = v.object({
    * The peers that are running again, although this node's saved state may still list them as shut
    * down or fenced.
    */
-  returns: v.array(nameSchema<NodeName>()),
+  returns: v.array(brandedNameSchema<NodeName>()),
   /** Why the write failed, or null while it is in progress. */
-  problem: v.nullable(BOUNDED_TEXT_SCHEMA),
+  problem: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
 });
-export interface UnsavedStateReport extends Infer<typeof UNSAVED> {}
+export interface PendingStateFileWriteReport extends Infer<typeof UNSAVED> {}
 
 export const NODE_REPORT_SCHEMA = v.object({
-  node: nameSchema<NodeName>(),
+  node: brandedNameSchema<NodeName>(),
   generation: GENERATION_SCHEMA,
   /** The report's version, which increases with every change within one generation. */
   version: WHOLE_NUMBER_SCHEMA,
   configDigest: NAME_SCHEMA,
   /** The DC and epoch that the node followed when it wrote this report, or null. */
-  follows: v.nullable(v.object({ node: nameSchema<NodeName>(), epoch: EPOCH_SCHEMA })),
+  follows: v.nullable(v.object({ node: brandedNameSchema<NodeName>(), epoch: EPOCH_SCHEMA })),
   /**
    * The time since the node was last isolated, or null if it never was. A node is isolated while
    * all its links are down or it has no lease.
    */
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */
-  attributes: recordByNameSchema(BOUNDED_TEXT_SCHEMA),
+  attributes: recordByNameSchema(LENGTH_LIMITED_TEXT_SCHEMA),
   /**
    * The dampening delay of each transient attribute, in milliseconds. Absent if the delays are
    * unchanged, or if there are none.
@@ -251,26 +253,28 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   written: recordByNameSchema(
     v.object({ generation: GENERATION_SCHEMA, serial: WHOLE_NUMBER_SCHEMA }),
-    nameSchema<NodeName>(),
+    brandedNameSchema<NodeName>(),
   ),
   fencing: FENCING_REPORT_SCHEMA,
   /**
    * The nodes that were fenced, or that an administrator confirmed to be off. Each maps to its
    * latest generation that is known to have ended in this way.
    */
-  fenced: recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>()),
+  fenced: recordByNameSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>()),
   /**
    * The nodes that are known to have shut down cleanly, each with its last generation. Absent if
    * there is none.
    */
-  left: v.optional(recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>())),
+  left: v.optional(recordByNameSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
-  unreachable: v.optional(recordByNameSchema(GENERATION_SCHEMA, nameSchema<NodeName>())),
+  unreachable: v.optional(recordByNameSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /**
    * Why each unreachable node's daemon last stopped, as far as the reporting node knows: for
    * example, shutdown or fencing. Absent if there are no entries.
    */
-  endings: v.optional(recordByNameSchema(GENERATION_END_REASON_SCHEMA, nameSchema<NodeName>())),
+  endings: v.optional(
+    recordByNameSchema(GENERATION_END_REASON_SCHEMA, brandedNameSchema<NodeName>()),
+  ),
   /**
    * The state that the node has not saved to disk yet. Absent if everything is saved, or if the
    * node runs an older hb.
@@ -280,7 +284,7 @@ export const NODE_REPORT_SCHEMA = v.object({
    * Why the last write of the state failed. Absent if it succeeded, or if the node runs an older
    * hb.
    */
-  saveProblem: v.optional(BOUNDED_TEXT_SCHEMA),
+  saveProblem: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The state of the node's watchdog device. Null if none is configured. */
   watchdog: v.nullable(WATCHDOG_DEVICE_STATUS_SCHEMA),
   /** One entry for each SBD device that can fence the node. */
@@ -289,18 +293,18 @@ export const NODE_REPORT_SCHEMA = v.object({
    * Whether the node could start each resource. Absent if that is unchanged, or if the node runs an
    * older hb.
    */
-  readiness: v.optional(READINESS_REPORT_SCHEMA),
+  readiness: v.optional(STANDBY_READINESS_REPORT_SCHEMA),
   /** The results of the node's external health checks. Absent if none fails. */
-  externalChecks: v.optional(EXTERNAL_CHECK_REPORT_SCHEMA),
+  externalChecks: v.optional(STANDBY_HEALTH_CHECK_REPORT_SCHEMA),
   /**
    * Copies of resources that run outside hb. Absent if there are none, or if the node runs an older
    * hb.
    */
   strays: v.optional(v.array(STRAY_RESOURCE_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
-  pings: recordByNameSchema(v.boolean(), nameSchema<PingNodeName>()),
-  resources: recordByNameSchema(RESOURCE_REPORT_SCHEMA, nameSchema<ResourceId>()),
+  pings: recordByNameSchema(v.boolean(), brandedNameSchema<PingNodeName>()),
+  resources: recordByNameSchema(RESOURCE_REPORT_SCHEMA, brandedNameSchema<ResourceId>()),
 });
 export interface NodeReport extends Infer<typeof NODE_REPORT_SCHEMA> {}
-export type FollowedDc = NonNullable<NodeReport["follows"]>;
+export type RecognizedDcAndEpoch = NonNullable<NodeReport["follows"]>;
 export type LastAppliedAttributeUpdate = NodeReport["written"][NodeName];

@@ -3,9 +3,9 @@
  * back-off timer, and the DC decides whether to retry.
  */
 import * as v from "valibot";
-import { type Infer, WALL_TIME_SCHEMA } from "../schema.ts";
+import { type Infer, WALL_CLOCK_TIMESTAMP_SCHEMA } from "../schema.ts";
 
-export const RETRY_STATUS_SCHEMA = v.object({
+export const FAILED_RESOURCE_RETRY_STATUS_SCHEMA = v.object({
   /**
    * Why the resource is kept off this node:
    * - `failures`: its fail count is too high.
@@ -24,7 +24,8 @@ export const RETRY_STATUS_SCHEMA = v.object({
    * The times at which the retry becomes due and overdue. They are used only for display, and are
    * null if the `retry_failed` option is off.
    */
-  dueAt: v.nullable(WALL_TIME_SCHEMA),
-  overdueAt: v.nullable(WALL_TIME_SCHEMA),
+  dueAt: v.nullable(WALL_CLOCK_TIMESTAMP_SCHEMA),
+  overdueAt: v.nullable(WALL_CLOCK_TIMESTAMP_SCHEMA),
 });
-export interface RetryStatus extends Infer<typeof RETRY_STATUS_SCHEMA> {}
+export interface FailedResourceRetryStatus
+  extends Infer<typeof FAILED_RESOURCE_RETRY_STATUS_SCHEMA> {}

@@ -7,8 +7,8 @@ import * as v from "valibot";
 import { jsonByteLength, MAX_LOGICAL_TIMESTAMP, MAX_SETTINGS_BYTES } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
-  BOUNDED_TEXT_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_TEXT_SCHEMA,
   NAME_SCHEMA,
   narrowSchemaType,
   recordByNameSchema,
@@ -17,10 +17,10 @@ import {
 
 /**
  * Builds the schema of one runtime setting from the schemas of its fields. When settings are read
- * from disk, strings may have any length. `settingsWithinLimits` later drops the settings that are
- * too long.
+ * from disk, strings may have any length. `dropInvalidOrExcessSettings` later drops the settings
+ * that are too long.
  */
-export const settingSchema = (
+export const buildRuntimeSettingSchema = (
   text: v.GenericSchema<unknown, string>,
   name: v.GenericSchema<unknown, string>,
   counter: v.GenericSchema<unknown, number>,
@@ -41,8 +41,8 @@ export const settingSchema = (
      */
     user: v.optional(name),
   });
-const SETTING = settingSchema(
-  BOUNDED_TEXT_SCHEMA,
+const SETTING = buildRuntimeSettingSchema(
+  LENGTH_LIMITED_TEXT_SCHEMA,
   NAME_SCHEMA,
   wholeNumberSchemaUpTo(MAX_LOGICAL_TIMESTAMP),
 );
@@ -54,13 +54,16 @@ export type SettingLogicalTimestamp = RuntimeSetting["stamp"];
  * that this hb knows.
  */
 export const SETTINGS_SCHEMA = recordByNameSchema(SETTING);
-export type Settings = Infer<typeof SETTINGS_SCHEMA>;
+export type RuntimeSettingsByKey = Infer<typeof SETTINGS_SCHEMA>;
 
 const compareStamps = (one: SettingLogicalTimestamp, other: SettingLogicalTimestamp): number =>
   one.counter - other.counter || (one.by < other.by ? -1 : one.by > other.by ? 1 : 0);
 
 /** Keeps the later entry of each key. Returns `mine` itself if `theirs` has nothing newer. */
-export function mergeSettings(mine: Settings, theirs: Settings): Settings {
+export function mergeRuntimeSettings(
+  mine: RuntimeSettingsByKey,
+  theirs: RuntimeSettingsByKey,
+): RuntimeSettingsByKey {
   const newer = Object.entries(theirs).filter(([key, setting]) => {
     const known = mine[key];
     return known === undefined || compareStamps(setting.stamp, known.stamp) > 0;
@@ -69,7 +72,11 @@ export function mergeSettings(mine: Settings, theirs: Settings): Settings {
 }
 
 /** Records `user` as the author of every setting in `mine` that differs from `before`. */
-export function recordSettingsAuthor(mine: Settings, before: Settings, user: string): Settings {
+export function recordSettingsAuthor(
+  mine: RuntimeSettingsByKey,
+  before: RuntimeSettingsByKey,
+  user: string,
+): RuntimeSettingsByKey {
   if (mine === before) return mine;
   const signed = Object.entries(mine).map(([key, setting]) =>
     [key, setting === before[key] ? setting : { ...setting, user }] as const
@@ -81,20 +88,20 @@ export function recordSettingsAuthor(mine: Settings, before: Settings, user: str
  * Returns a copy of the settings in which the node `by` has set `key`, with a logical timestamp
  * above all known ones.
  */
-export function writeSetting(
-  mine: Settings,
+export function withRuntimeSetting(
+  mine: RuntimeSettingsByKey,
   key: string,
   value: string | null,
   by: NodeName,
   wallSeconds: number,
-): Settings {
+): RuntimeSettingsByKey {
   const highest = Object.values(mine).reduce((top, { stamp }) => Math.max(top, stamp.counter), 0);
   const counter = Math.min(MAX_LOGICAL_TIMESTAMP, Math.max(highest + 1, Math.floor(wallSeconds)));
   return { ...mine, [key]: { value, stamp: { counter, by } } };
 }
 
 /** Returns an error message if the settings exceed the size limit, otherwise null. */
-export function settingsSizeError(settings: Settings): string | null {
+export function settingsSizeError(settings: RuntimeSettingsByKey): string | null {
   const bytes = jsonByteLength(settings);
   return bytes <= MAX_SETTINGS_BYTES
     ? null
@@ -105,7 +112,7 @@ export function settingsSizeError(settings: Settings): string | null {
  * Filters saved settings to those that are valid on the wire and fit the size limit, preferring the
  * latest.
  */
-export function settingsWithinLimits(saved: Settings): Settings {
+export function dropInvalidOrExcessSettings(saved: RuntimeSettingsByKey): RuntimeSettingsByKey {
   const entries = Object.entries(saved).filter(isValidOnWire);
   let bytes = 0;
   return Object.fromEntries(

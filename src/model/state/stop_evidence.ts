@@ -6,7 +6,7 @@ import type { ResourceId } from "../names.ts";
 import type { NodeState } from "./node_state.ts";
 import type { ResourceReport } from "./report.ts";
 
-export type StopEvidence =
+export type ResourceStopEvidence =
   /** The node reported a completed probe or a verified stop. */
   | "reported"
   /** A fence device or an operator confirmed that the node is off. */
@@ -27,8 +27,8 @@ export type StopEvidence =
  * Evidence that an absent node has stopped its resources. A node is absent if it no longer sends
  * reports.
  */
-export interface AbsentNodeEvidence {
-  readonly evidence: StopEvidence;
+export interface AbsentNodeStopEvidence {
+  readonly evidence: ResourceStopEvidence;
   /**
    * The resources and clone instances that may still be running on the node, despite the evidence.
    */
@@ -38,11 +38,14 @@ export interface AbsentNodeEvidence {
 interface NodeFacts {
   readonly standing: NodeState;
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
-  readonly departure?: AbsentNodeEvidence;
+  readonly departure?: AbsentNodeStopEvidence;
 }
 
 /** The evidence that the resource is stopped on the node, or null if it may be running. */
-export function findResourceStopEvidence(node: NodeFacts, id: ResourceId): StopEvidence | null {
+export function findResourceStopEvidence(
+  node: NodeFacts,
+  id: ResourceId,
+): ResourceStopEvidence | null {
   const { standing, resources, departure } = node;
   if (standing === "witness") return "neverEligible";
   if (standing === "offline") return departure?.evidence ?? "assumed";

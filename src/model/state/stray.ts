@@ -4,10 +4,10 @@
  */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
-import { BOUNDED_TEXT_SCHEMA, type Infer, nameSchema } from "../schema.ts";
+import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "../schema.ts";
 
 export const STRAY_RESOURCE_SCHEMA = v.object({
-  resource: nameSchema<ResourceId>(),
+  resource: brandedNameSchema<ResourceId>(),
   /**
    * What was found outside of hb's control:
    * - `unit`: the resource's systemd unit is active.
@@ -18,9 +18,9 @@ export const STRAY_RESOURCE_SCHEMA = v.object({
    */
   kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
   /** The name of the systemd unit, or the IP address with its prefix length. */
-  name: BOUNDED_TEXT_SCHEMA,
+  name: LENGTH_LIMITED_TEXT_SCHEMA,
   /** The network interface that has the IP address. Absent for a systemd unit. */
-  interface: v.optional(BOUNDED_TEXT_SCHEMA),
+  interface: v.optional(LENGTH_LIMITED_TEXT_SCHEMA),
 });
 export interface StrayResource extends Infer<typeof STRAY_RESOURCE_SCHEMA> {}
 

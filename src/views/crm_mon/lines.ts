@@ -1,5 +1,5 @@
 /** Renders the node and resource rows of the status as text in crm_mon's format. */
-import { type Colourizer, CONDITION_COLOURS } from "../../base/mod.ts";
+import { type Colourizer, RESOURCE_CONDITION_COLOURS } from "../../base/mod.ts";
 import { compareNames } from "../../model/mod.ts";
 import {
   type CloneRow,
@@ -83,7 +83,7 @@ function listFor(node: NodeRow): typeof LISTS[number] | null {
 
 function nodeLine(node: NodeRow, { paint }: CrmMonLayout): string {
   const healthNote = node.health ? ` (health is ${node.health.toUpperCase()})` : "";
-  const label = paint(nodeStateLabel(node), CONDITION_COLOURS[nodeRowSeverity(node)]);
+  const label = paint(nodeStateLabel(node), RESOURCE_CONDITION_COLOURS[nodeRowSeverity(node)]);
   return `${node.witness ? "Witness" : "Node"} ${node.name}: ${label}${healthNote}`;
 }
 
@@ -93,7 +93,9 @@ const listLine = (
 ): string =>
   formatBulletLine(
     depth,
-    `${label}: ${formatBracketedList([paint(names.join(" "), CONDITION_COLOURS[condition])])}`,
+    `${label}: ${
+      formatBracketedList([paint(names.join(" "), RESOURCE_CONDITION_COLOURS[condition])])
+    }`,
   );
 
 /** Lists each node with the resources that `active` returns for it, as `crm_mon -n` does. */
@@ -147,7 +149,10 @@ function unitLines(
 
 function resourceLine(row: ResourceRow, { depth, paint, columns }: CrmMonLayout): string {
   const { id, agent } = row;
-  const state = paint(resourceStateLabel(row), CONDITION_COLOURS[resourceRowSeverity(row)]);
+  const state = paint(
+    resourceStateLabel(row),
+    RESOURCE_CONDITION_COLOURS[resourceRowSeverity(row)],
+  );
   if (columns === null) return formatBulletLine(depth, `${id}\t(${agent}):\t ${state}`);
   // An ungrouped resource is indented one level less than a group member, so it needs more padding.
   const width = columns.id + (depth === 1 ? 2 : 0);

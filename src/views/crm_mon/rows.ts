@@ -2,10 +2,10 @@
  * Data types for the nodes, resources, groups and clones that crm_mon-style output shows, one row
  * each.
  */
-import type { CONDITION_COLOURS } from "../../base/mod.ts";
+import type { RESOURCE_CONDITION_COLOURS } from "../../base/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
-export type CrmMonRowSeverity = keyof typeof CONDITION_COLOURS;
+export type CrmMonRowSeverity = keyof typeof RESOURCE_CONDITION_COLOURS;
 
 export interface NodeRow {
   readonly name: string;

@@ -20,7 +20,7 @@ const [OLD, NEW] = ["old", "new"];
  * @param redefinitionOf tells whether a resource or clone instance (`:N`) needs a reload, a restart
  * or nothing because of the change.
  */
-export function inputAfterConfigChange(
+export function plannerInputAfterConfigChange(
   before: ScheduleInput,
   after: ScheduleInput,
   redefinitionOf: (resource: string) => Redefinition,

@@ -8,7 +8,7 @@ import {
 } from "../../engine/scheduler/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
-export type ChangeVerb =
+export type CrmSimulateActionVerb =
   | "Start"
   | "Stop"
   | "Move"
@@ -21,7 +21,7 @@ export type ChangeVerb =
   | "Re-promote";
 
 export interface PlannedChange {
-  readonly what: ChangeVerb;
+  readonly what: CrmSimulateActionVerb;
   readonly from: SchedulerNode | null;
   readonly to: SchedulerNode | null;
   /** The action that performs the change. If it is not runnable, the change is blocked. */
@@ -36,8 +36,8 @@ export interface PlannedChange {
 /** Returns the resource's first planned change and its reason. Both are null if nothing changes. */
 export function plannedChangeOf(
   resource: Primitive,
-): { readonly change: ChangeVerb | null; readonly because: string | null } {
-  const [change] = plannedChangesOf(resource);
+): { readonly change: CrmSimulateActionVerb | null; readonly because: string | null } {
+  const [change] = plannedResourceChangesOf(resource);
   return {
     change: change?.what ?? null,
     because: (change?.source ?? change?.action)?.reason ?? null,
@@ -52,7 +52,7 @@ export const roleBeforePlan = ({ role, runningOn }: Primitive): Role =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 
 /** Returns the resource's planned changes. There are several if it stops on several nodes. */
-export const plannedChangesOf = (resource: Primitive): readonly PlannedChange[] => [
+export const plannedResourceChangesOf = (resource: Primitive): readonly PlannedChange[] => [
   ...scheduledChanges(resource),
   ...resource.actions.filter(({ added, task }) => added && task === "stop")
     .flatMap((stop) => change("Stop", { from: stop.node, to: null }, stop)),
@@ -98,7 +98,7 @@ const actionOn = (
   ) ?? null;
 
 const change = (
-  what: ChangeVerb,
+  what: CrmSimulateActionVerb,
   { from, to }: Pick<Step, "from" | "to">,
   action: GraphAction | null,
   source: GraphAction | null = null,

@@ -10,7 +10,7 @@ import { plannedChangeOf } from "./change.ts";
 import { countResourceInstances, schedulerNodeStateLabel } from "./rows.ts";
 import type { Simulation } from "./simulation.ts";
 
-export interface SimulationDocument {
+export interface SimulationResultJson {
   readonly nodes: readonly {
     readonly name: string;
     readonly before: string;
@@ -61,9 +61,9 @@ interface ActionDocument {
   readonly because: string | null;
 }
 
-export function buildSimulationDocument(
+export function buildSimulationResultJson(
   { before, plan, order, after }: Simulation,
-): SimulationDocument {
+): SimulationResultJson {
   const { instances, disabled, blocked } = countResourceInstances(before);
   const earlier = new Map(primitives(before).map((one) => [one.id, one]));
   const later = new Map(primitives(after).map((one) => [one.id, one]));

@@ -4,8 +4,8 @@ import {
   childrenOf,
   type GraphAction,
   nameInOperationHistory,
+  OperationHistoryNameIndex,
   type Resource,
-  ResourceHistoryNames,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 
@@ -69,11 +69,11 @@ function planOrder(working: WorkingSet): readonly GraphAction[] {
 }
 
 export function formatExecutionLines(working: WorkingSet): readonly string[] {
-  const names = new ResourceHistoryNames(working);
+  const names = new OperationHistoryNameIndex(working);
   return executionOrder(working).map((action) => formatBulletLine(1, lineOf(action, names)));
 }
 
-function lineOf(action: GraphAction, names: ResourceHistoryNames): string {
+function lineOf(action: GraphAction, names: OperationHistoryNameIndex): string {
   const { task, node, resource } = action;
   if (task === "stonith") return `Fencing ${node?.name} (${action.meta.get("stonith_action")})`;
   if (task === "do_shutdown") return `Cluster action:  do_shutdown on ${node?.name}`;

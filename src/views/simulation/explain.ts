@@ -11,7 +11,7 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { type ChangeVerb, plannedChangeOf } from "./change.ts";
+import { type CrmSimulateActionVerb, plannedChangeOf } from "./change.ts";
 import { schedulerNodeStateLabel } from "./rows.ts";
 
 export interface PlacementExplanation {
@@ -22,7 +22,7 @@ export interface PlacementExplanation {
   /** The assigned node, or null if the resource will not run. */
   readonly node: string | null;
   /** The planned change, or null if the resource does not change. */
-  readonly change: ChangeVerb | null;
+  readonly change: CrmSimulateActionVerb | null;
   readonly because: string | null;
   /** Reasons that apply to every node, for example that the resource is unmanaged. */
   readonly remarks: readonly string[];

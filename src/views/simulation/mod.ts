@@ -12,8 +12,8 @@
  * `crm_simulate -S` of Pacemaker 2.1.5, so Pacemaker's regression cases also test hb. `rows.ts`
  * converts nodes and resources for the `crm_mon` module.
  */
-export { inputAfterConfigChange } from "./after_change.ts";
-export { buildSimulationDocument, type SimulationDocument } from "./document.ts";
+export { plannerInputAfterConfigChange } from "./after_change.ts";
+export { buildSimulationResultJson, type SimulationResultJson } from "./document.ts";
 export {
   explainPlacement,
   type NodePlacementAssessment,

@@ -15,7 +15,7 @@ import {
   type ClusterOptions,
   currentNodeOf,
   type Group,
-  nodeHealthScoresFor,
+  nodeHealthColorScoresFor,
   type Primitive,
   primitivesOf,
   type Resource,
@@ -68,7 +68,7 @@ function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): stri
     : infinity[1] === "-"
     ? -INFINITY
     : INFINITY;
-  const { red, yellow, green } = nodeHealthScoresFor(options);
+  const { red, yellow, green } = nodeHealthColorScoresFor(options);
   if (score <= red) return "red";
   return score <= yellow && yellow !== green ? "yellow" : "green";
 }

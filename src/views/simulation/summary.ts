@@ -12,7 +12,7 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { plannedChangesOf, roleBeforePlan } from "./change.ts";
+import { plannedResourceChangesOf, roleBeforePlan } from "./change.ts";
 
 export function transitionSummary(working: WorkingSet): readonly string[] {
   const columns = new Columns();
@@ -34,7 +34,7 @@ function fencings(working: WorkingSet): readonly string[] {
 
 function changeLines(resource: Primitive, columns: Columns): readonly string[] {
   if (currentNodeOf(resource) === null && resource.orphan) return [];
-  return plannedChangesOf(resource).map(({ what, from, to, action, source }) => {
+  return plannedResourceChangesOf(resource).map(({ what, from, to, action, source }) => {
     const reason = reasonText(action, source ?? action);
     return columns.line(what, resource, placeText(resource, from, to), reason);
   });

@@ -1,7 +1,7 @@
 /** The status document that every view renders, and the type of the warnings derived from it. */
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
-import type { Event, FailoverReadinessView, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, Event, FailoverReadinessView } from "../../engine/node/mod.ts";
 import type { ResourceActivityHistory } from "./events/activity.ts";
 
 /**
@@ -13,7 +13,7 @@ export interface StatusDocument {
   readonly madeBy: NodeName;
   /** The version of hb on the node that produced this status. */
   readonly version: string;
-  readonly snapshot: Snapshot;
+  readonly snapshot: ClusterStatusSnapshot;
   /** A bounded list of recent events, oldest first. */
   readonly events: readonly RecordedEvent[];
   /** The nodes on which each resource, group or clone was active during the last 24 hours. */
@@ -50,7 +50,7 @@ export interface StatusDocument {
    * The result of the latest test write to the arbiter. Null or absent if there is no arbiter, or
    * if this node could not test it.
    */
-  readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
+  readonly arbiterWriteCheck?: ArbiterWriteTestResult | null;
   /**
    * Whether each resource could fail over now. Null until that has been assessed; absent in
    * Heartbeat 3 mode and in older versions.
@@ -58,7 +58,7 @@ export interface StatusDocument {
   readonly failover?: FailoverReadinessView | null;
 }
 
-export interface ArbiterWriteCheck {
+export interface ArbiterWriteTestResult {
   /** The reason why etcd refused a lease or a write. Null if it accepted both. */
   readonly problem: string | null;
 }
@@ -103,5 +103,8 @@ export interface StatusWarning {
 }
 
 export const criticalWarning = (text: string): StatusWarning => ({ severity: "critical", text });
-export const ordinaryWarning = (text: string): StatusWarning => ({ severity: "warning", text });
-export const noticeWarning = (text: string): StatusWarning => ({ severity: "notice", text });
+export const mediumSeverityWarning = (text: string): StatusWarning => ({
+  severity: "warning",
+  text,
+});
+export const lowSeverityWarning = (text: string): StatusWarning => ({ severity: "notice", text });

@@ -1,13 +1,13 @@
 /** Fencing state derived from a snapshot: unclean nodes, failed attempts and failed devices. */
 import type { FenceAttempt, NodeName } from "../../model/mod.ts";
-import type { FenceDeviceView, NodeView, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, FenceDeviceView, NodeView } from "../../engine/node/mod.ts";
 import { isNodeUp } from "./queries.ts";
 
 /**
  * Returns the reason why a node is unclean, or null if it is not. Even a reachable node can be
  * unclean, after a failed stop.
  */
-export function uncleanReasonOf(node: NodeView, { fencing }: Snapshot): string | null {
+export function uncleanReasonOf(node: NodeView, { fencing }: ClusterStatusSnapshot): string | null {
   const wanted = fencing.pending.find((one) => one.node === node.name && one.action !== "on");
   // Look for a fencing attempt in progress. Nodes other than the DC have no other way to tell that
   // a reachable node is unclean.
@@ -21,11 +21,14 @@ export function uncleanReasonOf(node: NodeView, { fencing }: Snapshot): string |
 /**
  * The node sends no heartbeats and was not fenced, so it may be running behind a network partition.
  */
-export const isNodeSilentAndUnfenced = ({ because, stopEvidence }: NodeView): boolean =>
+export const isNodeSilentAndNotFenced = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";
 
 /** Describes the latest failure to fence the node. Null if there is none. */
-export function lastFenceProblem(node: NodeName, { fencing }: Snapshot): string | null {
+export function describeLastFenceFailure(
+  node: NodeName,
+  { fencing }: ClusterStatusSnapshot,
+): string | null {
   const pendingProblem = fencing.pending.find((one) => one.node === node)?.problem ?? null;
   if (pendingProblem !== null) return pendingProblem;
   const last = fencing.history.find(({ target, state }) => target === node && state !== "underWay");
@@ -36,7 +39,7 @@ export function lastFenceProblem(node: NodeName, { fencing }: Snapshot): string 
  * Returns the failed fencing attempts that still matter: no later attempt succeeded, and the target
  * node is still unclean or has not restarted hb since.
  */
-export function unresolvedFenceFailures(snapshot: Snapshot): readonly FenceAttempt[] {
+export function unresolvedFenceFailures(snapshot: ClusterStatusSnapshot): readonly FenceAttempt[] {
   const { history } = snapshot.fencing;
   return history.filter((attempt, index) => {
     if (attempt.state !== "failed") return false;
@@ -48,11 +51,15 @@ export function unresolvedFenceFailures(snapshot: Snapshot): readonly FenceAttem
   });
 }
 
-function mayStillRun(target: NodeView, { generation }: FenceAttempt, snapshot: Snapshot): boolean {
+function mayStillRun(
+  target: NodeView,
+  { generation }: FenceAttempt,
+  snapshot: ClusterStatusSnapshot,
+): boolean {
   if (uncleanReasonOf(target, snapshot) !== null) return true;
   return isNodeUp(target) && (target.generation ?? 0) <= generation;
 }
 
 /** Returns the nodes on which the device's monitor fails, each with the reason. */
-export const deviceFailuresOf = ({ on }: FenceDeviceView): FenceDeviceView["on"] =>
+export const fenceDeviceMonitorFailuresOf = ({ on }: FenceDeviceView): FenceDeviceView["on"] =>
   on.filter(({ state }) => state === "failed");

@@ -1,6 +1,6 @@
 /** Human-readable formatting of times, lists and votes. */
 import { formatMillis, type Millis, type WallTime } from "../../model/mod.ts";
-import type { Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 
 /** Formats a time as crm_mon does: `Sun Nov 22 08:52:13 2026`. The default zone is the host's. */
 export function formatWallTime(wall: WallTime, zone?: string): string {
@@ -49,7 +49,9 @@ export const countWithNoun = (number: number, one: string): string =>
   `${number} ${one}${number === 1 ? "" : "s"}`;
 
 /** Formats the votes, such as `2 of 3 votes, wait_for_all waits for n3`. */
-export function formatQuorumVotes({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
+export function formatQuorumVotes(
+  { votes, of, waitsFor, override }: ClusterStatusSnapshot["quorum"],
+): string {
   const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${joinWithAnd(waitsFor)}`;
   return `${votes} of ${countWithNoun(of, "vote")}${waits}${
     override === undefined ? "" : ", overridden"

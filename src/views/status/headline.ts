@@ -1,14 +1,19 @@
 /** The headline of the status page: the overall severity and a one-sentence summary. */
 import { isHealthCheckFailing } from "../../model/mod.ts";
-import type { NodeView, Snapshot, UnitView } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView, UnitView } from "../../engine/node/mod.ts";
 import { activeOrPromotedNodes } from "./events/activity.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverHeadlineClauses } from "./warnings/failover.ts";
-import { isNodeSilentAndUnfenced, uncleanReasonOf } from "./fence_state.ts";
+import { isNodeSilentAndNotFenced, uncleanReasonOf } from "./fence_state.ts";
 import { formatQuorumVotes, joinWithAnd } from "./format.ts";
 import { nagiosResultOf } from "./text/nagios.ts";
 import { pastSplitBrainHeadlineParts } from "./warnings/split_brains.ts";
-import { activeReportsOf, isNodeUp, isTargetRoleStopped, splitBrainUnits } from "./queries.ts";
+import {
+  activeResourceStatesOf,
+  isNodeUp,
+  isTargetRoleStopped,
+  splitBrainUnits,
+} from "./queries.ts";
 
 export interface StatusHeadline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -47,10 +52,12 @@ export function statusHeadlineOf(document: StatusDocument): StatusHeadline {
   };
 }
 
-const hasMaintenance = ({ maintenance, nodes }: Snapshot): boolean =>
+const hasMaintenance = ({ maintenance, nodes }: ClusterStatusSnapshot): boolean =>
   maintenance || nodes.some((node) => node.maintenance);
 
-function partitionClauses({ node, phase, quorum, maintenance }: Snapshot): readonly string[] {
+function partitionClauses(
+  { node, phase, quorum, maintenance }: ClusterStatusSnapshot,
+): readonly string[] {
   if (phase === "starting") return [`${node} has just started and is waiting for its peers`];
   if (phase === "releasing") return [`${node} is stopping all resources`];
   if (phase === "leaving") return [`hb on ${node} is stopping`];
@@ -62,16 +69,19 @@ function partitionClauses({ node, phase, quorum, maintenance }: Snapshot): reado
  * Returns the parts of the headline sentence that describe problems, unavailable nodes, running
  * units and stopped units, in that order.
  */
-function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): readonly string[] {
+function unitClauses(
+  places: readonly UnitLocation[],
+  snapshot: ClusterStatusSnapshot,
+): readonly string[] {
   const twice = new Set(splitBrainUnits(snapshot).map(({ unit }) => unit));
   const wrong: string[] = [];
   const calm: string[] = [];
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
-    const failing = activeReportsOf(unit, snapshot).filter(isHealthCheckFailing).map(({ node }) =>
-      node
-    );
+    const failing = activeResourceStatesOf(unit, snapshot).filter(isHealthCheckFailing).map((
+      { node },
+    ) => node);
     if (failing.length > 0) {
       wrong.push(`${name} fails its health check on ${joinWithAnd([...new Set(failing)])}`);
     }
@@ -101,10 +111,10 @@ function unitClauses(places: readonly UnitLocation[], snapshot: Snapshot): reado
   ];
 }
 
-function whyMissing(node: NodeView, snapshot: Snapshot): readonly string[] {
+function whyMissing(node: NodeView, snapshot: ClusterStatusSnapshot): readonly string[] {
   if (uncleanReasonOf(node, snapshot) !== null) return [`${node.name} must be fenced`];
   if (isNodeUp(node) || node.because === "left" || snapshot.phase === "starting") return [];
-  return [`${node.name} is ${isNodeSilentAndUnfenced(node) ? "unreachable" : "offline"}`];
+  return [`${node.name} is ${isNodeSilentAndNotFenced(node) ? "unreachable" : "offline"}`];
 }
 
 const few = (clauses: readonly string[], rest: string): readonly string[] =>
@@ -112,12 +122,12 @@ const few = (clauses: readonly string[], rest: string): readonly string[] =>
     ? clauses
     : [...clauses.slice(0, MAX_NAMED - 1), `${clauses.length - MAX_NAMED + 1} ${rest}`];
 
-function whyNotRunning(unit: UnitView, snapshot: Snapshot): string {
+function whyNotRunning(unit: UnitView, snapshot: ClusterStatusSnapshot): string {
   const { name, blocked, resources } = unit;
   // Omit the suggested fix, which follows the semicolon in `blocked`, because the list of warnings
   // already shows it.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
-  const places = activeReportsOf(unit, snapshot);
+  const places = activeResourceStatesOf(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");
   if (busy !== undefined) return `${name} is starting on ${busy.node}`;
   const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));

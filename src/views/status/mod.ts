@@ -37,46 +37,50 @@ export {
   type ResourceActivityHistory,
 } from "./events/activity.ts";
 export {
-  createStatusApp,
+  createStatusHttpApp,
   isAllowedHostHeader,
-  type StatusApp,
   type StatusDocumentProvider,
+  type StatusHttpApp,
 } from "./http/app.ts";
 export {
   CHANGE_CONFIG_URL_PATH,
   CLUSTER_STATE_URL_PATH,
   CONFIG_URL_PATH,
-  type ControlReply,
   createControlApp,
-  FRESH_STATUS_URL_PATH,
+  type OperatorRequestReply,
   type OperatorRequestSubmitter,
+  RECHECK_FAILOVER_STATUS_URL_PATH,
 } from "./http/control.ts";
 export { describeEvent, type EventDescription, type EventLogLevel } from "./events/describe.ts";
 export { type Alert, alertForEvent } from "./events/alert.ts";
 export { formatAlertMail, formatAlertWebhookBody } from "./events/alert_message.ts";
 export type {
-  ArbiterWriteCheck,
+  ArbiterWriteTestResult,
   RecordedEvent,
   RejectedReloadFileKind,
   StatusDocument,
   StatusWarning,
   SupervisedProgramStatus,
 } from "./document.ts";
-export { type NagiosResult, nagiosResultOf, nagiosUnavailableResult } from "./text/nagios.ts";
-export { renderLiveUpdate, renderStatusPageHtml, type StatusPageUpdate } from "./page/page.tsx";
+export { type NagiosResult, nagiosResultForMissingStatus, nagiosResultOf } from "./text/nagios.ts";
+export {
+  renderStatusPageHtml,
+  renderStatusPageUpdate,
+  type StatusPageUpdate,
+} from "./page/page.tsx";
 export { isHealthEndpoint } from "./http/health_endpoints.ts";
-export { clusterRowsOf, resourceRowsOnNode } from "./text/rows.ts";
+export { crmMonNodeAndUnitRowsOf, resourceRowsOnNode } from "./text/rows.ts";
 export { renderStatusText } from "./text/screen.ts";
-export { filterFencingByNode, renderFencing } from "./text/screen_fencing.ts";
+export { filterFencingByNode, renderFencingStatusSections } from "./text/screen_fencing.ts";
 export type { StatusDisplayFlags, StatusFormatOptions } from "./text/section.ts";
 export { unresolvedFenceFailures } from "./fence_state.ts";
 export {
-  activeReportsOf,
+  activeResourceStatesOf,
   allReportedResources,
   countResourceInstances,
   firstActiveNodeOf,
   isPartitionMember,
-  partlyActiveNodesOf,
+  nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
   promotedNodesOf,
   type ReportedResource,
@@ -103,7 +107,7 @@ export {
   CONFIG_REVISIONS_URL_PATH,
   type ConfigRevisionListEntry,
   type ConfigRevisionListing,
-  type ConfigRevisionSource,
+  type ConfigRevisionReader,
 } from "./http/history_routes.ts";
 export {
   addEventRoutes,
@@ -111,20 +115,20 @@ export {
   EVENTS_PATH,
   type LocalEventHistory,
 } from "./http/event_routes.ts";
-export { latestIncident, type LatestIncidentSummary } from "./events/incident.ts";
+export { type LatestIncidentSummary, summarizeLatestIncident } from "./events/incident.ts";
 export {
-  buildTimeline,
+  buildClusterEventTimeline,
   type ClusterEventTimeline,
   type EventHistoryTail,
   mergeRecentHistoryLines,
+  type NodeTimelineCoverage,
+  type ParsedHistoryFileEvent,
   parseEventHistoryLines,
   type PeerEventHistory,
-  type StoredEvent,
-  type TimelineSource,
 } from "./events/merge_histories.ts";
 export {
   bansByNode,
-  bansIncludingMembersOf,
+  bansOfUnitAndItsMembers,
   chooseDefaultNodeToBan,
   describeAllNodesBanned,
   describeBanWithClearCommand,

@@ -1,22 +1,22 @@
 /** Queries on a snapshot: which nodes are up, and where resources and units are active. */
 import type { ResourceInstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
-  instanceNumber,
+  cloneInstanceNumberOf,
   isResourceKnownToHaveRun,
   isUnitFullyActive,
   type NodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
 import type {
+  ClusterStatusSnapshot,
   NodeView,
-  ResourceOnNode,
+  ResourceStatusOnNode,
   ResourceView,
-  Snapshot,
   UnitView,
 } from "../../engine/node/mod.ts";
 
 /** The node that took the snapshot. */
-export const localNodeOf = (snapshot: Snapshot): NodeView | undefined =>
+export const localNodeOf = (snapshot: ClusterStatusSnapshot): NodeView | undefined =>
   snapshot.nodes.find(({ name }) => name === snapshot.node);
 
 /**
@@ -34,7 +34,7 @@ export const isPartitionMember = ({ standing }: NodeView): boolean =>
  * Whether a node's report shows that the resource runs, has failed, or is starting or stopping.
  * False does not mean stopped, because the state may be unknown; `mayBeActive` covers that case.
  */
-export const isReportedActive = ({ state, busy }: ResourceOnNode): boolean =>
+export const isReportedActive = ({ state, busy }: ResourceStatusOnNode): boolean =>
   state === "started" || state === "failed" || state === "stopFailed" ||
   busy === "start" || busy === "stop" || busy === "migrate_from";
 
@@ -42,11 +42,11 @@ export const isReportedActive = ({ state, busy }: ResourceOnNode): boolean =>
  * Whether the resource could be active on the node. False only if it is known to be stopped and no
  * operation other than a probe is in progress.
  */
-const mayBeActive = ({ state, busy }: ResourceOnNode): boolean =>
+const mayBeActive = ({ state, busy }: ResourceStatusOnNode): boolean =>
   state !== "stopped" || (busy !== null && busy !== "probe");
 
 /** Returns the names of the nodes that are up. Only their resource reports are current. */
-export const upNodeNames = (snapshot: Snapshot): ReadonlySet<NodeName> =>
+export const upNodeNames = (snapshot: ClusterStatusSnapshot): ReadonlySet<NodeName> =>
   new Set(snapshot.nodes.filter(isNodeUp).map(({ name }) => name));
 
 /**
@@ -55,9 +55,9 @@ export const upNodeNames = (snapshot: Snapshot): ReadonlySet<NodeName> =>
  */
 function currentReports(
   { resources }: Pick<UnitView, "resources">,
-  snapshot: Snapshot,
-  predicate: (here: ResourceOnNode) => boolean,
-): readonly ResourceOnNode[] {
+  snapshot: ClusterStatusSnapshot,
+  predicate: (here: ResourceStatusOnNode) => boolean,
+): readonly ResourceStatusOnNode[] {
   const up = upNodeNames(snapshot);
   return resources.flatMap(({ on }) => on.filter((here) => up.has(here.node) && predicate(here)));
 }
@@ -65,12 +65,12 @@ function currentReports(
 /**
  * Returns the per-node states in which these resources are active. Nodes that are down are skipped.
  */
-export const activeReportsOf = (
+export const activeResourceStatesOf = (
   unit: Pick<UnitView, "resources">,
-  snapshot: Snapshot,
-): readonly ResourceOnNode[] => currentReports(unit, snapshot, isReportedActive);
+  snapshot: ClusterStatusSnapshot,
+): readonly ResourceStatusOnNode[] => currentReports(unit, snapshot, isReportedActive);
 
-const nodesOf = (places: readonly ResourceOnNode[]): readonly NodeName[] => [
+const nodesOf = (places: readonly ResourceStatusOnNode[]): readonly NodeName[] => [
   ...new Set(places.map(({ node }) => node)),
 ];
 
@@ -78,10 +78,10 @@ const nodesOf = (places: readonly ResourceOnNode[]): readonly NodeName[] => [
  * Returns the nodes on which at least one resource of a group, clone or standalone resource is
  * active.
  */
-export const partlyActiveNodesOf = (
+export const nodesWithAnyResourceActive = (
   unit: Pick<UnitView, "resources">,
-  snapshot: Snapshot,
-): readonly NodeName[] => nodesOf(activeReportsOf(unit, snapshot));
+  snapshot: ClusterStatusSnapshot,
+): readonly NodeName[] => nodesOf(activeResourceStatesOf(unit, snapshot));
 
 /**
  * Returns the nodes that are up and on which any resource of the unit is active or has an unknown
@@ -89,15 +89,15 @@ export const partlyActiveNodesOf = (
  */
 export const possiblyActiveNodesOf = (
   unit: Pick<UnitView, "resources">,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): readonly NodeName[] => nodesOf(currentReports(unit, snapshot, mayBeActive));
 
 /** Nodes on which any part of a unit is promoted. */
 export const promotedNodesOf = (
   unit: Pick<UnitView, "resources">,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): readonly NodeName[] =>
-  nodesOf(activeReportsOf(unit, snapshot).filter(({ promoted }) => promoted));
+  nodesOf(activeResourceStatesOf(unit, snapshot).filter(({ promoted }) => promoted));
 
 /**
  * Splits a unit's resources into one list per clone instance. Only a globally unique clone gives
@@ -109,7 +109,7 @@ export function resourcesByCloneInstance(
   if (clone?.unique !== true) return [resources];
   const numbers = new Map<string, ResourceView[]>();
   for (const resource of resources) {
-    const number = instanceNumber(resource.id) ?? "";
+    const number = cloneInstanceNumberOf(resource.id) ?? "";
     numbers.set(number, [...numbers.get(number) ?? [], resource]);
   }
   return [...numbers.values()];
@@ -128,22 +128,27 @@ export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
 export const resourceReportsOnNode = (
   resources: readonly ResourceView[],
   node: NodeName,
-): readonly (ResourceOnNode | undefined)[] =>
+): readonly (ResourceStatusOnNode | undefined)[] =>
   resources.map(({ on }) => on.find((here) => here.node === node));
 
 /** The nodes that are up and on which the unit is fully active. */
-export const activeNodesOf = (unit: UnitView, snapshot: Snapshot): readonly NodeName[] =>
+export const activeNodesOf = (
+  unit: UnitView,
+  snapshot: ClusterStatusSnapshot,
+): readonly NodeName[] =>
   snapshot.nodes.filter((node) => isNodeUp(node) && isFullyActiveOn(unit, node.name)).map((
     { name },
   ) => name);
 
 /** The first node on which the unit is fully active, or null. */
-export const firstActiveNodeOf = (unit: UnitView, snapshot: Snapshot): NodeName | null =>
-  activeNodesOf(unit, snapshot)[0] ?? null;
+export const firstActiveNodeOf = (
+  unit: UnitView,
+  snapshot: ClusterStatusSnapshot,
+): NodeName | null => activeNodesOf(unit, snapshot)[0] ?? null;
 
 /** Returns the units that are running or promoted on more nodes than allowed (split brain). */
 export function splitBrainUnits(
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): readonly { readonly unit: UnitView; readonly holders: readonly NodeName[] }[] {
   const up = upNodeNames(snapshot);
   return snapshot.units.flatMap((unit) => {
@@ -151,7 +156,7 @@ export function splitBrainUnits(
     if (clone !== null && !clone.unique && !clone.promotable) return [];
     const maxNodes = clone?.promotable ? clone.promotedMax : 1;
     const counts = clone?.promotable
-      ? ({ promoted }: ResourceOnNode) => promoted
+      ? ({ promoted }: ResourceStatusOnNode) => promoted
       : isResourceKnownToHaveRun;
     const holders = new Set(
       unit.resources.filter(({ overlaps }) => !overlaps).map(({ on }) =>
@@ -170,7 +175,9 @@ export const isTargetRoleStopped = ({ targetRole }: Pick<UnitView, "targetRole">
 /**
  * Counts resource instances. A resource in an anonymous clone counts once per possible instance.
  */
-export function countResourceInstances({ units }: Pick<Snapshot, "units">): ResourceInstanceCounts {
+export function countResourceInstances(
+  { units }: Pick<ClusterStatusSnapshot, "units">,
+): ResourceInstanceCounts {
   const all = units.flatMap(({ clone, blocked, resources }) =>
     resources.map((resource) => ({
       times: clone !== null && !clone.unique ? clone.max : 1,
@@ -193,7 +200,7 @@ export function countResourceInstances({ units }: Pick<Snapshot, "units">): Reso
 export function unmanagedLabelOf(
   { maintenance, managed }: Pick<UnitView, "maintenance" | "managed">,
   on: readonly NodeName[],
-  { nodes }: Snapshot,
+  { nodes }: ClusterStatusSnapshot,
 ): UnmanagedLabel {
   const isOnMaintenanceNode = nodes.some((node) => node.maintenance && on.includes(node.name));
   return maintenance || isOnMaintenanceNode ? "maintenance" : managed ? null : "unmanaged";
@@ -203,18 +210,22 @@ export function unmanagedLabelOf(
  * Whether the resource's fail count on a node has reached migration_threshold, which bans it from
  * that node until the count is cleared.
  */
-export const isAtMigrationThreshold = (resource: ResourceView, here: ResourceOnNode): boolean =>
-  here.failcount >= resource.migrationThreshold;
+export const isAtMigrationThreshold = (
+  resource: ResourceView,
+  here: ResourceStatusOnNode,
+): boolean => here.failcount >= resource.migrationThreshold;
 
 /** A resource, the unit that contains it, and its state as one node reports it (`here`). */
 export interface ReportedResource {
   readonly unit: UnitView;
   readonly resource: ResourceView;
-  readonly here: ResourceOnNode;
+  readonly here: ResourceStatusOnNode;
 }
 
 /** Lists every resource once for each node that has reported its state. */
-export const allReportedResources = ({ units }: Snapshot): readonly ReportedResource[] =>
+export const allReportedResources = (
+  { units }: ClusterStatusSnapshot,
+): readonly ReportedResource[] =>
   units.flatMap((unit) =>
     unit.resources.flatMap((resource) => resource.on.map((here) => ({ unit, resource, here })))
   );
@@ -224,7 +235,7 @@ export const allReportedResources = ({ units }: Snapshot): readonly ReportedReso
  * without a match are omitted.
  */
 export function reportedResourcesByNode(
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
   wanted: (place: ReportedResource) => boolean,
 ): readonly { readonly node: NodeName; readonly places: readonly ReportedResource[] }[] {
   const all = Map.groupBy(allReportedResources(snapshot).filter(wanted), ({ here }) => here.node);
@@ -236,7 +247,7 @@ export function reportedResourcesByNode(
 
 /** Returns all names of resources, groups and clones that commands accept. */
 export const resourceGroupAndCloneNames = (
-  { units }: Pick<Snapshot, "units">,
+  { units }: Pick<ClusterStatusSnapshot, "units">,
 ): readonly string[] => [
   ...new Set(units.flatMap(({ name, clone, resources }): readonly string[] => [
     name,

@@ -3,7 +3,7 @@
  * to avoid presenting an unconfirmed result as fact.
  */
 import type { NodeName } from "../../model/mod.ts";
-import type { NodeView, ResourceView, Snapshot } from "../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView, ResourceView } from "../../engine/node/mod.ts";
 import { joinWithAnd } from "./format.ts";
 import { isNodeUp } from "./queries.ts";
 
@@ -11,7 +11,9 @@ import { isNodeUp } from "./queries.ts";
  * Returns a message that the other nodes' state is unknown because this node has no quorum. Null if
  * it has quorum or no-quorum-policy is `ignore`.
  */
-export const describeMissingQuorum = ({ node, quorum, properties }: Snapshot): string | null =>
+export const describeMissingQuorum = (
+  { node, quorum, properties }: ClusterStatusSnapshot,
+): string | null =>
   quorum.held || properties["no-quorum-policy"] === "ignore"
     ? null
     : `${node} has no quorum, so the state of the other nodes is unknown`;
@@ -19,7 +21,7 @@ export const describeMissingQuorum = ({ node, quorum, properties }: Snapshot): s
 /** The nodes that may run one of the resources although no current report shows it. */
 export const nodesWithUnknownResourceState = (
   resources: readonly ResourceView[],
-  { nodes }: Snapshot,
+  { nodes }: ClusterStatusSnapshot,
 ): readonly NodeName[] =>
   nodes.filter((node) => {
     if (node.witness) return false;
@@ -42,7 +44,7 @@ export const isKnownToRunNoResources = ({ stopEvidence, witness }: NodeView): bo
  * there are no such nodes, or if a majority, fencing or an arbiter protects the cluster.
  */
 export function describePossibleSplitBrain(
-  { nodes, quorum, fencing, arbiter }: Snapshot,
+  { nodes, quorum, fencing, arbiter }: ClusterStatusSnapshot,
 ): string | null {
   const isProtected = quorum.votes * 2 > quorum.of || fencing.enabled || arbiter !== null;
   const lost = nodes.filter((node) =>

@@ -3,7 +3,7 @@
  * `hb setup` builds, with keepalived and with Pacemaker. See docs/reference/benchmarks.md.
  */
 import { parseArgs } from "node:util";
-import { findProgram, type HbCommandLine, pause } from "../../../src/cli/demo/lab/mod.ts";
+import { findProgram, type HbCommandLine, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -119,7 +119,7 @@ async function runIncident(
     if (outage !== undefined) await forAllPairs(begin);
   };
   const waitForOutage = (): Promise<void> =>
-    pause(outage ? outage.duration - CLIENT_START_TIME : 0);
+    sleepMillis(outage ? outage.duration - CLIENT_START_TIME : 0);
   const finish = async (): Promise<void> => {
     await forAllPairs(async (pair) => {
       const downtime = await measureDowntime(pair, () => (outage?.end ?? begin)(pair), limit);

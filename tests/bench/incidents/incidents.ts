@@ -1,5 +1,5 @@
 /** The faults of the incident benchmark. docs/reference/benchmarks.md describes them. */
-import { pause } from "../../../src/cli/demo/lab/mod.ts";
+import { sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { enableNetworkManager, moveClientBehindRouter } from "../../support/lab/nmcli.ts";
@@ -60,7 +60,7 @@ export const INCIDENTS: readonly Incident[] = [
     title: "The daemon restarts while its peer is stopped",
     begin: async ({ manager, active, standby }) => {
       await standby.shell(manager.stop);
-      await pause(4000);
+      await sleepMillis(4000);
       await active.shell(manager.restart);
     },
   },

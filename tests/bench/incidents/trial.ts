@@ -1,5 +1,5 @@
 /** Runs one incident against one cluster manager, on a new pair of booted hosts. */
-import { type HttpProbe, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type HttpProbe, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { enableSsh } from "../../system/hosts/ssh_access.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -76,7 +76,7 @@ export async function measureDowntime(
 ): Promise<number | null> {
   const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
   try {
-    await pause(CLIENT_START_TIME + random.next() * PHASES);
+    await sleepMillis(CLIENT_START_TIME + random.next() * PHASES);
     const began = labNow();
     await event();
     return await awaitRecovery(probe, began, limit);
@@ -97,6 +97,6 @@ async function awaitRecovery(
     if (servedSince - began > limit) return null;
     const isServed = probe.answers.some(({ at }) => at > now - 200);
     if (isServed && now - Math.max(servedSince, eventEnded) >= RECOVERED_AFTER) return total;
-    await pause(200);
+    await sleepMillis(200);
   }
 }

@@ -3,9 +3,9 @@ import { assert, assertEquals } from "@std/assert";
 import { resourceInstancesOf } from "../../../src/engine/executor/mod.ts";
 import {
   type AgentAction,
+  asNodeName,
   type ClusterConfig,
   INFINITY,
-  nodeName,
 } from "../../../src/model/mod.ts";
 import { computePlan, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import { ExecutorRig, exited } from "../../unit/engine/executor/executor_rig.ts";
@@ -82,7 +82,7 @@ export function hbPlan(test: AgentResultCase): string {
   });
   const nodes = NODES.map((name) => ({
     ...DEFAULT_NODE,
-    name: nodeName(name),
+    name: asNodeName(name),
     standing: "online" as const,
     attributes: { "master-p": PROMOTION_SCORES[name] },
     resources: { p: rigs[name].of("p") },

@@ -6,7 +6,7 @@ import { parseConfig } from "../../../src/config/mod.ts";
 import { convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
 import { buildCibFromConfig } from "../../../src/interop/tools/cib_writer/write_cib.ts";
-import { element, printXml } from "../../../src/interop/tools/xml.ts";
+import { buildXmlElement, printXml } from "../../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
@@ -35,10 +35,10 @@ export function idleCib(config: ClusterConfig): string {
   const { attributes, children: [configuration] } = buildCibFromConfig(config, null);
   const online = { in_ccm: true, crmd: "online", join: "member", expected: "member" };
   const states = config.nodes.map(({ name: uname }, index) =>
-    element("node_state", { id: index + 1, uname, ...online })
+    buildXmlElement("node_state", { id: index + 1, uname, ...online })
   );
-  const sections: readonly XmlElement[] = [configuration!, element("status", {}, states)];
-  return printXml(element("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
+  const sections: readonly XmlElement[] = [configuration!, buildXmlElement("status", {}, states)];
+  return printXml(buildXmlElement("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
 }
 
 export async function runPacemakerTool(tool: string, args: readonly string[], cib: string) {

@@ -5,7 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { fuzzRuns } from "../../support/fuzz.ts";
-import { formatBatchFile } from "../../../src/interop/cib/mod.ts";
+import { formatPcsXmlBatchFile } from "../../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { escapeUnprintableInData } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -82,10 +82,10 @@ withPacemaker("crm_verify accepts the exported CIB", async () => {
 });
 
 withPacemaker(
-  "crm_verify accepts the file that formatBatchFile writes, without a warning",
+  "crm_verify accepts the file that formatPcsXmlBatchFile writes, without a warning",
   async () => {
     const text = `${read("minimal.toml")}# -- --> -`;
-    const file = formatBatchFile(idleCib(parsed(text)).split("\n"), { base: "", text });
+    const file = formatPcsXmlBatchFile(idleCib(parsed(text)).split("\n"), { base: "", text });
     const { code, errors } = await runPacemakerTool("crm_verify", ["-V"], file);
     assertEquals([code, errors], [0, ""]);
   },

@@ -1,7 +1,7 @@
 /** Checks the manual's links, configuration examples and quoted messages. */
 import { assert, assertEquals } from "@std/assert";
 import { existsSync, readdirSync } from "node:fs";
-import { formatProblem, parseConfig } from "../../../src/config/mod.ts";
+import { formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
 import {
   codeBlocks,
   headingAnchors,
@@ -47,7 +47,10 @@ Deno.test("complete TOML examples are valid configurations", () => {
   );
   assert(examples.length > 0);
   const invalid = examples.filter(({ config }) => config === null);
-  assertEquals(invalid.flatMap(({ problems }) => problems.map((one) => formatProblem(one))), []);
+  assertEquals(
+    invalid.flatMap(({ problems }) => problems.map((one) => formatConfigProblem(one))),
+    [],
+  );
 });
 
 Deno.test("messages quoted in troubleshooting.md occur in the source", () => {

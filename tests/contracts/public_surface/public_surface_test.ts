@@ -8,12 +8,12 @@ import { ExitCode } from "../../../src/cli/exit_code.ts";
 import { allCommands } from "../../../src/cli/mod.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
 import { buildConfigKeyReference } from "../../../src/config/mod.ts";
-import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
+import { IMITATED_TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import {
   addConfigRevisionRoutes,
   addEventRoutes,
   createControlApp,
-  createStatusApp,
+  createStatusHttpApp,
   type EventHistorySource,
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
@@ -52,7 +52,7 @@ function routes() {
 }
 
 async function metrics(query: string) {
-  const text = await (await createStatusApp(document).request(`/metrics${query}`)).text();
+  const text = await (await createStatusHttpApp(document).request(`/metrics${query}`)).text();
   return text.split("\n").flatMap((line) => {
     if (line.startsWith("# TYPE ")) return line.replace("# TYPE", "metric");
     const name = /^\w+/.exec(line)?.[0];
@@ -64,7 +64,7 @@ Deno.test("no public command, option, key, route, metric or JSON field is remove
   const current = new Set([
     ...await commands(),
     ...Object.entries(ExitCode).map(([name, code]) => `exit ${code} ${name}`),
-    ...TOOL_NAMES.map((name) => `tool ${name}`),
+    ...IMITATED_TOOL_NAMES.map((name) => `tool ${name}`),
     ...keys(),
     ...routes(),
     ...await metrics(""),

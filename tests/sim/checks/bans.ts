@@ -5,9 +5,9 @@
 import type { Random } from "../../../src/base/mod.ts";
 import {
   banAppliesToNode,
-  configPartsByName,
   type Instant,
   type NodeName,
+  resourceHierarchyByName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
@@ -135,7 +135,7 @@ export class BanChecker {
     const { daemons, config, now } = this.cluster;
     const ban = daemons.get(node)?.node.snapshot(now).bans?.find((one) =>
       banAppliesToNode(one, node) &&
-      configPartsByName(config).get(one.resource)?.resources.includes(resource)
+      resourceHierarchyByName(config).get(one.resource)?.resources.includes(resource)
     );
     if (ban !== undefined) throw new Violation(`${resource} runs on ${node} despite ${ban.id}`);
   }

@@ -5,14 +5,14 @@
  */
 import {
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
   type ResourceConfig,
   type ResourceId,
   unitsOf,
 } from "../../../src/model/mod.ts";
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { MAX_RETRY_WAIT } from "../generate/outages.ts";
 import { Violation } from "./violation.ts";
@@ -53,13 +53,13 @@ export class AvailabilityChecker {
       .find((each) => each.some(({ id }) => id === resource)) ?? [];
     this.#service = members.find(({ id }) => id === resource) as ResourceConfig;
     this.#group = members.map(({ id }) => id);
-    this.#sample(later(cluster.now, until));
+    this.#sample(instantAfter(cluster.now, until));
   }
 
   onAgent(
     name: NodeName,
     { action, resource: { id } }: Operation,
-    outcome: AgentOutcome | null,
+    outcome: RawAgentRunResult | null,
   ): void {
     if (id !== this.#service.id) return;
     const host = this.cluster.host(name);
@@ -99,7 +99,7 @@ export class AvailabilityChecker {
     // become ready without any action by hb.
     const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
     this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
-    cluster.at(later(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));
+    cluster.at(instantAfter(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));
   }
 
   #expect(problem: string, isMet: boolean): void {

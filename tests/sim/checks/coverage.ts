@@ -5,7 +5,7 @@
 import type { Operation } from "../../../src/engine/executor/mod.ts";
 import { digestOfQuorumConfig } from "../../../src/config/mod.ts";
 import { compareEpochs, type Event, type NodeName } from "../../../src/model/mod.ts";
-import type { Effect, Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot, Effect } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { DatagramInFlight } from "../cluster/transport.ts";
 
@@ -76,7 +76,7 @@ export class CoverageObserver {
    * The highest datagram sequence number that has arrived, by sender, receiver and message kind.
    */
   readonly #last = new Map<string, number>();
-  readonly #epochs = new Map<NodeName, NonNullable<Snapshot["epoch"]>>();
+  readonly #epochs = new Map<NodeName, NonNullable<ClusterStatusSnapshot["epoch"]>>();
   #voteOf: string | null = null;
   #seenReplays = new Map<NodeName, number>();
 
@@ -131,7 +131,7 @@ export class CoverageObserver {
     if (isBehind) coverage.add("a node left behind by a change");
   }
 
-  #sampleSnapshot(name: NodeName, { epoch, nodes, counters }: Snapshot): void {
+  #sampleSnapshot(name: NodeName, { epoch, nodes, counters }: ClusterStatusSnapshot): void {
     const { coverage, cluster } = this;
     const before = this.#epochs.get(name);
     if (epoch !== null) {
@@ -242,7 +242,7 @@ const CHANGES: Partial<Record<Event["kind"], CoveragePoint>> = {
 };
 
 type Order = {
-  readonly epoch: NonNullable<Snapshot["epoch"]>;
+  readonly epoch: NonNullable<ClusterStatusSnapshot["epoch"]>;
   readonly generation: number;
 };
 

@@ -7,9 +7,9 @@
  * nothing. All causes expire once the cluster has had time to react to the last of them.
  */
 import {
-  type AgentOutcome,
   baseResourceId,
   type Operation,
+  type RawAgentRunResult,
 } from "../../../src/engine/executor/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../../src/model/mod.ts";
@@ -165,7 +165,7 @@ export class HarmChecker {
     });
   }
 
-  onAgent(name: NodeName, operation: Operation, outcome: AgentOutcome | null): void {
+  onAgent(name: NodeName, operation: Operation, outcome: RawAgentRunResult | null): void {
     if (!this.#isActive) return;
     const { action, resource: { id } } = operation;
     if (outcome !== null) {
@@ -180,7 +180,7 @@ export class HarmChecker {
   #hasFailed(
     name: NodeName,
     { action, role, resource }: Operation,
-    outcome: AgentOutcome,
+    outcome: RawAgentRunResult,
   ): boolean {
     if (outcome.kind !== "exited") return true;
     const { running, misreported } = this.cluster.host(name);

@@ -1,11 +1,11 @@
 /** Checks the safety invariants after every event, and convergence after the faults have ended. */
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import {
   compareEpochs,
   type Epoch,
+  formatReasonClause,
   type Instant,
   type NodeName,
-  reasonText,
 } from "../../../src/model/mod.ts";
 import { planViolations } from "../../unit/engine/scheduler/verify.ts";
 import type { SimulatedDaemon } from "../cluster/cluster.ts";
@@ -45,7 +45,7 @@ export class InvariantChecker {
   }
 
   /** Called when an agent starts, with a null outcome, and again when it exits. */
-  onAgent(name: NodeName, operation: Operation, outcome: AgentOutcome | null): void {
+  onAgent(name: NodeName, operation: Operation, outcome: RawAgentRunResult | null): void {
     const { id } = operation.resource;
     if (operation.action === "start" && outcome === null && this.context.strict) {
       this.#startOrder.atStart(id, name);
@@ -81,7 +81,9 @@ export class InvariantChecker {
     if (wrong.length > 0) throw new Violation(`${name}: ${wrong.join("; ")}`);
     const [first] = plan.transition.actions;
     if (this.#expectsIdle && first !== undefined) {
-      throw new Violation(`not settled any more: ${first.id} because ${reasonText(first.because)}`);
+      throw new Violation(
+        `not settled any more: ${first.id} because ${formatReasonClause(first.because)}`,
+      );
     }
   }
 

@@ -2,7 +2,7 @@
  * Checks the notifications that the agents of a clone with `notify = true` receive before and after
  * operations.
  */
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import type { Instant, NodeName, ResourceId } from "../../../src/model/mod.ts";
 import { Violation } from "./violation.ts";
 
@@ -19,7 +19,7 @@ export class NotificationChecker {
   onAgent(
     name: NodeName,
     { action, resource, meta }: Operation,
-    outcome: AgentOutcome | null,
+    outcome: RawAgentRunResult | null,
     now: Instant,
   ): void {
     if (meta["notify"] !== "true") return;

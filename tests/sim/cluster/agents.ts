@@ -1,6 +1,6 @@
 /** Simulates resource agents: their duration, their results, and the effect of killing one. */
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
-import { later, type NodeName } from "../../../src/model/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import { instantAfter, type NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 import { simulateHealthCheck } from "../faults/frozen_services.ts";
 
@@ -12,7 +12,7 @@ export class SimulatedAgents {
     const host = cluster.host(name);
     if (operation.attempt !== undefined) {
       const [checkResult, took] = simulateHealthCheck(host, operation, cluster.now);
-      const outcome: AgentOutcome = {
+      const outcome: RawAgentRunResult = {
         kind: "exited",
         status: 0,
         output: "",
@@ -30,13 +30,13 @@ export class SimulatedAgents {
     // Wait for any agent of this resource that the previous daemon process left running.
     const begins = Math.max(cluster.now, host.busyUntil.get(id) ?? 0);
     const took = begins - cluster.now + (hangs ? operation.timeout : host.duration(operation));
-    host.busyUntil.set(id, later(cluster.now, took));
+    host.busyUntil.set(id, instantAfter(cluster.now, took));
     daemon.agents.set(operation.id, operation);
     cluster.onAgent(name, operation, null);
     cluster.onHost(name, took, () => {
       if (daemon.cancelled.has(operation.id)) return;
       if (hangs) host.interrupt(operation);
-      const outcome: AgentOutcome = hangs
+      const outcome: RawAgentRunResult = hangs
         ? { kind: "timedOut", after: took, output: "" }
         : host.perform(operation, cluster.now);
       cluster.onAgent(name, operation, outcome);
@@ -63,7 +63,7 @@ export class SimulatedAgents {
     name: NodeName,
     daemon: SimulatedDaemon,
     operation: Operation,
-    outcome: AgentOutcome,
+    outcome: RawAgentRunResult,
   ): void {
     const { cluster } = this;
     const value = cluster.host(name).scoreAfter(operation, outcome);
@@ -81,7 +81,7 @@ export class SimulatedAgents {
     name: NodeName,
     daemon: SimulatedDaemon,
     operation: number,
-    outcome: AgentOutcome,
+    outcome: RawAgentRunResult,
     took: number,
   ): void {
     this.cluster.onHost(name, 0, () => {

@@ -7,12 +7,12 @@ import {
   type ClusterConfig,
   type Instant,
   instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import type { Effect, EngineInput } from "../../../src/engine/node/mod.ts";
 import { SimulatedAgents } from "./agents.ts";
 import { HostClock } from "./clock.ts";
@@ -91,7 +91,8 @@ export class SimulatedCluster {
   /** Called each time a node's engine has processed an input. */
   afterStep: (name: NodeName, daemon: SimulatedDaemon) => void = () => {};
   /** Called when a resource agent starts, with a null outcome, and again when it exits. */
-  onAgent: (name: NodeName, operation: Operation, outcome: AgentOutcome | null) => void = () => {};
+  onAgent: (name: NodeName, operation: Operation, outcome: RawAgentRunResult | null) => void =
+    () => {};
   /** Called when an injected fault kills a running resource or removes its virtual IP. */
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */
@@ -397,7 +398,7 @@ export class SimulatedCluster {
     runtime.saved = state;
     if (slowestWrite === 0) writeSavedState(disk, state);
     const took = slowestWrite === 0 ? 0 : this.#random.next() * slowestWrite;
-    disk.busyUntil = later(Math.max(this.now, disk.busyUntil) as Instant, took);
+    disk.busyUntil = instantAfter(Math.max(this.now, disk.busyUntil) as Instant, took);
     this.onHost(name, disk.busyUntil - this.now, () => {
       if (this.daemons.get(name) !== daemon) return;
       if (took > 0) writeSavedState(disk, state);
@@ -414,7 +415,7 @@ export class SimulatedCluster {
     };
     const { slowestWrite } = this.hardware;
     if (slowestWrite === 0) keep();
-    disk.busyUntil = later(Math.max(this.now, disk.busyUntil) as Instant, slowestWrite / 2);
+    disk.busyUntil = instantAfter(Math.max(this.now, disk.busyUntil) as Instant, slowestWrite / 2);
     this.onHost(name, disk.busyUntil - this.now, () => {
       if (this.daemons.get(name) !== daemon) return;
       if (slowestWrite > 0) keep();
@@ -445,7 +446,7 @@ export class SimulatedCluster {
     // The host was a cloned virtual machine that has since been removed.
     if (host === undefined) return;
     const { boots } = host;
-    this.at(later(this.now, delay), () => {
+    this.at(instantAfter(this.now, delay), () => {
       if (host.boots !== boots) return;
       if (host.frozen === null) return run();
       host.frozen.work.push({ after: this.now - host.frozen.since, run });
@@ -458,7 +459,7 @@ export class SimulatedCluster {
 
   /** Runs the simulation for `millis` of simulated time. */
   run(millis: number): void {
-    const end = later(this.now, millis);
+    const end = instantAfter(this.now, millis);
     let busy = 0;
     while (this.#queue.nextAt <= end) {
       const { at, run } = this.#queue.take();
@@ -478,7 +479,7 @@ export class SimulatedCluster {
     const maxEvents = STORM_WINDOW * STORM_RATE *
       ((2 + this.hosts.size) ** 2 + this.config.resources.length);
     if (at >= this.#window.until) {
-      this.#window = { until: later(at, STORM_WINDOW * 1000), events: this.events };
+      this.#window = { until: instantAfter(at, STORM_WINDOW * 1000), events: this.events };
     } else if (this.events - this.#window.events > maxEvents) {
       throw new Violation(`a storm of messages at ${this.now.toFixed(0)}`);
     }

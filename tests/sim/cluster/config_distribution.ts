@@ -2,8 +2,13 @@
  * Simulates `hb apply`: the command that distributes a file, and the hosts' I/O that checks and
  * installs it.
  */
-import { hashOfConfigText, parseConfig, printConfig } from "../../../src/config/mod.ts";
-import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import { formatConfigAsToml, hashOfConfigText, parseConfig } from "../../../src/config/mod.ts";
+import {
+  type ClusterConfig,
+  instantAfter,
+  type Millis,
+  type NodeName,
+} from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 import { hasNode } from "../generate/config_files.ts";
@@ -11,7 +16,7 @@ import { hasNode } from "../generate/config_files.ts";
 const TEXTS = new WeakMap<ClusterConfig, string>();
 
 export function configTextOf(file: ClusterConfig): string {
-  const text = TEXTS.get(file) ?? printConfig(file);
+  const text = TEXTS.get(file) ?? formatConfigAsToml(file);
   TEXTS.set(file, text);
   return text;
 }
@@ -27,7 +32,7 @@ export function applyConfigFile(
 ): void {
   const text = configTextOf(file);
   const daemon = cluster.daemons.get(name);
-  const until = later(cluster.now, APPLY_TIMEOUT);
+  const until = instantAfter(cluster.now, APPLY_TIMEOUT);
   const ask = (kind: "giveFile" | "applyFile") =>
     cluster.onHost(name, 0, () => {
       if (daemon === undefined || cluster.daemons.get(name) !== daemon) return;

@@ -2,14 +2,14 @@
 import type { Operation } from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import {
+  asLinkName,
   type ClusterConfig,
   type ClusterKeys,
   type Instant,
-  linkName,
   type Millis,
   type NodeName,
 } from "../../../src/model/mod.ts";
-import { type EngineInput, Node, resumeConfig } from "../../../src/engine/node/mod.ts";
+import { chooseStartupConfig, type EngineInput, Node } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "./config_distribution.ts";
 import { type DeviceTiming, INSTANT_DEVICES } from "./external_devices.ts";
 import { releaseOf } from "./versions.ts";
@@ -76,7 +76,7 @@ export const TEST_KEYS: ClusterKeys = [{ id: "sim", secret: new Uint8Array(32).f
 export const randomForGeneration = (name: NodeName, generation: number): Random =>
   new Random(generation * 1009 + Number(name.slice(1)));
 
-export const TEST_LINK = linkName("bcast:eth0");
+export const TEST_LINK = asLinkName("bcast:eth0");
 
 /** Creates a new daemon generation from the state that the previous one saved. */
 export function startDaemon(
@@ -92,7 +92,7 @@ export function startDaemon(
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
   const recreate = () =>
     new Node({
-      ...resumeConfig(file ?? config, kept),
+      ...chooseStartupConfig(file ?? config, kept),
       self,
       generation,
       keys: TEST_KEYS,

@@ -3,10 +3,10 @@
  * and ping nodes.
  */
 import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
-import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import {
-  later,
+  instantAfter,
   type NodeName,
   type PingNodeName,
   type ResourceConfig,
@@ -129,7 +129,7 @@ export class ExternalDevices {
     if (watchdog === null) return;
     const host = this.cluster.host(name);
     const wasArmed = host.resetAt !== null;
-    host.resetAt = later(this.cluster.now, watchdog.timeout);
+    host.resetAt = instantAfter(this.cluster.now, watchdog.timeout);
     if (wasArmed) return;
     this.#watch(name, watchdog.timeout);
     this.cluster.onHost(name, 0, () => this.#reportWatchdog(name, daemon, true));
@@ -152,7 +152,7 @@ export class ExternalDevices {
   runFence(name: NodeName, daemon: SimulatedDaemon, operation: FenceAgentOperation): void {
     const { id, device } = operation;
     const { actsAfter, endsAfter, answer } = this.devices.planCall(operation, name);
-    let outcome: FenceOutcome = { kind: "failed", why: "the device did not act" };
+    let outcome: FenceAgentResult = { kind: "failed", why: "the device did not act" };
     if (actsAfter !== null) {
       this.cluster.onHost(name, actsAfter, () => {
         outcome = device.unfencing
@@ -172,7 +172,7 @@ export class ExternalDevices {
     });
   }
 
-  #act({ action, target }: FenceAgentOperation, by: string): FenceOutcome {
+  #act({ action, target }: FenceAgentOperation, by: string): FenceAgentResult {
     if (target === null) return { kind: "done" };
     switch (action) {
       case "off":
@@ -209,7 +209,7 @@ export class ExternalDevices {
     const isTimely = this.arbiter.isReachableFrom(name) && !this.#isLost() &&
       there + back < timeout;
     if (!isTimely) respond(timeout, { kind: "failed", why: `no answer within ${timeout} ms` });
-    this.cluster.at(later(this.cluster.now, there), () => {
+    this.cluster.at(instantAfter(this.cluster.now, there), () => {
       if (!this.arbiter.isReachableFrom(name)) {
         return isTimely ? respond(back, CONNECTION_BROKEN) : undefined;
       }

@@ -1,5 +1,5 @@
 /** Simulates the timing and the result of each call to a fence device. */
-import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import type { FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
 
@@ -22,7 +22,7 @@ export interface FenceCall {
    * The fence agent's result, if it is known in advance. Null if the result depends on the device's
    * action, for example on the power state that the device reads.
    */
-  readonly answer: FenceOutcome | null;
+  readonly answer: FenceAgentResult | null;
 }
 
 export class SimulatedFenceDevices {
@@ -67,4 +67,4 @@ export class SimulatedFenceDevices {
   }
 }
 
-const failed = (why: string): FenceOutcome => ({ kind: "failed", why });
+const failed = (why: string): FenceAgentResult => ({ kind: "failed", why });

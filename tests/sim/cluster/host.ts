@@ -2,15 +2,15 @@
  * The true state of a simulated host, independent of its daemon's view: resources, disk, power and
  * clock.
  */
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import type {
   AgentAction,
   ClusterConfig,
+  HbReleaseInfo,
   InheritedLease,
   Instant,
   Millis,
-  Release,
   ResourceId,
 } from "../../../src/model/mod.ts";
 import type { SavedConfigState, SavedState } from "../../../src/engine/node/mod.ts";
@@ -115,7 +115,7 @@ export class SimulatedHost {
   /** The host's cluster.toml. Null means the cluster's initial configuration. */
   file: ClusterConfig | null = null;
   /** The installed version of hb. If null, `releaseOf` chooses one at each start of the daemon. */
-  release: Release | null = null;
+  release: HbReleaseInfo | null = null;
   isConfigReadOnly = false;
   hasStagedFile = false;
   readonly runtime: Runtime = { lease: null, saved: null };
@@ -206,7 +206,7 @@ export class SimulatedHost {
     }
   }
 
-  #failure(action: AgentAction, id: ResourceId): AgentOutcome {
+  #failure(action: AgentAction, id: ResourceId): RawAgentRunResult {
     return exitOutcome(
       randomFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)),
     );
@@ -219,7 +219,7 @@ export class SimulatedHost {
   /**
    * Returns the promotion score that the agent sets after the operation, or null if it sets none.
    */
-  scoreAfter({ action, meta }: Operation, outcome: AgentOutcome): string | null {
+  scoreAfter({ action, meta }: Operation, outcome: RawAgentRunResult): string | null {
     const { scores } = this.agentProfile;
     if (scores === undefined || action !== "start" || meta["promotable"] !== "true") return null;
     return outcome.kind === "exited" && outcome.status === 0
@@ -246,7 +246,7 @@ export class SimulatedHost {
   }
 
   /** Performs the operation, subject to the active faults, and returns the agent's result. */
-  perform(operation: Operation, now: Instant): AgentOutcome {
+  perform(operation: Operation, now: Instant): RawAgentRunResult {
     const { action, resource: { id } } = operation;
     if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
     if (action === "start" && !this.running.has(id)) {
@@ -266,7 +266,7 @@ export class SimulatedHost {
     return exitOutcome(0);
   }
 
-  #execute({ action, resource }: Operation): AgentOutcome {
+  #execute({ action, resource }: Operation): RawAgentRunResult {
     if (!this.running.has(resource.id)) this.frozenServices.delete(resource.id);
     switch (action) {
       case "start":
@@ -307,7 +307,7 @@ export class SimulatedHost {
   }
 }
 
-export const exitOutcome = (status: number): AgentOutcome => ({
+export const exitOutcome = (status: number): RawAgentRunResult => ({
   kind: "exited",
   status,
   output: "",

@@ -10,8 +10,8 @@ import {
 import {
   decodeMessage,
   type Message,
-  openEnvelope,
   PROTOCOL_LEVELS,
+  verifyAndParseDatagram,
 } from "../../../src/engine/wire/mod.ts";
 import { unwrapRelayedDatagram } from "../../../src/engine/wire/relayed.ts";
 import { TEST_KEYS } from "./cluster.ts";
@@ -37,7 +37,11 @@ export class MessageSniffer {
 
   /** Decodes a datagram. Returns null if it is not a valid message of a node. */
   read(datagram: Uint8Array): SniffedMessage | null {
-    const opened = openEnvelope(unwrapRelayedDatagram(datagram).datagram, "test", this.keys);
+    const opened = verifyAndParseDatagram(
+      unwrapRelayedDatagram(datagram).datagram,
+      "test",
+      this.keys,
+    );
     if (!opened.ok) return null;
     const { from, generation, seq, part, parts, body } = opened.value;
     const sender = `${from} ${generation}`;

@@ -1,5 +1,5 @@
 /** A disk with SCSI persistent reservations, as fence_scsi operates it. Keys survive a reboot. */
-import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 
 export class SharedDisk {
@@ -8,7 +8,7 @@ export class SharedDisk {
    */
   readonly keys = new Set<NodeName>();
 
-  act({ action, target }: FenceAgentOperation, caller: NodeName): FenceOutcome {
+  act({ action, target }: FenceAgentOperation, caller: NodeName): FenceAgentResult {
     if (target === null) return { kind: "done" };
     if (action === "status") return { kind: this.keys.has(target) ? "done" : "isOff" };
     if (action === "on") {

@@ -3,7 +3,7 @@
  * datagrams.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { later, type LinkName, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import { instantAfter, type LinkName, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedCluster } from "./cluster.ts";
 import { TEST_LINK } from "./daemon.ts";
 
@@ -122,7 +122,7 @@ export class DatagramTransport {
     const late = this.#applyFault(datagram);
     if (late === null) return;
     for (const delay of delays) {
-      this.cluster.at(later(this.cluster.now, delay + late), () => this.#deliver(datagram));
+      this.cluster.at(instantAfter(this.cluster.now, delay + late), () => this.#deliver(datagram));
     }
   }
 

@@ -3,18 +3,23 @@
  * crashes and restarts can change it. The newer version supports one more protocol level, adds
  * fields to its messages, and sometimes sends a kind of message that the older one does not know.
  */
-import type { ClusterConfig, ClusterKeys, NodeName, Release } from "../../../src/model/mod.ts";
+import type {
+  ClusterConfig,
+  ClusterKeys,
+  HbReleaseInfo,
+  NodeName,
+} from "../../../src/model/mod.ts";
 import {
   datagramBodyCapacity,
-  openEnvelope,
+  encodeAndSignDatagram,
   PROTOCOL_LEVELS,
-  sealEnvelope,
+  verifyAndParseDatagram,
 } from "../../../src/engine/wire/mod.ts";
 import { unwrapRelayedDatagram } from "../../../src/engine/wire/relayed.ts";
 import { withUnknownFields } from "../../support/unknown_fields.ts";
 
-export const CURRENT_RELEASE: Release = { version: "0.1.0", ...PROTOCOL_LEVELS };
-export const NEWER_RELEASE: Release = {
+export const CURRENT_RELEASE: HbReleaseInfo = { version: "0.1.0", ...PROTOCOL_LEVELS };
+export const NEWER_RELEASE: HbReleaseInfo = {
   version: "0.2.0",
   ...PROTOCOL_LEVELS,
   highest: PROTOCOL_LEVELS.highest + 1,
@@ -32,7 +37,11 @@ const text = { encode: new TextEncoder(), decode: new TextDecoder() };
  * Returns the hb version that a node runs in the given daemon generation. All nodes run the same
  * version if `seed` is undefined.
  */
-export function releaseOf(seed: number | undefined, name: NodeName, generation: number): Release {
+export function releaseOf(
+  seed: number | undefined,
+  name: NodeName,
+  generation: number,
+): HbReleaseInfo {
   if (seed === undefined) return CURRENT_RELEASE;
   const mixed = Math.imul(seed ^ Math.imul(generation, 0x9e3779b1), 0x85ebca6b) ^
     Math.imul(Number(name.slice(1)), 0xc2b2ae35);
@@ -51,7 +60,7 @@ export function rewriteForVersion(
   bytes: Uint8Array,
 ): Uint8Array {
   if (seed === undefined || unwrapRelayedDatagram(bytes).hops > 0) return bytes;
-  const opened = openEnvelope(bytes, cluster, keys);
+  const opened = verifyAndParseDatagram(bytes, cluster, keys);
   if (!opened.ok) return bytes;
   const { mark: _, ...envelope } = opened.value;
   const { from, generation, parts, seq } = envelope;
@@ -61,5 +70,5 @@ export function rewriteForVersion(
   const body = text.encode.encode(JSON.stringify(withUnknownFields({ ...message, kind })));
   return body.length > datagramBodyCapacity(cluster, from, keys[0])
     ? bytes
-    : sealEnvelope({ ...envelope, body }, keys[0]);
+    : encodeAndSignDatagram({ ...envelope, body }, keys[0]);
 }

@@ -1,7 +1,7 @@
 /** Runs commands as the CLI does, and records which changes hb has acknowledged. */
 import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { banAppliesToNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
-import type { Effect, Request, Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot, Effect, Request } from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "../cluster/config_distribution.ts";
 import { Violation } from "../checks/violation.ts";
 import { configForVariant, type ConfigVariant, DB, variantOf } from "./shapes.ts";
@@ -20,7 +20,7 @@ export const UNMANAGE: ToggleSetting = { kind: "unmanage", node: null };
 export const settingNameOf = ({ kind, node }: ToggleSetting): string =>
   node === null ? kind : `${kind}:${node}`;
 
-export function isSettingOn(status: Snapshot, { kind, node }: ToggleSetting): boolean {
+export function isSettingOn(status: ClusterStatusSnapshot, { kind, node }: ToggleSetting): boolean {
   if (node === null) {
     return kind === "unmanage" ? status.wishes.managed[DB] === false : status.maintenance;
   }

@@ -10,8 +10,8 @@
  *   knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
  */
-import type { AgentOutcome, Operation } from "../../../src/engine/executor/mod.ts";
-import { type FaultKind as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import { type FailureScenarioKind as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
@@ -224,7 +224,7 @@ export class SequenceChecker {
     this.#knownOff.clear();
   }
 
-  #onAgent(name: NodeName, operation: Operation, outcome: AgentOutcome | null): void {
+  #onAgent(name: NodeName, operation: Operation, outcome: RawAgentRunResult | null): void {
     const { action } = operation;
     if (outcome === null && (action === "start" || action === "stop")) {
       const isInWindow = this.#isWindowOpen();

@@ -3,20 +3,20 @@
  * generates the cluster.toml for each configuration that those commands can produce.
  */
 import {
+  asNodeName,
+  asResourceId,
   type ClusterConfig,
   type Millis,
   type NodeName,
-  nodeName,
   type ResourceConfig,
-  resourceId,
 } from "../../../src/model/mod.ts";
 import { parseConfigLines } from "../generate/config.ts";
 import { LINK_TOML } from "../generate/shape.ts";
 
 export const DEADTIME: Millis = 5000;
 export const INITDEAD: Millis = 6000;
-export const DB = resourceId("db");
-export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(nodeName);
+export const DB = asResourceId("db");
+export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(asNodeName);
 
 /** The settings that vary between the tested configurations. */
 export interface ConfigVariant {
@@ -38,8 +38,8 @@ const shape = (count: number, witness: NodeName | null, fencing: boolean): Confi
 export const INITIAL_CLUSTERS: Readonly<Record<string, ConfigVariant>> = {
   "two": shape(2, null, false),
   "two-fenced": shape(2, null, true),
-  "witness": shape(3, nodeName("n3"), false),
-  "witness-fenced": shape(3, nodeName("n3"), true),
+  "witness": shape(3, asNodeName("n3"), false),
+  "witness-fenced": shape(3, asNodeName("n3"), true),
   "three": shape(3, null, false),
   "three-fenced": shape(3, null, true),
 };

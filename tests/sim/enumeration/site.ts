@@ -4,7 +4,7 @@
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import { type HardwareProfile, IDEAL_HARDWARE, SimulatedCluster } from "../cluster/cluster.ts";
 import type { Fault } from "../faults/fault.ts";
 import type { NetworkConditions } from "../cluster/network.ts";
@@ -121,7 +121,7 @@ export class SimulatedSite {
     return this.cluster.host(name).file as ClusterConfig;
   }
 
-  statusOn(name: NodeName): Snapshot | undefined {
+  statusOn(name: NodeName): ClusterStatusSnapshot | undefined {
     const { cluster } = this;
     return cluster.daemons.get(name)?.node.snapshot(cluster.host(name).clock.at(cluster.now));
   }

@@ -2,7 +2,7 @@
  * The faults and commands (steps) from which test sequences are built, and the cluster states in
  * which each one is possible.
  */
-import { type NodeName, unitName } from "../../../src/model/mod.ts";
+import { asUnitName, type NodeName } from "../../../src/model/mod.ts";
 import { NEWER_RELEASE } from "../cluster/versions.ts";
 import { type Administrator, MAINTENANCE, type ToggleSetting, UNMANAGE } from "./administrator.ts";
 import { DB, DEADTIME, HOSTS } from "./shapes.ts";
@@ -143,7 +143,7 @@ function moveSteps(site: SimulatedSite, admin: Administrator): readonly Sequence
         !isPaused,
         "move",
         to,
-        () => admin.submit({ kind: "move", unit: unitName(DB), to }),
+        () => admin.submit({ kind: "move", unit: asUnitName(DB), to }),
       ),
       ...commandIf(isPaused, "manual-move", to, moveManually),
     ];

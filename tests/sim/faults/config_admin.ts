@@ -4,7 +4,12 @@
  * marker has lost a change.
  */
 import { hashOfConfigText } from "../../../src/config/mod.ts";
-import { type ClusterConfig, later, type Millis, type NodeName } from "../../../src/model/mod.ts";
+import {
+  type ClusterConfig,
+  instantAfter,
+  type Millis,
+  type NodeName,
+} from "../../../src/model/mod.ts";
 import type { Event } from "../../../src/engine/node/mod.ts";
 import { ChangeLedger, markersIn } from "../../support/lab/change_ledger.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
@@ -131,7 +136,7 @@ export class ConfigAdmin {
   }
 
   #waitUntil(isMet: () => boolean, limit: Millis): void {
-    const until = later(this.cluster.now, limit);
+    const until = instantAfter(this.cluster.now, limit);
     while (!isMet() && this.cluster.now < until) this.cluster.run(10 * POLL);
   }
 
@@ -159,7 +164,7 @@ export class ConfigAdmin {
     const id = this.#ledger.begin();
     const daemon = cluster.daemons.get(name);
     if (daemon === undefined || daemon.paused) return id;
-    const until = later(cluster.now, COMMAND_TIMEOUT);
+    const until = instantAfter(cluster.now, COMMAND_TIMEOUT);
     const next = (step: () => void): void =>
       cluster.onHost(name, POLL, () => {
         if (cluster.daemons.get(name) !== daemon || cluster.now >= until) return;

@@ -2,7 +2,7 @@
  * The faults and administrator commands that a simulation run can contain. Each includes its own
  * duration, so any one of them can be removed when a failing run is minimized.
  */
-import type { FaultKind as PromisedFault } from "../../../src/config/mod.ts";
+import type { FailureScenarioKind as PromisedFault } from "../../../src/config/mod.ts";
 import type {
   AgentAction,
   FenceDeviceName,

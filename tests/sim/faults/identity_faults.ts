@@ -3,7 +3,7 @@
  * cloning.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { type Millis, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import { HostClock } from "../cluster/clock.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
@@ -95,7 +95,7 @@ const CLONE_AGENT_PROFILE = { slowestStart: 20, slowestStop: 20, startFails: 0 }
  * copy of the disk and no running resources.
  */
 export function startClonedHost(cluster: SimulatedCluster, name: NodeName, wait: Millis): void {
-  const clone = nodeName(`${name}-clone`);
+  const clone = asNodeName(`${name}-clone`);
   if (cluster.clones.has(clone)) return;
   const host = new SimulatedHost(new Random(1), CLONE_AGENT_PROFILE, new HostClock());
   const { disk } = cluster.host(name);

@@ -1,12 +1,12 @@
 /** Injects a fault into the cluster, and schedules its end. */
 import { removeAddress } from "./address_removals.ts";
 import {
+  asResourceId,
   type ClusterConfig,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
-  resourceId,
 } from "../../../src/model/mod.ts";
 import type { EngineInput, Request } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
@@ -40,7 +40,7 @@ export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
       cluster.pause(fault.node);
       return after(cluster, fault.for, () => cluster.resume(fault.node));
     case "busy":
-      return overloadHost(cluster, fault.node, fault.stall, later(cluster.now, fault.for));
+      return overloadHost(cluster, fault.node, fault.stall, instantAfter(cluster.now, fault.for));
     case "freeze":
       cluster.freeze(fault.node, fault.clock);
       return after(cluster, fault.for, () => cluster.thaw(fault.node));
@@ -101,7 +101,7 @@ export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
     }
     case "slowDisk": {
       const { disk } = cluster.host(fault.node);
-      disk.stalledUntil = later(cluster.now, fault.for);
+      disk.stalledUntil = instantAfter(cluster.now, fault.for);
       disk.busyUntil = Math.max(disk.busyUntil, disk.stalledUntil) as Instant;
       return;
     }
@@ -195,7 +195,7 @@ export function submitRequest(cluster: SimulatedCluster, name: NodeName, request
 }
 
 function after(cluster: SimulatedCluster, wait: Millis, run: () => void): void {
-  cluster.at(later(cluster.now, wait), run);
+  cluster.at(instantAfter(cluster.now, wait), run);
 }
 
 function exclude<What>(
@@ -244,7 +244,7 @@ function injectAgentFault(
     if (action !== "start" || Math.trunc(wait) % 2 === 1) return;
     notifyDaemon(cluster, node, {
       kind: "addressInterface",
-      resource: resourceId(resource),
+      resource: asResourceId(resource),
       state: "up",
     });
   });

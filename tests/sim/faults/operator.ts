@@ -1,8 +1,8 @@
 /** The commands that an operator must run after the faults, according to the manual. */
 import {
-  type AgentOutcome,
   baseResourceId,
   type Operation,
+  type RawAgentRunResult,
 } from "../../../src/engine/executor/mod.ts";
 import {
   type NodeName,
@@ -30,7 +30,11 @@ export class SimulatedOperator {
 
   constructor(private readonly context: RunContext) {}
 
-  onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: AgentOutcome): void {
+  onAgent(
+    name: NodeName,
+    { action, resource: { id } }: Operation,
+    outcome: RawAgentRunResult,
+  ): void {
     const hasFailed = action === "stop" && (outcome.kind !== "exited" || outcome.status !== 0);
     if (!hasFailed && !this.context.cluster.host(name).misreported.has(id)) return;
     this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseResourceId(id)));

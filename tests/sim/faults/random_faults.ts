@@ -1,6 +1,11 @@
 /** Injects random faults one at a time, for the simulator workloads `groups` and `mixture`. */
 import type { Random } from "../../../src/base/mod.ts";
-import { type ClusterConfig, later, type NodeName, unitsOf } from "../../../src/model/mod.ts";
+import {
+  type ClusterConfig,
+  instantAfter,
+  type NodeName,
+  unitsOf,
+} from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { SITE_ATTRIBUTE_VALUES } from "../generate/mixture.ts";
@@ -109,7 +114,7 @@ function restart(
   if (!cluster.daemons.has(name)) return;
   cluster.kill(name);
   const back = random.between(1, deadtime / 4);
-  cluster.at(later(cluster.now, back), () => cluster.start(name));
+  cluster.at(instantAfter(cluster.now, back), () => cluster.start(name));
 }
 
 function cut(cluster: SimulatedCluster, random: Random): void {

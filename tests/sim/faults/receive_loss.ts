@@ -5,9 +5,9 @@
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import {
-  later,
+  asNodeName,
+  instantAfter,
   type NodeName,
-  nodeName,
   usesPingsToDetectIsolation,
 } from "../../../src/model/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
@@ -20,7 +20,7 @@ const DEADTIME = 1000;
 const EPISODE = 25 * DEADTIME;
 /** The duration of a long fault: enough for a reboot, initdead and a takeover. */
 const LONG_FAULT = 15 * DEADTIME;
-const NAMES = [nodeName("n1"), nodeName("n2")] as const;
+const NAMES = [asNodeName("n1"), asNodeName("n2")] as const;
 
 const peerOf = (node: NodeName): NodeName => node === NAMES[0] ? NAMES[1] : NAMES[0];
 
@@ -84,14 +84,14 @@ export function expectPeerToServe(
   const daemon = cluster.daemons.get(peer);
   const before = [...cluster.host(peer).running];
   const check = (after: number, isWrong: () => boolean, what: string): void =>
-    cluster.at(later(cluster.now, after), () => {
+    cluster.at(instantAfter(cluster.now, after), () => {
       if (isWrong()) throw new Violation(`${peer} ${what} while ${fault.node} is isolated`);
     });
   // The peer may stop resources if it never learns that the other node is isolated. That can happen
   // if the isolated node's daemon ends before the lease expires.
   const deaf = cluster.daemons.get(fault.node);
   let hasReported = false;
-  cluster.at(later(cluster.now, DEADTIME * LEASE_FRACTION), () => {
+  cluster.at(instantAfter(cluster.now, DEADTIME * LEASE_FRACTION), () => {
     hasReported = cluster.daemons.get(fault.node) === deaf;
   });
   const hasStopped = (): boolean =>

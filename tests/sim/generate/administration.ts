@@ -4,7 +4,7 @@
  * shutdowns.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { type NodeName, nodeName, resourceId } from "../../../src/model/mod.ts";
+import { asNodeName, asResourceId, type NodeName } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
 import { generateBans } from "../checks/bans.ts";
 import { IDEAL_HARDWARE } from "../cluster/cluster.ts";
@@ -14,7 +14,7 @@ import { isolationFault, SAFEGUARD_TOML } from "./focused.ts";
 import type { RunSpec } from "./run_spec.ts";
 
 const DEADTIME = 1000;
-const ADOPTED = resourceId("adopted");
+const ADOPTED = asResourceId("adopted");
 const SHAPES = [
   [3, []],
   [3, []],
@@ -29,7 +29,7 @@ const SHAPES = [
 export function generateAdministrationRun(seed: number): RunSpec {
   const random = new Random(seed);
   const [nodes, safeguard] = random.pick(SHAPES);
-  const names = Array.from({ length: nodes }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: nodes }, (_, index) => asNodeName(`n${index + 1}`));
   const shape = { nodes, units: 2, keepalive: 100, deadtime: DEADTIME, failback: false };
   const lines = [...generateGroupsToml(random, shape, names), ...safeguard];
   const config = parseConfigLines([

@@ -3,9 +3,12 @@
  * by one or misses some, and may be reverted or changed again during the rollout.
  */
 import { totalVotesOf } from "../../../src/engine/membership/mod.ts";
-import { type FaultKind as PromisedFault, guaranteesOf } from "../../../src/config/mod.ts";
+import {
+  type FailureScenarioKind as PromisedFault,
+  guaranteesOf,
+} from "../../../src/config/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type ClusterConfig, type NodeName } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
 import { randomlyEditConfig, withoutNode } from "./config_edits.ts";
 import { type Fault, guaranteeRowsOf, type ScheduledFault } from "../faults/fault.ts";
@@ -38,7 +41,7 @@ const SHAPES: readonly (readonly [hosts: number, nodes: number, lines: readonly 
 export function generateConfigChangeRun(seed: number): RunSpec {
   const random = new Random(seed);
   const [hosts, nodes, lines] = random.pick(SHAPES);
-  const names = Array.from({ length: hosts }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: hosts }, (_, index) => asNodeName(`n${index + 1}`));
   const failback = random.chance(0.3);
   const shape = { nodes: hosts, units: 2, keepalive: 100, deadtime: DEADTIME, failback };
   const base = parseConfigLines([...generateGroupsToml(random, shape, names), ...lines]);

@@ -2,7 +2,10 @@
  * Generates the fault schedule of a simulation run: closely spaced faults from a random subset of
  * the fault categories.
  */
-import { type FaultKind as PromisedFault, guaranteesOf } from "../../../src/config/mod.ts";
+import {
+  type FailureScenarioKind as PromisedFault,
+  guaranteesOf,
+} from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";

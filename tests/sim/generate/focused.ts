@@ -1,6 +1,6 @@
 /** Generates simulation runs in which a small cluster repeatedly suffers one kind of fault. */
 import { Random } from "../../../src/base/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../../src/model/mod.ts";
+import { asNodeName, type ClusterConfig, type NodeName, unitsOf } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
 import type { Fault, ScheduledFault } from "../faults/fault.ts";
 import type { RunSpec } from "./run_spec.ts";
@@ -34,7 +34,7 @@ export const SAFEGUARD_TOML: Readonly<Record<FocusedLoad, readonly string[]>> = 
 export function generateFocusedRun(seed: number, focus: FocusedLoad): RunSpec {
   const random = new Random(seed);
   const count = focus === "fencing" || focus === "arbiter" ? 2 : 3;
-  const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: count }, (_, index) => asNodeName(`n${index + 1}`));
   const shape = { nodes: count, units: 2, keepalive: 100, deadtime: DEADTIME, failback: true };
   const config = parseConfigLines([
     ...generateGroupsToml(random, shape, names),

@@ -8,7 +8,7 @@
  * - sleeps: a witness is suspended for about the length of a lease.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../../src/model/mod.ts";
+import { asNodeName, type ClusterConfig, type NodeName, unitsOf } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
 import { type Fault, type NetworkPath, type ScheduledFault, WIPE_SCOPES } from "../faults/fault.ts";
 import { DATAGRAM_KINDS } from "../cluster/transport.ts";
@@ -41,7 +41,7 @@ const THREE = GUARDS.slice(0, 2);
 export function generateGenerationFaultRun(seed: number, load: GenerationFaultLoad): RunSpec {
   const random = new Random(seed);
   const [count, guards] = random.pick(load === "astray" || load === "sleeps" ? THREE : GUARDS);
-  const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: count }, (_, index) => asNodeName(`n${index + 1}`));
   const shape = { nodes: count, units: 2, keepalive: 100, deadtime: DEADTIME };
   const failback = random.chance(0.5);
   const runners = load === "sleeps" ? names.slice(0, 2) : names;

@@ -4,11 +4,11 @@
  */
 import { Random } from "../../../src/base/mod.ts";
 import {
+  asNodeName,
+  asResourceId,
   type ClusterConfig,
   type Millis,
   type NodeName,
-  nodeName,
-  resourceId,
 } from "../../../src/model/mod.ts";
 import { IDEAL_HARDWARE } from "../cluster/cluster.ts";
 import { parseConfigLines } from "./config.ts";
@@ -27,7 +27,7 @@ const PAUSE: Millis = 30_000;
 /** The longest back-off before hb retries a failed start, and a margin. */
 export const MAX_RETRY_WAIT: Millis = 65_000;
 
-const WEB = resourceId("web");
+const WEB = asResourceId("web");
 
 const FENCING =
   '[[fence]]\nname = "power"\nagent = "fence_first"\ntimeout = "1s"\nmonitor = "off"\n' +
@@ -129,7 +129,7 @@ function drawCluster(random: Random): ClusterConfig {
   ]);
 }
 
-const FIRST = nodeName("n1");
+const FIRST = asNodeName("n1");
 
 const restart = (random: Random, node: NodeName): Fault => ({
   kind: "kill",

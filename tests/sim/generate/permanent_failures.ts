@@ -4,10 +4,10 @@
  */
 import { Random } from "../../../src/base/mod.ts";
 import {
+  asNodeName,
   type ClusterConfig,
   type Millis,
   type NodeName,
-  nodeName,
   unitsOf,
 } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
@@ -68,7 +68,7 @@ export function generatePermanentFaultRun(seed: number): RunSpec {
 }
 
 function drawCluster(random: Random, count: number, guard: Guard): ClusterConfig {
-  const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: count }, (_, index) => asNodeName(`n${index + 1}`));
   const shape = { nodes: count, units: 2, keepalive: 100, deadtime: DEADTIME, failback: false };
   const lines = generateGroupsToml(random, { ...shape, failback: random.chance(0.3) }, names);
   if (guard !== "witness") return parseConfigLines([...lines, ...GUARDS[guard]]);

@@ -4,7 +4,7 @@
  * few faults.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { linkName, type Millis, nodeName } from "../../../src/model/mod.ts";
+import { asLinkName, asNodeName, type Millis } from "../../../src/model/mod.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
 import type { Fault, ScheduledFault } from "../faults/fault.ts";
 import { generateWorldRun, type RunSpec } from "./run_spec.ts";
@@ -17,7 +17,7 @@ export function generateHarshRun(seed: number): RunSpec {
   const random = new Random(seed + 1);
   const { config, networkConditions, agentProfile, hardware } = spec;
   const [link] = config.links;
-  const second = linkName("bcast:eth1");
+  const second = asLinkName("bcast:eth1");
   const links = link === undefined || random.chance(0.3)
     ? config.links
     : [link, { ...link, name: second, interface: "eth1" }];
@@ -46,7 +46,7 @@ export function generateHarshRun(seed: number): RunSpec {
 export function generateLargeClusterRun(seed: number): RunSpec {
   const random = new Random(seed);
   const count = random.between(8, 32);
-  const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: count }, (_, index) => asNodeName(`n${index + 1}`));
   const deadtime = 2000;
   const shape = { nodes: count, units: 3, keepalive: deadtime / 4, deadtime, failback: false };
   return {

@@ -2,7 +2,7 @@
  * Generates concurrent configuration changes, and the faults and manual edits that interrupt them.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { type Millis, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import { IDEAL_HARDWARE } from "../cluster/cluster.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
 import type { Fault, ScheduledFault } from "../faults/fault.ts";
@@ -40,7 +40,7 @@ interface EpisodeContext {
 export function generateTransactionRun(seed: number): RunSpec {
   const random = new Random(seed);
   const [nodes, safeguard] = random.pick(SHAPES);
-  const names = Array.from({ length: nodes }, (_, index) => nodeName(`n${index + 1}`));
+  const names = Array.from({ length: nodes }, (_, index) => asNodeName(`n${index + 1}`));
   const shape = { nodes, units: 1, keepalive: 200, deadtime: DEADTIME, failback: false };
   const [slowest, slowestWrite] = [random.pick([1, 25]), random.pick([0, 20, 100])];
   const midChange = (): Millis => random.between(25, 60 + 4 * (slowest + slowestWrite));

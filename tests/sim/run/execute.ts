@@ -1,6 +1,6 @@
 /** Executes a `RunSpec`: injects its faults, repairs them, and checks that the cluster recovers. */
 import { Random } from "../../../src/base/mod.ts";
-import { later, type NodeName } from "../../../src/model/mod.ts";
+import { instantAfter, type NodeName } from "../../../src/model/mod.ts";
 import { BanChecker } from "../checks/bans.ts";
 import { InvariantChecker, repairAllFaults } from "../checks/invariants.ts";
 import { AvailabilityChecker } from "../checks/clients.ts";
@@ -93,7 +93,7 @@ export function executeRun(
     const begin = cluster.now;
     if (permanentFaults !== undefined) {
       cluster.at(
-        later(begin, permanentFaults.at),
+        instantAfter(begin, permanentFaults.at),
         () => injectPermanentFaults(cluster, permanentFaults),
       );
     }

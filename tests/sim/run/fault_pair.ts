@@ -5,11 +5,11 @@
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import {
+  asUnitName,
   type ClusterConfig,
   type Instant,
-  later,
+  instantAfter,
   type NodeName,
-  unitName,
 } from "../../../src/model/mod.ts";
 import { IDEAL_HARDWARE, SimulatedCluster } from "../cluster/cluster.ts";
 import { guaranteesUnder, quorateCoreOf } from "../faults/permanent_faults.ts";
@@ -116,7 +116,7 @@ class FaultPairRun {
     for (const name of this.cluster.names) if (name !== lead) this.cluster.start(name);
     this.#run(3);
     this.#elect(lead);
-    submitRequest(this.cluster, lead, { kind: "move", unit: unitName("vip"), to: holder });
+    submitRequest(this.cluster, lead, { kind: "move", unit: asUnitName("vip"), to: holder });
     this.#run(1);
     return this.#coordinators.join() === lead && this.#activeNodes.join() === holder;
   }
@@ -183,7 +183,7 @@ class FaultPairRun {
   }
 
   #after(deadtimes: number): Instant {
-    return later(this.cluster.now, deadtimes * this.#config.deadtime);
+    return instantAfter(this.cluster.now, deadtimes * this.#config.deadtime);
   }
 
   get #guarantees(): ReturnType<typeof guaranteesUnder> {

@@ -27,11 +27,11 @@
  */
 import { Random } from "../../../src/base/mod.ts";
 import {
-  fenceDeviceName,
+  asFenceDeviceName,
+  asNodeName,
+  asResourceId,
+  asUnitName,
   type NodeName,
-  nodeName,
-  resourceId,
-  unitName,
   unitsOf,
 } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
@@ -105,7 +105,7 @@ class Script {
   #execute(verb: string, words: readonly string[], line: string): void {
     const cluster = this.#cluster;
     const [first = "", second = "", third = ""] = words;
-    const name = nodeName(first);
+    const name = asNodeName(first);
     switch (verb) {
       case "start":
         if (first !== "all" && !cluster.names.includes(name)) return this.#target(verb, first);
@@ -114,7 +114,7 @@ class Script {
       case "run":
         return cluster.run(millis(first));
       case "wait":
-        return this.#wait(first, nodeName(third));
+        return this.#wait(first, asNodeName(third));
       case "cut":
         return this.#cut(words);
       case "unplug":
@@ -135,7 +135,7 @@ class Script {
       case "leave":
         return this.#deliver(name, { kind: "leave" });
       case "die":
-        cluster.host(nodeName(third)).running.delete(resourceId(first));
+        cluster.host(asNodeName(third)).running.delete(asResourceId(first));
         return;
       case "break":
         this.#failing.add(`start ${first} on ${third}`);
@@ -144,7 +144,7 @@ class Script {
         this.#failing.add(`stop ${first} on ${third}`);
         return;
       case "hang":
-        cluster.host(nodeName(words[3] ?? "")).agentFaults.set(`${first} ${second}`, "hangs");
+        cluster.host(asNodeName(words[3] ?? "")).agentFaults.set(`${first} ${second}`, "hangs");
         return;
       case "sleep":
         return cluster.freeze(name, "stands");
@@ -157,7 +157,7 @@ class Script {
       case "device":
         return this.#device(first, second, third);
       case "arbiter":
-        return this.#arbiter(first, nodeName(second));
+        return this.#arbiter(first, asNodeName(second));
       case "ping":
         return this.#ping(first, second === "lost" ? words.slice(2) : []);
       case "fence": {
@@ -177,8 +177,8 @@ class Script {
       case "move":
         return this.#submit({
           kind: "move",
-          unit: unitName(first),
-          to: second === "" ? null : nodeName(second),
+          unit: asUnitName(first),
+          to: second === "" ? null : asNodeName(second),
         });
       case "stop":
         return this.#target(verb, first);
@@ -191,7 +191,7 @@ class Script {
         return this.#submit({
           kind: "maintenance",
           on: first === "on",
-          node: second === "" ? null : nodeName(second),
+          node: second === "" ? null : asNodeName(second),
         });
       case "cleanup":
         return this.#submit({ kind: "cleanup", resource: null, node: null });
@@ -223,7 +223,7 @@ class Script {
   #device(device: string, what: string, node: string): void {
     const { behaviours, unreachable } = this.#cluster.external.devices;
     const behaviour = FENCE_BEHAVIOURS.find((each) => each === what);
-    if (behaviour !== undefined) behaviours.set(fenceDeviceName(device), behaviour);
+    if (behaviour !== undefined) behaviours.set(asFenceDeviceName(device), behaviour);
     if (behaviour === "works") unreachable.clear();
     if (what === "cut") unreachable.add(`${device}<${node}`);
   }
@@ -276,7 +276,7 @@ class Script {
   #wait(unit: string, name: NodeName): void {
     const { config } = this.#cluster;
     const members = config.groups.find((group) => group.name === unit)?.members ??
-      [resourceId(unit)];
+      [asResourceId(unit)];
     const start = this.#cluster.now;
     const there = () => members.every((id) => this.#cluster.host(name).running.has(id));
     while (!there() && this.#cluster.now - start < 60_000) this.#cluster.run(10);

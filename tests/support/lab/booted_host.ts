@@ -5,8 +5,8 @@
  */
 import { LabClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
 import {
+  DemoLabError,
   type LabCommandResult,
-  LabProblem,
   runLabCommand,
   runOrThrow,
 } from "../../../src/cli/demo/lab/command.ts";
@@ -212,7 +212,7 @@ export class BootedHost extends LabClusterNode {
     return await runLabCommand(this.#enter(argv, init));
   }
 
-  /** Runs a shell script that must succeed, and returns its output. @throws {LabProblem} */
+  /** Runs a shell script that must succeed, and returns its output. @throws {DemoLabError} */
   async shell(script: string): Promise<string> {
     return await runOrThrow(this.#enter(["sh", "-c", script]));
   }
@@ -249,7 +249,7 @@ export class BootedHost extends LabClusterNode {
   }
 
   #enter(argv: readonly string[], init: number = this.init): readonly string[] {
-    if (init === 0) throw new LabProblem(`Cannot run ${argv[0]}: ${this.name} is off`);
+    if (init === 0) throw new DemoLabError(`Cannot run ${argv[0]}: ${this.name} is off`);
     return ["nsenter", "--target", String(init), "--all", "--", ...argv];
   }
 }

@@ -23,7 +23,7 @@ export class BootedLab {
    * Creates the lab and boots `count` hosts.
    *
    * @param hb the command that runs the lab's helper processes. hb is not installed on the hosts.
-   * @throws {LabProblem} if `bootProblem` reports a problem.
+   * @throws {DemoLabError} if `bootProblem` reports a problem.
    */
   static async open(hb: HbCommandLine, count: number): Promise<BootedLab> {
     const site = await LabInfrastructure.open(1);

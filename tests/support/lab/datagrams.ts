@@ -1,6 +1,6 @@
 /** Captures UDP datagrams and sends arbitrary ones, from lab hosts outside the cluster. */
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
-import { HelperProcess, reportToParentProcess } from "../../../src/cli/demo/lab/child_process.ts";
+import { HelperProcess, printJsonLineForParent } from "../../../src/cli/demo/lab/child_process.ts";
 import { scriptCommand } from "./script_command.ts";
 
 /**
@@ -14,8 +14,8 @@ async function playListener(port: string): Promise<void> {
     port: Number(port),
     reuseAddress: true,
   });
-  reportToParentProcess({ listening: true });
-  for await (const [bytes] of socket) reportToParentProcess({ bytes: toHex(bytes) });
+  printJsonLineForParent({ listening: true });
+  for await (const [bytes] of socket) printJsonLineForParent({ bytes: toHex(bytes) });
 }
 
 /**
@@ -34,7 +34,7 @@ async function playSender(port: string, hostname: string): Promise<void> {
       sent += 1;
     }
   }
-  reportToParentProcess({ sent });
+  printJsonLineForParent({ sent });
 }
 
 /** Records the datagrams that arrive at `port` in the namespace `space` until `end` is called. */

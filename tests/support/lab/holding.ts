@@ -5,10 +5,10 @@
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
 import {
   HelperProcess,
-  reportToParentProcess,
+  printJsonLineForParent,
   withRealTimePriority,
 } from "../../../src/cli/demo/lab/child_process.ts";
-import { labNow, pause } from "../../../src/cli/demo/lab/until.ts";
+import { labNow, sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
 import { scriptCommand } from "./script_command.ts";
 
@@ -33,10 +33,10 @@ async function playHolding(): Promise<void> {
       .filter(({ family, name }) => family === "IPv4" && name !== "lo")
       .map(({ address }) => address);
     const now = addresses.join(" ");
-    if (now !== before) reportToParentProcess({ addresses, lastLook });
+    if (now !== before) printJsonLineForParent({ addresses, lastLook });
     before = now;
     lastLook = look;
-    await pause(INTERVAL);
+    await sleepMillis(INTERVAL);
   }
 }
 

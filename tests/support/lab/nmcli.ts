@@ -1,7 +1,7 @@
 /** Puts booted hosts under NetworkManager, with the lab's client as their router. */
 import { labNetworkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
-import { LabProblem } from "../../../src/cli/demo/lab/command.ts";
-import { pause } from "../../../src/cli/demo/lab/until.ts";
+import { DemoLabError } from "../../../src/cli/demo/lab/command.ts";
+import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";
 import type { BootedHost } from "./booted_host.ts";
 import type { BootedLab } from "./booted_lab.ts";
 
@@ -54,7 +54,7 @@ export async function moveClientBehindRouter(lab: BootedLab, address: string): P
     echo 2 >/proc/sys/net/ipv4/conf/eth0/arp_announce
     ip address add ${REMOTE_CLIENT}/32 dev lo
     ip route add ${address}/32 dev eth0 src ${REMOTE_CLIENT}`);
-  if (code !== 0) throw new LabProblem(`Cannot move the client behind the router: ${output}`);
+  if (code !== 0) throw new DemoLabError(`Cannot move the client behind the router: ${output}`);
 }
 
 /**
@@ -63,6 +63,6 @@ export async function moveClientBehindRouter(lab: BootedLab, address: string): P
  */
 export async function rebootSwitch(hosts: readonly BootedHost[], duration: number): Promise<void> {
   await Promise.all(hosts.map((host) => host.cables[0]?.unplug()));
-  await pause(duration);
+  await sleepMillis(duration);
   await Promise.all(hosts.map((host) => host.cables[0]?.plug()));
 }

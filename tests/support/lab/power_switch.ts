@@ -3,7 +3,7 @@
  * "command"`). It uses a Unix socket, so a network partition does not affect it; a test sets
  * `behaviour` to make it fail.
  */
-import { LabProblem } from "../../../src/cli/demo/lab/command.ts";
+import { DemoLabError } from "../../../src/cli/demo/lab/command.ts";
 import { labNow } from "../../../src/cli/demo/lab/until.ts";
 import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
 
@@ -102,7 +102,7 @@ export class PowerSwitch {
   async #carryOut(action: string, name: string): Promise<number> {
     if (action === "monitor") return DONE;
     const node = this.nodes.find((each) => each.name === name);
-    if (node === undefined) throw new LabProblem(`Cannot switch ${name}: there is no such node`);
+    if (node === undefined) throw new DemoLabError(`Cannot switch ${name}: there is no such node`);
     const { isOff } = node;
     switch (action) {
       case "status":

@@ -2,7 +2,7 @@
  * Checks the resources that really run on the hosts against hb's safety guarantees, and checks that
  * `hb status` reports them correctly.
  */
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import type { MutualExclusion } from "./guarantees.ts";
 import { duplicatedResources, type ObservedPlacement } from "./kernel.ts";
 import { WORKLOAD_RESOURCES } from "./plan.ts";
@@ -44,7 +44,7 @@ export class SafetyChecker {
 
 /** Returns the first difference between a status and the kernel state of `nodes`, or null. */
 export function statusMismatch(
-  { node: reporter, units }: Pick<Snapshot, "node" | "units">,
+  { node: reporter, units }: Pick<ClusterStatusSnapshot, "node" | "units">,
   placement: ObservedPlacement,
   nodes: readonly string[],
 ): string | null {

@@ -3,7 +3,7 @@
  * hb's guarantees permit.
  */
 import { assertEquals, assertMatch } from "@std/assert";
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import { SafetyChecker, SLOW_STOP_TOLERANCE_MS, statusMismatch } from "./checker.ts";
 import type { MutualExclusion } from "./guarantees.ts";
 import type { ObservedPlacement } from "./kernel.ts";
@@ -38,7 +38,7 @@ Deno.test("a database without its mount is always a violation", () => {
 Deno.test("statusMismatch detects a status that omits a running instance or reports a stopped one as started", () => {
   const on = [{ node: "n1", state: "started" }, { node: "n2", state: "stopped" }];
   const units = WORKLOAD_RESOURCES.map((id) => ({ holders: ["n1"], resources: [{ id, on }] }));
-  const status = { node: "n1", units } as unknown as Snapshot;
+  const status = { node: "n1", units } as unknown as ClusterStatusSnapshot;
   const compare = (change: Partial<ObservedPlacement>): string =>
     statusMismatch(status, { ...HEALTHY, ...change }, BOTH) ?? "equal";
   assertEquals(compare({}), "equal");

@@ -2,7 +2,7 @@
  * Performs the randomly generated administrator actions and faults on the hosts, and repairs the
  * faults afterwards.
  */
-import { type LabCommandResult, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabCommandResult, labNow, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
 import type { NemesisAction, WorkloadResource } from "./plan.ts";
@@ -149,7 +149,7 @@ export class Nemesis {
       .finally(() => this.#commands.delete(command));
     this.#commands.add(command);
     const deadline = labNow() + PATIENCE;
-    while (this.#commands.has(command) && labNow() < deadline) await pause(10);
+    while (this.#commands.has(command) && labNow() < deadline) await sleepMillis(10);
   }
 
   async #run(host: BootedHost, script: string): Promise<LabCommandResult> {

@@ -2,8 +2,8 @@
  * Runs rounds of random faults on a cluster while it samples from /proc where the resources run. It
  * throws if one of hb's guarantees is violated.
  */
-import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { SafetyChecker, statusMismatch } from "./checker.ts";
 import type { ConfigChanges } from "./config_changes.ts";
@@ -91,7 +91,7 @@ export class RoundRunner implements Disposable {
   }
 
   async #wait(millis: number): Promise<void> {
-    await pause(millis);
+    await sleepMillis(millis);
     this.#assertSafe();
   }
 
@@ -154,13 +154,13 @@ export class RoundRunner implements Disposable {
   }
 }
 
-async function statusOf(host: BootedHost): Promise<Snapshot | null> {
+async function statusOf(host: BootedHost): Promise<ClusterStatusSnapshot | null> {
   const { code, output } = await host.run("timeout", "5", "hb", "status", "--json");
   return code === 0 ? JSON.parse(output).snapshot : null;
 }
 
-const onlineNodes = ({ nodes }: Snapshot): readonly string[] =>
+const onlineNodes = ({ nodes }: ClusterStatusSnapshot): readonly string[] =>
   nodes.filter(({ standing }) => standing === "online").map(({ name }) => name);
 
-const isSuspended = ({ maintenance, units }: Snapshot): boolean =>
+const isSuspended = ({ maintenance, units }: ClusterStatusSnapshot): boolean =>
   maintenance || units.some(({ resources }) => resources.some(({ managed }) => !managed));

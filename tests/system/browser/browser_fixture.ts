@@ -6,11 +6,11 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import {
-  createStatusApp,
-  latestIncident,
+  createStatusHttpApp,
   type LatestIncidentSummary,
-  renderLiveUpdate,
+  renderStatusPageUpdate,
   type StatusDocument,
+  summarizeLatestIncident,
 } from "../../../src/views/status/mod.ts";
 
 /** The path of the browser. Null if none is on the PATH. */
@@ -34,7 +34,7 @@ const HERE = "127.0.0.1";
 const incidentOf = (
   { madeBy: self, events, snapshot }: StatusDocument,
 ): LatestIncidentSummary | null =>
-  latestIncident({
+  summarizeLatestIncident({
     self,
     events: events.map((event) => ({ ...event, node: self, level: "", text: "", line: "" })),
     sources: [],
@@ -53,11 +53,11 @@ export class BrowserFixture {
 
   private constructor(private readonly browser: Browser, public document: StatusDocument) {
     const feed = new LiveStatusFeed(
-      () => renderLiveUpdate(this.document, incidentOf(this.document)),
+      () => renderStatusPageUpdate(this.document, incidentOf(this.document)),
       50,
       500,
     );
-    const app = createStatusApp(
+    const app = createStatusHttpApp(
       () => this.document,
       [],
       () => feed.open(),

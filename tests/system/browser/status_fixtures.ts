@@ -2,7 +2,7 @@
  * Status documents for the browser tests: a two-node cluster that is healthy, failed or has a
  * broken standby.
  */
-import { type Event, nodeName, resourceId, unitName } from "../../../src/model/mod.ts";
+import { asNodeName, asResourceId, asUnitName, type Event } from "../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
   eth0,
@@ -38,7 +38,7 @@ const eventsHoursAgo = (...events: readonly (readonly [hours: number, event: Eve
 
 const operation = (id: string, action: "start" | "stop", took: number): Event => ({
   kind: "operation",
-  resource: resourceId(id),
+  resource: asResourceId(id),
   action,
   good: true,
   meaning: "ok",
@@ -51,7 +51,7 @@ const databases = (...places: readonly ReturnType<typeof reportOnNode>[]) =>
     resourceViewOf("db_ip", "hb:vip", places),
     resourceViewOf("postgres", "systemd:postgresql", places),
   ], {
-    name: unitName("db"),
+    name: asUnitName("db"),
   });
 
 const BEFORE = eventsHoursAgo(
@@ -81,7 +81,7 @@ const ACTIVITY: StatusDocument["activity"] = [
   },
 ];
 
-const WEB_FAILOVER = { unit: unitName("web"), from: n1, to: n2 };
+const WEB_FAILOVER = { unit: asUnitName("web"), from: n1, to: n2 };
 
 export const HEALTHY_STATUS: StatusDocument = statusDocumentOf({
   nodes: [
@@ -171,7 +171,7 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
   events: [
     ...BEFORE,
     ...eventsHoursAgo(
-      [0.106, { kind: "peerDead", node: nodeName("n2"), silent: 12_000 }],
+      [0.106, { kind: "peerDead", node: asNodeName("n2"), silent: 12_000 }],
       [0.106, {
         kind: "link",
         link: eth0,
@@ -186,7 +186,7 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
         meaning: "error",
         reason: "data directory is not mounted",
       } as Event],
-      [0.1052, { kind: "blocked", unit: unitName("db"), why: "postgres failed too often on n1" }],
+      [0.1052, { kind: "blocked", unit: asUnitName("db"), why: "postgres failed too often on n1" }],
     ),
   ],
   activity: [
@@ -204,8 +204,8 @@ export const CRITICAL_STATUS: StatusDocument = statusDocumentOf({
 });
 
 const BROKEN_NGINX = {
-  unit: unitName("web"),
-  resource: resourceId("nginx"),
+  unit: asUnitName("web"),
+  resource: asResourceId("nginx"),
   reason: 'preflight nginx failed: exit status 1: [emerg] unknown directive "<b>" in ' +
     "/etc/nginx/nginx.conf:12; nginx: configuration file /etc/nginx/nginx.conf test failed",
 };

@@ -1,6 +1,6 @@
 /** hb restores a virtual IP that another program removes. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitEvent,
   EVENTUAL_TIMEOUT_MS,
@@ -101,7 +101,7 @@ scenario(
 
     await n1.shell("ip address flush dev eth0");
     await waits("Virtual IP waiting: eth0 has lost the host's own address");
-    await pause(1500);
+    await sleepMillis(1500);
     assertEquals(await addresses(), "");
     await n1.shell(`ip address add ${own}`);
     await shows(secondary);

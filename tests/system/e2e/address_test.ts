@@ -4,7 +4,7 @@
  * status and does not start the address until that host releases it.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitEvent,
   DEADTIME,
@@ -83,7 +83,7 @@ scenarioServedByN1(
   {},
   async ({ n1, probe }) => {
     // Wait until the gratuitous ARP that follows the start has ended.
-    await pause(4000);
+    await sleepMillis(4000);
     const changed = labNow();
     await n1.shell("ip link set eth0 address 02:00:00:00:77:01");
     const later = changed + 1000;
@@ -161,7 +161,7 @@ scenarioServedByN1(
     await until("n2 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n2", pulled) !== null);
     console.log(`cable out: a client waited for ${Math.round(probe.longestGap(pulled))} ms`);
     await n1.cables[0]?.plug();
-    await pause(DEADTIME + 1000);
+    await sleepMillis(DEADTIME + 1000);
     assertEquals([holding.holders(SERVICE_ADDRESS), holding.overlaps(SERVICE_ADDRESS)], [
       ["n2"],
       [],
@@ -175,7 +175,7 @@ scenarioServedByN1(
   async ({ lab, probe }) => {
     const failed = labNow();
     for (const node of lab.nodes) await node.cables[0]?.unplug();
-    await pause(3000);
+    await sleepMillis(3000);
     for (const node of lab.nodes) await node.cables[0]?.plug();
     const back = labNow();
     await until("n1 answers", EVENTUAL_TIMEOUT_MS, () => probe.firstFrom("n1", back) !== null);
@@ -187,7 +187,7 @@ scenarioServedByN1("a short loss of the only link's carrier stops nothing", {
   cluster: { deadtime: "5s", initdead: "10s" },
 }, async ({ n1, probe }) => {
   await n1.cables[0]?.unplug();
-  await pause(2500);
+  await sleepMillis(2500);
   await n1.cables[0]?.plug();
   const back = labNow();
   await until("the client is served", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > back);

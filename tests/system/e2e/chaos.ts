@@ -3,7 +3,7 @@
  * it samples which nodes have the virtual IP.
  */
 import { assertEquals } from "@std/assert";
-import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "./scenario.ts";
 import type { AddressMonitor } from "../../support/lab/holding.ts";
@@ -106,9 +106,9 @@ export async function injectRandomFaults(
       note(`${name} ${node.name}`);
       await FAULTS[name].strike(node);
       const wait = random.between(50, 4000);
-      repairs.push(pause(wait).then(() => FAULTS[name].repair(node)).catch(() => {}));
+      repairs.push(sleepMillis(wait).then(() => FAULTS[name].repair(node)).catch(() => {}));
       // Some faults follow immediately, and others hit a cluster that has converged.
-      await pause(random.chance(0.5) ? random.between(0, 1500) : random.between(2000, 7000));
+      await sleepMillis(random.chance(0.5) ? random.between(0, 1500) : random.between(2000, 7000));
     }
     await Promise.all(repairs);
     note("all is mended");

@@ -3,7 +3,7 @@
  * run.
  */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { type LabNode, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ChangeLedger } from "../../support/lab/change_ledger.ts";
 import { awaitAllReportActive, EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
@@ -28,7 +28,7 @@ scenario(`${PAIRS} pairs of concurrent hb set lose no acknowledged change`, {
   for (let pair = 0; pair < PAIRS; pair += 1) {
     const results = await Promise.all([
       ledger.set(lab.node(1 + pair % 3)),
-      pause(OFFSETS[pair % OFFSETS.length] ?? 0)
+      sleepMillis(OFFSETS[pair % OFFSETS.length] ?? 0)
         .then(() => ledger.set(lab.node(1 + (pair + 1 + pair % 2) % 3))),
     ]);
     const output = results.map((each) => `${each.marker}: ${each.output}`).join("");

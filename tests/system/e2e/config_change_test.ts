@@ -14,7 +14,7 @@ import {
   labClusterToml,
   type LabNode,
   labNow,
-  pause,
+  sleepMillis,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import {
@@ -102,7 +102,7 @@ async function awaitPendingChange(node: LabNode, changes: readonly string[]): Pr
     },
     () => node.diagnostics(),
   );
-  await pause(WAITS);
+  await sleepMillis(WAITS);
   const { code, output } = await node.hb("status", "-1");
   assertEquals(code, 0, output);
   return output;
@@ -198,7 +198,7 @@ scenario("deadtime can be changed by sending SIGHUP to each node in turn", WANTE
   assertEquals(await deadtimes(leader, other), [3000, 3000]);
   await reload(leader, shorter);
   await Promise.all([awaitDeadtime(leader, 1000), awaitDeadtime(other, 1000)]);
-  await pause(WAITS);
+  await sleepMillis(WAITS);
   service.assertUndisturbed();
 });
 
@@ -229,7 +229,7 @@ scenario(
     assertEquals(await deadtimes(n1, n2), [2000, 2000]);
     await reload(n2, shorter);
     await Promise.all([awaitDeadtime(n1, 1000), awaitDeadtime(n2, 1000)]);
-    await pause(WAITS);
+    await sleepMillis(WAITS);
     service.assertUndisturbed();
   },
 );
@@ -296,6 +296,6 @@ scenario("a node is added and removed again without downtime", {
   assertEquals((await n2.status())?.snapshot.quorum.of, 3);
   assertEquals(await n3.stop(), 0);
   await countsNodes([n1, n2], 2);
-  await pause(WAITS);
+  await sleepMillis(WAITS);
   service.assertUndisturbed();
 });

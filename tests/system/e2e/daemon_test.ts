@@ -8,7 +8,7 @@
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 import {
   awaitAllReportActive,
@@ -66,7 +66,7 @@ scenarioServedByN1(
       EVENTUAL_TIMEOUT_MS,
       () => (probe.firstFrom("n2", slept) ?? 0) > 0,
     );
-    await pause(DEADTIME);
+    await sleepMillis(DEADTIME);
 
     n1.signal("SIGCONT");
     const woke = labNow();
@@ -93,7 +93,7 @@ scenarioServedByN1(
     // prolong the pause.
     const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
     await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
-    await pause(DEADTIME);
+    await sleepMillis(DEADTIME);
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.firstFrom("n2", slept), null);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
@@ -165,7 +165,7 @@ scenarioServedByN1("setting the wall clock back by an hour causes no election an
     EVENTUAL_TIMEOUT_MS,
     async () => ((await n1.status())?.madeAt ?? Infinity) < (before?.madeAt ?? 0) - 3_000_000,
   );
-  await pause(2 * DEADTIME);
+  await sleepMillis(2 * DEADTIME);
   const after = await n1.status();
   assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
   await awaitAllReportActive(lab, "n1", TIMING_SLACK);

@@ -3,7 +3,7 @@
  * which has the virtual IP.
  */
 import { assertEquals } from "@std/assert";
-import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
@@ -107,7 +107,7 @@ scenarioServedByN1(
 
     // Once n2 has the virtual IP, it answers its own pings. That must not be mistaken for another
     // node using the address.
-    await pause(1500);
+    await sleepMillis(1500);
     assertEquals((await eventKindsOf(n2)).filter((kind) => kind === "addressHold").length, 2);
   },
 );

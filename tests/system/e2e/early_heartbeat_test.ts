@@ -7,7 +7,11 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { firstClusterKey } from "../../../src/model/mod.ts";
-import { decodeMessage, openEnvelope, PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
+import {
+  decodeMessage,
+  PROTOCOL_LEVELS,
+  verifyAndParseDatagram,
+} from "../../../src/engine/wire/mod.ts";
 import {
   EVENTUAL_TIMEOUT_MS,
   GROUP_NAME,
@@ -104,7 +108,7 @@ async function recorderFor(lab: Lab, node: LabNode) {
     /** Returns the messages of one generation of a node, in order of arrival. */
     said: (from: string, generation: number) =>
       listener.datagrams.flatMap((datagram) => {
-        const opened = openEnvelope(datagram, "lab", [key]);
+        const opened = verifyAndParseDatagram(datagram, "lab", [key]);
         const isOfGeneration = opened.ok && opened.value.from === from &&
           opened.value.generation === generation;
         return isOfGeneration ? [opened.value] : [];

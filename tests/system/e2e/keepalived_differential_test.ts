@@ -7,7 +7,7 @@
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { Lab, type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   generateKeepalivedCase,
   type KeepalivedCase,
@@ -243,13 +243,13 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   await reach("n2");
   const joined = labNow();
   await inject(cluster, { kind: "start", host: 1 });
-  await pause(DELAY / 2);
+  await sleepMillis(DELAY / 2);
   const before = await routes();
   await reach("n1");
   assertLess(DELAY, labNow() - joined, "the failback was not delayed");
 
   // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
-  await pause(DELAY / 2 + 500);
+  await sleepMillis(DELAY / 2 + 500);
   await client(`ip neighbor replace ${SERVICE_ADDRESS} dev eth0 lladdr ${WRONG_MAC} nud stale`);
   const isCorrected = async () =>
     !(await client(`ip neighbor show ${SERVICE_ADDRESS}`)).includes(WRONG_MAC);

@@ -5,7 +5,7 @@
  * `advert_int 1` gives a deadtime of 4 s, and the check runs every second.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { type Lab, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
@@ -144,7 +144,7 @@ scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, a
   }
   assertEquals((await n1?.hb("maintenance", "off"))?.code, 0);
   // Wait until hb has monitored the address again and run its checks.
-  await pause(15_000);
+  await sleepMillis(15_000);
   for (const node of lab.nodes) await node.sees("VI_1", "n1", TIMING_SLACK);
   assertEquals(probe.firstFrom("n2", began), null);
   const gap = probe.longestGap(changed);

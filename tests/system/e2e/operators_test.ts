@@ -5,7 +5,7 @@
  * resource, even if the daemons stop or restart.
  */
 import { assertEquals, assertLess, assertMatch, assertNotEquals } from "@std/assert";
-import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
@@ -38,7 +38,7 @@ scenarioServedByN1(
     n2.start();
     await Promise.all([n1.stop(), n2.stop()]);
     lab.nodes.forEach((node) => node.start());
-    await pause(3 * DEADTIME);
+    await sleepMillis(3 * DEADTIME);
     assertEquals(holding.holders(SERVICE_ADDRESS), []);
 
     const start = await n2.hb("start", GROUP_NAME);
@@ -137,14 +137,14 @@ scenarioServedByN1(
     assertMatch((await n1.hb("status")).output, /\*\*\* Resource management is DISABLED \*\*\*/);
     assertEquals(await n1.stop(), 0);
     assertEquals(n1.processes("nginx"), service);
-    await pause(2 * DEADTIME);
+    await sleepMillis(2 * DEADTIME);
     assertMatch((await n2.hb("status", "-1r")).output, /web-service .*Started n1/, "it runs there");
     assertEquals(await n2.stop(), 0);
     lab.nodes.forEach((node) => node.start());
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     const end = await n1.hb("maintenance", "off");
     assertEquals(end.code, 0, end.output);
-    await pause(DEADTIME);
+    await sleepMillis(DEADTIME);
     assertEquals(n1.processes("nginx"), service, "nginx was restarted");
     assertLess(probe.longestGap(began), MAX_UNDISTURBED_GAP);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);

@@ -7,7 +7,13 @@
  * machine (about 20 ms on an idle one). No further split brain may follow.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { type Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type Lab,
+  type LabNode,
+  labNow,
+  sleepMillis,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { seededRandom } from "../../support/seed.ts";
 import {
   awaitAllReportActive,
@@ -48,7 +54,7 @@ async function pauseDaemon(
     DEADTIME + TIMING_SLACK,
     () => holding.holders(SERVICE_ADDRESS).some((name) => name !== node.name),
   );
-  await pause(Math.max(0, stopped + length - labNow()));
+  await sleepMillis(Math.max(0, stopped + length - labNow()));
   node.signal("SIGCONT");
   return { stopped, resumed: labNow() };
 }
@@ -160,7 +166,7 @@ scenarioServedByN1("only the new active node serves the client once the paused d
 }, async ({ lab, n1, probe, holding }) => {
   const { resumed } = await pauseDaemon(n1, holding, 2 * DEADTIME);
   await awaitStaleNodeStop(lab, holding, "n1");
-  await pause(DEADTIME);
+  await sleepMillis(DEADTIME);
   const last = probe.answers.findLast(({ from }) => from === "n1")?.at ?? 0;
   assertLess(last, resumed + MAX_STOP_DELAY);
   assert(

@@ -1,6 +1,6 @@
 /** Tests the HTTP client (`HttpProbe`) with which the other tests measure downtime. */
 import { assert, assertLess } from "@std/assert";
-import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { pidsInNetworkNamespace } from "../../../src/cli/demo/lab/namespace.ts";
 import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, scenarioServedByN1 } from "./scenario.ts";
 
@@ -19,7 +19,7 @@ scenarioServedByN1(
     const during = async (stop: () => void, goOn: () => void) => {
       const began = labNow();
       stop();
-      await pause(OUTAGE);
+      await sleepMillis(OUTAGE);
       goOn();
       await answersAgain();
       return probe.longestGap(began);

@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  checkLabSupport,
+  explainWhyHostCannotRunDemo,
   type HbCommandLine,
   type HttpProbe,
   Lab,
@@ -180,7 +180,7 @@ async function generalSkipReason(): Promise<string | null> {
   } catch {
     return "dist/hb is not there; deno task build makes it";
   }
-  return await checkLabSupport();
+  return await explainWhyHostCannotRunDemo();
 }
 
 function missing(needs: Readonly<Record<string, string>>): string | null {

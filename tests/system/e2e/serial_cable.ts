@@ -6,7 +6,7 @@
 import { until } from "../../../src/cli/demo/lab/until.ts";
 import {
   HelperProcess,
-  reportToParentProcess,
+  printJsonLineForParent,
   withRealTimePriority,
 } from "../../../src/cli/demo/lab/child_process.ts";
 import { NullModem } from "../../unit/daemon/null_modem.ts";
@@ -40,10 +40,10 @@ export class SerialCable {
 
 if (import.meta.main) {
   const modem = new NullModem(Number(Deno.args[0]));
-  reportToParentProcess({ devices: modem.devices });
+  printJsonLineForParent({ devices: modem.devices });
   for await (const command of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
     modem.isCut = command === "1";
-    reportToParentProcess({});
+    printJsonLineForParent({});
   }
   modem.close();
 }

@@ -1,6 +1,6 @@
 /** Restarts the daemon under systemd in several ways. The service must not be disturbed. */
 import { assertEquals, assertLess } from "@std/assert";
-import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, MAX_UNDISTURBED_GAP, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import {
   awaitBothReportActive,
@@ -52,7 +52,7 @@ hostScenario(
     await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
     // Wait longer than a lease, to show that n1 keeps its resources without acknowledgements while
     // its peer is stopped.
-    await pause(2500);
+    await sleepMillis(2500);
     await n2.shell("systemctl start hb");
     await awaitBothReportActive(hosts, "n1");
     assertLess(

@@ -1,7 +1,12 @@
 /** Virtual IPs on booted hosts whose interfaces belong to the real NetworkManager. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { type LabClusterOptions, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type LabClusterOptions,
+  labNow,
+  sleepMillis,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, SERVICE_ADDRESS } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -72,7 +77,7 @@ bareHostScenario(
     console.log("a reactivated profile moves nothing");
     await n1.shell(`nmcli connection up ${NM_PROFILE}`);
     await serves(n1);
-    await pause(1500);
+    await sleepMillis(1500);
     assertEquals(probe.firstFrom("n2", 0), null);
 
     console.log("the profile is deactivated");
@@ -113,7 +118,7 @@ bareHostScenario(
     console.log("a second link works, so nothing moves");
     const [, status] = await Promise.all([
       rebootSwitch(lab.hosts, SWITCH_REBOOT),
-      pause(SWITCH_REBOOT / 2).then(() => n2.hb("status", "-1")),
+      sleepMillis(SWITCH_REBOOT / 2).then(() => n2.hb("status", "-1")),
     ]);
     assertMatch(status.output, /Virtual IP unreachable: the interface of web-vip on n1/);
     await recovered();

@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./lab/guest.ts";
 import { installHb, readExampleConfig, scenario, startHb, VIP } from "./lab/scenario.ts";
 import type { VmLab } from "./lab/vm_lab.ts";
@@ -74,13 +74,13 @@ async function servesAllRows(lab: VmLab, server: Guest): Promise<void> {
   console.log(`${server.name} has all ${expected.length} acknowledged rows`);
 }
 
-const snapshotOf = async (guest: Guest): Promise<Snapshot> =>
+const snapshotOf = async (guest: Guest): Promise<ClusterStatusSnapshot> =>
   JSON.parse(await guest.until(STATUS)).snapshot;
 
 const reaches = (
   guest: Guest,
   what: string,
-  holds: (snapshot: Snapshot) => boolean,
+  holds: (snapshot: ClusterStatusSnapshot) => boolean,
 ): Promise<unknown> =>
   until(what, VM_EVENTUAL_TIMEOUT_MS, async () => holds(await snapshotOf(guest)), () => "", 4000);
 

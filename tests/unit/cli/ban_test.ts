@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { acceptBanRequest } from "../../../src/engine/node/requests/accept_ban.ts";
-import { bansIn } from "../../../src/engine/settings/mod.ts";
+import { bansInRuntimeSettings } from "../../../src/engine/settings/mod.ts";
 import { warnOfBans } from "../../../src/views/status/warnings/bans.ts";
 import { nodes } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
@@ -97,7 +97,10 @@ Deno.test("banning the promoted role demotes the instance, while a crm_resource 
 Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --id lifts it", async () => {
   const rig = database();
   assertEquals(submitRequest(rig, N2, FENCE_PEER), null);
-  assertEquals(bansIn(rig.host(N2).disk.saved?.settings ?? {}, rig.config).length, 1);
+  assertEquals(
+    bansInRuntimeSettings(rig.host(N2).disk.saved?.settings ?? {}, rig.config).length,
+    1,
+  );
   assertEquals(engineOf(rig, dcOf(rig)).lastPlan?.input.bans?.length, 1);
   assertStringIncludes(
     await hb(rig, N1, "tool cibadmin -Q"),

@@ -1,7 +1,7 @@
 /** hb as a multi-call binary: the name of the symlink selects the tool that it emulates. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
+import { IMITATED_TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { TOOL_CONFIG } from "../interop/tools/call_tool.ts";
@@ -60,7 +60,10 @@ Deno.test("crm_simulate -L simulates the running cluster", async () => {
 
 Deno.test("hb help lists every emulated tool and shows how to link it", async () => {
   const help = (await called("hb", "help")).printed.join("\n");
-  for (const name of TOOL_NAMES) assertMatch(help, new RegExp(`^ .*\\b${name}\\b`, "m"));
+  for (const name of IMITATED_TOOL_NAMES) assertMatch(help, new RegExp(`^ .*\\b${name}\\b`, "m"));
   assertStringIncludes(help, "ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon");
-  assertEquals((await called("hb", "tool --names")).printed.join("\n").split("\n"), TOOL_NAMES);
+  assertEquals(
+    (await called("hb", "tool --names")).printed.join("\n").split("\n"),
+    IMITATED_TOOL_NAMES,
+  );
 });

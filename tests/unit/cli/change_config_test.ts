@@ -4,7 +4,7 @@ import { ExitCode } from "../../../src/cli/exit_code.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { hashOfConfigText } from "../../../src/config/mod.ts";
 import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
-import type { ConfigRevisionsView } from "../../../src/engine/reconfiguration/mod.ts";
+import type { ConfigRolloutStatus } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -20,8 +20,8 @@ const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
  */
 async function run(
   args: readonly string[],
-  states: readonly ConfigRevisionsView["changes"][number]["state"][],
-  install: ConfigRevisionsView["installs"][number]["state"] = "installed",
+  states: readonly ConfigRolloutStatus["changes"][number]["state"][],
+  install: ConfigRolloutStatus["installs"][number]["state"] = "installed",
   document = statusDocumentOf(),
 ) {
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };

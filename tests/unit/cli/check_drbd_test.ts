@@ -4,8 +4,8 @@ import { checkDrbd } from "../../../src/cli/check/drbd.ts";
 import { productionSystemIo } from "../../../src/cli/real_world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
-import { verifyResourcePrograms } from "../../../src/daemon/checks/readiness/verify.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { verifyAgentsAndRunPreflights } from "../../../src/daemon/checks/readiness/verify.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const EXAMPLE = await Deno.readTextFile(
@@ -31,14 +31,14 @@ Deno.test("hb check and the failover readiness check warn if DRBD's fencing poli
   );
   const warnings = async (common: string, own: string, node = "node1") => {
     await Deno.writeTextFile(conf, drbdConf(common, own));
-    const problems = await checkDrbd(parsed, nodeName(node), "c.toml", productionSystemIo);
+    const problems = await checkDrbd(parsed, asNodeName(node), "c.toml", productionSystemIo);
     return problems.map(({ message }) => message.split(/( for)? mysql/)[0]);
   };
   const readiness = async () => {
     const drbd = parsed.config!.resources.filter(({ agent }) => agent.type === "drbd");
     const { signal } = new AbortController();
     const host = productionSystemIo.hostFacts("/nonexistent");
-    const findings = await verifyResourcePrograms(
+    const findings = await verifyAgentsAndRunPreflights(
       drbd,
       host,
       new PrivateRunDirectory(() => {}),
@@ -102,7 +102,7 @@ Deno.test("hb check suggests a fix if a DRBD node with outdated data could gain 
       "c.toml",
     );
     assertEquals(parsed.problems.filter(({ severity }) => severity === "error"), []);
-    const problems = await checkDrbd(parsed, nodeName("n1"), "c.toml", productionSystemIo);
+    const problems = await checkDrbd(parsed, asNodeName("n1"), "c.toml", productionSystemIo);
     const remedies = problems.flatMap(({ message }) =>
       /^DRBD ban can be missed.*\. (.*)/.exec(message)?.[1] ?? []
     );

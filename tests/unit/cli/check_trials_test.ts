@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
-import { type HealthCheckResult, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type HealthCheckResult, type NodeName } from "../../../src/model/mod.ts";
 import type { EngineInput } from "../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
@@ -12,7 +12,7 @@ import type { SimulatedDaemon } from "../../sim/cluster/cluster.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { engineOf, hb } from "./simulated_cluster.ts";
 
-const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
 /** The simulated result of a health check, by the port in its URL. */
 const RESULTS: Readonly<Record<string, HealthCheckResult>> = {

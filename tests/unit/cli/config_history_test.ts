@@ -5,7 +5,7 @@ import type { ConfigRevision } from "../../../src/model/mod.ts";
 import {
   addConfigRevisionRoutes,
   CONFIG_REVISIONS_URL_PATH,
-  createStatusApp,
+  createStatusHttpApp,
 } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
@@ -27,7 +27,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   const history = rig.open();
   for (const [revision, text] of revisions) history.record(revision, text);
   await history.idle();
-  const app = createStatusApp(() => statusDocumentOf());
+  const app = createStatusHttpApp(() => statusDocumentOf());
   addConfigRevisionRoutes(app, history, 0);
   const world = fakeWorld({
     documents: [statusDocumentOf()],

@@ -14,7 +14,7 @@ import {
   web,
   webResourcesOn,
 } from "../views/status/documents.ts";
-import { resourceId } from "../../../src/model/mod.ts";
+import { asResourceId } from "../../../src/model/mod.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 async function order(typed: string, scene: FakeWorldSetup) {
@@ -185,7 +185,7 @@ Deno.test("hb cleanup waits until the failures are cleared, then prints the reso
   });
   assertEquals(code, 0);
   assertEquals(said, ["cleared the failures of nginx on n2 after 50 ms"]);
-  assertEquals(requests, [{ kind: "cleanup", resource: resourceId("nginx"), node: n2 }]);
+  assertEquals(requests, [{ kind: "cleanup", resource: asResourceId("nginx"), node: n2 }]);
 });
 
 Deno.test("a waiting command exits with 69 if the daemon stops", async () => {

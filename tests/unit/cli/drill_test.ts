@@ -3,7 +3,7 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { SystemIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
@@ -57,7 +57,7 @@ const NOWHERE = statusDocumentOf({
  * Creates fake I/O that simulates a cluster in which moving a group takes 200 ms. Also returns a
  * list that records each move request.
  */
-function rehearsal(changes: Partial<SystemIo> = {}, first: StatusDocument = ON_N1) {
+function rehearsal(changes: Partial<UnescapedCliIo> = {}, first: StatusDocument = ON_N1) {
   const moves: string[] = [];
   const clock = fakeWorld();
   const state = { there: first, next: first, at: 0 };

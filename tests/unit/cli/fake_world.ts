@@ -2,16 +2,16 @@
  * Fake I/O for command tests. It records the output, and simulates the daemon and files that the
  * test specifies.
  */
-import { type AgentOutcome, parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
+import { parseAgentMetadataXml, type RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import type { FileToWrite } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
-import type { SystemIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/world.ts";
 import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
 import { createControlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
 import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
 
-export interface FakeWorld extends SystemIo {
+export interface FakeWorld extends UnescapedCliIo {
   readonly printed: string[];
   readonly complaints: string[];
   /** The requests that the fake daemon received. */
@@ -40,7 +40,7 @@ export interface FakeWorldSetup {
   readonly refusal?: string;
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;
-  readonly changes?: Partial<SystemIo>;
+  readonly changes?: Partial<UnescapedCliIo>;
 }
 
 export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
@@ -59,7 +59,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
     },
     { config: () => scene.inForce ?? "", picture: () => scene.picture ?? null, uid: null },
   );
-  const readFile: SystemIo["readFile"] = (path) => {
+  const readFile: UnescapedCliIo["readFile"] = (path) => {
     const text = Object.hasOwn(files, path) ? files[path] : undefined;
     return Promise.resolve(text === undefined ? refuse("there is no such file") : ok(text));
   };
@@ -166,7 +166,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
   };
 }
 
-export const exitedOutcome = (status: number, output = ""): AgentOutcome => ({
+export const exitedOutcome = (status: number, output = ""): RawAgentRunResult => ({
   kind: "exited",
   status,
   output,

@@ -1,7 +1,7 @@
 /** `hb fence`: manual fencing and the subcommands confirm, list and test. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import type { FencingView, NodeView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
@@ -219,7 +219,7 @@ name = "plugin"
 agent = "external/libvirt"
 `;
 
-async function tryOut(device: string, answers: Readonly<Record<string, FenceOutcome>>) {
+async function tryOut(device: string, answers: Readonly<Record<string, FenceAgentResult>>) {
   const asked: string[] = [];
   const result = await type(`fence test ${device} --config c.toml`, {
     files: { "c.toml": CONFIG },

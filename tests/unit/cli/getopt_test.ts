@@ -5,7 +5,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import { versionCommand } from "../../../src/cli/version.ts";
-import { readCommandLine } from "../../../src/base/mod.ts";
+import { parseOptionsAndOperands } from "../../../src/base/mod.ts";
 
 const command = {
   ...versionCommand,
@@ -41,7 +41,7 @@ const WORDS = [
 Deno.test("parseArguments agrees with the getopt parser on every three-word command line", () => {
   let accepted = 0;
   for (const typed of WORDS.flatMap((a) => WORDS.flatMap((b) => WORDS.map((c) => [a, b, c])))) {
-    const expected = readCommandLine(typed, GETOPT);
+    const expected = parseOptionsAndOperands(typed, GETOPT);
     const isValid = expected.ok &&
       expected.value.given.every(([name, value]) =>
         name === "out" ? !/^-./s.test(value!) : value === null

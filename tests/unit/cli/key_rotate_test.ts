@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { formatClusterKeyLine, parseKeysFile } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
@@ -30,7 +30,7 @@ class Hosts {
     { limit = Infinity, hosts = "", unreachable = "", status = {}, replies = {} as ShellReplies } =
       {},
   ): Promise<string> {
-    const json = JSON.parse((await hb(this.rig, nodeName("n1"), "status --json")).slice(3));
+    const json = JSON.parse((await hb(this.rig, asNodeName("n1"), "status --json")).slice(3));
     const seed = ++this.#runs;
     this.changes = 0;
     const change = (files: Map<string, string>, name: string, text: string): void => {
@@ -49,7 +49,7 @@ class Hosts {
         "reload hb": () => change(this.loaded, name, this.disk.get(name)!),
         ...replies,
       });
-    const output = await hb(this.rig, nodeName("n1"), `key rotate --yes ${hosts}`.trim(), {
+    const output = await hb(this.rig, asNodeName("n1"), `key rotate --yes ${hosts}`.trim(), {
       hostname: () => "workstation",
       randomBytes: (count) => new Uint8Array(count).fill(seed),
       openRootShell: (name) =>
@@ -104,7 +104,7 @@ Deno.test("hb key rotate changes nothing unless every node is ready", async () =
   await refuses({ status: { hasUnloadedFile: true } }, /a reload would apply/);
   await refuses({ replies: { "systemctl show": "ActiveState=inactive" } }, /hb is not running/);
   await refuses({ replies: { "then cat": "junk" } }, /missing or invalid/);
-  hosts.rig.crash(nodeName("n3"));
+  hosts.rig.crash(asNodeName("n3"));
   hosts.rig.run(5000);
   await refuses({}, /all nodes must be online/);
 });

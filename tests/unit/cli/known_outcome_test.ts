@@ -1,12 +1,12 @@
 /** A command stops waiting as soon as its outcome is known, instead of running into its timeout. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import type { ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { ServiceRig } from "../engine/node/service_rig.ts";
 import { activeOn, hb } from "./simulated_cluster.ts";
 
-const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
 /** Runs the command on n2, which is not the DC. It must return within two seconds. */
 async function promptly(rig: Rig, line: string): Promise<string> {

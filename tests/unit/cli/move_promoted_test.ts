@@ -1,10 +1,10 @@
 /** `hb move` of a promotable clone without a target node. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { nodeName, resourceId } from "../../../src/model/mod.ts";
+import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { hb } from "./simulated_cluster.ts";
 
-const n1 = nodeName("n1");
+const n1 = asNodeName("n1");
 
 /**
  * Builds a cluster with one node per promotion score. The first node has the highest score and is
@@ -27,7 +27,7 @@ function cluster(...scores: readonly (string | null)[]): Rig {
 }
 
 const promotedOn = (rig: Rig): readonly string[] =>
-  rig.names.filter((name) => rig.host(name).promoted.has(resourceId("db")));
+  rig.names.filter((name) => rig.host(name).promoted.has(asResourceId("db")));
 
 const roleChanges = (rig: Rig): readonly string[] =>
   rig.names.flatMap((name) =>

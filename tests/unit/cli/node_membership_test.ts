@@ -5,14 +5,14 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { type NodeName, nodeName, resourceId } from "../../../src/model/mod.ts";
+import { asNodeName, asResourceId, type NodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { wipeSavedState } from "../../sim/faults/identity_faults.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
 
-const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 const KEYS = "the keys";
 const FENCING: readonly string[] = ['[[fence]]\nname = "operator"\nagent = "manual"'];
 
@@ -104,7 +104,7 @@ Deno.test("hb node remove refuses to remove the active node while a fail count k
 for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] as const) {
   Deno.test(`adding node n${nodes} while ${dead.length} other nodes are dead stops no resource`, async () => {
     const rig = Rig.settled({ ...WEB, nodes }, 3);
-    const added = nodeName(`n${nodes}`);
+    const added = asNodeName(`n${nodes}`);
     await expect(rig, `move web ${active}`, DONE);
     const stops: NodeName[] = [];
     rig.onAgent = (name, { action }) => {
@@ -174,7 +174,7 @@ Deno.test("hb node remove refuses in maintenance mode, because hb would not noti
   for (const command of ["maintenance on", "maintenance on n2"]) {
     const rig = Rig.settled({ ...WEB, nodes: 2 });
     await expect(rig, command, DONE);
-    rig.host(n2).running.add(resourceId("vip"));
+    rig.host(n2).running.add(asResourceId("vip"));
     await expect(
       rig,
       "node remove n2 --yes",

@@ -1,11 +1,11 @@
 /** Tests `hb fence confirm --override-quorum` on a simulated cluster. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { activeOn, hb } from "./simulated_cluster.ts";
 
-const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 const COMMAND = "fence confirm n2 n3 --override-quorum";
 
 function alone(uptime: number, shape: Partial<ClusterShape> = {}): Rig {

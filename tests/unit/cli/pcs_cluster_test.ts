@@ -5,14 +5,14 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 
 /** Runs pcs on n1. `hosts` scripts the SSH replies of each host; SSH to any other host fails. */
 const pcs = (rig: Rig, line: string, hosts: Readonly<Record<string, ShellReplies>> = {}) =>
-  hb(rig, nodeName("n1"), `tool pcs ${line}`, {
+  hb(rig, asNodeName("n1"), `tool pcs ${line}`, {
     hostname: () => "n1",
     openRootShell: (destination) => {
       const name = destination ?? "n1";

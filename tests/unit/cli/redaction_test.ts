@@ -3,13 +3,18 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
 import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
-import { parseConfig, printConfig, redactConfig, redactToml } from "../../../src/config/mod.ts";
+import {
+  formatConfigAsToml,
+  parseConfig,
+  redactConfig,
+  redactToml,
+} from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import {
   addConfigRevisionRoutes,
   CONFIG_REVISIONS_URL_PATH,
-  createStatusApp,
+  createStatusHttpApp,
 } from "../../../src/views/status/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
@@ -99,7 +104,7 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   history.record(revisionOf(1), EMPTY);
   history.record(revisionOf(2), TOML);
   await history.idle();
-  const app = createStatusApp(() => statusDocumentOf());
+  const app = createStatusHttpApp(() => statusDocumentOf());
   addConfigRevisionRoutes(app, history, 0);
   const request: FakeWorld["request"] = async (socket, method, path, body) => {
     if (!path.startsWith(CONFIG_REVISIONS_URL_PATH)) {
@@ -181,7 +186,7 @@ Deno.test("the status, the history and the HTTP API contain no secret", async ()
       "tool pcs status --full",
     ]
   ) assertEquals(secretsIn(await hb(line, { documents: [document] })), [], line);
-  const app = createStatusApp(() => document);
+  const app = createStatusHttpApp(() => document);
   let bodies = "";
   for (const { path } of app.routes.filter(({ path }) => !/[:*]/.test(path))) {
     bodies += await (await app.request(path, {}, { by: null, uid: null })).text();
@@ -207,8 +212,8 @@ Deno.test("hb check --against reports a change to any secret without printing th
 
 Deno.test("redactConfig and redactToml redact the same values", () => {
   assertEquals(
-    printConfig(parsed(redactToml(TOML, new Map()))),
-    printConfig(redactConfig(parsed(TOML))),
+    formatConfigAsToml(parsed(redactToml(TOML, new Map()))),
+    formatConfigAsToml(redactConfig(parsed(TOML))),
   );
 });
 

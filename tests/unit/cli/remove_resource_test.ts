@@ -1,10 +1,10 @@
 /** Every command that removes a running resource waits for its stop. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { engineOf, hb } from "./simulated_cluster.ts";
 
-const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
 function cluster(): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB });

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../src/model/mod.ts";
-import type { ResourceOnNode, ResourceView, UnitView } from "../../../src/engine/node/mod.ts";
+import type { ResourceStatusOnNode, ResourceView, UnitView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { PROMOTABLE_CLONE_VIEW, THREE_NODE_VIEWS } from "../views/status/clones.ts";
 import {
@@ -33,7 +33,7 @@ async function order(typed: string, scene: FakeWorldSetup) {
  * `changes` also apply to every member.
  */
 function web(
-  places: readonly ResourceOnNode[],
+  places: readonly ResourceStatusOnNode[],
   changes: Partial<UnitView> = {},
 ): UnitView {
   const { targetRole = null, managed = true, maintenance = false } = changes;
@@ -96,7 +96,7 @@ Deno.test("hb stop reports a failed stop immediately", async () => {
 });
 
 Deno.test("hb stop returns immediately, with the reason, if the resource is unmanaged or in maintenance", async () => {
-  const places: readonly ResourceOnNode[] = [reportOnNode(n1, "started")];
+  const places: readonly ResourceStatusOnNode[] = [reportOnNode(n1, "started")];
   const alone = statusDocumentOf({ units: [web(places, { ...STOPPED, managed: false })] });
   assertEquals((await order("stop web", { documents: [running, alone] })).said, [
     "stop requested for web after 0 ms; it is not managed (hb manage web)",

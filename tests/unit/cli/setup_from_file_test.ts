@@ -1,7 +1,7 @@
 /** Tests the host checks and the planned steps of `hb setup --config`. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { SystemIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -36,7 +36,7 @@ async function expect(
   text: string,
   replies: ShellReplies = {},
   files: Readonly<Record<string, string>> = FILES,
-  onInterrupt: SystemIo["onInterrupt"] = () => () => {},
+  onInterrupt: UnescapedCliIo["onInterrupt"] = () => () => {},
 ): Promise<string> {
   const world = fakeWorld({
     files,

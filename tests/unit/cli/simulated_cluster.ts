@@ -1,10 +1,13 @@
 /** Runs hb's commands against the real engines of a simulated cluster. */
 import { main } from "../../../src/cli/mod.ts";
-import type { SystemIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
-import { createControlApp, FRESH_STATUS_URL_PATH } from "../../../src/views/status/mod.ts";
+import {
+  createControlApp,
+  RECHECK_FAILOVER_STATUS_URL_PATH,
+} from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -33,7 +36,7 @@ export async function hb(
   rig: Rig,
   name: NodeName,
   line: string,
-  changes: Partial<SystemIo> = {},
+  changes: Partial<UnescapedCliIo> = {},
 ): Promise<string> {
   const text = (): string => configTextOf(rig.host(name).file ?? rig.config);
   const tracker = new FailoverTracker();
@@ -57,7 +60,7 @@ export async function hb(
       now: () => rig.now,
       pause: (length) => Promise.resolve(void rig.run(length)),
       request: async (_socket, method, path, body) => {
-        if (path === FRESH_STATUS_URL_PATH) {
+        if (path === RECHECK_FAILOVER_STATUS_URL_PATH) {
           while (tracker.advance(engineOf(rig, name).failoverInput(rig.now), rig.now));
         }
         const init = method === "POST" ? { method, body: JSON.stringify(body) } : { method };

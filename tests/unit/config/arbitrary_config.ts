@@ -4,18 +4,18 @@ import { arbitraryLink } from "./arbitrary_link.ts";
 import {
   type AgentRef,
   ALERT_KINDS,
+  asNodeName,
+  asResourceId,
+  asUnitName,
   type CloneConfig,
   type ClusterConfig,
   type ClusterOptionsConfig,
   type GroupConfig,
   type MonitorConfig,
   type NodeName,
-  nodeName,
   parseAgentRef,
   type ResourceConfig,
-  resourceId,
   type ResourceMetaAttributes,
-  unitName,
 } from "../../../src/model/mod.ts";
 import { arbitraryConstraints, type ConstraintSubject } from "./arbitrary_constraints.ts";
 import {
@@ -142,7 +142,7 @@ function resource(
   return fc.tuple(
     monitoring(promotable),
     fc.record({
-      id: fc.constant(resourceId(id)),
+      id: fc.constant(asResourceId(id)),
       agent: promotable ? fc.constant(OCF) : fc.constantFrom(...AGENTS),
       params: fc.dictionary(paramName, paramValue, { noNullPrototype: true }),
       prefer: fc.shuffledSubarray([...nodes]),
@@ -193,9 +193,9 @@ const units = (ids: readonly string[], nodes: readonly NodeName[]): fc.Arbitrary
   }).map(({ some, prefer, metas, copies }) => {
     const groups = some.flatMap((_, index): GroupConfig[] =>
       index % 3 !== 0 ? [] : [{
-        name: unitName(`GROUP${index}`),
+        name: asUnitName(`GROUP${index}`),
         prefer,
-        members: some.slice(index, index + 3).map(resourceId),
+        members: some.slice(index, index + 3).map(asResourceId),
         meta: metas[index / 3] ?? {},
       }]
     );
@@ -205,7 +205,7 @@ const units = (ids: readonly string[], nodes: readonly NodeName[]): fc.Arbitrary
       const copy = copies[index] ?? null;
       return copy === null
         ? []
-        : [{ name: unitName(`CLONE${index}`), of: resourceId(name), prefer, meta: copy }];
+        : [{ name: asUnitName(`CLONE${index}`), of: asResourceId(name), prefer, meta: copy }];
     });
     const isPromotable = ({ name }: { readonly name: string }) =>
       clones.some(({ of, meta }) => of === name && meta.promotable);
@@ -318,7 +318,7 @@ export const arbitraryConfig: fc.Arbitrary<ClusterConfig> = fc.record({
   options,
   hasWitness: fc.boolean(),
 }).chain(({ nodes, ids, options, hasWitness, ...rest }) => {
-  const names = nodes.map(nodeName);
+  const names = nodes.map(asNodeName);
   const runners = hasWitness && names.length > 1 ? names.slice(1) : names;
   return units(ids, runners).chain((made) =>
     whole({ ...rest, nodes: names, runners, ids, options }, made)

@@ -8,7 +8,7 @@ import type {
   ColocationConstraint,
   LocationConstraint,
   OrderConstraint,
-  OrderedAction,
+  OrderConstraintAction,
   ResourceSet,
   Role,
 } from "../../../src/model/mod.ts";
@@ -29,7 +29,7 @@ const finite = fc.integer({ min: -999_999, max: 999_999 });
 const maybe = fc.constantFrom(null, true, false);
 const role = ({ promotable }: ConstraintSubject): fc.Arbitrary<Role | null> =>
   promotable ? fc.constantFrom(null, "started", "promoted", "unpromoted") : fc.constantFrom(null);
-const action = ({ promotable }: ConstraintSubject): fc.Arbitrary<OrderedAction> =>
+const action = ({ promotable }: ConstraintSubject): fc.Arbitrary<OrderConstraintAction> =>
   promotable
     ? fc.constantFrom("start", "stop", "promote", "demote")
     : fc.constantFrom("start", "stop");

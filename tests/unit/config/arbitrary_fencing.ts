@@ -2,14 +2,14 @@
 import fc from "fast-check";
 import {
   type ArbiterConfig,
+  asFenceDeviceName,
+  asPingNodeName,
   type FenceAgentRef,
   type FenceDeviceConfig,
-  fenceDeviceName,
   type FencingConfig,
   type Millis,
   type NodeName,
   type PingConfig,
-  pingName,
   type WatchdogConfig,
 } from "../../../src/model/mod.ts";
 
@@ -41,7 +41,7 @@ const delays = (nodes: readonly NodeName[]) =>
 /** Generates a fence device that targets every node and that every node may use. */
 const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDeviceConfig> =>
   fc.record({
-    name: fc.constant(fenceDeviceName(`device${index}`)),
+    name: fc.constant(asFenceDeviceName(`device${index}`)),
     agent: AGENT,
     params: fc.dictionary(fc.constantFrom("ip", "username", "password_script", "lanplus"), line, {
       noNullPrototype: true,
@@ -109,7 +109,7 @@ export const arbitraryPings: fc.Arbitrary<readonly PingConfig[]> = fc.record({
   interval: fc.integer({ min: 100, max: 600_000 }),
 }).map(({ alone, interval }) =>
   alone.map((address, index): PingConfig => ({
-    name: pingName(index === 0 ? address : `ping${index}`),
+    name: asPingNodeName(index === 0 ? address : `ping${index}`),
     addresses: index === 1 ? [address, "198.51.100.9"] : [address],
     interval,
     deadping: 3 * interval,

@@ -1,6 +1,6 @@
 /** Generates a valid [[link]] of any kind. */
 import fc from "fast-check";
-import { type LinkConfig, linkName, type NodeName } from "../../../src/model/mod.ts";
+import { asLinkName, type LinkConfig, type NodeName } from "../../../src/model/mod.ts";
 
 export function arbitraryLink(
   index: number,
@@ -16,7 +16,7 @@ export function arbitraryLink(
   const ends = (device: string) =>
     Object.fromEntries(nodes.slice(0, 2).map((node) => [node, device]));
   return fc.tuple(kinds, ports, fc.integer({ min: 1, max: 255 })).map(([kind, port, ttl]) => {
-    const base = { name: linkName(`${kind}:eth${index}`), interface: `eth${index}`, port };
+    const base = { name: asLinkName(`${kind}:eth${index}`), interface: `eth${index}`, port };
     switch (kind) {
       case "bcast":
         return { ...base, kind };
@@ -25,7 +25,7 @@ export function arbitraryLink(
       case "serial":
         return {
           kind,
-          name: linkName(`serial:tty${index}`),
+          name: asLinkName(`serial:tty${index}`),
           devices: ends(`/dev/tty${index}`),
           baud: 9600,
         };

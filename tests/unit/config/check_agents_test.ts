@@ -4,13 +4,13 @@ import { assertEquals } from "@std/assert";
 import postgresqlExample from "../../../config/postgresql.toml" with { type: "text" };
 import { parseAgentMetadataXml } from "../../../src/engine/executor/mod.ts";
 import {
-  type AgentDescriptions,
+  type AgentMetadataByName,
   checkConfigAgainstHost,
-  formatProblem,
+  formatConfigProblem,
   parseConfig,
 } from "../../../src/config/mod.ts";
 import { refuse } from "../../../src/base/mod.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 
 const parse = (xml: string) =>
   parseAgentMetadataXml(`<resource-agent name="a">${xml}</resource-agent>`);
@@ -32,13 +32,13 @@ const FENCE = (...actions: readonly string[]) =>
   <parameter name="ip" required="1" obsoletes="ipaddr"/><parameter name="ipaddr" deprecated="1"/>
 </parameters><actions>${actions.map((name) => `<action ${name}/>`).join("")}</actions>`);
 
-function check(agents: AgentDescriptions, more: string): readonly string[] {
+function check(agents: AgentMetadataByName, more: string): readonly string[] {
   const text = `[cluster]
 name = "shop"
 keys = "/keys"
 ${TWO_NODES}${more}`;
   const parsed = parseConfig(text, "c");
-  assertEquals(parsed.config === null, false, parsed.problems.map(formatProblem).join("\n"));
+  assertEquals(parsed.config === null, false, parsed.problems.map(formatConfigProblem).join("\n"));
   const facts = {
     hostname: "n1",
     interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [] }],
@@ -49,8 +49,8 @@ ${TWO_NODES}${more}`;
     commandPath: (name: string) => `/usr/sbin/${name}`,
     agents,
   };
-  return checkConfigAgainstHost(parsed, nodeName("n1"), facts, "c")
-    .map((problem) => formatProblem(problem).replace(/^c:\d+:\d+: /, ""));
+  return checkConfigAgainstHost(parsed, asNodeName("n1"), facts, "c")
+    .map((problem) => formatConfigProblem(problem).replace(/^c:\d+:\d+: /, ""));
 }
 
 const disk = (more: string) =>

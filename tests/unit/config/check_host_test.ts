@@ -1,12 +1,12 @@
 import { assertEquals } from "@std/assert";
 import {
   checkConfigAgainstHost,
-  formatProblem,
+  formatConfigProblem,
   type HostFacts,
   parseConfig,
 } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 
 const TEXT = `[cluster]
 name = "shop"
@@ -51,8 +51,8 @@ const GOOD: HostFacts = {
 
 function check(facts: Partial<HostFacts>, text = TEXT, node = "node1"): readonly string[] {
   const parsed = parseConfig(text, "cluster.toml");
-  return checkConfigAgainstHost(parsed, nodeName(node), { ...GOOD, ...facts }, "cluster.toml")
-    .map((problem) => formatProblem(problem).replace("cluster.toml:", ""));
+  return checkConfigAgainstHost(parsed, asNodeName(node), { ...GOOD, ...facts }, "cluster.toml")
+    .map((problem) => formatConfigProblem(problem).replace("cluster.toml:", ""));
 }
 
 const keysFile = (change: Partial<HostFacts["keysFile"]>): Partial<HostFacts> => ({

@@ -1,7 +1,7 @@
 /** The host checks for [[alert]], [[run]] and [status]. */
 import { assertEquals } from "@std/assert";
 import { checkConfigAgainstHost, type HostFacts, parseConfig } from "../../../src/config/mod.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 
 const TEXT = `[cluster]
 name = "shop"
@@ -32,7 +32,7 @@ const GOOD: HostFacts = {
 };
 
 const check = (facts: Partial<HostFacts>): readonly string[] =>
-  checkConfigAgainstHost(parseConfig(TEXT, "f"), nodeName("node1"), { ...GOOD, ...facts }, "f")
+  checkConfigAgainstHost(parseConfig(TEXT, "f"), asNodeName("node1"), { ...GOOD, ...facts }, "f")
     .map(({ severity, line, message }) => `${line} ${severity}: ${message}`);
 
 Deno.test("checkConfigAgainstHost reports a missing sendmail, [[run]] program, TLS file or token file", () => {

@@ -6,13 +6,13 @@ import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   checkConfigAgainstHost,
+  formatConfigAsToml,
   guaranteesOf,
   parseConfig,
-  printConfig,
   reasonToRefuseLiveConfigChange,
   summarizeGuarantee,
 } from "../../../src/config/mod.ts";
-import { type ClusterConfig, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type ClusterConfig } from "../../../src/model/mod.ts";
 
 const BASE = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
 const COMPAT = "[compat]\nheartbeat3 = true\n";
@@ -38,7 +38,7 @@ Deno.test("the [compat] keys authkeys, legacy_failback and lines have defaults, 
   const whole = read(
     `${BASE}\n${COMPAT}authkeys = "/a"\nlegacy_failback = true\nlines = { ${unit} = "IPaddr::10.0.0.9" }\n`,
   );
-  assertEquals(read(printConfig(whole)), whole);
+  assertEquals(read(formatConfigAsToml(whole)), whole);
   assertEquals(whole.heartbeat?.lines, { [unit as string]: "IPaddr::10.0.0.9" });
 });
 
@@ -71,7 +71,7 @@ Deno.test("a running cluster can disable Heartbeat 3 mode, but enabling it requi
 Deno.test("the authkeys file must exist and be readable only by root", () => {
   const parsed = parseConfig(`${BASE}\n${COMPAT}`, "f");
   const found = (exists: boolean, mode: number) =>
-    checkConfigAgainstHost(parsed, nodeName("node1"), {
+    checkConfigAgainstHost(parsed, asNodeName("node1"), {
       hostname: "node1",
       interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: ["192.168.1.1/24"] }],
       keysFile: { exists: true, mode: 0o600, owner: 0, problem: null },

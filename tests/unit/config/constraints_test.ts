@@ -3,7 +3,7 @@
  * `ClusterConfig`.
  */
 import { assertEquals } from "@std/assert";
-import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { formatConfigAsToml, formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 
 const BASE = Deno.readTextFileSync(new URL("faults/base.toml", import.meta.url));
@@ -33,7 +33,7 @@ members = ["a", "web"]
 
 function read(text: string): ClusterConfig {
   const { config, problems } = parseConfig(BASE + UNITS + text, "cluster.toml");
-  if (config === null) throw new Error(problems.map(formatProblem).join("\n"));
+  if (config === null) throw new Error(problems.map(formatConfigProblem).join("\n"));
   return config;
 }
 
@@ -154,7 +154,7 @@ Deno.test("an order can relate two different actions of the same clone", () => {
   const text = '[[order]]\nfirst = "dbs:start"\nthen = "dbs:promote"\n';
   assertEquals(read(text).orders[0]?.thenAction, "promote");
   const config = read(text);
-  assertEquals(parseConfig(printConfig(config), "").config, config);
+  assertEquals(parseConfig(formatConfigAsToml(config), "").config, config);
 });
 
 Deno.test("a resource set can be a plain list or a table with options", () => {

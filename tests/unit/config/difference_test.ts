@@ -1,7 +1,11 @@
 import "../../support/pure.ts";
 import { assert, assertEquals, equal } from "@std/assert";
 import fc from "fast-check";
-import { changedQuorumKeys, type ConfigDifference, diffConfigs } from "../../../src/config/mod.ts";
+import {
+  changedQuorumTomlKeys,
+  type ConfigDifference,
+  diffConfigs,
+} from "../../../src/config/mod.ts";
 import { type ClusterConfig, QUORUM_CONFIG_KEYS } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../support/cluster_config.ts";
 import { fuzzRuns } from "../../support/fuzz.ts";
@@ -100,7 +104,7 @@ Deno.test("diffConfigs reports a change that all nodes must apply together if an
         const mixed: ClusterConfig = { ...one, [key]: other[key] };
         const difference = diffConfigs(one, mixed);
         const { atOnce, redefined } = difference;
-        assertEquals(isSilent(difference), changedQuorumKeys(one, mixed).length === 0, key);
+        assertEquals(isSilent(difference), changedQuorumTomlKeys(one, mixed).length === 0, key);
         const isShared = QUORUM_CONFIG_KEYS.some((term) => term === key);
         if (isShared && key !== "nodes" && key !== "arbiter") assertEquals(atOnce, []);
         if (key !== "resources") assertEquals(redefined.size, 0);

@@ -3,8 +3,8 @@ import { ConfigDigests, parseConfig } from "../../../src/config/mod.ts";
 import {
   type ClusterConfig,
   type ClusterKey,
+  digestListsOverlap,
   type ResourceConfig,
-  sameDigest,
 } from "../../../src/model/mod.ts";
 
 const BASE = Deno.readTextFileSync(new URL("faults/base.toml", import.meta.url));
@@ -76,7 +76,7 @@ Deno.test("different cluster keys give different digests for the same configurat
   const others = new ConfigDigests([two]);
   assertNotEquals(others.ofConfig(read(BASE)), configDigest(read(BASE)));
   assertNotEquals(others.ofResource(vip(BASE)), resourceDigest(vip(BASE)));
-  assert(!sameDigest(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
+  assert(!digestListsOverlap(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
 });
 
 Deno.test("configuration digests from two nodes match if the nodes have the same configuration and share a signing key", () => {
@@ -85,9 +85,9 @@ Deno.test("configuration digests from two nodes match if the nodes have the same
   for (const [at, mine] of steps.entries()) {
     for (const theirs of steps.slice(at, at + 2)) {
       const [here, there] = [new ConfigDigests(mine), new ConfigDigests(theirs)];
-      assert(sameDigest(here.ofConfig(read(BASE)), there.ofConfig(read(BASE))));
-      assert(sameDigest(here.ofResource(vip(BASE)), there.ofResource(vip(BASE))));
-      assert(!sameDigest(here.ofConfig(read(BASE)), there.ofConfig(other)));
+      assert(digestListsOverlap(here.ofConfig(read(BASE)), there.ofConfig(read(BASE))));
+      assert(digestListsOverlap(here.ofResource(vip(BASE)), there.ofResource(vip(BASE))));
+      assert(!digestListsOverlap(here.ofConfig(read(BASE)), there.ofConfig(other)));
     }
   }
 });

@@ -1,6 +1,11 @@
 /** The example files in config/ must be valid and place their resources as intended. */
 import { assert, assertEquals } from "@std/assert";
-import { formatProblem, guaranteesOf, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import {
+  formatConfigAsToml,
+  formatConfigProblem,
+  guaranteesOf,
+  parseConfig,
+} from "../../../src/config/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { fakeWorld } from "../cli/fake_world.ts";
@@ -80,13 +85,13 @@ for (const name of examples) {
 
   Deno.test(`config/${name} is valid and has no avoidable warning`, () => {
     const { config, problems } = parseConfig(text, name);
-    const found = problems.map(formatProblem).filter((line) =>
+    const found = problems.map(formatConfigProblem).filter((line) =>
       !TWO_NODE_WARNING.test(line) &&
       !(SINGLE_LINK_EXAMPLES.includes(name) && /No redundant link/.test(line))
     );
     assertEquals(found, []);
     assert(config !== null);
-    assertEquals(parseConfig(printConfig(config), "").config, config);
+    assertEquals(parseConfig(formatConfigAsToml(config), "").config, config);
   });
 
   Deno.test(`config/${name} places its resources as expected, before and after node1 fails`, async () => {
@@ -132,7 +137,7 @@ for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
   Deno.test(`config/${name} has no warning, and guarantees exactly one active node during a network partition`, () => {
     const text = Deno.readTextFileSync(new URL(name, folder));
     const { config, problems } = parseConfig(text, name);
-    assertEquals(problems.map(formatProblem), []);
+    assertEquals(problems.map(formatConfigProblem), []);
     const cut = guaranteesOf(config as ClusterConfig).find(({ fault }) => fault === "cut");
     assertEquals([cut?.atMostOne, cut?.atLeastOne], [true, true]);
   });

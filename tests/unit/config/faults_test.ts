@@ -4,7 +4,7 @@
  * test -A tests/unit/config/faults_test.ts -- --rewrite` and review the diff.
  */
 import { assertEquals } from "@std/assert";
-import { formatProblem, parseConfig } from "../../../src/config/mod.ts";
+import { formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
 
 interface Fault {
   readonly title: string;
@@ -64,7 +64,7 @@ function replace(text: string, hunk: readonly string[]): string {
 
 /** Returns the formatted problems, without a file name, to keep the golden files short. */
 function problemsOf(text: string): readonly string[] {
-  return parseConfig(text, "").problems.map((problem) => formatProblem(problem).slice(1));
+  return parseConfig(text, "").problems.map((problem) => formatConfigProblem(problem).slice(1));
 }
 
 function rewrite(file: URL, header: string, cases: readonly Fault[]): void {

@@ -7,12 +7,12 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   checkConfigAgainstHost,
+  formatConfigAsToml,
   parseConfig,
   type ParsedConfig,
   parseKeysFile,
-  printConfig,
 } from "../../../src/config/mod.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { fuzzRuns, mutatedText, TRICKY_STRINGS } from "../../support/fuzz.ts";
 
 const folder = new URL("../../../config/", import.meta.url);
@@ -45,8 +45,8 @@ function assertRead(drawn: string): ParsedConfig {
   }
   assertEquals(config === null, problems.some(({ severity }) => severity === "error"));
   if (config === null) return parsed;
-  assertEquals(parseConfig(printConfig(config), "").config, config);
-  checkConfigAgainstHost(parsed, nodeName("node1"), HOST, "f");
+  assertEquals(parseConfig(formatConfigAsToml(config), "").config, config);
+  checkConfigAgainstHost(parsed, asNodeName("node1"), HOST, "f");
   return parsed;
 }
 

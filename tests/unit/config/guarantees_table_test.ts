@@ -4,9 +4,9 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  FAULT_DESCRIPTIONS,
-  FAULT_KINDS,
-  type FaultKind,
+  FAILURE_SCENARIO_DESCRIPTIONS,
+  FAILURE_SCENARIO_KINDS,
+  type FailureScenarioKind,
   guaranteesOf,
   summarizeGuarantee,
 } from "../../../src/config/mod.ts";
@@ -28,7 +28,7 @@ const COLUMNS: Readonly<Record<string, ClusterConfig>> = {
   "three, fencing": of(3, IPMI),
 };
 
-function cell(config: ClusterConfig, fault: FaultKind): string {
+function cell(config: ClusterConfig, fault: FailureScenarioKind): string {
   const found = guaranteesOf(config).find((promise) => promise.fault === fault);
   return found === undefined ? "" : summarizeGuarantee(found);
 }
@@ -37,8 +37,11 @@ const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
 const table = [
   row(["Fault", ...Object.keys(COLUMNS)]),
-  ...FAULT_KINDS.map((fault) =>
-    row([FAULT_DESCRIPTIONS[fault], ...Object.values(COLUMNS).map((config) => cell(config, fault))])
+  ...FAILURE_SCENARIO_KINDS.map((fault) =>
+    row([
+      FAILURE_SCENARIO_DESCRIPTIONS[fault],
+      ...Object.values(COLUMNS).map((config) => cell(config, fault)),
+    ])
   ),
 ];
 

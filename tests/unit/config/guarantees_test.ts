@@ -1,7 +1,11 @@
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
-import { type FaultKind, guaranteesOf, summarizeGuarantee } from "../../../src/config/mod.ts";
+import {
+  type FailureScenarioKind,
+  guaranteesOf,
+  summarizeGuarantee,
+} from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
@@ -17,13 +21,13 @@ function cluster(shape: ClusterShape & { readonly witness?: true }): ClusterConf
   return shape.witness ? { ...config, nodes } : config;
 }
 
-function guaranteeFor(config: ClusterConfig, fault: FaultKind) {
+function guaranteeFor(config: ClusterConfig, fault: FailureScenarioKind) {
   const found = guaranteesOf(config).find((each) => each.fault === fault);
   assert(found !== undefined, `${fault} can befall this cluster`);
   return found;
 }
 
-const summaryOf = (config: ClusterConfig, fault: FaultKind): string =>
+const summaryOf = (config: ClusterConfig, fault: FailureScenarioKind): string =>
   summarizeGuarantee(guaranteeFor(config, fault));
 
 Deno.test("two nodes without fencing fail over after a crash, but a partition can cause a split brain", () => {

@@ -1,6 +1,6 @@
 /** Tests of a resource's `check` key, which defines its health check. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { formatConfigAsToml, formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
 
 const parse = (service: string, vip = "") =>
   parseConfig(
@@ -23,7 +23,9 @@ params = { address = "192.0.2.9/24" }
   );
 
 const errors = (service: string, vip = ""): string =>
-  parse(service, vip).problems.filter(({ severity }) => severity === "error").map(formatProblem)
+  parse(service, vip).problems.filter(({ severity }) => severity === "error").map(
+    formatConfigProblem,
+  )
     .join("\n");
 
 Deno.test("a health check defaults to the monitor's interval, and is unchanged after it is printed and parsed again", () => {
@@ -36,7 +38,7 @@ Deno.test("a health check defaults to the monitor's interval, and is unchanged a
     rise: 1,
     fall: 2,
   });
-  assertEquals(parseConfig(printConfig(config!), "f").config, config);
+  assertEquals(parseConfig(formatConfigAsToml(config!), "f").config, config);
 });
 
 Deno.test("an invalid health check is rejected with its source position, and the message contains no secret", () => {

@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
 import {
+  formatConfigProblem,
   formatKeysFile,
-  formatProblem,
   generateKeysFileText,
   parseKeysFile,
 } from "../../../src/config/mod.ts";
@@ -12,7 +12,7 @@ const SECRET = "00112233445566778899aabbccddeeff";
 const OTHER = "ffeeddccbbaa99887766554433221100";
 
 const problemsOf = (text: string): readonly string[] =>
-  parseKeysFile(text, "keys").problems.map(formatProblem);
+  parseKeysFile(text, "keys").problems.map(formatConfigProblem);
 
 Deno.test("a generated keys file parses and contains usage instructions", () => {
   const bytes = Uint8Array.from({ length: 32 }, (_, index) => index * 7);

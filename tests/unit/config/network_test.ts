@@ -1,9 +1,9 @@
 /** Parsing and matching of IPv4 and IPv6 networks. */
 import { assertEquals } from "@std/assert";
-import { isInNetwork, parseNetwork } from "../../../src/config/schema/address.ts";
+import { isInNetwork, parseIpNetwork } from "../../../src/config/schema/address.ts";
 
 const isIn = (address: string, network: string): boolean | null => {
-  const parsed = parseNetwork(network);
+  const parsed = parseIpNetwork(network);
   return parsed && isInNetwork(address, parsed);
 };
 
@@ -28,13 +28,13 @@ Deno.test("an IPv4-mapped address counts as IPv4, and IPv4 and IPv6 never match 
   assertEquals(isIn("::1", "0.0.0.0/0"), false);
 });
 
-Deno.test("parseNetwork returns null for malformed text", () => {
+Deno.test("parseIpNetwork returns null for malformed text", () => {
   for (const text of ["", "10.0.0.0/33", "10.0.0/8", "fd00::/129", "::1/", "a", "10.0.0.1/8/8"]) {
-    assertEquals([text, parseNetwork(text)], [text, null]);
+    assertEquals([text, parseIpNetwork(text)], [text, null]);
   }
 });
 
-Deno.test("parseNetwork accepts a zone such as %eth0 only between an IPv6 address and its prefix length", () => {
+Deno.test("parseIpNetwork accepts a zone such as %eth0 only between an IPv6 address and its prefix length", () => {
   assertEquals(isIn("fe80::2", "fe80::1%eth0/64"), true);
-  assertEquals([parseNetwork("fe80::1/64%eth0"), parseNetwork("10.0.0.1%eth0")], [null, null]);
+  assertEquals([parseIpNetwork("fe80::1/64%eth0"), parseIpNetwork("10.0.0.1%eth0")], [null, null]);
 });

@@ -2,10 +2,10 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
   addNodeToConfig,
-  type ConfigEdit,
+  type ConfigTextTransform,
   parseConfig,
   readTomlValue,
-  removeNode,
+  removeNodeFromConfig,
 } from "../../../src/config/mod.ts";
 
 const PAIR = `[cluster]
@@ -50,7 +50,7 @@ nodes = { "old.example" = "1", b = "2" }
 delay = { "old.example" = "5s" }
 `;
 
-function edited(edit: ConfigEdit, text: string): string {
+function edited(edit: ConfigTextTransform, text: string): string {
   const result = edit(text);
   assert(result.ok, JSON.stringify(result));
   assertEquals(
@@ -76,7 +76,7 @@ Deno.test("a new node joins the network links but not a serial link", () => {
 });
 
 Deno.test("removing a node removes all references to it, and does not change the name of the remaining link", () => {
-  const text = edited(removeNode("old.example"), trio());
+  const text = edited(removeNodeFromConfig("old.example"), trio());
   assert(!text.includes("old.example"), text);
   const { links, fencing } = parseConfig(text, "").config!;
   assertEquals(links.map(({ name }) => String(name)), ["ucast:eth0"]);
@@ -84,8 +84,8 @@ Deno.test("removing a node removes all references to it, and does not change the
   assertEquals(readTomlValue(text, ["resource", "vip", "params", "interfaces"]), ["b=ens3"]);
 });
 
-Deno.test("removeNode refuses to remove the only node that may use a fence device", () => {
-  const result = removeNode("old.example")(`${trio()}from = ["old.example"]\n`);
+Deno.test("removeNodeFromConfig refuses to remove the only node that may use a fence device", () => {
+  const result = removeNodeFromConfig("old.example")(`${trio()}from = ["old.example"]\n`);
   assert(!result.ok);
   assertStringIncludes(result.problem, "fence device pdu");
 });

@@ -1,5 +1,9 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { configuredVipInterface, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import {
+  configuredVipInterface,
+  formatConfigAsToml,
+  parseConfig,
+} from "../../../src/config/mod.ts";
 import { linkInterfaceOnNode } from "../../../src/model/mod.ts";
 
 const parse = (link: string, params: string) =>
@@ -37,7 +41,7 @@ Deno.test("links and virtual IPs can use a different interface on each node", ()
       "ens192",
     ],
   );
-  assertEquals(parseConfig(printConfig(config), "printed").config, config);
+  assertEquals(parseConfig(formatConfigAsToml(config), "printed").config, config);
 });
 
 Deno.test("the configuration check rejects invalid per-node interface names and invalid virtual IP parameters", () => {

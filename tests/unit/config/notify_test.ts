@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { formatConfigAsToml, parseConfig } from "../../../src/config/mod.ts";
 
 const parse = (keys: string) =>
   parseConfig(
@@ -19,7 +19,10 @@ Deno.test("a [[notify]] table is unchanged after it is printed and parsed again"
       'priority = { n1 = 9 }; nodes = ["n1"]; user = "u"; group = "g"; timeout = "3s"',
   );
   assert(config?.notifyScripts[0]?.appendState);
-  assertEquals(parseConfig(printConfig(config), "").config?.notifyScripts, config.notifyScripts);
+  assertEquals(
+    parseConfig(formatConfigAsToml(config), "").config?.notifyScripts,
+    config.notifyScripts,
+  );
 });
 
 Deno.test("an invalid [[notify]] is rejected at its line", () => {

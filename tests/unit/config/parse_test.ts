@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { formatConfigAsToml, parseConfig } from "../../../src/config/mod.ts";
 
 const BASE = Deno.readTextFileSync(new URL("faults/base.toml", import.meta.url));
 
@@ -187,7 +187,9 @@ for (const name of GOOD) {
         const { config, problems } = parseConfig(text, "");
         const isRefused = problems.some(({ severity }) => severity === "error");
         assert((config === null) === isRefused);
-        if (config !== null) assertEquals(parseConfig(printConfig(config), "").config, config);
+        if (config !== null) {
+          assertEquals(parseConfig(formatConfigAsToml(config), "").config, config);
+        }
       }),
       { numRuns: 300 },
     );

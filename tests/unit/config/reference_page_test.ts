@@ -11,8 +11,8 @@ import {
 import { wrapWords } from "../../../src/cli/help/help.ts";
 import {
   buildConfigKeyReference,
-  type KeyReference,
-  type TableReference,
+  type ConfigKeyDocumentation,
+  type ConfigTableDocumentation,
   VIP_PARAMS,
 } from "../../../src/config/mod.ts";
 
@@ -43,7 +43,7 @@ const link = (header: string): string => `[\`${header}\`](#${header.replace(/\W/
 const entry = (name: string, texts: readonly string[]): string =>
   [`- **\`${name}\`**`, ...texts.map((text) => paragraph(text, "  "))].join("\\\n");
 
-function keyEntry(key: KeyReference): string {
+function keyEntry(key: ConfigKeyDocumentation): string {
   const example = configKeyExample(key);
   return entry(key.key, [
     ...describeConfigKey(key),
@@ -51,7 +51,7 @@ function keyEntry(key: KeyReference): string {
   ]);
 }
 
-const section = (table: TableReference): readonly string[] => [
+const section = (table: ConfigTableDocumentation): readonly string[] => [
   `## \`${table.header}\``,
   paragraph(table.about),
   ...table.keys.filter(({ like }) => like === null).map(keyEntry),

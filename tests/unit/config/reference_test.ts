@@ -5,10 +5,10 @@ import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { stringify } from "@std/toml";
 import {
   buildConfigKeyReference,
-  formatProblem,
-  type KeyReference,
+  type ConfigKeyDocumentation,
+  type ConfigTableDocumentation,
+  formatConfigProblem,
   parseConfig,
-  type TableReference,
 } from "../../../src/config/mod.ts";
 
 const tables = buildConfigKeyReference();
@@ -79,7 +79,11 @@ const BESIDE: Readonly<Record<string, readonly Table[]>> = {
  * Builds a cluster.toml in which the given key has its example or default value, and returns the
  * validation errors.
  */
-function errorsOf(table: TableReference, key: KeyReference, beside: Table): readonly string[] {
+function errorsOf(
+  table: ConfigTableDocumentation,
+  key: ConfigKeyDocumentation,
+  beside: Table,
+): readonly string[] {
   const file = structuredClone(BASE);
   // Heartbeat 3 mode does not support clones.
   if (table.header === "[compat]") delete file.clone;
@@ -91,14 +95,14 @@ function errorsOf(table: TableReference, key: KeyReference, beside: Table): read
   const exampleEntry = key.needed === null && !key.usual?.isValue ? { [key.key]: key.example } : {};
   Object.assign(own, { ...examples, ...beside, ...own, ...exampleEntry });
   return parseConfig(stringify(file), key.key).problems
-    .filter(({ severity }) => severity === "error").map(formatProblem);
+    .filter(({ severity }) => severity === "error").map(formatConfigProblem);
 }
 
 /**
  * Returns the table with this header, or the last one of an array of tables. It creates the table
  * if necessary.
  */
-function findOrCreateTable({ header }: TableReference, file: Table): Table {
+function findOrCreateTable({ header }: ConfigTableDocumentation, file: Table): Table {
   const path = header.replaceAll(/[[\]]/g, "").split(".");
   return path.reduce((place, name, depth) => {
     const isMany = depth === path.length - 1

@@ -7,14 +7,14 @@ import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { getStaticTOMLValue, parseTOML } from "toml-eslint-parser";
 import {
-  type ConfigEdit,
+  type ConfigTextTransform,
   insertTomlItem,
   setTomlValue,
   type TomlTable,
   type TomlValue,
   unsetTomlValue,
 } from "../../../src/config/mod.ts";
-import { isArray, isTable } from "../../../src/config/toml/document.ts";
+import { isTable, isTomlArray } from "../../../src/config/toml/document.ts";
 import type { TomlPath } from "../../../src/config/toml/tree.ts";
 
 const RUNS = { numRuns: 400 };
@@ -77,7 +77,7 @@ class Speller {
       const here = [...path, key];
       if (isTable(value) && this.pick(true, false)) sections.push(...this.section(here, value));
       else if (
-        isArray(value) && value.length > 0 && value.every(isTable) && this.pick(true, false)
+        isTomlArray(value) && value.length > 0 && value.every(isTable) && this.pick(true, false)
       ) {
         sections.push(...value.flatMap((item, index) => this.section([...here, index], item)));
       } else {
@@ -115,7 +115,7 @@ class Speller {
     if (typeof value === "string" && this.pick(true, false)) {
       return `"""\n${quoted(value).slice(1)}""`;
     }
-    if (!isArray(value)) return quoted(value);
+    if (!isTomlArray(value)) return quoted(value);
     const items = value.map((item, index) => {
       const comma = index < value.length - 1 ? "," : this.pick("", ",");
       const gap = this.pick(true, false) ? ` ${this.comment([...path, index])}\n  ` : "";
@@ -126,7 +126,7 @@ class Speller {
 }
 
 const entriesOf = (value: TomlValue): readonly (readonly [string | number, TomlValue])[] =>
-  isArray(value) ? [...value.entries()] : isTable(value) ? Object.entries(value) : [];
+  isTomlArray(value) ? [...value.entries()] : isTable(value) ? Object.entries(value) : [];
 
 const placesIn = (
   value: TomlValue,
@@ -150,7 +150,7 @@ function replaced(
     const next = key === step ? replaced(item, rest, value) : item;
     return next === null ? [] : [[key, next] as const];
   });
-  return isArray(root) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
+  return isTomlArray(root) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
 }
 
 /**
@@ -164,7 +164,7 @@ const scalarsIn = (root: TomlValue): TomlTable =>
   );
 
 interface Trial {
-  readonly edit: ConfigEdit;
+  readonly edit: ConfigTextTransform;
   readonly expected: TomlValue | null;
   readonly mayRemoveComments?: boolean;
 }
@@ -231,7 +231,9 @@ property(
 );
 
 property("setTomlValue replaces the content of a table or an array", (path, old, value) => {
-  const expected = isArray(old) ? [{ added: value }, ...old.slice(1).reverse()] : { added: value };
+  const expected = isTomlArray(old)
+    ? [{ added: value }, ...old.slice(1).reverse()]
+    : { added: value };
   return typeof old === "object" &&
     { edit: setTomlValue(path, expected), expected, mayRemoveComments: true };
 });
@@ -245,7 +247,7 @@ property(
 property(
   "insertTomlItem inserts at any position and keeps all comments",
   (path, old, value, speller) => {
-    if (!isArray(old)) return false;
+    if (!isTomlArray(old)) return false;
     const index = speller.pick(...old.keys(), old.length);
     const item = old.every(isTable) ? { value } : value;
     return { edit: insertTomlItem(path, item, index), expected: old.toSpliced(index, 0, item) };

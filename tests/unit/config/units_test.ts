@@ -1,13 +1,13 @@
 /** Tests of clones, templates, and the settings that resources inherit. */
 import { assertEquals } from "@std/assert";
-import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { formatConfigAsToml, formatConfigProblem, parseConfig } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 
 const BASE = Deno.readTextFileSync(new URL("faults/base.toml", import.meta.url));
 
 function read(text: string): ClusterConfig {
   const { config, problems } = parseConfig(text, "cluster.toml");
-  if (config === null) throw new Error(problems.map(formatProblem).join("\n"));
+  if (config === null) throw new Error(problems.map(formatConfigProblem).join("\n"));
   return config;
 }
 
@@ -133,7 +133,7 @@ Deno.test("a template's promotion settings are ignored for a resource that is no
   assertEquals([plain?.timeouts.promote, promoted?.timeouts.promote], [undefined, 120_000]);
   assertEquals([plain?.monitors.length, promoted?.monitors.length], [1, 2]);
   for (const each of [text, cloned]) {
-    assertEquals(read(printConfig(read(each))), read(each));
+    assertEquals(read(formatConfigAsToml(read(each))), read(each));
   }
 });
 

@@ -1,8 +1,8 @@
 /** The activity log survives a restart of the daemon. */
 import { assertEquals } from "@std/assert";
-import { ActivityLog } from "../../../src/daemon/log/activity_log.ts";
+import { ActiveNodeHistoryFile } from "../../../src/daemon/log/activity_log.ts";
 
-Deno.test("ActivityLog reads its saved file, and is empty if the file is missing or corrupt", async () => {
+Deno.test("ActiveNodeHistoryFile reads its saved file, and is empty if the file is missing or corrupt", async () => {
   const directory = await Deno.makeTempDir();
   const path = `${directory}/activity.json`;
   const seen = [{
@@ -14,10 +14,10 @@ Deno.test("ActivityLog reads its saved file, and is empty if the file is missing
     [],
   ]] as const;
   try {
-    assertEquals(new ActivityLog(directory).list(), []);
+    assertEquals(new ActiveNodeHistoryFile(directory).list(), []);
     for (const [text, expected] of cases) {
       await Deno.writeTextFile(path, text);
-      assertEquals(new ActivityLog(directory).list(), expected);
+      assertEquals(new ActiveNodeHistoryFile(directory).list(), expected);
     }
   } finally {
     await Deno.remove(directory, { recursive: true });

@@ -5,7 +5,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   installPacemakerToolsForAgents,
-  verifyAgentToolsRun,
+  verifyCrmAttributeIsRunnable,
 } from "../../../src/daemon/agent/tools.ts";
 
 const MODULE: string = new URL("../../../src/daemon/agent/tools.ts", import.meta.url).href;
@@ -53,18 +53,18 @@ Deno.test("hb warns if no directory can hold the agent tools", async () => {
   assertStringIncludes(output, "Read-only file system");
 });
 
-Deno.test("verifyAgentToolsRun reports the exit status and output of a tool that fails", async () => {
+Deno.test("verifyCrmAttributeIsRunnable reports the exit status and output of a tool that fails", async () => {
   const root = await Deno.makeTempDir();
   const write = (script: string): Promise<void> =>
     Deno.writeTextFile(`${root}/crm_attribute`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   try {
     await write("echo Socket.pm is missing >&2; exit 2");
     assertStringIncludes(
-      await verifyAgentToolsRun(root) ?? "",
+      await verifyCrmAttributeIsRunnable(root) ?? "",
       "exited with 2 (Socket.pm is missing)",
     );
     await write("exit 0");
-    assertEquals(await verifyAgentToolsRun(root), null);
+    assertEquals(await verifyCrmAttributeIsRunnable(root), null);
   } finally {
     await Deno.remove(root, { recursive: true });
   }

@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { checkTrackedFile } from "../../../src/daemon/checks/probe/tracked_file.ts";
-import { verifyResourcePrograms } from "../../../src/daemon/checks/readiness/verify.ts";
+import { verifyAgentsAndRunPreflights } from "../../../src/daemon/checks/readiness/verify.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { stubProperty } from "./replaced.ts";
 
@@ -14,7 +14,12 @@ const host = { fileExists: () => true, commandPath: () => null };
 const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
   "a tracked file": () => checkTrackedFile("/nfs/value", 0),
   "readiness": () =>
-    verifyResourcePrograms([dummyResource("a")], host, NOT_ISOLATED, new AbortController().signal),
+    verifyAgentsAndRunPreflights(
+      [dummyResource("a")],
+      host,
+      NOT_ISOLATED,
+      new AbortController().signal,
+    ),
 };
 
 for (const [name, check] of Object.entries(CHECKS)) {

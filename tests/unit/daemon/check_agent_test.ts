@@ -1,11 +1,14 @@
 /** Tests the built-in agent `ocf:hb:check` as the daemon runs it. */
 import { assertEquals } from "@std/assert";
 import {
-  type AgentHostSettings,
+  type AgentExecutionEnvironment,
   interpretAgentOutcome,
   parseAgentMetadataXml,
 } from "../../../src/engine/executor/mod.ts";
-import { queryAgent, runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
+import {
+  runAgentMetadataOrValidation,
+  runAgentOperation,
+} from "../../../src/daemon/agent/run_agent.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 
@@ -23,7 +26,7 @@ interface CheckFixture {
 async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   const values: string[] = [];
-  const host: AgentHostSettings = { ...HOST, stateDir: dir, tools: dir };
+  const host: AgentExecutionEnvironment = { ...HOST, stateDir: dir, tools: dir };
   const act: CheckFixture["act"] = async (action, params = {}) => {
     const check = resource("ocf:hb:check", {
       command: `test -e ${dir}/well`,
@@ -88,7 +91,12 @@ Deno.test("a check fails to start if its command is missing or a number is inval
 });
 
 Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
-  const outcome = await queryAgent(resource("ocf:hb:check"), "meta-data", HOST, 20_000);
+  const outcome = await runAgentMetadataOrValidation(
+    resource("ocf:hb:check"),
+    "meta-data",
+    HOST,
+    20_000,
+  );
   const metadata = parseAgentMetadataXml(outcome?.kind === "exited" ? outcome.output : "");
   assertEquals(
     metadata.ok && metadata.value.parameters.map(({ name }) => name),

@@ -3,18 +3,18 @@
  * as JSON lines.
  */
 import {
-  type AgentHostSettings,
-  type AgentOutcome,
+  type AgentExecutionEnvironment,
   createOneOffOperation,
+  type RawAgentRunResult,
 } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { LinkManager } from "../../../src/daemon/link/links.ts";
 import { PingNodeMonitor } from "../../../src/daemon/ping/pings.ts";
 import {
   type AgentAction,
+  asNodeName,
   type LinkConfig,
   type NodeName,
-  nodeName,
   type PingConfig,
   type ResourceConfig,
 } from "../../../src/model/mod.ts";
@@ -117,7 +117,7 @@ const emit = (said: unknown) => console.log(JSON.stringify(said));
 function runVip(
   { action, params, before }: ChildCommand & { kind: "vip" },
   isCancelled = false,
-): Promise<AgentOutcome> {
+): Promise<RawAgentRunResult> {
   const resource = (params: unknown) =>
     ({ id: "ip", agent: { class: "hb", type: "vip" }, params }) as ResourceConfig;
   const operation = {
@@ -125,7 +125,7 @@ function runVip(
     before: resource(before),
   };
   return new Promise((resolve) => {
-    const host = { node: nodeName("n1") } as AgentHostSettings;
+    const host = { node: asNodeName("n1") } as AgentExecutionEnvironment;
     const runner = new AgentRunner(host, (_, outcome) => resolve(outcome));
     runner.run(operation);
     if (isCancelled) runner.cancel(operation.id);

@@ -3,7 +3,7 @@
  * warning.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { readClusterFiles } from "../../../src/daemon/core/cluster_files.ts";
+import { readConfigAndKeys } from "../../../src/daemon/core/cluster_files.ts";
 
 const CONFIG = `
 [cluster]
@@ -35,7 +35,7 @@ const inDirectory = (
         await Deno.writeTextFile(config, CONFIG.replace("KEYS", keys));
         await Deno.writeTextFile(keys, `k1 ${"0123456789abcdef".repeat(4)}\n`, { mode: 0o600 });
         await act(async (node, when) => {
-          const files = await readClusterFiles(config, node, when);
+          const files = await readConfigAndKeys(config, node, when);
           return (files.ok ? ["started", ...files.value.warnings] : files.problem).join("\n");
         }, keys);
       } finally {
@@ -75,7 +75,7 @@ inDirectory(
 );
 
 Deno.test("a missing configuration file is reported with its path and the reason", async () => {
-  const files = await readClusterFiles("/no/such/cluster.toml", "n1", "start");
+  const files = await readConfigAndKeys("/no/such/cluster.toml", "n1", "start");
   assert(!files.ok);
   assertEquals(files.problem, ["Cannot read /no/such/cluster.toml: there is no such file"]);
 });

@@ -1,10 +1,10 @@
 /** Tests the connection limits and the eviction of idle clients. */
 import { assertEquals } from "@std/assert";
-import { ConnectionTable } from "../../../src/daemon/http/connections.ts";
+import { HttpConnectionLimiter } from "../../../src/daemon/http/connections.ts";
 
 function limitedConnections(most: number, mostOf: number) {
   const gone: string[] = [];
-  const clients = new ConnectionTable({ maxTotal: most, maxPerPeer: () => mostOf });
+  const clients = new HttpConnectionLimiter({ maxTotal: most, maxPerPeer: () => mostOf });
   const come = (name: string, peer = name) => {
     const client = { peer, disconnect: () => gone.push(name) };
     return { client, isIn: clients.accept(client) };

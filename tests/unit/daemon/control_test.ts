@@ -1,10 +1,10 @@
 /** The control socket and its client, over real sockets. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { Hono } from "hono";
-import { parseNetwork } from "../../../src/config/mod.ts";
+import { parseIpNetwork } from "../../../src/config/mod.ts";
 import { parseHttpResponse, sendControlRequest } from "../../../src/daemon/http/control_client.ts";
 import { openControlSocket } from "../../../src/daemon/http/control_server.ts";
-import { describeUser, lookUpGroupId } from "../../../src/host/facts/host.ts";
+import { formatUserNameAndUid, lookUpGroupId } from "../../../src/host/facts/host.ts";
 import type { HttpHandler } from "../../../src/daemon/http/server.ts";
 import { connectionLimitKeyOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
@@ -113,7 +113,7 @@ print(s.recv(100))`;
     const idle = [await Deno.connect({ transport: "unix", path })];
     idle.push(await Deno.connect({ transport: "unix", path }));
     await sendControlRequest(path, "GET", "/");
-    assertEquals(askers, [describeUser(Deno.uid()!)]);
+    assertEquals(askers, [formatUserNameAndUid(Deno.uid()!)]);
     if (Deno.uid() === 0) {
       askers.length = 0;
       await Promise.all([ask("65533"), ask("65532"), ask(), ask("65533")]);
@@ -254,7 +254,7 @@ Deno.test("the status port accepts only known Host headers, and accepts local cl
 });
 
 Deno.test("this host may always use the status port, and other clients only if the allow list has them", () => {
-  const allowed = ["10.0.0.0/24", "fd00::/8"].flatMap((text) => parseNetwork(text) ?? []);
+  const allowed = ["10.0.0.0/24", "fd00::/8"].flatMap((text) => parseIpNetwork(text) ?? []);
   const peer = (remote: string, local = "10.0.0.1") => connectionLimitKeyOf(remote, local, allowed);
   for (const own of ["127.0.0.1", "127.9.9.9", "::1", "::ffff:127.0.0.1", "10.0.0.1"]) {
     assertEquals([own, peer(own)], [own, "this host"]);

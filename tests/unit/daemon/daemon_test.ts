@@ -1,6 +1,6 @@
 /** Runs the daemon as a process, with one node, no network and a real OCF agent. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { describeUser } from "../../../src/host/facts/host.ts";
+import { formatUserNameAndUid } from "../../../src/host/facts/host.ts";
 import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../src/views/status/mod.ts";
 import {
@@ -24,7 +24,7 @@ daemonTest(
       ({ events }) => events.some(({ event }) => event.kind === "setting"),
     );
     const users = events.flatMap(({ event }) => event.kind === "setting" ? [event.user] : []);
-    assertEquals(users, [describeUser(Deno.uid()!)]);
+    assertEquals(users, [formatUserNameAndUid(Deno.uid()!)]);
     child.kill("SIGTERM");
     const { code, said } = await waitForDaemonExit(child);
     assertEquals([code, sandbox.hasDummyStateFile], [0, false], said);

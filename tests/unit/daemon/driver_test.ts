@@ -8,13 +8,13 @@ import { workQueue } from "../../../src/host/system/work_queue.ts";
 import type { Operation } from "../../../src/engine/executor/mod.ts";
 import type { FenceAgentOperation } from "../../../src/engine/fencing/mod.ts";
 import { Bug } from "../../../src/base/mod.ts";
-import { type Instant, instant, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type Instant, instant } from "../../../src/model/mod.ts";
 import type {
+  ClusterStatusSnapshot,
   Datagram,
   Effect,
   EngineInput,
   SavedState,
-  Snapshot,
 } from "../../../src/engine/node/mod.ts";
 
 /**
@@ -41,7 +41,7 @@ class DriverFixture {
         return this.answers(input);
       },
       deadline: () => instant(this.deadline),
-      snapshot: () => ({}) as Snapshot,
+      snapshot: () => ({}) as ClusterStatusSnapshot,
       clusterState: () => null,
       mayClaimAddress: () => true,
       accepted: 0,
@@ -131,7 +131,7 @@ Deno.test("effects are executed in the order that the engine returns them", () =
         ? [
           { kind: "report", event: { kind: "leaving" } },
           { kind: "cancelAgent", operation: 3 },
-          { kind: "send", datagram: new Uint8Array(2), to: nodeName("n2") },
+          { kind: "send", datagram: new Uint8Array(2), to: asNodeName("n2") },
         ]
         : [];
     fixture.driver.turn({ kind: "wake" });

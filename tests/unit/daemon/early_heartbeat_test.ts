@@ -3,13 +3,13 @@ import { assert, assertEquals } from "@std/assert";
 import { bootId } from "../../../src/host/system/clock.ts";
 import { daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { fileFingerprintOf } from "../../../src/host/file/stat.ts";
-import { claimRestartHint } from "../../../src/daemon/core/early_heartbeat.ts";
+import { claimStartupHeartbeatData } from "../../../src/daemon/core/early_heartbeat.ts";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { libc } from "../../../src/host/system/libc.ts";
-import { writeRestartHint } from "../../../src/daemon/state/restart_hint.ts";
+import { writeEarlyHeartbeatData } from "../../../src/daemon/state/restart_hint.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { lockStateDirectory } from "../../../src/daemon/state/own_directory.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 
 /**
  * Load libc outside the tests. It stays open until the process exits, so a test would report it as
@@ -55,16 +55,16 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
     const generation = await opened.value.store.reserveNextGeneration();
     const [config, keys] = [fileFingerprintOf(usual.config), fileFingerprintOf(`${room}/keys`)];
     assert(generation !== null && config !== null && keys !== null);
-    const from = { version: "1", cluster: "c", self: nodeName("n1"), configDigest: "d" };
+    const from = { version: "1", cluster: "c", self: asNodeName("n1"), configDigest: "d" };
     const numbers = { generation, succeeds: WALL, encrypt: false };
-    writeRestartHint(paths.runtime, { ...from, ...numbers, links: [], config, keys });
+    writeEarlyHeartbeatData(paths.runtime, { ...from, ...numbers, links: [], config, keys });
     lease(WALL);
     await opened.value.store.close();
     await act({
       room,
       lease,
       speaks: (more) => {
-        const heritage = claimRestartHint(optionsOf(more), paths);
+        const heritage = claimStartupHeartbeatData(optionsOf(more), paths);
         heritage?.unlock();
         const again = lockStateDirectory(paths.state);
         if (again.ok) again.value();
@@ -84,7 +84,7 @@ Deno.test("after a daemon is killed, its successor may send one heartbeat before
       state: `${room}/state`,
       socket: `${room}/run/hb.sock`,
     });
-    const heritage = claimRestartHint(options, paths);
+    const heritage = claimStartupHeartbeatData(options, paths);
     assert(heritage !== null);
     assertEquals(heritage.hint.generation, WALL + 1);
     assertEquals(heritage.hint.succeeds, WALL);

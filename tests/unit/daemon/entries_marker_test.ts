@@ -4,10 +4,10 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 
-const N1 = nodeName("n1");
+const N1 = asNodeName("n1");
 const stateOf = (nodes: SavedState["nodes"]): SavedState => ({
   boot: "boot",
   generation: 1,

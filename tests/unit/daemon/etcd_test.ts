@@ -1,16 +1,17 @@
 /**
- * Tests `EtcdStore`, the arbiter's etcd client, against a real etcd from the package etcd-server.
+ * Tests `EtcdArbiterVoteClient`, the arbiter's etcd client, against a real etcd from the package
+ * etcd-server.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ArbiterRequest, ArbiterResponse } from "../../../src/engine/arbiter/mod.ts";
-import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
+import { EtcdArbiterVoteClient } from "../../../src/daemon/arbiter/etcd.ts";
 import { ArbiterWriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
-import { type ArbiterConfig, nodeName } from "../../../src/model/mod.ts";
+import { type ArbiterConfig, asNodeName } from "../../../src/model/mod.ts";
 import { arbiterConfig, EtcdMembers, type EtcdTlsFiles, HAS_ETCD } from "./etcd_members.ts";
 import { eventually } from "../../support/eventually.ts";
 
-const n1 = nodeName("n1");
-const n2 = nodeName("n2");
+const n1 = asNodeName("n1");
+const n2 = asNodeName("n2");
 const LOOK: ArbiterRequest = { id: 1, kind: "look" };
 
 const acquire = (by = n1, after = "0"): ArbiterRequest => ({
@@ -24,11 +25,11 @@ const acquire = (by = n1, after = "0"): ArbiterRequest => ({
 
 /** Runs `act` with a new etcd cluster and a store that is connected to it, then shuts both down. */
 async function withStore(
-  act: (store: EtcdStore, etcd: EtcdMembers) => Promise<void>,
+  act: (store: EtcdArbiterVoteClient, etcd: EtcdMembers) => Promise<void>,
   { count = 1, config = {} }: { count?: number; config?: Partial<ArbiterConfig> } = {},
 ): Promise<void> {
   await using etcd = await EtcdMembers.start(count);
-  const store = new EtcdStore(arbiterConfig(etcd.endpoints, config));
+  const store = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, config));
   try {
     await act(store, etcd);
   } finally {
@@ -38,7 +39,7 @@ async function withStore(
 
 /** Repeats the request until it succeeds, because restarted members need time to recover. */
 async function retryUntilSuccess(
-  store: EtcdStore,
+  store: EtcdArbiterVoteClient,
   request: ArbiterRequest,
 ): Promise<ArbiterResponse> {
   let answer: ArbiterResponse = { kind: "failed", why: "" };
@@ -125,7 +126,7 @@ etcdTest(
 );
 
 etcdTest(
-  "EtcdStore reports etcd keys that were written or deleted manually",
+  "EtcdArbiterVoteClient reports etcd keys that were written or deleted manually",
   () =>
     withStore(async (store, etcd) => {
       const { revision } = assertHeld(await store.ask(acquire()));
@@ -173,7 +174,7 @@ etcdTest(
 );
 
 etcdTest(
-  "EtcdStore keeps working if one of three etcd members is paused or killed, but not if two are killed",
+  "EtcdArbiterVoteClient keeps working if one of three etcd members is paused or killed, but not if two are killed",
   () =>
     withStore(async (store, etcd) => {
       const { lease, revision } = assertHeld(await store.ask(acquire()));
@@ -200,7 +201,9 @@ etcdTest(
     withStore(async (store, etcd) => {
       const { lease, revision } = assertHeld(await store.ask(acquire()));
       const leader = await etcd.leader();
-      const cutOff = new EtcdStore(arbiterConfig([etcd.endpoints[leader]!], { timeout: 300 }));
+      const cutOff = new EtcdArbiterVoteClient(
+        arbiterConfig([etcd.endpoints[leader]!], { timeout: 300 }),
+      );
       const others = [0, 1, 2].filter((index) => index !== leader);
       await Promise.all(others.map((index) => etcd.pause(index)));
       // The partitioned member remains leader for one election timeout, which is one second.
@@ -213,7 +216,7 @@ etcdTest(
 );
 
 etcdTest(
-  "EtcdStore authenticates with a password, and gets a new token after etcd restarts",
+  "EtcdArbiterVoteClient authenticates with a password, and gets a new token after etcd restarts",
   async () => {
     const directory = await Deno.makeTempDir();
     await Deno.writeTextFile(`${directory}/password`, "sécret\n");
@@ -232,14 +235,16 @@ etcdTest(
             "auth enable",
           ]
         ) await etcd.ctl(command.split(" "));
-        const anonymous = new EtcdStore(arbiterConfig(etcd.endpoints));
+        const anonymous = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints));
         assertMatch(failureReason(await anonymous.ask(LOOK)), /user name is empty/);
         await anonymous.close();
         const guessing = { ...user, passwordFile: `${directory}/wrong` };
-        const mistaken = new EtcdStore(arbiterConfig(etcd.endpoints, guessing));
+        const mistaken = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, guessing));
         assertMatch(failureReason(await mistaken.ask(LOOK)), /authentication failed/);
         await mistaken.close();
-        const elsewhere = new EtcdStore(arbiterConfig(etcd.endpoints, { ...user, key: "/other" }));
+        const elsewhere = new EtcdArbiterVoteClient(
+          arbiterConfig(etcd.endpoints, { ...user, key: "/other" }),
+        );
         assertMatch(failureReason(await elsewhere.ask(LOOK)), /permission denied/);
         await elsewhere.close();
         const { lease, revision } = assertHeld(await store.ask(acquire()));
@@ -254,7 +259,7 @@ etcdTest(
 );
 
 etcdTest(
-  "EtcdStore connects with mutual TLS, and reports certificate problems",
+  "EtcdArbiterVoteClient connects with mutual TLS, and reports certificate problems",
   async () => {
     const directory = await Deno.makeTempDir();
     try {
@@ -262,7 +267,7 @@ etcdTest(
       await using etcd = await EtcdMembers.start(1, server);
       const own = { certFile: `${directory}/client.crt`, keyFile: `${directory}/client.key` };
       const ask = async (config: Partial<ArbiterConfig>) => {
-        const store = new EtcdStore(arbiterConfig(etcd.endpoints, config));
+        const store = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, config));
         const answer = await store.ask(acquire());
         await store.close();
         return answer;
@@ -273,7 +278,7 @@ etcdTest(
       assertMatch(failureReason(missing), /none\.crt: there is no such file/);
       assertHeld(await ask({ caFile: server.ca, ...own }));
       const patient = arbiterConfig(etcd.endpoints, { ...own, ...LONG_TIMEOUTS });
-      const bySystem = new EtcdStore(patient, [`${directory}/none.crt`, server.ca]);
+      const bySystem = new EtcdArbiterVoteClient(patient, [`${directory}/none.crt`, server.ca]);
       assertEquals((await bySystem.ask(LOOK)).kind, "found");
       await administer(etcd, ...ENABLE_AUTH);
       assertMatch(failureReason(await bySystem.ask(LOOK)), /CommonName .*certificate without a CN/);
@@ -340,7 +345,7 @@ etcdTest(
     );
     for (const key of ["/a", "/b", "/c"]) {
       const user = { username: "hb", passwordFile };
-      const store = new EtcdStore(
+      const store = new EtcdArbiterVoteClient(
         arbiterConfig(etcd.endpoints, { ...LONG_TIMEOUTS, ...user, key }),
       );
       const problem = key === "/c" ? null : `${etcd.endpoints[0]}: etcdserver: permission denied`;
@@ -354,19 +359,19 @@ etcdTest(
 );
 
 etcdTest(
-  "EtcdStore's error message names the cause if etcd's gRPC gateway is disabled",
+  "EtcdArbiterVoteClient's error message names the cause if etcd's gRPC gateway is disabled",
   async () => {
     await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
-    const store = new EtcdStore(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
+    const store = new EtcdArbiterVoteClient(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
     assertMatch(failureReason(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
     await store.close();
   },
 );
 
-Deno.test("EtcdStore rejects invalid, endless and redirected responses", async () => {
+Deno.test("EtcdArbiterVoteClient rejects invalid, endless and redirected responses", async () => {
   let reply = (): Response => new Response("<html>It works!</html>");
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, () => reply());
-  const store = new EtcdStore(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));
+  const store = new EtcdArbiterVoteClient(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));
   const why = async () => failureReason(await store.ask(LOOK));
   assertMatch(await why(), /invalid etcd response \(HTTP status 200\)/);
   for (const body of ["null", "{}", '{"responses":[{}]}', '{"responses":[null,null]}']) {

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { EventLog } from "../../../src/daemon/log/event_log.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const linesIn = async (path: string): Promise<readonly string[]> =>
@@ -18,13 +18,13 @@ Deno.test(
     const directory = await Deno.makeTempDir();
     const [path, old] = [`${directory}/history.jsonl`, `${directory}/history.jsonl.old`];
     try {
-      const first = new EventLog(directory, nodeName("n1"), () => {});
+      const first = new EventLog(directory, asNodeName("n1"), () => {});
       assertEquals(first.add({ kind: "left" }, 1).level, "info");
       await eventually(async () => (await linesIn(path)).length === 1, "it is written");
       assertEquals(JSON.parse((await linesIn(path))[0]!).event, { kind: "left" });
 
       await Deno.truncate(path, 5_000_000);
-      const next = new EventLog(directory, nodeName("n1"), () => {});
+      const next = new EventLog(directory, asNodeName("n1"), () => {});
       next.add({ kind: "left" }, 2);
       await eventually(async () => (await linesIn(path)).length === 1, "a new file");
       assert((await Deno.stat(old)).size >= 5_000_000);
@@ -37,7 +37,7 @@ Deno.test(
 
 Deno.test("a write failure is reported once, and the events remain in memory", async () => {
   const warnings: string[] = [];
-  const log = new EventLog("/nowhere", nodeName("n1"), (text) => warnings.push(text));
+  const log = new EventLog("/nowhere", asNodeName("n1"), (text) => warnings.push(text));
   log.add({ kind: "left" }, 1);
   log.add({ kind: "left" }, 2);
   await eventually(() => warnings.length > 0, "the warning");
@@ -45,7 +45,7 @@ Deno.test("a write failure is reported once, and the events remain in memory", a
 });
 
 Deno.test("the tail of the event log includes the events that could not be written to disk", async () => {
-  const log = new EventLog("/nowhere", nodeName("n1"), () => {});
+  const log = new EventLog("/nowhere", asNodeName("n1"), () => {});
   log.add({ kind: "left" }, 1);
   const { lines } = await log.tail();
   assertEquals(lines.map((line) => JSON.parse(line).at), [1]);
@@ -60,7 +60,7 @@ Deno.test(
     try {
       await Deno.writeTextFile(`${directory}/history.jsonl.old`, "one\n");
       await Deno.writeTextFile(`${directory}/history.jsonl`, "two\n");
-      const log = new EventLog(directory, nodeName("n1"), () => {});
+      const log = new EventLog(directory, asNodeName("n1"), () => {});
       log.add({ kind: "left" }, 3);
       await log.idle();
       const [, three = ""] = await linesIn(`${directory}/history.jsonl`);

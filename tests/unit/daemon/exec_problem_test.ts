@@ -5,8 +5,8 @@
 import { assertEquals } from "@std/assert";
 import {
   agentInvocationOf,
-  type AgentOutcome,
   interpretAgentOutcome,
+  type RawAgentRunResult,
 } from "../../../src/engine/executor/mod.ts";
 import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
@@ -23,7 +23,11 @@ async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {
   }
 }
 
-const describeOutcome = (agent: string, action: AgentAction, outcome: AgentOutcome): string => {
+const describeOutcome = (
+  agent: string,
+  action: AgentAction,
+  outcome: RawAgentRunResult,
+): string => {
   const { resource } = operation(agent, action);
   const { verdict, status, reason } = interpretAgentOutcome(resource.agent, action, outcome);
   return `${verdict} ${status} ${reason}`.trim();

@@ -9,7 +9,7 @@ import { externalCheckTargets } from "../../../src/daemon/checks/external/target
 import { readFirewalldRules } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import type { HealthCheckResult, NodeName } from "../../../src/model/mod.ts";
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import { alertForEvent } from "../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../src/views/status/text/nagios.ts";
@@ -46,7 +46,7 @@ class Pair {
     return rounds;
   });
 
-  snapshot(name: NodeName): Snapshot {
+  snapshot(name: NodeName): ClusterStatusSnapshot {
     return this.rig.daemons.get(name)!.node.snapshot(this.rig.now);
   }
 

@@ -1,7 +1,7 @@
 /** Runs the same cases against every kind of fence device, with real agents. */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
-import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
-import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
+import type { FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
 import { runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import {
   COMMAND_DEVICES,
@@ -14,9 +14,9 @@ import {
 } from "./fence_devices.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
 
-type Case = (kind: FenceDeviceKind, host: FenceAgentHostConfig, dir: string) => Promise<void>;
+type Case = (kind: FenceDeviceKind, host: FenceAgentPathsAndNames, dir: string) => Promise<void>;
 
-const DONE: FenceOutcome = { kind: "done" };
+const DONE: FenceAgentResult = { kind: "done" };
 
 const CASES: Readonly<Record<string, Case>> = {
   "passes its monitor": async (kind, host, dir) => {
@@ -104,7 +104,7 @@ for (const kind of [COMMAND_DEVICES, STONITH_PLUGIN_DEVICES, FENCE_AGENT_DEVICES
 const power = async (dir: string): Promise<string> =>
   (await Deno.readTextFile(powerStateFile(dir))).trim();
 
-const failureReason = (outcome: FenceOutcome): string =>
+const failureReason = (outcome: FenceAgentResult): string =>
   outcome.kind === "failed" ? outcome.why : `it was ${outcome.kind}`;
 
 /** Waits until the process is dead, because the kernel may take a moment to deliver SIGKILL. */

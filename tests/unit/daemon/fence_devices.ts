@@ -3,22 +3,22 @@
  * inspect.
  */
 import {
+  asNodeName,
   type FenceAgentRef,
   type FenceDeviceConfig,
   type NodeName,
-  nodeName,
 } from "../../../src/model/mod.ts";
 import { fenceDevice } from "../../support/fence_device.ts";
 import type { FenceAgentOperation } from "../../../src/engine/fencing/mod.ts";
-import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
+import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
 
-export const n2: NodeName = nodeName("n2");
+export const n2: NodeName = asNodeName("n2");
 const PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /** Returns a host that searches `dir` first for fence agents and plugins. */
-export const fenceHostIn = (dir: string): FenceAgentHostConfig => ({
+export const fenceHostIn = (dir: string): FenceAgentPathsAndNames => ({
   cluster: "test",
-  node: nodeName("n1"),
+  node: asNodeName("n1"),
   path: [`${dir}/bin`, ...PATH],
   plugins: [`${dir}/plugins`, "/usr/lib/stonith/plugins/external"],
   pluginScripts: "/usr/share/cluster-glue",
@@ -28,7 +28,7 @@ export const fenceDeviceFor = (
   agent: FenceAgentRef,
   params: Readonly<Record<string, string>> = {},
 ): FenceDeviceConfig =>
-  fenceDevice("power", [nodeName("n1")], { agent, params, targets: { [n2]: "plug-7" } });
+  fenceDevice("power", [asNodeName("n1")], { agent, params, targets: { [n2]: "plug-7" } });
 
 export function fenceOperationFor(
   device: FenceDeviceConfig,

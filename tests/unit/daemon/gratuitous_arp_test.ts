@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { workQueue } from "../../../src/host/system/work_queue.ts";
 import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
-import type { VipAddress } from "../../../src/daemon/vip/address.ts";
+import type { VipOnInterface } from "../../../src/daemon/vip/address.ts";
 import { GratuitousArpSender } from "../../../src/daemon/vip/gratuitous_arp.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -16,7 +16,7 @@ const ETH0: NetworkInterface = {
   ipv6Addresses: [],
 };
 
-function addressOf(onSend: () => void): VipAddress {
+function addressOf(onSend: () => void): VipOnInterface {
   return {
     name: "10.0.0.5",
     place: ETH0,

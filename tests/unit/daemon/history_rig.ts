@@ -1,7 +1,7 @@
 /** A real configuration history in a temporary directory. */
 import { libc } from "../../../src/host/system/libc.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
-import { type ConfigRevision, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type ConfigRevision } from "../../../src/model/mod.ts";
 
 // Load libc outside the tests. It stays open, so a test would report it as a leak.
 libc();
@@ -14,7 +14,7 @@ export const revisionOf = (
   digest: `d${number}`,
   parent: number === 1 ? null : `d${number - 1}`,
   who: "alice (uid 1001)",
-  node: nodeName("n2"),
+  node: asNodeName("n2"),
   when: 1_700_000_000_000,
   what: `change ${number}`,
   ...changes,

@@ -3,12 +3,12 @@ import { assert, assertEquals } from "@std/assert";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
 import { processStartTimeOf } from "../../../src/host/process/start_time.ts";
-import { LeftoverAgents } from "../../../src/daemon/agent/leftovers.ts";
-import { later, resourceId } from "../../../src/model/mod.ts";
+import { OrphanedAgentProcessTracker } from "../../../src/daemon/agent/leftovers.ts";
+import { asResourceId, instantAfter } from "../../../src/model/mod.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 import { eventually } from "../../support/eventually.ts";
 
-const WEB = resourceId("web");
+const WEB = asResourceId("web");
 
 async function inDirectory(act: (dir: string) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
@@ -52,20 +52,20 @@ for (const action of ["start", "migrate_from"] as const) {
 Deno.test("an orphaned agent is killed when its timeout expires", () =>
   inDirectory(async (dir) => {
     const child = sleeper("600");
-    new LeftoverAgents(dir).note(
+    new OrphanedAgentProcessTracker(dir).note(
       WEB,
       { pid: child.pid, startedAt: processStartTimeOf(child.pid) },
       bootNow(),
     );
-    await new LeftoverAgents(dir).settle(WEB, new AbortController().signal);
+    await new OrphanedAgentProcessTracker(dir).settle(WEB, new AbortController().signal);
     assertEquals((await child.status).signal, "SIGKILL");
   }));
 
 Deno.test("a restarted daemon does not wait for a PID that another process has reused", () =>
   inDirectory(async (dir) => {
-    const until = later(bootNow(), 3_600_000);
+    const until = instantAfter(bootNow(), 3_600_000);
     await Deno.writeTextFile(`${dir}/web.agent`, `${Deno.pid} 1 ${until}`);
-    await new LeftoverAgents(dir).settle(WEB, new AbortController().signal);
+    await new OrphanedAgentProcessTracker(dir).settle(WEB, new AbortController().signal);
     assert(!exists(`${dir}/web.agent`));
   }));
 

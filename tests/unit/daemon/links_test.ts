@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { type LinkConfig, linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { asLinkName, asNodeName, type LinkConfig, type NodeName } from "../../../src/model/mod.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { LinkManager } from "../../../src/daemon/link/links.ts";
 import { type ChildMessage, NamespaceChild } from "./child.ts";
@@ -20,20 +20,20 @@ const TWO_LINKS = `
  */
 libc();
 
-const ONE = nodeName("one");
-const TWO = nodeName("two");
+const ONE = asNodeName("one");
+const TWO = asNodeName("two");
 const PORT = 6940;
 
 const bcast = (at: string): LinkConfig => ({
   kind: "bcast",
-  name: linkName(`bcast:${at}`),
+  name: asLinkName(`bcast:${at}`),
   interface: at,
   port: PORT,
 });
 
 const ucast = (network: number): LinkConfig => ({
   kind: "ucast",
-  name: linkName(`ucast:eth${network}`),
+  name: asLinkName(`ucast:eth${network}`),
   interface: `eth${network}`,
   port: PORT,
   addresses: { [ONE]: `10.${network}.0.1`, [TWO]: `10.${network}.0.2` } as Record<NodeName, string>,
@@ -121,8 +121,8 @@ linksTest(
 const GROUP = { kind: "mcast", interface: "eth0", port: PORT, ttl: 1 } as const;
 
 const GROUPS: readonly LinkConfig[] = [
-  { ...GROUP, name: linkName("mcast:four"), group: "239.192.6.94" },
-  { ...GROUP, name: linkName("mcast:six"), group: "ff05::694", port: PORT + 1 },
+  { ...GROUP, name: asLinkName("mcast:four"), group: "239.192.6.94" },
+  { ...GROUP, name: asLinkName("mcast:six"), group: "ff05::694", port: PORT + 1 },
 ];
 
 const FLOODS = [

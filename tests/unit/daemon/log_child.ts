@@ -3,10 +3,10 @@
  * its standard input.
  */
 import { openLogger } from "../../../src/daemon/log/log.ts";
-import { nodeName } from "../../../src/model/mod.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
 
 if (import.meta.main) {
-  const logger = openLogger(JSON.parse(Deno.args[0]!), nodeName("node1"));
+  const logger = openLogger(JSON.parse(Deno.args[0]!), asNodeName("node1"));
   let rest = "";
   for await (const chunk of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
     const lines = (rest + chunk).split("\n");

@@ -1,13 +1,13 @@
 import { assertEquals } from "@std/assert";
 import { logSummaryKeyOf, SummarizingEventLog } from "../../../src/daemon/log/mass_events.ts";
-import { nodeName, resourceId } from "../../../src/model/mod.ts";
+import { asNodeName, asResourceId } from "../../../src/model/mod.ts";
 
 function logStarts(resources: readonly string[]): readonly string[] {
   const lines: string[] = [];
   const log = new SummarizingEventLog((level, text) => level === "debug" || lines.push(text));
-  const start = { kind: "action", action: "start", node: nodeName("n2"), because: "" } as const;
+  const start = { kind: "action", action: "start", node: asNodeName("n2"), because: "" } as const;
   for (const id of resources) {
-    log.log("info", id, logSummaryKeyOf({ ...start, resource: resourceId(id) }));
+    log.log("info", id, logSummaryKeyOf({ ...start, resource: asResourceId(id) }));
   }
   log.flush();
   return lines;

@@ -6,8 +6,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { NotifyScriptDispatcher } from "../../../src/daemon/notify/notifier.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { resourceId, type ResourceState } from "../../../src/model/mod.ts";
-import type { Snapshot } from "../../../src/engine/node/mod.ts";
+import { asResourceId, type ResourceState } from "../../../src/model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../src/engine/node/mod.ts";
 import {
   localNodeView,
   n1,
@@ -28,7 +28,11 @@ location = [
 ]
 `;
 
-type Step = readonly [ResourceState, Readonly<Record<string, string>>, Snapshot["phase"]?];
+type Step = readonly [
+  ResourceState,
+  Readonly<Record<string, string>>,
+  ClusterStatusSnapshot["phase"]?,
+];
 
 class Fixture {
   readonly directory = Deno.makeTempDirSync();
@@ -88,7 +92,7 @@ priority = { n1 = 120 }`,
     const result = { good: true, meaning: "ok", reason: "", took: 1 };
     this.#notifier?.onEvent({
       kind: "operation",
-      resource: resourceId("web"),
+      resource: asResourceId("web"),
       action: "start",
       ...result,
     });

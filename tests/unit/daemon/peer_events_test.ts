@@ -1,7 +1,7 @@
 /** Tests fetching a peer's event log over a link that loses messages. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { explainWhyPeerCannotSendEvents } from "../../../src/daemon/core/cluster_history.ts";
-import { PeerHistoryTransfers } from "../../../src/daemon/core/peer_events.ts";
+import { EventHistoryTransfers } from "../../../src/daemon/core/peer_events.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
 import { eth0, n1, n2, peerView } from "../views/status/documents.ts";
@@ -11,14 +11,14 @@ const LINES = Array.from({ length: 1000 }, (_, index) => `événement ${index **
 function connect(clockOffset: number, isLost: (serial: number) => boolean) {
   const counts = { messages: 0, reads: 0 };
   const host = (from: typeof n1, offset: number) => ({
-    send: (to: typeof n1, message: Parameters<PeerHistoryTransfers["receive"]>[1]) => {
+    send: (to: typeof n1, message: Parameters<EventHistoryTransfers["receive"]>[1]) => {
       if (!isLost(counts.messages++)) (to === n1 ? requester : peer).receive(from, message);
     },
     tail: () => Promise.resolve({ lines: [...LINES, `read ${++counts.reads}`], truncated: true }),
     wall: () => Date.now() + offset,
   });
-  const requester: PeerHistoryTransfers = new PeerHistoryTransfers(host(n1, 0));
-  const peer: PeerHistoryTransfers = new PeerHistoryTransfers(host(n2, clockOffset));
+  const requester: EventHistoryTransfers = new EventHistoryTransfers(host(n1, 0));
+  const peer: EventHistoryTransfers = new EventHistoryTransfers(host(n2, clockOffset));
   return { fetch: () => requester.fetch(n2, 100_000), counts };
 }
 

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { buildEchoRequest, readEchoReply } from "../../../src/daemon/ping/icmp_echo.ts";
-import { type PingConfig, pingName } from "../../../src/model/mod.ts";
+import { asPingNodeName, type PingConfig } from "../../../src/model/mod.ts";
 import { NamespaceChild } from "./child.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -26,7 +26,7 @@ const ONE_LINK = `
   done`;
 
 const ping = (name: string, ...addresses: readonly string[]): PingConfig => ({
-  name: pingName(name),
+  name: asPingNodeName(name),
   addresses,
   interval: 100,
   deadping: 1000,

@@ -4,12 +4,12 @@
  */
 import { assertMatch } from "@std/assert";
 import { runPreflightCommand } from "../../../src/daemon/checks/readiness/preflight.ts";
-import { PRIVATE_RUN_DIR_COMMAND } from "../../../src/daemon/checks/readiness/private_run.ts";
+import { PRIVATE_RUN_DIR_WRAPPER_ARGV } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { namespaceTest } from "./namespaces.ts";
 
 async function verdict(prefix: readonly string[], ...command: readonly string[]): Promise<string> {
   const wrap = () =>
-    Promise.resolve(["unshare", "--user", ...prefix, ...PRIVATE_RUN_DIR_COMMAND, ...command]);
+    Promise.resolve(["unshare", "--user", ...prefix, ...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command]);
   const problem = await runPreflightCommand(
     command,
     new Set(),

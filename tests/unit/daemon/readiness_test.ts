@@ -5,13 +5,13 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { collectHostFacts } from "../../../src/host/facts/host.ts";
 import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
-import { ReadinessVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
+import { StartPrerequisiteVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
 import {
-  verifyResourcePrograms,
+  verifyAgentsAndRunPreflights,
   verifyVipInterfaces,
 } from "../../../src/daemon/checks/readiness/verify.ts";
-import { nodeName } from "../../../src/model/mod.ts";
-import { classifyReadinessFindings } from "../../../src/engine/node/readiness/findings.ts";
+import { asNodeName } from "../../../src/model/mod.ts";
+import { splitFailedAndInconclusiveChecks } from "../../../src/engine/node/readiness/findings.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { stubProperty } from "./replaced.ts";
 
@@ -45,13 +45,13 @@ async function verdict(properties: string, ...lines: readonly string[]): Promise
     const commandPath = (name: string): string | null =>
       name === "systemctl" ? systemctl : host.commandPath(name);
     const { signal } = new AbortController();
-    const findings = await verifyResourcePrograms(
+    const findings = await verifyAgentsAndRunPreflights(
       config.resources,
       { ...host, commandPath },
       new PrivateRunDirectory(() => {}),
       signal,
     );
-    const result = classifyReadinessFindings(
+    const result = splitFailedAndInconclusiveChecks(
       findings.filter((one) => one.resource === "app"),
       config,
       new Set(),
@@ -100,7 +100,7 @@ for (const [name, expected, properties, ...lines] of CASES) {
 Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", () => {
   const { resources } = clusterConfig({ nodes: 2, alone: ["vip"], resource: { vip: VIP } });
   const reason = (up: boolean, address: string): string =>
-    verifyVipInterfaces(resources, nodeName("n1"), [{
+    verifyVipInterfaces(resources, asNodeName("n1"), [{
       name: "eth0",
       up,
       broadcast: true,
@@ -120,8 +120,8 @@ Deno.test("readiness verification is requested at startup and every minute until
   });
   using _clear = stubProperty(globalThis, "clearInterval", (id: number) => timers.delete(id));
   const inputs: string[] = [];
-  const verifier = new ReadinessVerifier(
-    nodeName("n1"),
+  const verifier = new StartPrerequisiteVerifier(
+    asNodeName("n1"),
     () => collectHostFacts("/nonexistent"),
     new PrivateRunDirectory(() => {}),
     ({ kind }) => inputs.push(kind),

@@ -5,7 +5,7 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { AgentOutputLogFilter } from "../../../src/engine/executor/mod.ts";
 import { type HttpCaller, UNKNOWN_HTTP_CALLER } from "../../../src/daemon/http/server.ts";
-import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
+import { withPacemakerToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import type { Instant } from "../../../src/model/mod.ts";
 import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -14,7 +14,7 @@ import { statusDocumentOf } from "../views/status/documents.ts";
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
   const log = new AgentOutputLogFilter();
   const warnings: string[] = [];
-  const handler = withToolEndpoint(
+  const handler = withPacemakerToolEndpoint(
     () => Response.json({ problem: "no space" }, { status: 409 }),
     () => statusDocumentOf(TOOL_SNAPSHOT),
     (call) =>
@@ -60,7 +60,7 @@ Deno.test("the log message for a refused tool call contains no secrets", async (
 
 Deno.test("only root can mark a control request as coming from a resource agent", async () => {
   const askers: HttpCaller[] = [];
-  const handler = withToolEndpoint((_, asker) => {
+  const handler = withPacemakerToolEndpoint((_, asker) => {
     askers.push(asker);
     return new Response();
   }, () => statusDocumentOf(TOOL_SNAPSHOT));

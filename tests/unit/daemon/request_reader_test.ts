@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { HttpRequestReader } from "../../../src/daemon/http/request.ts";
-import { MAX_REQUEST_BYTES } from "../../../src/model/mod.ts";
+import { MAX_HTTP_REQUEST_BODY_BYTES } from "../../../src/model/mod.ts";
 
 const post = (body: string): string =>
   `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
@@ -28,11 +28,11 @@ function connect(text: string, chunk = Infinity): { reader: HttpRequestReader; s
 Deno.test("a small request does not allocate a buffer for the maximum body size", async () => {
   const { reader, sizes } = connect(post("{}"));
   assert((await reader.next())?.ok);
-  assert(Math.max(...sizes) < MAX_REQUEST_BYTES / 4);
+  assert(Math.max(...sizes) < MAX_HTTP_REQUEST_BODY_BYTES / 4);
 });
 
 Deno.test("pipelined request bodies arrive intact while the read buffer grows", async () => {
-  const bodies = [2, 8196, 8197, 0, MAX_REQUEST_BYTES, 5].map((size) =>
+  const bodies = [2, 8196, 8197, 0, MAX_HTTP_REQUEST_BODY_BYTES, 5].map((size) =>
     "".padEnd(size, `${size},`)
   );
   for (const chunk of [1000, Infinity]) {

@@ -4,11 +4,11 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  readAndDeleteRestartHint,
-  type RestartHint,
-  writeRestartHint,
+  type EarlyHeartbeatData,
+  readAndDeleteEarlyHeartbeatData,
+  writeEarlyHeartbeatData,
 } from "../../../src/daemon/state/restart_hint.ts";
-import { linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
+import { asLinkName, asNodeName, type NodeName } from "../../../src/model/mod.ts";
 
 const VERSION = "1.2.3";
 const MARK = {
@@ -22,19 +22,19 @@ const MARK = {
   changed: 5,
 };
 
-const LEFT: RestartHint = {
+const LEFT: EarlyHeartbeatData = {
   version: VERSION,
   generation: 1_790_000_000_001,
   succeeds: 1_790_000_000_000,
   cluster: "c",
-  self: nodeName("n1"),
+  self: asNodeName("n1"),
   configDigest: "digest",
   encrypt: true,
   links: [
-    { kind: "bcast", name: linkName("bcast:eth0"), interface: "eth0", port: 694 },
+    { kind: "bcast", name: asLinkName("bcast:eth0"), interface: "eth0", port: 694 },
     {
       kind: "ucast",
-      name: linkName("ucast:eth1"),
+      name: asLinkName("ucast:eth1"),
       interface: "eth1",
       port: 694,
       addresses: { n1: "10.0.0.1", n2: "10.0.0.2" } as Record<NodeName, string>,
@@ -55,27 +55,27 @@ function inDirectory(act: (directory: string) => void): void {
 
 Deno.test("a restart hint can be used only once, and only its owner may read the file", () =>
   inDirectory((directory) => {
-    assertEquals(readAndDeleteRestartHint(directory, VERSION), null);
-    writeRestartHint(directory, { ...LEFT, generation: 7 });
-    writeRestartHint(directory, LEFT);
+    assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), null);
+    writeEarlyHeartbeatData(directory, { ...LEFT, generation: 7 });
+    writeEarlyHeartbeatData(directory, LEFT);
     assertEquals((Deno.statSync(`${directory}/next-life`).mode ?? 0) & 0o777, 0o600);
-    assertEquals(readAndDeleteRestartHint(directory, VERSION), LEFT);
-    assertEquals(readAndDeleteRestartHint(directory, VERSION), null);
+    assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), LEFT);
+    assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), null);
     assertEquals([...Deno.readDirSync(directory)], []);
   }));
 
 Deno.test("a restart hint from another version of hb is ignored and deleted", () =>
   inDirectory((directory) => {
-    writeRestartHint(directory, LEFT);
-    assertEquals(readAndDeleteRestartHint(directory, "1.2.4"), null);
-    assertEquals(readAndDeleteRestartHint(directory, VERSION), null);
+    writeEarlyHeartbeatData(directory, LEFT);
+    assertEquals(readAndDeleteEarlyHeartbeatData(directory, "1.2.4"), null);
+    assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), null);
   }));
 
 Deno.test("unknown fields in a restart hint are ignored", () =>
   inDirectory((directory) => {
     const more = { ...LEFT, more: [1], config: { ...MARK, more: 1 } };
-    writeRestartHint(directory, more);
-    assertEquals(readAndDeleteRestartHint(directory, VERSION), LEFT);
+    writeEarlyHeartbeatData(directory, more);
+    assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), LEFT);
   }));
 
 Deno.test("a corrupt restart hint is ignored and deleted", () =>
@@ -98,7 +98,7 @@ Deno.test("a corrupt restart hint is ignored and deleted", () =>
     ];
     for (const text of broken) {
       Deno.writeTextFileSync(`${directory}/next-life`, text);
-      assertEquals(readAndDeleteRestartHint(directory, VERSION), null, text);
+      assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), null, text);
       assertEquals([...Deno.readDirSync(directory)], [], text);
     }
   }));

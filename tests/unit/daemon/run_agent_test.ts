@@ -1,13 +1,17 @@
 /** Runs real agents: those of the package resource-agents, and scripts that the tests write. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import {
-  type AgentHostSettings,
-  type AgentOutcome,
+  type AgentExecutionEnvironment,
   interpretAgentOutcome,
   type Operation,
+  type RawAgentRunResult,
 } from "../../../src/engine/executor/mod.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
-import { AgentRunner, queryAgent, runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
+import {
+  AgentRunner,
+  runAgentMetadataOrValidation,
+  runAgentOperation,
+} from "../../../src/daemon/agent/run_agent.ts";
 import { AgentTraitsCache } from "../../../src/daemon/agent/metadata.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
@@ -23,7 +27,9 @@ if (!HAS_AGENTS) {
 }
 
 /** Runs `act` with a host whose scripts and state are in a temporary directory. */
-async function onHost(act: (host: AgentHostSettings, dir: string) => Promise<void>): Promise<void> {
+async function onHost(
+  act: (host: AgentExecutionEnvironment, dir: string) => Promise<void>,
+): Promise<void> {
   const dir = await Deno.makeTempDir();
   try {
     const host = { ...HOST, stateDir: dir, initDir: dir, heartbeatDir: `${dir}/resource.d` };
@@ -37,7 +43,7 @@ async function script(path: string, body: string): Promise<void> {
   await Deno.writeTextFile(path, `#!/bin/sh\n${body}\n`, { mode: 0o755 });
 }
 
-async function run(operation: Operation, host: AgentHostSettings): Promise<string> {
+async function run(operation: Operation, host: AgentExecutionEnvironment): Promise<string> {
   const outcome = await runAgentOperation(operation, host);
   const { verdict, text, reason } = interpretAgentOutcome(
     operation.resource.agent,
@@ -112,7 +118,7 @@ Deno.test({
   fn: () =>
     onHost(async (host) => {
       const dummy = resource("ocf:heartbeat:Dummy", { state: "/proc/no/such/dir" });
-      const outcome = await queryAgent(dummy, "validate-all", host, 20_000);
+      const outcome = await runAgentMetadataOrValidation(dummy, "validate-all", host, 20_000);
       assert(outcome?.kind === "exited" && outcome.status === 2);
       assertStringIncludes(outcome.output, "is not writable");
     }),
@@ -218,7 +224,7 @@ Deno.test("an agent and all its children are killed when it times out", () =>
 Deno.test("a cancelled operation is reported once, even if it is cancelled twice", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/hang`, `sleep 60`);
-    const { promise, resolve } = Promise.withResolvers<[number, AgentOutcome]>();
+    const { promise, resolve } = Promise.withResolvers<[number, RawAgentRunResult]>();
     let reports = 0;
     const runner = new AgentRunner(host, (id, outcome) => {
       reports++;
@@ -267,7 +273,7 @@ esac`,
     const stopped = await runAgentOperation(operation(leaky, "stop", { timeout: 500 }), ocf);
     assert(stopped.kind === "timedOut");
     assertEquals(stopped.output, "connecting as hb with ****");
-    const asked = await queryAgent(leaky, "validate-all", ocf, 5000);
+    const asked = await runAgentMetadataOrValidation(leaky, "validate-all", ocf, 5000);
     assert(asked?.kind === "exited");
     assertEquals(asked.output, "ocf-exit-reason:login hb:**** pin 4711 failed\n");
     await script(`${dir}/old`, `echo "open $1"; exit 1`);
@@ -298,8 +304,8 @@ testInOwnProcess(
 async function runWithoutDescriptors(
   ms: number,
   asked: Operation,
-  host: AgentHostSettings,
-): Promise<AgentOutcome> {
+  host: AgentExecutionEnvironment,
+): Promise<RawAgentRunResult> {
   const child = new URL("./scarce_child.ts", import.meta.url).pathname;
   const run = `ulimit -n 100; exec "$0" run -A ${child} "$@"`;
   const args = [
@@ -366,7 +372,7 @@ Deno.test("a child in another session is killed when its agent times out", () =>
 Deno.test("if a start times out, a process that it left behind may be the service, so it is killed only after the stop action", () =>
   onHost(async (host, dir) => {
     await writeEscapingScript(dir, "start");
-    const ended: AgentOutcome[] = [];
+    const ended: RawAgentRunResult[] = [];
     const runner = new AgentRunner(host, (_, outcome) => ended.push(outcome));
     runner.run(operation("lsb:strayer", "start", { id: 1, timeout: 500 }));
     await eventually(() => ended.length === 1, "the start has ended");

@@ -1,17 +1,17 @@
 /** Tests how fence agents are called, with scripts that record their input. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import type { FenceAgentOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
+import type { FenceAgentOperation, FenceAgentResult } from "../../../src/engine/fencing/mod.ts";
 import { FenceMetadataCache } from "../../../src/daemon/fence/agents.ts";
-import type { FenceAgentHostConfig } from "../../../src/daemon/fence/call.ts";
+import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts";
 import { FenceOperationRunner, runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
 import { fenceDeviceFor, fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 import { eventually } from "../../support/eventually.ts";
 
-const DONE: FenceOutcome = { kind: "done" };
+const DONE: FenceAgentResult = { kind: "done" };
 
 async function inDirectory(
-  act: (dir: string, host: FenceAgentHostConfig) => Promise<void>,
+  act: (dir: string, host: FenceAgentPathsAndNames) => Promise<void>,
 ): Promise<void> {
   const dir = await Deno.makeTempDir();
   try {
@@ -220,10 +220,10 @@ Deno.test("each fence operation is reported once, with its duration", () =>
 
 interface Ended {
   readonly id: number;
-  readonly outcome: FenceOutcome;
+  readonly outcome: FenceAgentResult;
 }
 
-function watched(host: FenceAgentHostConfig) {
+function watched(host: FenceAgentPathsAndNames) {
   const ended: Ended[] = [];
   const took: number[] = [];
   const runner = new FenceOperationRunner(host, (id, outcome, length) => {

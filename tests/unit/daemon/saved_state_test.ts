@@ -2,15 +2,15 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import {
-  newerStateFormatOf,
   readSavedState,
   serializeSavedState,
+  stateFormatVersionIfNewer,
 } from "../../../src/daemon/state/saved_state.ts";
 import {
+  asNodeName,
   MAX_GENERATION,
   MAX_SAVED_EPOCH,
   MAX_SAVED_LOGICAL_TIMESTAMP,
-  nodeName,
 } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { withUnknownFields } from "../../support/unknown_fields.ts";
@@ -56,7 +56,7 @@ Deno.test("every field of a format 1 state file is read", () => {
   // Format 1 did not yet record the generation that saved the file.
   assertEquals({ format: 1, ...state }, { ...JSON.parse(FORMAT_1), generation: 0 });
   assertEquals(read(serializeSavedState(state)), state);
-  assertEquals(newerStateFormatOf(FORMAT_1), null);
+  assertEquals(stateFormatVersionIfNewer(FORMAT_1), null);
 });
 
 Deno.test("fields that an early format 1 file lacks get their defaults", () => {
@@ -81,7 +81,7 @@ const newer = (format: number, more: Readonly<Record<string, unknown>> = {}): st
 
 Deno.test("if a newer hb wrote an incompatible state file, the daemon keeps a copy, reports it and starts without saved state", async () => {
   for (const text of [newer(2), newer(3, { readableFrom: 2 }), newer(2).slice(0, 100)]) {
-    const format = newerStateFormatOf(text);
+    const format = stateFormatVersionIfNewer(text);
     const { saved, problems, found } = await start({ "state.json": text });
     assertEquals([saved, found[`state.json.format${format}`]], [null, text]);
     assertEquals(read(found["state.json"] ?? ""), read(FORMAT_1));
@@ -104,10 +104,13 @@ Deno.test("a compatible newer state file is preserved, and its known fields are 
   const before = { "state.json": text, "state.json.format4": "an older one" };
   const { saved, problems, found } = await start(before);
   assertEquals(saved, read(FORMAT_1));
-  assertEquals([found["state.json.format4"], newerStateFormatOf(found["state.json"] ?? "")], [
-    text,
-    null,
-  ]);
+  assertEquals(
+    [found["state.json.format4"], stateFormatVersionIfNewer(found["state.json"] ?? "")],
+    [
+      text,
+      null,
+    ],
+  );
   assertEquals(problems, [
     "Newer state format: /state.json has format 4. This version of hb uses only the " +
     "fields that it supports. The original " +
@@ -149,7 +152,7 @@ Deno.test("a state file is treated as corrupt if any counter is close to overflo
 
 Deno.test("the state file stays readable if its counters are at or above their maximum when it is saved", () => {
   const { settings, ...rest } = read(FORMAT_1);
-  const stamp = { counter: MAX_SAVED_LOGICAL_TIMESTAMP, by: nodeName("n1") };
+  const stamp = { counter: MAX_SAVED_LOGICAL_TIMESTAMP, by: asNodeName("n1") };
   const state = {
     ...rest,
     epoch: MAX_SAVED_EPOCH,

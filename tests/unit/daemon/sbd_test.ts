@@ -6,11 +6,11 @@ import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { runFenceOperation } from "../../../src/daemon/fence/run_fence.ts";
 import { checkSbd } from "../../../src/daemon/fence/sbd_check.ts";
 import { SbdMonitor } from "../../../src/daemon/fence/sbd_monitor.ts";
-import { type FencingConfig, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type FencingConfig } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 
-const N1 = nodeName("n1");
+const N1 = asNodeName("n1");
 const DEVICE = 'agent = "fence_sbd"\nparams.devices = "/disk/a"';
 const fencing = (device: string): FencingConfig =>
   clusterConfig({ nodes: 2, more: [`[[fence]]\nname = "pill"\n${device}`] }).fencing;

@@ -6,7 +6,7 @@ import type { OutgoingMessageKind } from "../../../src/daemon/link/transport.ts"
 import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { NullModem } from "./null_modem.ts";
-import { linkName, nodeName } from "../../../src/model/mod.ts";
+import { asLinkName, asNodeName } from "../../../src/model/mod.ts";
 import { randomBytes, seededRandom } from "../../support/seed.ts";
 import { eventually } from "../../support/eventually.ts";
 
@@ -76,9 +76,9 @@ interface End {
 
 function endOf(device: string, baud: number): End {
   const [heard, states]: string[][] = [[], []];
-  const self = nodeName("n1");
+  const self = asNodeName("n1");
   const link = new SerialLink(
-    { kind: "serial", name: linkName("serial:tty"), devices: { [self]: device }, baud },
+    { kind: "serial", name: asLinkName("serial:tty"), devices: { [self]: device }, baud },
     self,
     {
       onDatagram: (_, datagram) => heard!.push(text(datagram)) > 0,

@@ -4,18 +4,18 @@
  */
 import { assertEquals } from "@std/assert";
 import type { InterpretedAgentResult } from "../../../src/engine/executor/mod.ts";
-import { StartSequenceTracker } from "../../../src/daemon/agent/start_sequence.ts";
-import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
+import { SystemdUnitAdoptionPolicy } from "../../../src/daemon/agent/start_sequence.ts";
+import { type AgentAction, asResourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
 
 /**
- * Creates a `StartSequenceTracker` that has seen probes find the resources app and db stopped. The
- * returned function simulates one more operation, which takes a second, and returns that
+ * Creates a `SystemdUnitAdoptionPolicy` that has seen probes find the resources app and db stopped.
+ * The returned function simulates one more operation, which takes a second, and returns that
  * operation's `staleBefore` time.
  */
 function probedSequence() {
   let now = 0;
-  const sequence = new StartSequenceTracker(() => now);
+  const sequence = new SystemdUnitAdoptionPolicy(() => now);
   const run = (
     at: number,
     id: string,
@@ -23,7 +23,7 @@ function probedSequence() {
     verdict: InterpretedAgentResult["verdict"],
   ) => {
     now = at;
-    const begun = operation({ ...resource(`systemd:${id}`), id: resourceId(id) }, action);
+    const begun = operation({ ...resource(`systemd:${id}`), id: asResourceId(id) }, action);
     const { staleBefore } = sequence.begin(begun);
     now += 1000;
     sequence.end(begun, verdict);

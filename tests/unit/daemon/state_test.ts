@@ -2,7 +2,12 @@ import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
 import { readSavedState, serializeSavedState } from "../../../src/daemon/state/saved_state.ts";
-import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../../src/model/mod.ts";
+import {
+  asFenceDeviceName,
+  asNodeName,
+  asResourceId,
+  type Instant,
+} from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
 import { CONTROL_CHARACTERS } from "../model/hostile_text.ts";
@@ -17,20 +22,20 @@ const STATE: SavedState = {
   settings: {
     "standby/n1": {
       value: "on",
-      stamp: { counter: 5, by: nodeName("n1") },
+      stamp: { counter: 5, by: asNodeName("n1") },
       user: "alice (uid 1001)",
     },
-    "standby/n2": { value: null, stamp: { counter: 6, by: nodeName("n1") } },
+    "standby/n2": { value: null, stamp: { counter: 6, by: asNodeName("n1") } },
   },
   cleaned: { "cleanup/web/n1": 4 },
   attributes: { "master-db": "100" },
   fencing: [{
-    id: { epoch: { counter: 7, node: nodeName("n1"), generation: 3 }, serial: 2 },
-    target: nodeName("n2"),
+    id: { epoch: { counter: 7, node: asNodeName("n1"), generation: 3 }, serial: 2 },
+    target: asNodeName("n2"),
     generation: 4,
     action: "reboot",
-    device: fenceDeviceName("ipmi2"),
-    by: nodeName("n1"),
+    device: asFenceDeviceName("ipmi2"),
+    by: asNodeName("n1"),
     because: "it has fallen silent",
     state: "failed",
     why: "timed out",
@@ -38,7 +43,7 @@ const STATE: SavedState = {
     took: 60_000,
   }],
   resources: {
-    [resourceId("vip")]: {
+    [asResourceId("vip")]: {
       failures: [
         { action: "monitor", interval: 10_000, role: "promoted", count: 1, wall: WALL },
       ],
@@ -60,7 +65,7 @@ const STATE: SavedState = {
       },
       startedAt: null,
       promoted: true,
-      migration: { kind: "from", node: nodeName("n2") },
+      migration: { kind: "from", node: asNodeName("n2") },
       meta: { clone: "1" },
     },
   },

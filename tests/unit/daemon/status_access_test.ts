@@ -5,7 +5,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import type { HttpStatusEndpointConfig } from "../../../src/model/mod.ts";
-import { createStatusApp } from "../../../src/views/status/mod.ts";
+import { createStatusHttpApp } from "../../../src/views/status/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 import { type TestCertificate, withCertificate } from "./certificate.ts";
 import { freePort } from "./free_port.ts";
@@ -35,7 +35,7 @@ const withPort = (act: (port: Port) => Promise<void>) =>
       tls: { certificate: made.certificate, key: made.keyFile },
       tokenFile,
     };
-    const app = createStatusApp(() => statusDocumentOf());
+    const app = createStatusHttpApp(() => statusDocumentOf());
     const endpoint = new StatusEndpoint(app.fetch, (problem) => said.push(problem));
     const reload = () => endpoint.configure(config, ["n1"]);
     try {

@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { type HttpCaller, UNKNOWN_HTTP_CALLER } from "../../../src/daemon/http/server.ts";
-import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
+import { withPacemakerToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
@@ -17,7 +17,7 @@ async function attributedCallers(
   instance: string,
 ): Promise<readonly HttpCaller[]> {
   const askers: HttpCaller[] = [];
-  const handler = withToolEndpoint((_, by) => {
+  const handler = withPacemakerToolEndpoint((_, by) => {
     askers.push(by);
     return Response.json({ problem: null });
   }, () => statusDocumentOf(TOOL_SNAPSHOT));
@@ -36,7 +36,10 @@ Deno.test("a tool call from a resource agent is not attributed to an operator, b
 });
 
 Deno.test("the daemon returns 404 for tool calls that need the whole configuration or an hb command", async () => {
-  const handler = withToolEndpoint(() => Response.error(), () => statusDocumentOf(TOOL_SNAPSHOT));
+  const handler = withPacemakerToolEndpoint(
+    () => Response.error(),
+    () => statusDocumentOf(TOOL_SNAPSHOT),
+  );
   for (
     const [typed, status] of [
       ["crm_resource -W -r vip", 200],

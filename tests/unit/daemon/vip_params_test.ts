@@ -1,11 +1,11 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../src/host/net/ip.ts";
-import { createVipAddress } from "../../../src/daemon/vip/address.ts";
+import { createVipOnInterface } from "../../../src/daemon/vip/address.ts";
 import {
+  buildVipInterfaceAddress,
   findVipInterface,
   type Ipv4Vip,
-  newVipEntry,
   readVipParams,
 } from "../../../src/daemon/vip/params.ts";
 import { parseIpv4, parseIpv6 } from "../../../src/base/mod.ts";
@@ -53,7 +53,7 @@ Deno.test("a virtual IP's interface is found even if the virtual IP is the only 
 Deno.test("a virtual IP without a configured prefix length uses that of the interface's matching subnet, or else 32", () => {
   const [eth0] = host(["eth0", "10.0.0.1/20"]).values();
   const added = (address: string) => {
-    const { prefix, broadcast } = newVipEntry(vip(address), eth0!);
+    const { prefix, broadcast } = buildVipInterfaceAddress(vip(address), eth0!);
     return [prefix, broadcast === null ? null : formatIpv4(broadcast)];
   };
   assertEquals(added("10.0.0.5/24"), [24, "10.0.0.255"]);
@@ -111,7 +111,7 @@ Deno.test("an InfiniBand interface reports that it cannot send gratuitous ARP, w
   assert(params.ok);
   const place = host(["if0", "10.0.0.1/24"]).get("if0")!;
   const announce = (isInfiniBand: boolean) =>
-    createVipAddress(params.value[0]!, { ...place, isInfiniBand }, new Map()).advertise(true);
+    createVipOnInterface(params.value[0]!, { ...place, isInfiniBand }, new Map()).advertise(true);
   assertEquals(announce(false), "nothing");
   assertStringIncludes(JSON.stringify(announce(true)), "InfiniBand");
 });

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { detectWatchdogResetOncePerBoot } from "../../../src/daemon/fence/watchdog_reset.ts";
-import { type Event, nodeName } from "../../../src/model/mod.ts";
+import { asNodeName, type Event } from "../../../src/model/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 
 Deno.test("a watchdog reset is reported only once per boot, and appears first in the incident's timeline", async () => {
@@ -27,7 +27,7 @@ Deno.test("a watchdog reset is reported only once per boot, and appears first in
         event,
         ...describeEvent(event),
       }));
-      const first = narrateIncidents(history, nodeName("n1")).at(-1)?.steps[0];
+      const first = narrateIncidents(history, asNodeName("n1")).at(-1)?.steps[0];
       assertStringIncludes(first?.text ?? "", "Watchdog reset: /dev/watchdog0 rebooted this host");
     }
   } finally {

@@ -1,6 +1,6 @@
 /** Tests resolving a path through its directories and symbolic links. */
 import { assertEquals } from "@std/assert";
-import { pathComponentFacts } from "../../../src/host/facts/path.ts";
+import { readPathComponentPermissions } from "../../../src/host/facts/path.ts";
 
 Deno.test("path resolution lists every directory and symbolic link, including those in link targets", async () => {
   const root = await Deno.realPath(await Deno.makeTempDir());
@@ -11,7 +11,7 @@ Deno.test("path resolution lists every directory and symbolic link, including th
     await Deno.chmod(`${root}/d`, 0o777);
     await Deno.symlink("../d/onwards", `${root}/a/link`);
     await Deno.symlink(`${root}/c`, `${root}/d/onwards`);
-    const way = pathComponentFacts(`${root}/a/./b/../link/file`);
+    const way = readPathComponentPermissions(`${root}/a/./b/../link/file`);
     const names = way.map(({ path }) => path).filter((path) => path.startsWith(`${root}/`))
       .map((path) => path.slice(root.length + 1));
     assertEquals([...new Set(names)], ["a", "a/b", "a/link", "d", "d/onwards", "c", "c/file"]);
@@ -28,8 +28,8 @@ Deno.test("path resolution returns nothing for a missing file or a symbolic link
   const root = await Deno.makeTempDir();
   try {
     await Deno.symlink(`${root}/circle`, `${root}/circle`);
-    assertEquals(pathComponentFacts(`${root}/circle`), []);
-    assertEquals(pathComponentFacts(`${root}/none/file`), []);
+    assertEquals(readPathComponentPermissions(`${root}/circle`), []);
+    assertEquals(readPathComponentPermissions(`${root}/none/file`), []);
   } finally {
     await Deno.remove(root, { recursive: true });
   }

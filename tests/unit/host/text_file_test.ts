@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import {
-  readLegacyText,
   readText,
+  readTextFileWithLossyDecoding,
   readTextOrBzip2,
   readTextSync,
 } from "../../../src/host/file/text_file.ts";
@@ -65,7 +65,7 @@ Deno.test("a legacy text file keeps its lines whatever the encoding of its comme
   const file = await Deno.makeTempFile();
   const read = async (...bytes: number[]) => {
     await Deno.writeFile(file, new Uint8Array(bytes));
-    const text = await readLegacyText(file);
+    const text = await readTextFileWithLossyDecoding(file);
     return text.ok ? text.value : text.problem;
   };
   try {

@@ -2,9 +2,9 @@
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  createDisabledDependencyFinder,
+  asUnitName,
+  createStoppedDependencyLookup,
   NO_RUNTIME_RESOURCE_OVERRIDES,
-  unitName,
   unitsOf,
 } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -23,10 +23,10 @@ const config = clusterConfig({
 });
 
 const disabledDependency = (unit: string, ...stopped: readonly string[]): string | null =>
-  createDisabledDependencyFinder(config, unitsOf(config), {
+  createStoppedDependencyLookup(config, unitsOf(config), {
     ...NO_RUNTIME_RESOURCE_OVERRIDES,
     targetRoles: Object.fromEntries(stopped.map((name) => [name, "stopped" as const])),
-  })(unitName(unit));
+  })(asUnitName(unit));
 
 Deno.test("a unit depends on its colocation target, but not the reverse", () => {
   assertEquals(disabledDependency("web", "dbs"), "dbs");

@@ -3,16 +3,16 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   addScores,
+  asNodeName,
   compareEpochs,
   type Epoch,
   INFINITY,
-  nodeName,
 } from "../../../src/model/mod.ts";
 
 const epoch: fc.Arbitrary<Epoch | null> = fc.option(
   fc.record({
     counter: fc.nat({ max: 3 }),
-    node: fc.constantFrom("a", "b", "ab").map(nodeName),
+    node: fc.constantFrom("a", "b", "ab").map(asNodeName),
     generation: fc.nat({ max: 3 }),
   }),
   { nil: null },

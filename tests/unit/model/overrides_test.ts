@@ -2,7 +2,7 @@
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  applyOverrides,
+  applyRuntimeMetaOverrides,
   NO_RUNTIME_RESOURCE_OVERRIDES,
   type ResourceMetaAttributes,
 } from "../../../src/model/mod.ts";
@@ -12,7 +12,7 @@ const withOverrides = (
   names: readonly string[],
   overrides: Partial<typeof NO_RUNTIME_RESOURCE_OVERRIDES>,
 ): ResourceMetaAttributes =>
-  applyOverrides(meta, names, { ...NO_RUNTIME_RESOURCE_OVERRIDES, ...overrides });
+  applyRuntimeMetaOverrides(meta, names, { ...NO_RUNTIME_RESOURCE_OVERRIDES, ...overrides });
 
 Deno.test("the configured meta attributes apply if there are no overrides", () => {
   const meta = { targetRole: "unpromoted", managed: true, priority: 3 } as const;

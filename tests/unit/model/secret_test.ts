@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { findSecretsInParams, isSecretName, redact } from "../../../src/model/mod.ts";
+import { findSecretsInParams, isSecretName, redactSecretsInText } from "../../../src/model/mod.ts";
 
 const redacted = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
-  redact(text, findSecretsInParams(params, named));
+  redactSecretsInText(text, findSecretsInParams(params, named));
 
 Deno.test("isSecretName matches passwords, keys and tokens, but not file paths or public keys", () => {
   const secret = ["passwd", "OCF_password", "admin_pass", "community", "api_key", "key", "secret"];
@@ -64,16 +64,16 @@ Deno.test("redact removes a secret from any surrounding text, even if the output
   const word = fc.string({ minLength: 6, maxLength: 12, unit: fc.constantFrom(..."abcXYZ019-_") });
   fc.assert(fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
     const secrets = findSecretsInParams({ password: secret });
-    assert(!redact(before + secret + after, secrets).includes(secret));
+    assert(!redactSecretsInText(before + secret + after, secrets).includes(secret));
     const end = `${secret.slice(cut)} ${secret.slice(0, secret.length - cut)}`;
-    const left = redact(end, secrets, true);
+    const left = redactSecretsInText(end, secrets, true);
     if (secret.length - cut >= 3) assertEquals(left, "**** ****");
   }));
-  assertEquals(redact("\uFFFDcret is wrong", ["s3cret"], true), "**** is wrong");
-  assertEquals(redact("log in with s3c", ["s3cret"], true), "log in with ****");
+  assertEquals(redactSecretsInText("\uFFFDcret is wrong", ["s3cret"], true), "**** is wrong");
+  assertEquals(redactSecretsInText("log in with s3c", ["s3cret"], true), "log in with ****");
 });
 
 Deno.test("a secret with a single quote is redacted from a shell trace", () => {
   const secrets = findSecretsInParams({ password: "it's-secret" });
-  assertEquals(redact("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
+  assertEquals(redactSecretsInText("+ login 'it'\\''s-secret'", secrets), "+ login '****'");
 });

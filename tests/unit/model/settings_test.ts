@@ -3,18 +3,18 @@ import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertStrictEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  asNodeName,
+  dropInvalidOrExcessSettings,
   MAX_LOGICAL_TIMESTAMP,
-  mergeSettings,
-  nodeName,
-  type Settings,
+  mergeRuntimeSettings,
+  type RuntimeSettingsByKey,
   settingsSizeError,
-  settingsWithinLimits,
-  writeSetting,
+  withRuntimeSetting,
 } from "../../../src/model/mod.ts";
 
-const settings: fc.Arbitrary<Settings> = fc.dictionary(
+const settings: fc.Arbitrary<RuntimeSettingsByKey> = fc.dictionary(
   fc.constantFrom("standby/n1", "standby/n2", "move/web", "cleanup/*/*"),
-  fc.record({ counter: fc.nat({ max: 4 }), by: fc.constantFrom("n1", "n2", "n3").map(nodeName) }),
+  fc.record({ counter: fc.nat({ max: 4 }), by: fc.constantFrom("n1", "n2", "n3").map(asNodeName) }),
   { noNullPrototype: true },
 ).map((stamps) =>
   Object.fromEntries(
@@ -27,40 +27,47 @@ const settings: fc.Arbitrary<Settings> = fc.dictionary(
   )
 );
 
-Deno.test("mergeSettings is commutative, associative and idempotent", () => {
+Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", () => {
   fc.assert(fc.property(settings, settings, settings, (a, b, c) => {
-    assertEquals(mergeSettings(a, b), mergeSettings(b, a));
-    assertEquals(mergeSettings(mergeSettings(a, b), c), mergeSettings(a, mergeSettings(b, c)));
-    assertStrictEquals(mergeSettings(a, a), a);
-    const merged = mergeSettings(a, b);
-    assertStrictEquals(mergeSettings(merged, b), merged, "nothing new is told by being the same");
+    assertEquals(mergeRuntimeSettings(a, b), mergeRuntimeSettings(b, a));
+    assertEquals(
+      mergeRuntimeSettings(mergeRuntimeSettings(a, b), c),
+      mergeRuntimeSettings(a, mergeRuntimeSettings(b, c)),
+    );
+    assertStrictEquals(mergeRuntimeSettings(a, a), a);
+    const merged = mergeRuntimeSettings(a, b);
+    assertStrictEquals(
+      mergeRuntimeSettings(merged, b),
+      merged,
+      "nothing new is told by being the same",
+    );
   }));
 });
 
 Deno.test("a new write to a setting wins over all earlier values that the writing node has seen, whatever the merge order", () => {
   fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
-    const mine = writeSetting(seen, key, "on", nodeName("n2"), wall);
-    assertEquals(mergeSettings(seen, mine)[key]?.value, "on");
-    assertEquals(mergeSettings(mine, seen)[key]?.value, "on");
+    const mine = withRuntimeSetting(seen, key, "on", asNodeName("n2"), wall);
+    assertEquals(mergeRuntimeSettings(seen, mine)[key]?.value, "on");
+    assertEquals(mergeRuntimeSettings(mine, seen)[key]?.value, "on");
     assert((mine[key]?.stamp.counter ?? 0) >= wall);
   }));
 });
 
 Deno.test("a later setting wins by its wall-clock timestamp, even if its node has lost its saved state", () => {
-  const before = writeSetting({}, "move/web", "n1", nodeName("n1"), 1000);
-  const after = writeSetting({}, "move/web", null, nodeName("n1"), 2000);
-  assertEquals(mergeSettings(before, after)["move/web"]?.value, null);
+  const before = withRuntimeSetting({}, "move/web", "n1", asNodeName("n1"), 1000);
+  const after = withRuntimeSetting({}, "move/web", null, asNodeName("n1"), 2000);
+  assertEquals(mergeRuntimeSettings(before, after)["move/web"]?.value, null);
 });
 
 const of = (value: string | null, counter = 1, by = "n1") => ({
   value,
-  stamp: { counter, by: nodeName(by) },
+  stamp: { counter, by: asNodeName(by) },
 });
 
-Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyond the size limit", () => {
+Deno.test("dropInvalidOrExcessSettings drops invalid settings, and the oldest ones beyond the size limit", () => {
   const whole = { "standby/n1": of("on"), "property/x": of(null, 7) };
-  assertEquals(settingsWithinLimits(whole), whole);
+  assertEquals(dropInvalidOrExcessSettings(whole), whole);
   const odd = {
     constructor: of("1"),
     "": of("1"),
@@ -69,22 +76,28 @@ Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyo
     "property/fraction": of("1", 1.5),
     "property/by": of("1", 1, ""),
     "property/user": { ...of("1"), user: "u".repeat(256) },
-  } as unknown as Settings;
-  assertEquals(settingsWithinLimits({ ...whole, ...odd }), whole);
+  } as unknown as RuntimeSettingsByKey;
+  assertEquals(dropInvalidOrExcessSettings({ ...whole, ...odd }), whole);
   const many = Object.fromEntries(
     Array.from({ length: 1100 }, (_, at) => [`property/${at}`, of("v".repeat(4096), at)]),
   );
   assertEquals(settingsSizeError(whole), null);
   assertMatch(settingsSizeError(many) ?? "", /would use 4\d{6} bytes; the limit is 4194304/);
-  const kept = settingsWithinLimits(many);
+  const kept = dropInvalidOrExcessSettings(many);
   assertEquals(settingsSizeError(kept), null);
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 
-Deno.test("writeSetting caps the new timestamp at MAX_STAMP if an existing timestamp is out of range", () => {
+Deno.test("withRuntimeSetting caps the new timestamp at MAX_LOGICAL_TIMESTAMP if an existing timestamp is out of range", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
-  const { stamp } = writeSetting(forged, "standby/n1", null, nodeName("n2"), 1)["standby/n1"]!;
+  const { stamp } = withRuntimeSetting(
+    forged,
+    "standby/n1",
+    null,
+    asNodeName("n2"),
+    1,
+  )["standby/n1"]!;
   assertEquals(stamp.counter, MAX_LOGICAL_TIMESTAMP);
   const kept = { "standby/n2": of("on", MAX_LOGICAL_TIMESTAMP) };
-  assertEquals(settingsWithinLimits({ ...forged, ...kept }), kept);
+  assertEquals(dropInvalidOrExcessSettings({ ...forged, ...kept }), kept);
 });

@@ -65,7 +65,7 @@ export function readChildProcessArguments(): readonly string[] {
 }
 
 /** Prints a timestamped JSON line, which the parent of this helper process reads. */
-export function reportToParentProcess(what: Record<string, unknown>): void {
+export function printJsonLineForParent(what: Record<string, unknown>): void {
   const line = new TextEncoder().encode(`${JSON.stringify({ at: labNow(), ...what })}\n`);
   // Write the line synchronously, so that it is not lost if the helper is killed afterwards.
   Deno.stdout.writeSync(line);

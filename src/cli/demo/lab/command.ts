@@ -1,8 +1,8 @@
 /** Runs the lab's short-lived commands, and defines the lab's only error type. */
 
 /** An error in setting up or operating the lab. Only the demo and the tests catch it. */
-export class LabProblem extends Error {
-  override name = "LabProblem";
+export class DemoLabError extends Error {
+  override name = "DemoLabError";
 }
 
 export interface LabCommandResult {
@@ -40,11 +40,11 @@ export async function runLabCommand(
   return { code, output: decoder.decode(stdout) + decoder.decode(stderr) };
 }
 
-/** Runs `argv` and returns its output. @throws {LabProblem} if the exit code is not 0. */
+/** Runs `argv` and returns its output. @throws {DemoLabError} if the exit code is not 0. */
 export async function runOrThrow(argv: readonly string[], input = ""): Promise<string> {
   const { code, output } = await runLabCommand(argv, input);
   if (code !== 0) {
-    throw new LabProblem(
+    throw new DemoLabError(
       `Cannot run ${argv.join(" ")}: exit status ${code}: ${input}${output.trim()}`,
     );
   }

@@ -2,7 +2,7 @@
 import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { LinuxNamespaceSet } from "./namespace.ts";
-import { NODE_MOUNT_SETUP_SCRIPT } from "./own_files.ts";
+import { MOUNT_NAMESPACE_SETUP_SCRIPT } from "./own_files.ts";
 import { childProcessCommandLine, type HbCommandLine } from "./child_process.ts";
 import { HttpProbe } from "./probe.ts";
 import { addClientHost, LabInfrastructure } from "./site.ts";
@@ -36,7 +36,8 @@ export class Lab {
   ) {}
 
   /**
-   * Creates the lab. @throws {LabProblem} if this machine cannot run one; see `checkLabSupport`.
+   * Creates the lab. @throws {DemoLabError} if this machine cannot run one; see
+   * `explainWhyHostCannotRunDemo`.
    */
   static async open(
     { hb, nodes: count, networks = 1, realTimeService = false }: LabOptions,
@@ -114,7 +115,7 @@ async function makeNode(
   const ground = await site.add({
     name: `n${number}`,
     octet: number,
-    script: NODE_MOUNT_SETUP_SCRIPT,
+    script: MOUNT_NAMESPACE_SETUP_SCRIPT,
   });
   const { name, directory } = ground;
   const service = buildLabWebService(

@@ -1,8 +1,8 @@
 /** One node of the lab, with methods that control its daemon, its power and its links. */
 import { LabClusterNode } from "./cluster_node.ts";
-import { type LabCommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
+import { DemoLabError, type LabCommandResult, runLabCommand, runOrThrow } from "./command.ts";
 import { type LinuxNamespaceSet, pidsInNetworkNamespace } from "./namespace.ts";
-import { RESET_RUN_DIRECTORY_SCRIPT } from "./own_files.ts";
+import { REMOUNT_EMPTY_RUN_DIR_SCRIPT } from "./own_files.ts";
 import { type HbCommandLine, withRealTimePriority } from "./child_process.ts";
 import type { LabHost } from "./site.ts";
 import { labNow } from "./until.ts";
@@ -76,10 +76,10 @@ export class LabNode extends LabClusterNode {
     return `${this.directory}/hb.log`;
   }
 
-  /** The daemon's process. @throws {LabProblem} if it was never started. */
+  /** The daemon's process. @throws {DemoLabError} if it was never started. */
   get daemon(): Deno.ChildProcess {
     if (this.#daemon === null) {
-      throw new LabProblem(`Cannot find ${this.name}'s daemon: not started`);
+      throw new DemoLabError(`Cannot find ${this.name}'s daemon: not started`);
     }
     return this.#daemon;
   }
@@ -151,7 +151,7 @@ export class LabNode extends LabClusterNode {
     // them over within deadtime.
     await Promise.all([cut, this.forgetAddresses()]);
     await this.#daemon?.status;
-    await this.shell(RESET_RUN_DIRECTORY_SCRIPT);
+    await this.shell(REMOUNT_EMPTY_RUN_DIR_SCRIPT);
     return at;
   }
 
@@ -192,7 +192,7 @@ export class LabNode extends LabClusterNode {
     );
   }
 
-  /** Runs a shell script on this node. @throws {LabProblem} if it fails. */
+  /** Runs a shell script on this node. @throws {DemoLabError} if it fails. */
   async shell(script: string): Promise<string> {
     return await runOrThrow(this.space.enter(["sh", "-c", script]));
   }

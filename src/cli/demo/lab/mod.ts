@@ -16,19 +16,19 @@
  *   remaining processes and removes the files.
  * - Measurements come from the kernel and from HTTP requests, never from hb.
  *
- * A failed set-up step throws `LabProblem`.
+ * A failed set-up step throws `DemoLabError`.
  */
 export {
   type LabClusterOptions,
   labClusterToml,
   type LabResourceGroupOptions,
 } from "./cluster_file.ts";
-export { findProgram, type LabCommandResult, LabProblem, runLabCommand } from "./command.ts";
+export { DemoLabError, findProgram, type LabCommandResult, runLabCommand } from "./command.ts";
 export { Lab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
-export { checkLabSupport } from "./namespace.ts";
+export { explainWhyHostCannotRunDemo } from "./namespace.ts";
 export type { HbCommandLine } from "./child_process.ts";
 export { runLabChildProgram } from "./child_programs.ts";
 export { type HttpPollResponse, HttpProbe } from "./probe.ts";
 export { PortForwarder } from "./relay.ts";
-export { labNow, pause, until } from "./until.ts";
+export { labNow, sleepMillis, until } from "./until.ts";

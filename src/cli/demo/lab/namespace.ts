@@ -2,7 +2,7 @@
  * A set of Linux network, mount and UTS namespaces. An idle shell process runs in them to keep them
  * alive. Root creates them directly; an unprivileged user creates them inside a user namespace.
  */
-import { LabProblem, runLabCommand } from "./command.ts";
+import { DemoLabError, runLabCommand } from "./command.ts";
 
 export class LinuxNamespaceSet {
   /** The link target of `/proc/PID/ns/net`, which identifies the processes in this namespace. */
@@ -82,7 +82,7 @@ export class LinuxNamespaceSet {
     const first = await reader.read();
     await reader.cancel();
     if (first.done) {
-      throw new LabProblem("Cannot create a namespace: its first process exited immediately");
+      throw new DemoLabError("Cannot create a namespace: its first process exited immediately");
     }
     return new LinuxNamespaceSet(holder, asUser);
   }
@@ -107,7 +107,7 @@ const mayUnshare = async (user: readonly string[]): Promise<boolean> =>
   (await runLabCommand(["unshare", ...user, ...FLAGS, "true"])).code === 0;
 
 /** Returns the reason why this machine cannot run a lab, or null if it can. */
-export async function checkLabSupport(): Promise<string | null> {
+export async function explainWhyHostCannotRunDemo(): Promise<string | null> {
   for (const program of ["unshare", "nsenter", "ip"]) {
     if (
       (await runLabCommand([program, "--version"])).code === 127 &&

@@ -19,7 +19,7 @@ mkdir -m 1777 /run/lock /run/resource-agents
  * - It makes nginx's directories writable.
  * - It mounts a regular file over /proc/sysrq-trigger.
  */
-export const NODE_MOUNT_SETUP_SCRIPT = `
+export const MOUNT_NAMESPACE_SETUP_SCRIPT = `
 mkdir $1/init.d $1/state
 if [ ! -d /etc/init.d ]; then
   mkdir $1/etc $1/etc.host
@@ -40,7 +40,7 @@ mount -t sysfs sysfs /sys 2>/dev/null || true
 ${MOUNT_EMPTY_RUN}`;
 
 /** Replaces /run with an empty one, to simulate a power loss. */
-export const RESET_RUN_DIRECTORY_SCRIPT = `
+export const REMOUNT_EMPTY_RUN_DIR_SCRIPT = `
 set -e
 umount -l /run
 ${MOUNT_EMPTY_RUN}`;

@@ -3,11 +3,11 @@ import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
   type HbCommandLine,
   HelperProcess,
+  printJsonLineForParent,
   readChildProcessArguments,
   realTimeHelperCommandLine,
-  reportToParentProcess,
 } from "./child_process.ts";
-import { labNow, pause } from "./until.ts";
+import { labNow, sleepMillis } from "./until.ts";
 
 const INTERVAL = 10;
 /** The timeout of one request. */
@@ -43,12 +43,12 @@ export async function runHttpProbe(): Promise<void> {
   };
   while (true) {
     fetchPage(address, Number(port)).then(
-      (from) => from !== "" && reportToParentProcess({ from, stood: stood() }),
+      (from) => from !== "" && printJsonLineForParent({ from, stood: stood() }),
       // A failed request needs no report, because it shows as a gap between responses.
       () => {},
     );
     next += INTERVAL;
-    await pause(Math.max(0, next - labNow()));
+    await sleepMillis(Math.max(0, next - labNow()));
     const all = stood();
     if (all > before) [before, next] = [all, labNow()];
   }

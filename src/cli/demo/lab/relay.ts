@@ -7,8 +7,8 @@ import {
   childProcessCommandLine,
   type HbCommandLine,
   HelperProcess,
+  printJsonLineForParent,
   readChildProcessArguments,
-  reportToParentProcess,
 } from "./child_process.ts";
 
 /**
@@ -18,7 +18,7 @@ import {
 export async function runPortForwarder(): Promise<void> {
   const [path = "", hostname = "", port = "80"] = readChildProcessArguments();
   const listener = Deno.listen({ transport: "unix", path });
-  reportToParentProcess({ listening: true });
+  printJsonLineForParent({ listening: true });
   for await (const visitor of listener) {
     join(visitor, () => Deno.connect({ hostname, port: Number(port) }));
   }

@@ -1,16 +1,16 @@
 /** The lab's clock, and polling for a condition with a timeout. */
-import { LabProblem } from "./command.ts";
+import { DemoLabError } from "./command.ts";
 
 /** A monotonic clock in fractional milliseconds since 1970. */
 export const labNow = (): number => performance.timeOrigin + performance.now();
 
-export const pause = (millis: number): Promise<void> =>
+export const sleepMillis = (millis: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, millis));
 
 /**
  * Polls `check` until it returns something other than null or false, and returns that value. The
  * polling interval is `every` ms.
- * @throws {LabProblem} after `bound` ms. The message names the awaited condition (`what`), and adds
+ * @throws {DemoLabError} after `bound` ms. The message names the awaited condition (`what`), and adds
  * the diagnostic text that `found` returns.
  */
 export async function until<Answer>(
@@ -25,10 +25,10 @@ export async function until<Answer>(
     const answer = await check();
     if (answer !== null && answer !== false) return answer;
     if (labNow() - began > bound) {
-      throw new LabProblem(
+      throw new DemoLabError(
         `Timed out after ${bound} ms waiting until ${what}. ${await found()}`.trim(),
       );
     }
-    await pause(every);
+    await sleepMillis(every);
   }
 }

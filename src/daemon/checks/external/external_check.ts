@@ -8,19 +8,19 @@
  * count rises. This rule uses no clock, so a slow node cannot cause a false alarm.
  */
 import {
-  type ExternalCheckFailure,
   type HealthCheck,
   healthCheckDisplayName,
   type HealthCheckEndpoint,
   type HealthCheckResult,
   type NodeName,
+  type ServiceUnreachableFromStandby,
+  type StandbyHealthCheckFailure,
   truncateWithEllipsis,
-  type UnreachableService,
 } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { ExternalCheckTarget } from "./targets.ts";
 
-export interface ExternalCheckIo {
+export interface ServiceReachabilityCheckIo {
   run(check: HealthCheck): Promise<HealthCheckResult>;
   advise(endpoint: HealthCheckEndpoint): Promise<string>;
 }
@@ -34,9 +34,9 @@ const MIN_FAILURES = 2;
 const MAX_DETAIL = 200;
 const MAX_ADVICE = 500;
 
-export class ExternalCheck {
-  failure: ExternalCheckFailure | null = null;
-  unreachable: UnreachableService | null = null;
+export class ServiceReachabilityCheck {
+  failure: StandbyHealthCheckFailure | null = null;
+  unreachable: ServiceUnreachableFromStandby | null = null;
   /**
    * Each standby node's count of failed checks at the time when the local check began to pass. Only
    * failures beyond this count lead to a warning. Null while the local check does not pass.
@@ -46,7 +46,7 @@ export class ExternalCheck {
   constructor(
     readonly target: ExternalCheckTarget,
     private readonly self: NodeName,
-    private readonly host: ExternalCheckIo,
+    private readonly host: ServiceReachabilityCheckIo,
   ) {}
 
   /**

@@ -20,7 +20,7 @@ const REREAD_AFTER: Millis = 60_000;
 
 type Adviser = (endpoint: HealthCheckEndpoint) => string;
 
-export class ExternalCheckMonitor {
+export class ExternalCheckScheduler {
   readonly #rounds: ExternalCheckRunner;
   readonly #closed = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;

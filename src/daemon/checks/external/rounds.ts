@@ -2,9 +2,14 @@
  * Periodically runs the external checks, in which standby nodes test a service through its virtual
  * IP, and passes changed results to the engine.
  */
-import type { ClusterConfig, ExternalCheckReport, Millis, NodeName } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ExternalCheck, type ExternalCheckIo } from "./external_check.ts";
+import type {
+  ClusterConfig,
+  Millis,
+  NodeName,
+  StandbyHealthCheckReport,
+} from "../../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { ServiceReachabilityCheck, type ServiceReachabilityCheckIo } from "./external_check.ts";
 import { externalCheckTargets, nodeRunningServiceAndVip } from "./targets.ts";
 
 /**
@@ -20,19 +25,19 @@ const CONCURRENCY = 8;
 const MAX_REPORTED = 16;
 
 export interface ExternalCheckEngineCallbacks {
-  snapshot(): Snapshot;
-  report(report: ExternalCheckReport): void;
+  snapshot(): ClusterStatusSnapshot;
+  report(report: StandbyHealthCheckReport): void;
 }
 
 export class ExternalCheckRunner {
-  #checks: readonly ExternalCheck[] = [];
+  #checks: readonly ServiceReachabilityCheck[] = [];
   #count = 0;
   #reported: string = JSON.stringify(this.#results());
 
   constructor(
     private readonly self: NodeName,
     private readonly engine: ExternalCheckEngineCallbacks,
-    private readonly host: ExternalCheckIo,
+    private readonly host: ServiceReachabilityCheckIo,
   ) {}
 
   /** The time between two rounds of external checks. It is infinite if there are no checks. */
@@ -47,7 +52,8 @@ export class ExternalCheckRunner {
   configure(config: ClusterConfig): void {
     const known = new Map(this.#checks.map((check) => [JSON.stringify(check.target), check]));
     this.#checks = externalCheckTargets(config, this.self).map((target) =>
-      known.get(JSON.stringify(target)) ?? new ExternalCheck(target, this.self, this.host)
+      known.get(JSON.stringify(target)) ??
+        new ServiceReachabilityCheck(target, this.self, this.host)
     );
     this.#publish();
   }
@@ -67,7 +73,7 @@ export class ExternalCheckRunner {
     this.#publish();
   }
 
-  #results(): ExternalCheckReport {
+  #results(): StandbyHealthCheckReport {
     return {
       failures: this.#checks.flatMap(({ failure }) => failure ?? []).slice(0, MAX_REPORTED),
       unreachable: this.#checks.flatMap(({ unreachable }) => unreachable ?? []).slice(

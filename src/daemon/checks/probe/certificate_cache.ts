@@ -6,11 +6,16 @@
  * background, so it can neither delay nor fail a check.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { type CertificateValidity, type Instant, type Millis, since } from "../../../model/mod.ts";
+import {
+  type CertificateValidity,
+  type Instant,
+  type Millis,
+  millisBetween,
+} from "../../../model/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 
-export interface TlsServer {
+export interface HttpsCheckEndpoint {
   readonly address: string;
   readonly port: number;
   /**
@@ -47,11 +52,11 @@ export class CertificateCache {
    * Returns the cached validity period of the server's certificate, or null before the first fetch
    * has ended. Starts a background fetch if the cached value is missing or too old.
    */
-  lookUp(server: TlsServer): Reading | null {
+  lookUp(server: HttpsCheckEndpoint): Reading | null {
     const key = `${server.address} ${server.port} ${server.name}`;
     const entry = this.#entries.get(key);
     const reading = entry?.reading ?? null;
-    if (entry && (entry.readAt === null || since(entry.readAt, this.now()) < MAX_AGE)) {
+    if (entry && (entry.readAt === null || millisBetween(entry.readAt, this.now()) < MAX_AGE)) {
       return reading;
     }
     this.#entries.set(key, { reading, readAt: null });
@@ -63,7 +68,7 @@ export class CertificateCache {
   }
 }
 
-async function readValidity({ address, port, name }: TlsServer): Promise<Reading> {
+async function readValidity({ address, port, name }: HttpsCheckEndpoint): Promise<Reading> {
   const target = `${address.includes(":") ? `[${address}]` : address}:${port}`;
   const sni = /^[\d.]+$|:/.test(name) ? ["-noservername"] : ["-servername", name];
   const { status, output } = await runHostUtility(

@@ -10,7 +10,7 @@ import {
   type HealthCheckRequest,
   type HealthCheckResult,
 } from "../../../model/mod.ts";
-import { COMMAND_PATH } from "../../../host/facts/host.ts";
+import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
 import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../../host/process/as_user.ts";
 import { runProgram } from "../../../host/process/program.ts";
 
@@ -52,7 +52,7 @@ function invocationOf(
   extra: AgentInvocation["env"],
 ): AgentInvocation {
   const env = {
-    PATH: COMMAND_PATH.join(":"),
+    PATH: CHILD_PROCESS_PATH_DIRS.join(":"),
     LC_ALL: "C",
     HOME: "/root",
     USER: user ?? "root",
@@ -69,6 +69,6 @@ function invocationOf(
   const [program = "", ...args] = command;
   const [first = program, ...others] = program.includes("/")
     ? []
-    : COMMAND_PATH.map((directory) => `${directory}/${program}`);
+    : CHILD_PROCESS_PATH_DIRS.map((directory) => `${directory}/${program}`);
   return { programs: [first, ...others], args, env };
 }

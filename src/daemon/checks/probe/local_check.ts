@@ -7,10 +7,15 @@
 import { Buffer } from "node:buffer";
 import type { HealthCheckAttempt } from "../../../engine/executor/mod.ts";
 import { healthCheckEndpoint, type HealthCheckResult } from "../../../model/mod.ts";
-import { AF_INET, AF_INET6, type Bytes, isResourceExhaustion } from "../../../host/system/libc.ts";
+import {
+  AF_INET,
+  AF_INET6,
+  type FfiByteBuffer,
+  isOutOfOsResourcesErrno,
+} from "../../../host/system/libc.ts";
 import { ipv4Bytes } from "../../../host/net/ip.ts";
 import { buildNetlinkBody, requestNetlinkObject } from "../../../host/net/netlink.ts";
-import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
+import { CertificateCache, type HttpsCheckEndpoint } from "./certificate_cache.ts";
 import { runHealthCheckOnce } from "./run_check.ts";
 import { parseIpv4, parseIpv6 } from "../../../base/mod.ts";
 
@@ -26,8 +31,8 @@ export async function runLocalHealthCheck(
     absent.push(address);
     return address.includes(":") ? "::1" : "127.0.0.1";
   };
-  const servers: TlsServer[] = [];
-  const onHandshake = (server: TlsServer): void => void servers.push(server);
+  const servers: HttpsCheckEndpoint[] = [];
+  const onHandshake = (server: HttpsCheckEndpoint): void => void servers.push(server);
   const result = withCertificate(
     await runHealthCheckOnce(check, { signal, redirect, onHandshake }),
     servers[0],
@@ -43,7 +48,7 @@ export async function runLocalHealthCheck(
 
 function withCertificate(
   result: HealthCheckResult,
-  server: TlsServer | undefined,
+  server: HttpsCheckEndpoint | undefined,
 ): HealthCheckResult {
   if (server === undefined || result.verdict !== "passed") return result;
   const reading = certificates.lookUp(server);
@@ -53,7 +58,7 @@ function withCertificate(
     : { ...result, detail: `${result.detail}; certificate expiry unknown: ${reading.problem}` };
 }
 
-const bytesOf = (address: string): Bytes =>
+const bytesOf = (address: string): FfiByteBuffer =>
   address.includes(":") && parseIpv6(address) || ipv4Bytes(parseIpv4(address) ?? 0);
 
 /** Source: rtnetlink(7). */
@@ -62,13 +67,13 @@ const RTA_DST = 1;
 const RTN_LOCAL = 2;
 const RTM_TYPE_OFFSET = 7;
 
-function isLocal(address: Bytes): boolean {
+function isLocal(address: FfiByteBuffer): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
   const route = requestNetlinkObject(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));
   // If the route query fails because file descriptors ran out, treat the address as local. The
   // health check's connection then fails for the same reason and reports it.
-  if (!route.ok) return isResourceExhaustion(route.problem.name);
+  if (!route.ok) return isOutOfOsResourcesErrno(route.problem.name);
   return route.value[0]?.body.getUint8(RTM_TYPE_OFFSET) === RTN_LOCAL;
 }
 
@@ -76,7 +81,7 @@ function isLocal(address: Bytes): boolean {
  * True if a TCP socket listens on this address and port. It reads /proc, because a socket that is
  * bound to an address that the host lacks (ip_nonlocal_bind) cannot be reached.
  */
-async function isListening(address: Bytes, port: number): Promise<boolean> {
+async function isListening(address: FfiByteBuffer, port: number): Promise<boolean> {
   const hex = Buffer.from(address).swap32().toString("hex");
   const wanted = `${hex}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
   const file = await Deno.open(address.length === 4 ? "/proc/net/tcp" : "/proc/net/tcp6");

@@ -15,17 +15,17 @@ import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../../host/net/ca_bundles.ts";
 import { abortTlsHandshake } from "./abort_handshake.ts";
-import type { TlsServer } from "./certificate_cache.ts";
+import type { HttpsCheckEndpoint } from "./certificate_cache.ts";
 import { performHttpHealthCheck } from "./http_exchange.ts";
-import { resolveHost } from "./resolve.ts";
+import { resolveHostnameToAddresses } from "./resolve.ts";
 import { describeTlsProblem } from "./tls_problem.ts";
 
-export interface NetworkCheckOptions {
+export interface TcpOrHttpCheckOptions {
   readonly signal?: AbortSignal;
   /** Maps a resolved address to the address to connect to. */
   readonly redirect?: (address: string) => string;
   /** Called after a successful TLS handshake. */
-  readonly onHandshake?: (server: TlsServer) => void;
+  readonly onHandshake?: (server: HttpsCheckEndpoint) => void;
 }
 
 /**
@@ -39,10 +39,10 @@ const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
 
 const caReads = new SingleFlight<string[]>();
 
-export async function runNetworkCheck(
+export async function runTcpOrHttpHealthCheck(
   check: HealthCheckRequest,
   endpoint: HealthCheckEndpoint,
-  { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkCheckOptions,
+  { signal, redirect = (address) => address, onHandshake = () => {} }: TcpOrHttpCheckOptions,
 ): Promise<HealthCheckResult> {
   const attempt = new Attempt(check, endpoint, redirect, onHandshake);
   const start = bootNow();
@@ -64,7 +64,7 @@ class Attempt {
     private readonly check: HealthCheckRequest,
     private readonly endpoint: HealthCheckEndpoint,
     private readonly redirect: (address: string) => string,
-    private readonly onHandshake: (server: TlsServer) => void,
+    private readonly onHandshake: (server: HttpsCheckEndpoint) => void,
   ) {}
 
   async run(): Promise<HealthCheckResult> {
@@ -79,7 +79,7 @@ class Attempt {
 
   async #exchange(): Promise<HealthCheckResult> {
     const { check, endpoint } = this;
-    const addresses = await resolveHost(endpoint.host);
+    const addresses = await resolveHostnameToAddresses(endpoint.host);
     const url = check.http === undefined ? null : new URL(check.http);
     this.#phase = "setup";
     const caCerts = url?.protocol === "https:"

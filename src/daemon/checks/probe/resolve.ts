@@ -3,7 +3,7 @@ import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
 const lookups = new SingleFlight<readonly string[]>();
 
-export function resolveHost(host: string): Promise<readonly string[]> {
+export function resolveHostnameToAddresses(host: string): Promise<readonly string[]> {
   if (/^[\d.]+$|:/.test(host)) return Promise.resolve([host]);
   return lookups.run(host, () => lookUp(host));
 }

@@ -5,17 +5,17 @@ import {
   type HealthCheckResult,
 } from "../../../model/mod.ts";
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
-import { type NetworkCheckOptions, runNetworkCheck } from "./network_check.ts";
+import { runTcpOrHttpHealthCheck, type TcpOrHttpCheckOptions } from "./network_check.ts";
 
 /** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
 export async function runHealthCheckOnce(
   check: HealthCheckRequest,
-  options: NetworkCheckOptions & CommandCheckOptions = {},
+  options: TcpOrHttpCheckOptions & CommandCheckOptions = {},
 ): Promise<HealthCheckResult> {
   const endpoint = healthCheckEndpoint(check);
   const result = endpoint === null
     ? await runCommandCheck(check, options)
-    : await runNetworkCheck(check, endpoint, options);
+    : await runTcpOrHttpHealthCheck(check, endpoint, options);
   return options.signal?.aborted
     ? { verdict: "unknown", cause: "cancelled", detail: "the check was cancelled" }
     : result;

@@ -2,7 +2,7 @@
 import type { HealthCheckResult } from "../../../model/mod.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 
-export interface TrackedFileResult {
+export interface TrackFileCheckResult {
   readonly result: HealthCheckResult;
   /** The node's score: ten times the change that keepalived would make to the VRRP priority. */
   readonly score: number;
@@ -11,7 +11,7 @@ export interface TrackedFileResult {
 const FAULT = -254;
 const reads = new SingleFlight<number>();
 
-export const failedTrackedFileResult = (detail: string): TrackedFileResult => ({
+export const failedTrackFileCheckResult = (detail: string): TrackFileCheckResult => ({
   result: { verdict: "failed", cause: "body", detail },
   score: 10 * FAULT,
 });
@@ -20,18 +20,21 @@ export const failedTrackedFileResult = (detail: string): TrackedFileResult => ({
  * Reads the number in a tracked file, and computes the check's result and score from it. With
  * weight 0, any number except 0 fails the check. Never rejects.
  */
-export async function checkTrackedFile(path: string, weight: number): Promise<TrackedFileResult> {
+export async function checkTrackedFile(
+  path: string,
+  weight: number,
+): Promise<TrackFileCheckResult> {
   let number = 0;
   try {
     number = await reads.run(path, () => readNumber(path));
   } catch (error) {
     if (!(error instanceof Deno.errors.NotFound)) {
-      return failedTrackedFileResult((error as Error).message);
+      return failedTrackFileCheckResult((error as Error).message);
     }
   }
   const detail = `the value is ${number}`;
   if (weight === 0 ? number !== 0 : number * weight <= FAULT) {
-    return failedTrackedFileResult(detail);
+    return failedTrackFileCheckResult(detail);
   }
   const score = 10 * Math.min(number * weight, 253);
   return { result: { verdict: "passed", cause: null, detail }, score };

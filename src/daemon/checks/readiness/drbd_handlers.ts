@@ -64,7 +64,7 @@ function optionsOf(name: string, dump: string): DrbdOptions | null {
  * commands. Returns an error message, or null if they would. The check is needed because
  * Pacemaker's packages silently overwrite hb's symlinks.
  */
-export async function drbdHandlerToolsProblem(
+export async function explainMissingDrbdHandlerTools(
   name: string,
   options: DrbdOptions,
   runTool: RunTool,

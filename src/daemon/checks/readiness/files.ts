@@ -4,8 +4,8 @@
 import { dirname, resolve } from "node:path";
 import { agentPath, explainMissingAgent, type HostFacts } from "../../../config/mod.ts";
 import { type AgentRef, fullSystemdUnitName, type Millis } from "../../../model/mod.ts";
-import type { ReadinessProblem } from "../../../engine/node/mod.ts";
-import { COMMAND_PATH } from "../../../host/facts/host.ts";
+import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
+import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
 import { diagnoseExecFailure } from "../../../host/process/exec_problem.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 
@@ -19,7 +19,7 @@ const MAX_LINKS = 40;
 export async function verifyAgentInstalled(
   agent: AgentRef,
   host: Host,
-): Promise<ReadinessProblem | null> {
+): Promise<StandbyReadinessProblem | null> {
   // Ask systemd instead of searching for unit files, because only systemd knows its generated and
   // masked units.
   const systemctl = agent.class === "systemd" ? host.commandPath("systemctl") : null;
@@ -36,7 +36,7 @@ async function verifyUnit(
   unit: string,
   systemctl: string,
   host: Host,
-): Promise<ReadinessProblem | null> {
+): Promise<StandbyReadinessProblem | null> {
   const { output } = await runHostUtility(
     [systemctl, "show", PROPERTIES, "--", unit],
     SYSTEMCTL_TIMEOUT,
@@ -67,14 +67,14 @@ async function verifyUnit(
 export async function verifyProgramInstalled(
   name: string,
   host: Host,
-): Promise<ReadinessProblem | null> {
+): Promise<StandbyReadinessProblem | null> {
   const path = name.includes("/") ? resolve("/", name) : host.commandPath(name);
   if (path === null) return { kind: "file", path: name, reason: `${name} is not installed` };
-  const problem = await diagnoseExecFailure(path, COMMAND_PATH.join(":"));
+  const problem = await diagnoseExecFailure(path, CHILD_PROCESS_PATH_DIRS.join(":"));
   return problem && await fileProblem(path, problem.why);
 }
 
-const fileProblem = async (path: string, reason: string): Promise<ReadinessProblem> => ({
+const fileProblem = async (path: string, reason: string): Promise<StandbyReadinessProblem> => ({
   kind: "file",
   path: await followLinks(path, MAX_LINKS),
   reason,

@@ -3,7 +3,7 @@
  * start on this node.
  */
 import type { Millis } from "../../../model/mod.ts";
-import type { ReadinessProblem } from "../../../engine/node/mod.ts";
+import type { StandbyReadinessProblem } from "../../../engine/node/mod.ts";
 import { runHealthCheckOnce } from "../probe/run_check.ts";
 import { isPrivateRunDirSetupFailure, type PrivateRunDirectory } from "./private_run.ts";
 
@@ -18,7 +18,7 @@ export async function runPreflightCommand(
   lateAddresses: ReadonlySet<string>,
   privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal: AbortSignal,
-): Promise<ReadinessProblem | null> {
+): Promise<StandbyReadinessProblem | null> {
   const check = { command: await privateRun.wrap(command), timeout: TIMEOUT };
   let output = "";
   const { verdict, detail } = await runHealthCheckOnce(check, {

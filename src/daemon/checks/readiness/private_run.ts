@@ -31,7 +31,7 @@ mount -n --move /tmp /run
 trap - EXIT
 exec "$@"`;
 
-export const PRIVATE_RUN_DIR_COMMAND: Command = [
+export const PRIVATE_RUN_DIR_WRAPPER_ARGV: Command = [
   "unshare",
   "--mount",
   "--propagation=slave",
@@ -64,7 +64,7 @@ export class PrivateRunDirectory {
       if (why !== null) this.warn(`Preflight not isolated: it can leave files in /run: ${why}`);
       return why === null;
     });
-    return await this.#isAvailable ? [...PRIVATE_RUN_DIR_COMMAND, ...command] : command;
+    return await this.#isAvailable ? [...PRIVATE_RUN_DIR_WRAPPER_ARGV, ...command] : command;
   }
 }
 
@@ -75,6 +75,6 @@ async function whyUnavailable(): Promise<string | null> {
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
     return "/ is not a shared mount, as it is under systemd";
   }
-  const { status, output } = await runHostUtility([...PRIVATE_RUN_DIR_COMMAND, "true"]);
+  const { status, output } = await runHostUtility([...PRIVATE_RUN_DIR_WRAPPER_ARGV, "true"]);
   return status === 0 ? null : output;
 }

@@ -6,7 +6,7 @@ import type { HostFacts } from "../../../config/mod.ts";
 import type { Millis, NodeName, ResourceConfig } from "../../../model/mod.ts";
 import type { EngineInput, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
-import { verifyResourcePrograms, verifyVipInterfaces } from "./verify.ts";
+import { verifyAgentsAndRunPreflights, verifyVipInterfaces } from "./verify.ts";
 
 const INTERVAL: Millis = 60_000;
 /**
@@ -15,7 +15,7 @@ const INTERVAL: Millis = 60_000;
  */
 const DEBOUNCE: Millis = 200;
 
-export class ReadinessVerifier {
+export class StartPrerequisiteVerifier {
   readonly #closed = new AbortController();
   #interval: ReturnType<typeof setInterval> | undefined;
   #debounce: ReturnType<typeof setTimeout> | undefined;
@@ -36,7 +36,12 @@ export class ReadinessVerifier {
 
   async verify(resources: readonly ResourceConfig[]): Promise<void> {
     const { signal } = this.#closed;
-    const programs = await verifyResourcePrograms(resources, this.host(), this.privateRun, signal);
+    const programs = await verifyAgentsAndRunPreflights(
+      resources,
+      this.host(),
+      this.privateRun,
+      signal,
+    );
     if (signal.aborted) return;
     this.#resources = resources;
     this.#interfaceFindings = this.#verifyInterfaces();

@@ -12,21 +12,24 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
-import type { ReadinessProblem, ResourceReadinessProblem } from "../../../engine/node/mod.ts";
+import type {
+  ResourceReadinessProblem,
+  StandbyReadinessProblem,
+} from "../../../engine/node/mod.ts";
 import { SingleFlight } from "../../../host/system/shared_calls.ts";
 import { awaitWithTimeout } from "../../../host/system/time_limit.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
-  drbdHandlerToolsProblem,
   type DrbdResource,
   drbdResourceOf,
+  explainMissingDrbdHandlerTools,
   readDrbdOptions,
 } from "./drbd_handlers.ts";
 import { verifyAgentInstalled, verifyProgramInstalled } from "./files.ts";
 import { runPreflightCommand } from "./preflight.ts";
 import type { PrivateRunDirectory } from "./private_run.ts";
 
-type Test = () => Promise<ReadinessProblem | null>;
+type Test = () => Promise<StandbyReadinessProblem | null>;
 
 const TOOL_TIMEOUT: Millis = 10_000;
 /**
@@ -34,25 +37,25 @@ const TOOL_TIMEOUT: Millis = 10_000;
  * a blocked file access takes this long.
  */
 const BLOCKED_AFTER: Millis = 30_000;
-const BLOCKED: ReadinessProblem = {
+const BLOCKED: StandbyReadinessProblem = {
   kind: "inconclusive",
   reason: "a file system does not respond",
 };
 
-const tests = new SingleFlight<ReadinessProblem | null>();
+const tests = new SingleFlight<StandbyReadinessProblem | null>();
 
 /**
  * Verifies each resource's agent, DRBD handlers and preflight command, one at a time. Resources
  * with the same agent or command share its result.
  */
-export async function verifyResourcePrograms(
+export async function verifyAgentsAndRunPreflights(
   resources: readonly ResourceConfig[],
   host: Pick<HostFacts, "fileExists" | "commandPath">,
   privateRun: Pick<PrivateRunDirectory, "wrap">,
   signal: AbortSignal,
 ): Promise<readonly ResourceReadinessProblem[]> {
-  const results = new Map<string, ReadinessProblem | null>();
-  const once = async (key: string, test: Test): Promise<ReadinessProblem | null> => {
+  const results = new Map<string, StandbyReadinessProblem | null>();
+  const once = async (key: string, test: Test): Promise<StandbyReadinessProblem | null> => {
     if (!results.has(key) && !signal.aborted) {
       const ended = await awaitWithTimeout(
         BLOCKED_AFTER,
@@ -89,14 +92,14 @@ export async function verifyResourcePrograms(
   return findings;
 }
 
-async function verifyDrbdTools(drbd: DrbdResource): Promise<ReadinessProblem | null> {
+async function verifyDrbdTools(drbd: DrbdResource): Promise<StandbyReadinessProblem | null> {
   const run = (argv: readonly [string, ...string[]], keptBytes?: number) =>
     runHostUtility(argv, TOOL_TIMEOUT, keptBytes);
   const options = await readDrbdOptions(drbd, run);
   if (!options.ok) {
     return { kind: "inconclusive", reason: `DRBD resource ${drbd.name}: ${options.problem}` };
   }
-  const reason = await drbdHandlerToolsProblem(drbd.name, options.value, run);
+  const reason = await explainMissingDrbdHandlerTools(drbd.name, options.value, run);
   return reason === null ? null : { kind: "file", path: "/usr/sbin/cibadmin", reason };
 }
 

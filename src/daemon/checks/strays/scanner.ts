@@ -31,7 +31,7 @@ const INTERVAL: Millis = 10_000;
 const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 
-export class HostResourceScanner {
+export class StrayCandidateScanner {
   readonly #units = new SystemdUnitScanner((argv, kept) =>
     runHostUtility(argv, SYSTEMCTL_TIMEOUT, kept)
   );

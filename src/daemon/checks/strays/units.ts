@@ -80,7 +80,7 @@ export class SystemdUnitScanner {
  * Returns the resources' systemd units that are active or enabled. For CLI commands, which scan
  * only once.
  */
-export const scanSystemdUnits = (
+export const findActiveOrEnabledSystemdUnits = (
   resources: readonly ResourceConfig[],
   runTool: RunTool,
 ): Promise<Result<readonly StrayResource[], string>> =>

@@ -4,12 +4,12 @@ import {
   type Instant,
   isInProcessAgent,
   type Millis,
+  millisBetween,
   type ResourceId,
-  since,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import { interpretAgentOutcome } from "./exit_status.ts";
-import type { AgentOutcome, Operation } from "../operation.ts";
+import type { Operation, RawAgentRunResult } from "../operation.ts";
 import { EXIT_REASON_PREFIX } from "./output.ts";
 import { describeRefusedToolCall, type RefusedToolCall } from "./refused_call.ts";
 import { didRestartAlreadyActiveService } from "./systemd_scripts.ts";
@@ -48,7 +48,11 @@ export class AgentOutputLogFilter {
   }
 
   /** Returns the messages of a finished operation. The caller has redacted its output. */
-  messages(operation: Operation, outcome: AgentOutcome, now: Instant): readonly AgentLogMessage[] {
+  messages(
+    operation: Operation,
+    outcome: RawAgentRunResult,
+    now: Instant,
+  ): readonly AgentLogMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
     // Do not log the output of an operation on a systemd service. It only lists systemd's
@@ -142,7 +146,9 @@ class RateLimit {
 
   #periodOf(id: ResourceId, now: Instant): Period {
     const last = this.#periods.get(id);
-    if (last !== undefined && since(last.start, now) < this.quota.minutes * MINUTE) return last;
+    if (last !== undefined && millisBetween(last.start, now) < this.quota.minutes * MINUTE) {
+      return last;
+    }
     const period: Period = { start: now, seen: new Set(), count: 0 };
     this.#periods.set(id, period);
     return period;

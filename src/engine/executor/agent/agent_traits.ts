@@ -3,8 +3,8 @@
  * parameters.
  */
 import {
-  ACTIONS_WITH_TIMEOUT,
-  type ActionWithTimeout,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
+  type ActionWithConfigurableTimeout,
   type AgentAction,
   formatAgentRef,
   isInProcessAgent,
@@ -13,12 +13,12 @@ import {
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import type { AgentMetadata } from "./metadata.ts";
-import type { ReloadAction } from "../operation.ts";
+import type { OcfReloadActionName } from "../operation.ts";
 
 export interface AgentTraits {
   /** The timeouts that the agent's meta-data recommends. */
-  readonly timeouts: Readonly<Partial<Record<ActionWithTimeout, Millis>>>;
-  readonly reload: ReloadSupport | null;
+  readonly timeouts: Readonly<Partial<Record<ActionWithConfigurableTimeout, Millis>>>;
+  readonly reload: AgentReloadCapability | null;
   /** The names of the agent's private parameters. Absent if it declares none. */
   readonly secrets?: readonly string[];
   /** The service's default PID files. A resource parameter can override them. */
@@ -33,8 +33,8 @@ export interface AgentTraits {
 }
 
 /** An agent's support for applying changed parameters without a restart. */
-export interface ReloadSupport {
-  readonly action: ReloadAction;
+export interface AgentReloadCapability {
+  readonly action: OcfReloadActionName;
   /** The parameters that a reload can change. */
   readonly parameters: ReadonlySet<string>;
 }
@@ -75,7 +75,7 @@ export const TIMEOUT_WITHOUT_METADATA: Millis = 300_000;
  */
 export const AGENT_TRAITS_WITHOUT_METADATA: AgentTraits = {
   timeouts: Object.fromEntries(
-    ACTIONS_WITH_TIMEOUT.map((action) => [action, TIMEOUT_WITHOUT_METADATA]),
+    ACTIONS_WITH_CONFIGURABLE_TIMEOUT.map((action) => [action, TIMEOUT_WITHOUT_METADATA]),
   ),
   reload: null,
 };
@@ -121,7 +121,7 @@ const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
  * Returns the traits of an init script or a Heartbeat script. These have no meta-data, so the
  * script's text is searched for PID files.
  */
-export const agentTraitsOfScript = (script: string): AgentTraits => ({
+export const agentTraitsFromInitScript = (script: string): AgentTraits => ({
   timeouts: {},
   reload: null,
   pidFiles: PID_FILE_PATTERNS.flatMap((form) =>
@@ -174,8 +174,8 @@ function pidFileFromParameter(name: string, value: string): readonly string[] {
  * lowest depth is used.
  */
 function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
-  const timeouts: Partial<Record<ActionWithTimeout, Millis>> = {};
-  for (const name of ACTIONS_WITH_TIMEOUT) {
+  const timeouts: Partial<Record<ActionWithConfigurableTimeout, Millis>> = {};
+  for (const name of ACTIONS_WITH_CONFIGURABLE_TIMEOUT) {
     const timeout = metadata.actions
       .filter((action) => action.name === name && action.timeout !== null)
       .sort((one, other) => one.depth - other.depth)[0]?.timeout;
@@ -189,7 +189,9 @@ function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
  * 1.1 agent declares these parameters. If an older agent has the action `reload`, every parameter
  * that is not `unique` is reloadable, as in Pacemaker.
  */
-function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): ReloadSupport | null {
+function reloadOf(
+  { actions, parameters, ocfVersion = "" }: AgentMetadata,
+): AgentReloadCapability | null {
   const supports = (name: string) => actions.some((action) => action.name === name);
   const named = (fit: typeof parameters) => new Set(fit.map(({ name }) => name));
   if (supports("reload-agent")) {

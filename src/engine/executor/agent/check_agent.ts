@@ -21,7 +21,7 @@ export const fileCheckWeightOf = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
 
 /** Returns the error in the parameters of `ocf:hb:check`, or null if they are valid. */
-export function checkAgentParamsProblem(params: Params): string | null {
+export function explainInvalidCheckAgentParams(params: Params): string | null {
   if (!params["command"] && !params["file"]) return "command is missing";
   if (params["command"] && params["file"]) return "specify either command or file, not both";
   for (const [names, pattern, requirement] of FORMATS) {
@@ -45,7 +45,7 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
  * Returns the timeout of the check's command. It is shorter than the operation's timeout, because
  * an operation that times out would fail the resource.
  */
-export function checkAgentCommandTimeout(
+export function commandTimeoutOfCheckAgent(
   { resource: { params }, interval, timeout }: Operation,
 ): Millis {
   const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;

@@ -1,6 +1,6 @@
 /** Interprets an agent's exit status and output as a resource state and a failure severity. */
 import { type AgentAction, type AgentRef, isInProcessAgent } from "../../../model/mod.ts";
-import type { AgentOutcome, Operation } from "../operation.ts";
+import type { Operation, RawAgentRunResult } from "../operation.ts";
 import {
   extractAgentExitReason,
   isRunningPerHeartbeatScript,
@@ -49,7 +49,7 @@ export const isHardFailure = ({ severity }: InterpretedAgentResult): boolean =>
 export function interpretAgentOutcome(
   agent: AgentRef,
   action: AgentAction,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
 ): InterpretedAgentResult {
   const meaning = judge(agent, action, outcome);
   return { ...meaning, promoted: agent.class === "ocf" && PROMOTED.has(meaning.status ?? OK) };
@@ -57,7 +57,7 @@ export function interpretAgentOutcome(
 
 type Judgement = Omit<InterpretedAgentResult, "promoted">;
 
-function judge(agent: AgentRef, action: AgentAction, outcome: AgentOutcome): Judgement {
+function judge(agent: AgentRef, action: AgentAction, outcome: RawAgentRunResult): Judgement {
   switch (outcome.kind) {
     case "timedOut":
       return {
@@ -88,7 +88,7 @@ const isProbeOrMonitor = (action: AgentAction): action is "probe" | "monitor" =>
  */
 function notSpawned(
   action: AgentAction,
-  { why, transient, forbidden }: AgentOutcome & { readonly kind: "notSpawned" },
+  { why, transient, forbidden }: RawAgentRunResult & { readonly kind: "notSpawned" },
 ): Judgement {
   if (transient) {
     return { verdict: "failed", severity: "soft", status: null, text: "error", reason: why };
@@ -174,7 +174,7 @@ export function actualAndExpectedOcfStatus(
  */
 export const needsStatusCheckAfterStop = (
   { resource: { agent }, action }: Operation,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
 ): boolean =>
   action === "stop" && (agent.class === "lsb" || agent.class === "heartbeat") &&
   outcome.kind === "exited" && interpretAgentOutcome(agent, action, outcome).verdict === "failed";
@@ -186,9 +186,9 @@ export const needsStatusCheckAfterStop = (
  */
 export function reinterpretStopFromStatusCall(
   agent: AgentRef,
-  stop: AgentOutcome,
-  status: AgentOutcome,
-): AgentOutcome {
+  stop: RawAgentRunResult,
+  status: RawAgentRunResult,
+): RawAgentRunResult {
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
     return stop;
   }

@@ -8,7 +8,7 @@ import {
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import type { Operation } from "../operation.ts";
-import { systemdScript } from "./systemd_scripts.ts";
+import { shellScriptForSystemdOperation } from "./systemd_scripts.ts";
 
 export interface AgentInvocation {
   /** The first program that exists is run. If none exists, the agent is not installed here. */
@@ -21,7 +21,7 @@ export interface AgentInvocation {
 /**
  * The host's settings for running agents: their directories, and the values in their environment.
  */
-export interface AgentHostSettings {
+export interface AgentExecutionEnvironment {
   readonly cluster: string;
   readonly node: NodeName;
   /** HA_RSCTMP: the directory for agent state that must not survive a reboot. */
@@ -56,7 +56,7 @@ export type AgentQueryAction = "meta-data" | "validate-all";
  */
 export function agentInvocationOf(
   operation: Operation,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
 ): AgentInvocation | null {
   const { resource, action } = operation;
   const { agent } = resource;
@@ -83,7 +83,7 @@ export function agentInvocationOf(
     case "systemd":
       return {
         programs: ["/bin/sh"],
-        args: ["-c", systemdScript(operation), fullSystemdUnitName(agent.type)],
+        args: ["-c", shellScriptForSystemdOperation(operation), fullSystemdUnitName(agent.type)],
         env: commonEnv(host),
       };
   }
@@ -96,7 +96,7 @@ export function agentInvocationOf(
 export function agentQueryInvocationOf(
   resource: ResourceConfig,
   inquiry: AgentQueryAction,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
 ): AgentInvocation | null {
   const { agent } = resource;
   // `meta-data` runs without parameters. With them, exportfs fails unless its disk is mounted.
@@ -157,7 +157,7 @@ function ocf(
   resource: ResourceConfig,
   agent: AgentRef & { class: "ocf" },
   action: string,
-  host: AgentHostSettings,
+  host: AgentExecutionEnvironment,
   more: Readonly<Record<string, string>>,
 ): AgentInvocation {
   const params = Object.entries(resource.params)
@@ -191,7 +191,9 @@ function ocf(
  * The environment of every agent class: a fixed PATH, an English locale, and the cluster and node
  * names.
  */
-const commonEnv = ({ cluster, node }: AgentHostSettings): Readonly<Record<string, string>> => ({
+const commonEnv = (
+  { cluster, node }: AgentExecutionEnvironment,
+): Readonly<Record<string, string>> => ({
   PATH,
   LANG: "C.UTF-8",
   HB_CLUSTER: cluster,
@@ -204,7 +206,7 @@ const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
  * The variables with which an OCF agent finds the Pacemaker-compatible tools, and the tools find
  * the daemon.
  */
-const toolsEnv = ({ tools, socket }: AgentHostSettings): Readonly<Record<string, string>> =>
+const toolsEnv = ({ tools, socket }: AgentExecutionEnvironment): Readonly<Record<string, string>> =>
   tools === null || socket === null ? {} : {
     PATH: `${tools}:${PATH}`,
     HA_SBIN_DIR: tools,

@@ -1,6 +1,6 @@
 /** Parses an OCF agent's meta-data: its parameters and its recommended timeouts. */
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
-import { isTrueText, type Millis } from "../../../model/mod.ts";
+import { type Millis, parsesAsBooleanTrue } from "../../../model/mod.ts";
 import {
   childElementsNamed,
   firstChildElementNamed,
@@ -92,13 +92,14 @@ function readParameter(element: XmlElement): AgentParameter {
   const content = firstChildElementNamed(element, "content");
   return {
     name: attribute(element, "name"),
-    required: isTrueText(attribute(element, "required")),
+    required: parsesAsBooleanTrue(attribute(element, "required")),
     type: attribute(content, "type") || "string",
     default: getOwnProperty(content?.attributes ?? {}, "default") ?? null,
-    unique: isTrueText(attribute(element, "unique")) || attribute(element, "unique-group") !== "",
-    reloadable: isTrueText(attribute(element, "reloadable")),
-    secret: isTrueText(attribute(element, "private")),
-    deprecated: isTrueText(attribute(element, "deprecated")) ||
+    unique: parsesAsBooleanTrue(attribute(element, "unique")) ||
+      attribute(element, "unique-group") !== "",
+    reloadable: parsesAsBooleanTrue(attribute(element, "reloadable")),
+    secret: parsesAsBooleanTrue(attribute(element, "private")),
+    deprecated: parsesAsBooleanTrue(attribute(element, "deprecated")) ||
       firstChildElementNamed(element, "deprecated") !== null ||
       /\bdeprecated\b/i.test(text(element, "shortdesc")),
     oldName: attribute(element, "obsoletes"),
@@ -115,7 +116,7 @@ function readAction(element: XmlElement): AgentActionMetadata {
     timeout: readTime(attribute(element, "timeout")),
     interval: readTime(attribute(element, "interval")),
     depth: Number(attribute(element, "depth")) || 0,
-    automatic: isTrueText(attribute(element, "automatic")),
+    automatic: parsesAsBooleanTrue(attribute(element, "automatic")),
     ...role ? { role } : {},
     ...startDelay ? { startDelay } : {},
   };

@@ -2,7 +2,7 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AgentRef, formatMillis, type Millis } from "../../../model/mod.ts";
 import { type AgentActionMetadata, type AgentMetadata, parseAgentMetadataXml } from "./metadata.ts";
-import type { AgentOutcome } from "../operation.ts";
+import type { RawAgentRunResult } from "../operation.ts";
 import { parseSystemdUnitProperties } from "./output.ts";
 
 /** The timeout of one query for an agent's meta-data. */
@@ -13,7 +13,7 @@ export const agentProvidesMetadata = (agent: AgentRef): boolean =>
 
 export function parseMetadataQueryOutcome(
   agent: AgentRef,
-  outcome: AgentOutcome,
+  outcome: RawAgentRunResult,
 ): Result<AgentMetadata, string> {
   if (outcome.kind === "notSpawned") return refuse(outcome.why);
   const query = agent.class === "systemd" ? "systemctl show" : "meta-data";
@@ -34,7 +34,7 @@ function unitMetadata(name: string, output: string): AgentMetadata {
   const properties = parseSystemdUnitProperties(output);
   const action = (name: string, property: string): AgentActionMetadata => ({
     name,
-    timeout: parseTimespan(properties.get(property) ?? properties.get("TimeoutUSec") ?? ""),
+    timeout: parseSystemdTimespan(properties.get(property) ?? properties.get("TimeoutUSec") ?? ""),
     interval: null,
     depth: 0,
     automatic: false,
@@ -61,7 +61,7 @@ const TIME_UNITS: ReadonlyMap<string, Millis> = new Map(Object.entries(
  * Parses a systemd time span such as `1min 30s`. The result is capped at a week, because timers
  * overflow after 24 days. Returns null for `infinity`.
  */
-export function parseTimespan(text: string): Millis | null {
+export function parseSystemdTimespan(text: string): Millis | null {
   const total = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
     .reduce((sum, [, count, unit = ""]) => sum + Number(count) * (TIME_UNITS.get(unit) ?? 0), 0);
   return total > 0 ? Math.min(Math.ceil(total), 7 * DAY) : null;

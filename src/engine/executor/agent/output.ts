@@ -3,7 +3,7 @@ import { stripControlCodes } from "../../../base/mod.ts";
 import { truncateWithEllipsis } from "../../../model/mod.ts";
 
 /** The state of a service. The field `like` holds the equivalent OCF exit status. */
-export interface ServiceState {
+export interface ServiceStateAsOcfStatus {
   readonly like: 0 | 1 | 5 | 6 | 7;
   readonly reason: string;
 }
@@ -47,7 +47,7 @@ export function didSystemdUnitCrashAtStart(output: string): boolean {
  * Result gives the reason. A unit that is still activating when the timeout ends is in a restart
  * loop, so it counts as failed and possibly running.
  */
-export function parseSystemdServiceState(output: string): ServiceState {
+export function parseSystemdServiceState(output: string): ServiceStateAsOcfStatus {
   const properties = parseSystemdUnitProperties(output);
   const survivor = properties.get("Survivor");
   if (survivor !== undefined) {

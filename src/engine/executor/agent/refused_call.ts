@@ -1,16 +1,16 @@
 /** A tool call by a resource agent that hb refused. Agents often discard the error message. */
 import * as v from "valibot";
 import {
+  brandedNameSchema,
   findSecretsInParams,
   type Infer,
   isSecretName,
-  nameSchema,
-  redact,
+  redactSecretsInText,
   type ResourceId,
 } from "../../../model/mod.ts";
 
 export const REFUSED_TOOL_CALL_SCHEMA = v.object({
-  resource: nameSchema<ResourceId>(),
+  resource: brandedNameSchema<ResourceId>(),
   /** The tool's name and its arguments. */
   command: v.array(v.string()),
   status: v.number(),
@@ -38,5 +38,8 @@ export function describeRefusedToolCall(
   const name = command.some(isSecretName) ? "secret" : "value";
   const passed = values.flatMap((value) => findSecretsInParams({ [name]: value }));
   const text = `${command.join(" ")} exited with ${status}: ${errors.join("; ")}`;
-  return redact(text, [...secrets, ...passed].sort((one, other) => other.length - one.length));
+  return redactSecretsInText(
+    text,
+    [...secrets, ...passed].sort((one, other) => other.length - one.length),
+  );
 }

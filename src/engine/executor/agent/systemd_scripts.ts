@@ -14,7 +14,9 @@
 import type { Millis } from "../../../model/mod.ts";
 import type { Operation } from "../operation.ts";
 
-export function systemdScript({ action, signalsReadiness, staleBefore }: Operation): string {
+export function shellScriptForSystemdOperation(
+  { action, signalsReadiness, staleBefore }: Operation,
+): string {
   switch (action) {
     case "start": {
       const restart = staleBefore === undefined ? "" : restartIfStale(staleBefore);

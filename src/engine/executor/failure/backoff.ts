@@ -5,7 +5,7 @@
  * service uses the long delay, so that a persistent fault does not bounce the service between
  * nodes.
  */
-import { type Instant, type Millis, since, type WallTime } from "../../../model/mod.ts";
+import { type Instant, type Millis, millisBetween, type WallTime } from "../../../model/mod.ts";
 
 export interface RetryBackoff {
   /** The number of failures in the series. Unlike the fail count, it is not reset by a retry. */
@@ -15,18 +15,23 @@ export interface RetryBackoff {
   readonly wall: WallTime;
   /**
    * True if the resource's health check has passed on another node since this failure. hb then
-   * retries on this node after `shortRetryDelay` instead of `longRetryDelay`.
+   * retries on this node after `nonDisruptiveRetryDelay` instead of `disruptiveRetryDelay`.
    */
   readonly passedElsewhere: boolean;
 }
 
-export const shortRetryDelay = (failures: number): Millis =>
+export const nonDisruptiveRetryDelay = (failures: number): Millis =>
   Math.min(60_000, 2000 * 2 ** (failures - 1));
-export const longRetryDelay = (failures: number): Millis =>
+export const disruptiveRetryDelay = (failures: number): Millis =>
   Math.min(3_600_000, 300_000 * 2 ** (failures - 1));
 
 /** Continues the series of failures, or begins a new one if the last failure was long ago. */
-export function nextBackoff(last: RetryBackoff | null, wall: WallTime, now: Instant): RetryBackoff {
-  const continues = last !== null && since(last.at, now) < 2 * longRetryDelay(last.failures);
+export function backoffAfterFailure(
+  last: RetryBackoff | null,
+  wall: WallTime,
+  now: Instant,
+): RetryBackoff {
+  const continues = last !== null &&
+    millisBetween(last.at, now) < 2 * disruptiveRetryDelay(last.failures);
   return { failures: continues ? last.failures + 1 : 1, at: now, wall, passedElsewhere: false };
 }

@@ -1,24 +1,24 @@
 /** Clears failures whose cause may be gone, and keeps each resource's retry status current. */
 import {
-  earliest,
+  earliestInstant,
   type Event,
   type FailureClearReason,
   type Instant,
   NEVER,
   type ResourceReport,
 } from "../../../model/mod.ts";
-import { nextBackoff } from "./backoff.ts";
+import { backoffAfterFailure } from "./backoff.ts";
 import {
   hasPeerRecoveredWithoutRestart,
-  recordUsualStartTime,
+  recordUsualStartDuration,
 } from "../monitoring/check_failures.ts";
 import { clearFailures, failuresExpireAt, hasDefinitionChangedSinceFailure } from "./failures.ts";
 import { interpretAgentOutcome, isHardFailure } from "../agent/exit_status.ts";
 import type { FinishedOperation } from "../operation.ts";
 import {
+  type ExecutorResourceState,
   pendingActionOf,
   resourceConfigForAction,
-  type ResourceRecord,
 } from "../resource_record.ts";
 import {
   mayRecoverAutomatically,
@@ -34,7 +34,7 @@ export interface FailureClearerCallbacks {
    * Marks the resource as changed, so that the node's next report to the DC includes it. Also emits
    * the events. If there are any, the resource's state is saved to disk.
    */
-  changed(record: ResourceRecord, events: readonly Event[]): void;
+  changed(record: ExecutorResourceState, events: readonly Event[]): void;
   save(): void;
 }
 
@@ -42,7 +42,7 @@ export class ResourceFailureClearer {
   constructor(private readonly owner: FailureClearerCallbacks) {}
 
   /** Clears the failures, and probes the resource again unless it is healthy or busy. */
-  cleanUp(record: ResourceRecord, why: FailureClearReason): void {
+  cleanUp(record: ExecutorResourceState, why: FailureClearReason): void {
     if (cleanupConfirmsStop(record)) record.startedAt = null;
     this.#clear(record, why);
     if (!record.hasFailedCheck) record.backoff = null;
@@ -56,7 +56,7 @@ export class ResourceFailureClearer {
    * start is a retry, so the failures are cleared. The retry delay is kept, so that it grows if the
    * retry fails.
    */
-  noteStart(record: ResourceRecord): void {
+  noteStart(record: ExecutorResourceState): void {
     const { cause, stage } = record.retry ?? {};
     if (cause === "failures" && stage !== "waiting") this.#clear(record, "retry");
   }
@@ -65,20 +65,20 @@ export class ResourceFailureClearer {
    * Clears the failure of a probe or start once its cause is gone. It is called, for example, when
    * a check shows that this host can start the resource again.
    */
-  noteReady(record: ResourceRecord): void {
+  noteReady(record: ExecutorResourceState): void {
     const action = record.lastFailure?.action;
     const isExplained = action === "probe" || action === "start";
     if (isExplained && mayRecoverAutomatically(record)) this.cleanUp(record, "verified");
   }
 
-  notePeerReport(record: ResourceRecord, report: ResourceReport): void {
+  notePeerReport(record: ExecutorResourceState, report: ResourceReport): void {
     if (report.check?.state !== "passing") return;
     if (record.backoff?.passedElsewhere === false) {
       record.backoff = { ...record.backoff, passedElsewhere: true };
       record.isCauseGone = record.hasFailedCheck && hasPeerRecoveredWithoutRestart(record, report);
       this.owner.save();
     }
-    recordUsualStartTime(record, report.history);
+    recordUsualStartDuration(record, report.history);
   }
 
   /**
@@ -87,7 +87,7 @@ export class ResourceFailureClearer {
    * failure, and a regular probe follows.
    */
   noteRepeatedProbe(
-    record: ResourceRecord,
+    record: ExecutorResourceState,
     { outcome, wall }: FinishedOperation,
     now: Instant,
   ): void {
@@ -99,11 +99,11 @@ export class ResourceFailureClearer {
     if (!isHardFailure(meaning) && meaning.verdict !== "failed") {
       return this.cleanUp(record, "verified");
     }
-    record.backoff = nextBackoff(record.backoff, wall, now);
+    record.backoff = backoffAfterFailure(record.backoff, wall, now);
     this.#updateRetry(record, now);
   }
 
-  tick(record: ResourceRecord, now: Instant): void {
+  tick(record: ExecutorResourceState, now: Instant): void {
     if (record.failedAs === null && record.retry === null) return;
     // Clear the failures if the resource's configuration has changed since it failed. First wait
     // until the resource is cleanly started or stopped. Clearing earlier would skip the `on_fail`
@@ -125,13 +125,13 @@ export class ResourceFailureClearer {
     this.#updateRetry(record, now);
   }
 
-  deadline(record: ResourceRecord): Instant {
+  deadline(record: ExecutorResourceState): Instant {
     if (record.failedAs === null) return NEVER;
     const stageEndsAt = retryStageEndsAt(record, this.owner.isRetryEnabled());
-    return earliest(failuresExpireAt(record), stageEndsAt);
+    return earliestInstant(failuresExpireAt(record), stageEndsAt);
   }
 
-  #clear(record: ResourceRecord, why: FailureClearReason): void {
+  #clear(record: ExecutorResourceState, why: FailureClearReason): void {
     const known = record.failures.length > 0 || record.lastFailure !== null;
     clearFailures(record);
     if (known) {
@@ -139,7 +139,7 @@ export class ResourceFailureClearer {
     }
   }
 
-  #updateRetry(record: ResourceRecord, now: Instant): void {
+  #updateRetry(record: ExecutorResourceState, now: Instant): void {
     const retry = resourceRetryStatusOf(record, this.owner.isRetryEnabled(), now);
     if (JSON.stringify(retry) === JSON.stringify(record.retry)) return;
     record.retry = retry;

@@ -2,28 +2,29 @@
 import { digestOfResourceDefinition } from "../../../config/mod.ts";
 import {
   type Event,
-  type HistoryEntry,
+  type FinishedOperationReport,
   INFINITY,
   type Instant,
-  later,
+  instantAfter,
   NEVER,
   type OnFail,
   type OperationFailures,
 } from "../../../model/mod.ts";
-import { nextBackoff } from "./backoff.ts";
-import { haveSameAgentAndParams, type ResourceRecord } from "../resource_record.ts";
+import { backoffAfterFailure } from "./backoff.ts";
+import { type ExecutorResourceState, haveSameAgentAndParams } from "../resource_record.ts";
 
-type FailedOperation = Pick<HistoryEntry, "action" | "interval" | "role">;
+type FailedOperation = Pick<FinishedOperationReport, "action" | "interval" | "role">;
 
-export const failcountOf = ({ failures }: Pick<ResourceRecord, "failures">): number =>
+export const failcountOf = ({ failures }: Pick<ExecutorResourceState, "failures">): number =>
   Math.min(INFINITY, failures.reduce((sum, { count }) => sum + count, 0));
 
-const thresholdOf = ({ config }: ResourceRecord): number => config?.migrationThreshold || INFINITY;
+const thresholdOf = ({ config }: ExecutorResourceState): number =>
+  config?.migrationThreshold || INFINITY;
 
-export const hasReachedMigrationThreshold = (record: ResourceRecord): boolean =>
+export const hasReachedMigrationThreshold = (record: ExecutorResourceState): boolean =>
   failcountOf(record) >= thresholdOf(record);
 
-export const buildFailCountEvent = (record: ResourceRecord): Event => ({
+export const buildFailCountEvent = (record: ExecutorResourceState): Event => ({
   kind: "failures",
   resource: record.id,
   count: failcountOf(record),
@@ -35,9 +36,9 @@ export const buildFailCountEvent = (record: ResourceRecord): Event => ({
  * @param final true if a retry on this node cannot succeed, which sets the count to INFINITY.
  * @param mayBan if false, the count stays below migration_threshold.
  */
-export function recordFailure(
-  record: ResourceRecord,
-  entry: HistoryEntry,
+export function recordOperationFailure(
+  record: ExecutorResourceState,
+  entry: FinishedOperationReport,
   final: boolean,
   now: Instant,
   { mayBan }: { readonly mayBan: boolean } = { mayBan: true },
@@ -46,7 +47,7 @@ export function recordFailure(
   record.lastFailure = entry;
   record.failedAs = digestOfFailingDefinition(record);
   if (!(final || COUNTED.has(entry.action)) || configuredOnFail(record, entry) === "ignore") return;
-  record.backoff = nextBackoff(record.backoff, entry.wall, now);
+  record.backoff = backoffAfterFailure(record.backoff, entry.wall, now);
   if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
   const same = (each: OperationFailures) =>
     each.action === entry.action && each.interval === entry.interval;
@@ -65,7 +66,7 @@ export function recordFailure(
  * effect without a restart.
  */
 export function digestOfFailingDefinition(
-  { running, runningAs, config }: ResourceRecord,
+  { running, runningAs, config }: ExecutorResourceState,
 ): string | null {
   const used = running?.operation.resource ?? runningAs ?? config;
   if (used === null) return null;
@@ -75,7 +76,9 @@ export function digestOfFailingDefinition(
 }
 
 /** Whether the agent, the parameters or the check have changed since the last failure. */
-export const hasDefinitionChangedSinceFailure = ({ failedAs, config }: ResourceRecord): boolean =>
+export const hasDefinitionChangedSinceFailure = (
+  { failedAs, config }: ExecutorResourceState,
+): boolean =>
   failedAs !== null && config !== null && failedAs !== digestOfResourceDefinition(config);
 
 /**
@@ -92,7 +95,7 @@ const COUNTED: ReadonlySet<string> = new Set([
   "demote",
 ]);
 
-export function clearFailures(record: ResourceRecord): void {
+export function clearFailures(record: ExecutorResourceState): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
@@ -107,7 +110,7 @@ export function clearFailures(record: ResourceRecord): void {
  * Returns the time at which the resource's failures expire (Pacemaker: failure-timeout). They never
  * expire after a failed stop, or after a failure with `on_fail = "block"`.
  */
-export function failuresExpireAt(record: ResourceRecord): Instant {
+export function failuresExpireAt(record: ExecutorResourceState): Instant {
   const after = record.config?.failureTimeout ?? 0;
   if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
   // After a failed health check, the resource waits for a retry on this node. Its failures must not
@@ -117,11 +120,14 @@ export function failuresExpireAt(record: ResourceRecord): Instant {
     ? record.failures
     : [...record.failures, record.lastFailure];
   const blocks = failed.some((each) => configuredOnFail(record, each) === "block");
-  return blocks ? NEVER : later(record.failedAt, after);
+  return blocks ? NEVER : instantAfter(record.failedAt, after);
 }
 
 /** Returns the configured `on_fail` of an operation, or null if there is none. */
-export function configuredOnFail(record: ResourceRecord, failed: FailedOperation): OnFail | null {
+export function configuredOnFail(
+  record: ExecutorResourceState,
+  failed: FailedOperation,
+): OnFail | null {
   const config = record.config ?? record.runningAs;
   if (config === null || failed.action === "announce") return null;
   if (failed.action === "probe") return config.onFail.monitor ?? null;

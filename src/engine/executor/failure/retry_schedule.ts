@@ -1,21 +1,21 @@
 /** Decides which failures a node may retry, and when. */
 import {
+  type FailedResourceRetryStatus,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   NEVER,
-  type RetryStatus,
   type WallTime,
 } from "../../../model/mod.ts";
-import { longRetryDelay, type RetryBackoff, shortRetryDelay } from "./backoff.ts";
+import { disruptiveRetryDelay, nonDisruptiveRetryDelay, type RetryBackoff } from "./backoff.ts";
 import { configuredOnFail, hasReachedMigrationThreshold } from "./failures.ts";
-import type { ResourceRecord } from "../resource_record.ts";
+import type { ExecutorResourceState } from "../resource_record.ts";
 
 /**
  * Whether hb may retry a stopped resource by itself. False if a stop has failed, or if a failed
  * operation has an `on_fail` other than "restart".
  */
-export function mayRecoverAutomatically(record: ResourceRecord): boolean {
+export function mayRecoverAutomatically(record: ExecutorResourceState): boolean {
   return record.state === "stopped" &&
     record.failures.every((failed) =>
       failed.action !== "stop" && (configuredOnFail(record, failed) ?? "restart") === "restart"
@@ -23,7 +23,7 @@ export function mayRecoverAutomatically(record: ResourceRecord): boolean {
 }
 
 interface Schedule {
-  readonly cause: RetryStatus["cause"];
+  readonly cause: FailedResourceRetryStatus["cause"];
   readonly backoff: RetryBackoff;
   /**
    * Two delays, both measured from the last failure. After `due`, hb may retry the resource on this
@@ -33,14 +33,14 @@ interface Schedule {
   readonly overdue: Millis;
 }
 
-function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null {
+function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule | null {
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
-  const short = shortRetryDelay(backoff.failures);
+  const short = nonDisruptiveRetryDelay(backoff.failures);
   // Retrying on this node may require moving a running service back to it, which normally waits for
   // the long delay. If the health check has since passed on another node, the short delay is
   // enough.
-  const long = backoff.passedElsewhere ? short : longRetryDelay(backoff.failures);
+  const long = backoff.passedElsewhere ? short : disruptiveRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;
     // Retry a failed probe with another probe, not with a start. If the agent cannot work on this
@@ -56,16 +56,20 @@ function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null
 
 /** Returns the resource's retry status. Null if it has no failure that hb retries. */
 export function resourceRetryStatusOf(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   isEnabled: boolean,
   now: Instant,
-): RetryStatus | null {
+): FailedResourceRetryStatus | null {
   const schedule = scheduleOf(record, isEnabled);
   if (schedule === null) return null;
   const { cause, backoff: { at, wall }, due, overdue } = schedule;
   const wallAfter = (delay: Millis): WallTime | null =>
     delay === Infinity ? null : Math.round(wall + delay);
-  const stage = now >= later(at, overdue) ? "overdue" : now >= later(at, due) ? "due" : "waiting";
+  const stage = now >= instantAfter(at, overdue)
+    ? "overdue"
+    : now >= instantAfter(at, due)
+    ? "due"
+    : "waiting";
   return { cause, stage, dueAt: wallAfter(due), overdueAt: wallAfter(overdue) };
 }
 
@@ -73,9 +77,9 @@ export function resourceRetryStatusOf(
  * Returns when the retry of a failed resource enters its next stage. The stages are "waiting",
  * "due" and "overdue". Returns `NEVER` if there is no next stage.
  */
-export function retryStageEndsAt(record: ResourceRecord, isEnabled: boolean): Instant {
+export function retryStageEndsAt(record: ExecutorResourceState, isEnabled: boolean): Instant {
   const schedule = scheduleOf(record, isEnabled);
   const stage = record.retry?.stage ?? "overdue";
   if (schedule === null || stage === "overdue") return NEVER;
-  return later(schedule.backoff.at, stage === "waiting" ? schedule.due : schedule.overdue);
+  return instantAfter(schedule.backoff.at, stage === "waiting" ? schedule.due : schedule.overdue);
 }

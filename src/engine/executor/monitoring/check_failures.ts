@@ -7,24 +7,24 @@
  * this rule.
  */
 import {
-  type ActionWithTimeout,
+  type ActionWithConfigurableTimeout,
   type Event,
+  type FinishedOperationReport,
   type HealthCheck,
   type HealthCheckResult,
-  type HistoryEntry,
   type Instant,
-  MAX_REASON_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   type OnFail,
   type ResourceReport,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import { buildFailCountEvent, failcountOf, recordFailure } from "../failure/failures.ts";
+import { buildFailCountEvent, failcountOf, recordOperationFailure } from "../failure/failures.ts";
 import { activeMonitorsOf, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
-import { addToOperationHistory, type ResourceRecord } from "../resource_record.ts";
+import { addToOperationHistory, type ExecutorResourceState } from "../resource_record.ts";
 
 export interface HealthCheckFailure
-  extends Pick<HistoryEntry, "reason" | "interval" | "wall" | "took"> {
+  extends Pick<FinishedOperationReport, "reason" | "interval" | "wall" | "took"> {
   readonly cause: HealthCheckResult["cause"];
   /** The service has not passed the check since it started. */
   readonly isStarting: boolean;
@@ -45,7 +45,7 @@ const WRONG_RESPONSES: ReadonlySet<HealthCheckResult["cause"]> = new Set(["statu
  * because it may be in a long crash recovery.
  */
 export function shouldStopWaitingForHealthCheck(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   { interval }: HealthCheck,
   result: HealthCheckResult,
   waited: Millis,
@@ -58,7 +58,7 @@ export function shouldStopWaitingForHealthCheck(
   return waited >= unusualStartTime(record, interval);
 }
 
-const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis): Millis =>
+const unusualStartTime = ({ usualStartTime }: ExecutorResourceState, interval: Millis): Millis =>
   usualStartTime === null ? Infinity : Math.max(2000, 3 * interval, 4 * usualStartTime);
 
 /**
@@ -66,7 +66,7 @@ const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis):
  * cause of the failure was then probably external to both nodes, such as a backend outage.
  */
 export function hasPeerRecoveredWithoutRestart(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   { history, lastFailure }: ResourceReport,
 ): boolean {
   const start = history.findLast(({ action }) => action === "start" || action === "promote");
@@ -79,9 +79,9 @@ export function hasPeerRecoveredWithoutRestart(
  * Records how long the resource usually takes to start: the longest start or promotion in
  * `history`. The history must come from a node on which the resource's health check passes.
  */
-export function recordUsualStartTime(
-  record: ResourceRecord,
-  history: readonly HistoryEntry[],
+export function recordUsualStartDuration(
+  record: ExecutorResourceState,
+  history: readonly FinishedOperationReport[],
 ): void {
   const starts = history.filter(({ action }) => action === "start" || action === "promote");
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
@@ -91,13 +91,13 @@ export function recordUsualStartTime(
  * Returns the `on_fail` policy for a failed health check. It is taken from the first monitor that
  * is configured for the resource's current role.
  */
-const onFailOf = (record: ResourceRecord): OnFail =>
+const onFailOf = (record: ExecutorResourceState): OnFail =>
   activeMonitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 
 /** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
 export const shouldFailOperationOnFailedCheck = (
-  record: ResourceRecord,
-  action: ActionWithTimeout,
+  record: ExecutorResourceState,
+  action: ActionWithConfigurableTimeout,
 ): boolean =>
   (record.config?.onFail[action] ?? "restart") !== "restart" ||
   !["restart", "ignore", "block"].includes(onFailOf(record));
@@ -108,13 +108,13 @@ export const shouldFailOperationOnFailedCheck = (
  * dependent resources by a full start timeout.
  */
 export const isRetryAfterFailedHealthCheck = (
-  { hasFailedCheck, backoff, retry }: ResourceRecord,
+  { hasFailedCheck, backoff, retry }: ExecutorResourceState,
 ): boolean =>
   hasFailedCheck && backoff?.passedElsewhere === false &&
   (retry?.stage === "due" || backoff.failures > 1);
 
 export function applyHealthCheckFailure(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   failure: HealthCheckFailure,
   now: Instant,
 ): readonly Event[] {
@@ -136,13 +136,13 @@ export function applyHealthCheckFailure(
 }
 
 function countFailure(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   check: HealthCheckFailure,
   now: Instant,
   limit: { readonly mayBan: boolean },
 ): readonly Event[] {
   const interval = activeMonitorsOf(record)[0]?.interval ?? check.interval;
-  const reason = truncateWithEllipsis(check.reason, MAX_REASON_LENGTH);
+  const reason = truncateWithEllipsis(check.reason, MAX_SENT_EXPLANATION_LENGTH);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
   const entry = {
     ...result,
@@ -154,7 +154,7 @@ function countFailure(
   };
   const before = failcountOf(record);
   addToOperationHistory(record, entry);
-  recordFailure(record, entry, false, now, limit);
+  recordOperationFailure(record, entry, false, now, limit);
   const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
   return [
     { kind: "operation", resource: record.id, good: false, ...result, failure },
@@ -168,10 +168,10 @@ function countFailure(
  * If the check had marked the resource as "failed", the resource returns to "started", provided
  * that its monitors pass. This applies only if `on_fail` is "ignore" or "block".
  */
-export function applyHealthCheckRecovery(record: ResourceRecord): void {
+export function applyHealthCheckRecovery(record: ExecutorResourceState): void {
   if (!isMonitored(record)) return;
   record.hasFailedCheck = false;
-  recordUsualStartTime(record, record.history);
+  recordUsualStartDuration(record, record.history);
   if (!record.failedByCheck) return;
   record.failedByCheck = false;
   const monitorsPass = record.lastMonitorResults.values().every((key) =>

@@ -2,21 +2,21 @@
 import {
   type Event,
   type HealthCheckStatus,
-  MAX_REASON_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import type { ResourceRecord } from "../resource_record.ts";
+import type { ExecutorResourceState } from "../resource_record.ts";
 
 /** Stores the status of a resource's health check. Returns an event if a problem begins or ends. */
 export function recordHealthCheckStatus(
-  record: ResourceRecord,
+  record: ExecutorResourceState,
   status: HealthCheckStatus,
 ): readonly Event[] {
   const before = record.check?.state ?? "pending";
   const { state } = status;
   const [name, detail] = [
-    truncateWithEllipsis(status.name, MAX_REASON_LENGTH),
-    truncateWithEllipsis(status.detail, MAX_REASON_LENGTH),
+    truncateWithEllipsis(status.name, MAX_SENT_EXPLANATION_LENGTH),
+    truncateWithEllipsis(status.detail, MAX_SENT_EXPLANATION_LENGTH),
   ];
   record.check = { ...status, name, detail };
   const isRoutine = state === "pending" || (state === "passing" && before === "pending");

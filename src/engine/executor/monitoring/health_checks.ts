@@ -8,20 +8,20 @@
  * detect a service that has exited.
  */
 import {
-  countHealthCheckResult,
-  earliest,
+  advanceRiseFallCounter,
+  earliestInstant,
   type Event,
   type HealthCheck,
   healthCheckDisplayName,
   type HealthCheckResult,
   type HealthCheckStatus,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   type MonitorConfig,
   NEVER,
   type RiseFallCounter,
-  since,
 } from "../../../model/mod.ts";
 import {
   applyHealthCheckFailure,
@@ -33,31 +33,31 @@ import {
 import { recordHealthCheckStatus } from "./check_status.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
-import type { AgentOutcome, FinishedOperation, Operation } from "../operation.ts";
+import type { FinishedOperation, Operation, RawAgentRunResult } from "../operation.ts";
 import {
+  type ExecutorResourceState,
   pendingActionOf,
   resourceConfigForAction,
-  type ResourceRecord,
 } from "../resource_record.ts";
 
-/** The executor callbacks that `HealthChecks` uses. */
-export interface HealthCheckHooks {
+/** The executor callbacks that `HealthCheckScheduler` uses. */
+export interface HealthCheckSchedulerCallbacks {
   /** Begins one run of a health check, and returns its operation id. */
-  run(record: ResourceRecord, check: HealthCheck): number;
+  run(record: ExecutorResourceState, check: HealthCheck): number;
   /**
    * Runs the agent's monitor action, and returns its operation id. This detects a service that
    * exits while its start or promotion is waiting for the health check.
    */
-  monitor(record: ResourceRecord, monitor: MonitorConfig): number;
+  monitor(record: ExecutorResourceState, monitor: MonitorConfig): number;
   cancel(operation: number): void;
-  isPaused(record: ResourceRecord): boolean;
-  changed(record: ResourceRecord, events: readonly Event[]): void;
+  isPaused(record: ExecutorResourceState): boolean;
+  changed(record: ExecutorResourceState, events: readonly Event[]): void;
   /** Finishes the start, migration or promotion that waited for the health check to pass. */
-  finish(record: ResourceRecord, end: FinishedOperation, now: Instant): void;
+  finish(record: ExecutorResourceState, end: FinishedOperation, now: Instant): void;
 }
 
 interface Watch {
-  readonly record: ResourceRecord;
+  readonly record: ExecutorResourceState;
   check: HealthCheck;
   count: RiseFallCounter;
   dueAt: Instant;
@@ -92,15 +92,15 @@ const BATCH_PAUSE: Millis = 10;
 
 const NO_RESULT = { cause: null, detail: "no result yet" } as const;
 
-export class HealthChecks {
-  #records: readonly ResourceRecord[] = [];
-  readonly #watches = new Map<ResourceRecord, Watch>();
+export class HealthCheckScheduler {
+  #records: readonly ExecutorResourceState[] = [];
+  readonly #watches = new Map<ExecutorResourceState, Watch>();
   readonly #attempts = new Map<number, Watch>();
   #nextBatchAt = -Infinity;
 
-  constructor(private readonly owner: HealthCheckHooks) {}
+  constructor(private readonly owner: HealthCheckSchedulerCallbacks) {}
 
-  configure(records: Iterable<ResourceRecord>): void {
+  configure(records: Iterable<ExecutorResourceState>): void {
     this.#records = [...records].filter((each) => each.config?.check || this.#watches.has(each));
   }
 
@@ -109,7 +109,12 @@ export class HealthChecks {
    * Returns false if the operation needs no health check. The caller must then finish the operation
    * itself.
    */
-  withhold(record: ResourceRecord, done: Operation, end: FinishedOperation, now: Instant): boolean {
+  withhold(
+    record: ExecutorResourceState,
+    done: Operation,
+    end: FinishedOperation,
+    now: Instant,
+  ): boolean {
     const { action, timeout } = done;
     if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
     const waiting = isRetryAfterFailedHealthCheck(record) ? null : { action, end };
@@ -121,7 +126,7 @@ export class HealthChecks {
 
   /** Gives a starting service time to pass its check. Returns false if no check applies. */
   awaitStartup(
-    record: ResourceRecord,
+    record: ExecutorResourceState,
     limit: Millis,
     now: Instant,
     waiting: Startup["waiting"] = null,
@@ -131,8 +136,15 @@ export class HealthChecks {
     const watch = this.#watch(record, check, now);
     watch.count = { healthy: false, streak: 0 };
     const monitor = waiting && lowestDepthMonitor(record);
-    const monitorDueAt = monitor ? later(now, monitor.interval + (monitor.startDelay ?? 0)) : NEVER;
-    watch.startup = { from: now, until: later(now, Math.max(0, limit)), waiting, monitorDueAt };
+    const monitorDueAt = monitor
+      ? instantAfter(now, monitor.interval + (monitor.startDelay ?? 0))
+      : NEVER;
+    watch.startup = {
+      from: now,
+      until: instantAfter(now, Math.max(0, limit)),
+      waiting,
+      monitorDueAt,
+    };
     return true;
   }
 
@@ -140,7 +152,7 @@ export class HealthChecks {
    * Stops waiting for a starting service to pass its health check. Returns the agent's result for
    * the operation that was waiting, or null if there was none.
    */
-  interrupt(record: ResourceRecord): FinishedOperation | null {
+  interrupt(record: ExecutorResourceState): FinishedOperation | null {
     const end = this.#watches.get(record)?.startup?.waiting?.end ?? null;
     if (end !== null) this.reset(record);
     return end;
@@ -150,7 +162,7 @@ export class HealthChecks {
    * Handles the exit of one of the service's processes. If a start or promotion is waiting for the
    * health check, the agent's monitor runs immediately.
    */
-  noteProcessExit(record: ResourceRecord, now: Instant): void {
+  noteProcessExit(record: ExecutorResourceState, now: Instant): void {
     const watch = this.#watches.get(record);
     if (!watch?.startup?.waiting) return;
     this.#cancelAttempt(watch);
@@ -158,7 +170,7 @@ export class HealthChecks {
   }
 
   /** Discards the state of a resource's health check, and cancels the check if it is running. */
-  reset(record: ResourceRecord): void {
+  reset(record: ExecutorResourceState): void {
     const watch = this.#watches.get(record);
     if (watch === undefined) return;
     this.#cancelAttempt(watch);
@@ -174,7 +186,7 @@ export class HealthChecks {
       return watch?.attempt === null && watch.dueAt <= now ? [watch] : [];
     });
     if (now < this.#nextBatchAt) return;
-    if (due.length > BATCH_SIZE) this.#nextBatchAt = later(now, BATCH_PAUSE);
+    if (due.length > BATCH_SIZE) this.#nextBatchAt = instantAfter(now, BATCH_PAUSE);
     due.sort((one, other) => one.dueAt - other.dueAt);
     for (const watch of due.slice(0, BATCH_SIZE)) this.#beginAttempt(watch, now);
   }
@@ -182,13 +194,14 @@ export class HealthChecks {
   deadline(): Instant {
     let next = NEVER;
     for (const { attempt, dueAt } of this.#watches.values()) {
-      if (attempt === null) next = earliest(next, dueAt);
+      if (attempt === null) next = earliestInstant(next, dueAt);
     }
     return Math.max(next, this.#nextBatchAt) as Instant;
   }
 
   /**
-   * Handles a finished operation that `HealthChecks` began. Returns false for any other operation.
+   * Handles a finished operation that `HealthCheckScheduler` began. Returns false for any other
+   * operation.
    */
   finished(end: FinishedOperation, now: Instant): boolean {
     const watch = this.#attempts.get(end.operation);
@@ -202,7 +215,7 @@ export class HealthChecks {
       return true;
     }
     const result = resultOf(end.outcome);
-    watch.count = countHealthCheckResult(watch.count, result, watch.check);
+    watch.count = advanceRiseFallCounter(watch.count, result, watch.check);
     if (watch.startup === null) this.#apply(watch, result, end, now);
     else this.#applyDuringStartup(watch, watch.startup, result, end, now);
     return true;
@@ -212,7 +225,7 @@ export class HealthChecks {
    * Creates, updates or removes the state of a resource's health check. Call it after the
    * resource's state, role or configuration has changed.
    */
-  #update(record: ResourceRecord, now: Instant): Watch | null {
+  #update(record: ExecutorResourceState, now: Instant): Watch | null {
     const check = applicableCheck(record);
     const watch = this.#watches.get(record);
     const waiting = watch?.startup?.waiting;
@@ -230,21 +243,21 @@ export class HealthChecks {
       watch.count = { healthy: watch.startup === null && !record.failedByCheck, streak: 0 };
       // Wait one interval before running a changed health check, because the same configuration
       // change may also restart the service, for example on another port.
-      if (watch.startup === null) watch.dueAt = later(now, check.interval);
+      if (watch.startup === null) watch.dueAt = instantAfter(now, check.interval);
       watch.reported = "";
       this.#report(watch, "pending", NO_RESULT);
     }
     return watch;
   }
 
-  #isCheckable(record: ResourceRecord): boolean {
+  #isCheckable(record: ExecutorResourceState): boolean {
     const busy = pendingActionOf(record);
     return (busy === null || busy === "notify" || busy === "announce") &&
       (isMonitored(record) || (record.state === "failed" && record.failedByCheck)) &&
       !this.owner.isPaused(record);
   }
 
-  #watch(record: ResourceRecord, check: HealthCheck, now: Instant): Watch {
+  #watch(record: ExecutorResourceState, check: HealthCheck, now: Instant): Watch {
     this.reset(record);
     const count = { healthy: true, streak: 0 };
     const watch = { record, check, count, dueAt: now, attempt: null, startup: null, reported: "" };
@@ -262,7 +275,7 @@ export class HealthChecks {
       const left = startup === null ? Infinity : Math.max(1000, Math.ceil(startup.until - now));
       const id = this.owner.run(record, { ...check, timeout: Math.min(check.timeout, left) });
       watch.attempt = { id, kind: "check" };
-      watch.dueAt = later(now, check.interval);
+      watch.dueAt = instantAfter(now, check.interval);
     }
     this.#attempts.set(watch.attempt.id, watch);
   }
@@ -281,7 +294,7 @@ export class HealthChecks {
    */
   #applyMonitor({ record, startup }: Watch, end: FinishedOperation, now: Instant): void {
     if (startup === null) return;
-    startup.monitorDueAt = later(now, lowestDepthMonitor(record)?.interval ?? Infinity);
+    startup.monitorDueAt = instantAfter(now, lowestDepthMonitor(record)?.interval ?? Infinity);
     const { agent } = resourceConfigForAction(record, "monitor");
     const { verdict, reason } = interpretAgentOutcome(agent, "monitor", end.outcome);
     if (verdict !== "stopped") return;
@@ -302,9 +315,13 @@ export class HealthChecks {
     const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
     const mayStillPass = result.verdict === "passed" ||
-      (now < until && !shouldStopWaitingForHealthCheck(record, check, result, since(from, now)));
+      (now < until &&
+        !shouldStopWaitingForHealthCheck(record, check, result, millisBetween(from, now)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
-      watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
+      watch.dueAt = instantAfter(
+        now,
+        Math.min(check.interval, 1000, Math.max(20, millisBetween(from, now) / 4)),
+      );
       return this.#report(watch, "pending", result);
     }
     // A health check that cannot be run does not count as failed, because it would keep the service
@@ -327,17 +344,17 @@ export class HealthChecks {
    * @param failure the reason why the operation has failed, or null to keep the agent's result.
    */
   #finishWaiting(
-    record: ResourceRecord,
+    record: ExecutorResourceState,
     { from, waiting }: Startup,
     failure: string | null,
     { wall }: FinishedOperation,
     now: Instant,
   ): void {
     if (waiting === null) return;
-    const outcome: AgentOutcome = failure === null
+    const outcome: RawAgentRunResult = failure === null
       ? waiting.end.outcome
       : { kind: "exited", status: 1, output: failure, notes: [] };
-    const took = Math.round(waiting.end.took + since(from, now));
+    const took = Math.round(waiting.end.took + millisBetween(from, now));
     this.owner.finish(record, { ...waiting.end, outcome, wall, took }, now);
   }
 
@@ -394,13 +411,13 @@ export class HealthChecks {
   }
 }
 
-function applicableCheck({ config, promoted, running }: ResourceRecord): HealthCheck | null {
+function applicableCheck({ config, promoted, running }: ExecutorResourceState): HealthCheck | null {
   const check = config?.check;
   const role = promoted || running?.operation.action === "promote" ? "promoted" : "unpromoted";
   return check !== undefined && (check.role ?? role) === role ? check : null;
 }
 
-const resultOf = (outcome: AgentOutcome): HealthCheckResult =>
+const resultOf = (outcome: RawAgentRunResult): HealthCheckResult =>
   (outcome.kind === "exited" ? outcome.checkResult : undefined) ??
     { verdict: "unknown", cause: "exhausted", detail: "the check did not run" };
 

@@ -1,14 +1,14 @@
 /** Schedules the recurring monitors of a resource. */
 import {
   type Instant,
-  later,
+  instantAfter,
   type MonitorConfig,
   NEVER,
   type OnFail,
-  type OperationRole,
+  type OperationPromotionRole,
 } from "../../../model/mod.ts";
 import { configuredOnFail } from "../failure/failures.ts";
-import { isPromotable, type ResourceRecord } from "../resource_record.ts";
+import { type ExecutorResourceState, isPromotable } from "../resource_record.ts";
 
 type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
 
@@ -20,14 +20,14 @@ export const monitorKeyOf = ({ interval, depth, role }: MonitorKey): string =>
   `${interval} ${depth} ${role ?? "unpromoted"}`;
 
 /** The role that a monitor of a promotable clone must find; null for other resources. */
-export const roleExpectedByMonitor = (record: ResourceRecord): OperationRole =>
+export const roleExpectedByMonitor = (record: ExecutorResourceState): OperationPromotionRole =>
   !isPromotable(record) ? null : record.promoted ? "promoted" : "unpromoted";
 
 /**
  * Returns the enabled monitors for the current role. Monitors without a role apply to unpromoted
  * instances.
  */
-export const activeMonitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
+export const activeMonitorsOf = (record: ExecutorResourceState): readonly MonitorConfig[] =>
   ((record.config ?? record.runningAs)?.monitors ?? []).filter(({ role, enabled }) =>
     enabled !== false && (role === "promoted") === record.promoted
   );
@@ -36,15 +36,18 @@ export const activeMonitorsOf = (record: ResourceRecord): readonly MonitorConfig
  * Restarts all monitor intervals. A promotable clone is monitored immediately, because many agents
  * set their promotion score only in a monitor.
  */
-export function scheduleMonitors(record: ResourceRecord, now: Instant): void {
+export function scheduleMonitors(record: ExecutorResourceState, now: Instant): void {
   clearMonitors(record);
   for (const monitor of activeMonitorsOf(record)) {
     const wait = isPromotable(record) ? 0 : monitor.interval;
-    record.monitorDueAt.set(monitorKeyOf(monitor), later(now, wait + (monitor.startDelay ?? 0)));
+    record.monitorDueAt.set(
+      monitorKeyOf(monitor),
+      instantAfter(now, wait + (monitor.startDelay ?? 0)),
+    );
   }
 }
 
-export function clearMonitors(record: ResourceRecord): void {
+export function clearMonitors(record: ExecutorResourceState): void {
   record.monitorDueAt.clear();
   record.lastMonitorResults.clear();
 }
@@ -52,18 +55,22 @@ export function clearMonitors(record: ResourceRecord): void {
 /**
  * Schedules the next run of a monitor, unless a new configuration removed the monitor while it ran.
  */
-export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: Instant): void {
+export function rescheduleMonitor(
+  record: ExecutorResourceState,
+  key: MonitorKey,
+  now: Instant,
+): void {
   const monitor = activeMonitorsOf(record).find((each) => monitorKeyOf(each) === monitorKeyOf(key));
   if (monitor !== undefined) {
-    record.monitorDueAt.set(monitorKeyOf(key), later(now, monitor.interval));
+    record.monitorDueAt.set(monitorKeyOf(key), instantAfter(now, monitor.interval));
   }
 }
 
-export const lowestDepthMonitor = (record: ResourceRecord): MonitorConfig | undefined =>
+export const lowestDepthMonitor = (record: ExecutorResourceState): MonitorConfig | undefined =>
   activeMonitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
 
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
-export function scheduleImmediateMonitor(record: ResourceRecord, now: Instant): void {
+export function scheduleImmediateMonitor(record: ExecutorResourceState, now: Instant): void {
   const { running, state } = record;
   // If an operation is in progress, run the monitor after it ends. Skip the monitor if that
   // operation is a start, because a start launches a new process anyway.
@@ -74,7 +81,7 @@ export function scheduleImmediateMonitor(record: ResourceRecord, now: Instant): 
 }
 
 /** Returns a monitor that is due and may run now, or null. */
-export function findDueMonitor(record: ResourceRecord, now: Instant): MonitorConfig | null {
+export function findDueMonitor(record: ExecutorResourceState, now: Instant): MonitorConfig | null {
   if (monitorsDueAt(record) > now || record.next !== null) return null;
   const due = (monitor: MonitorConfig) =>
     (record.monitorDueAt.get(monitorKeyOf(monitor)) ?? NEVER) <= now;
@@ -82,7 +89,7 @@ export function findDueMonitor(record: ResourceRecord, now: Instant): MonitorCon
 }
 
 /** Returns the time at which the next monitor is due. */
-export function monitorsDueAt(record: ResourceRecord): Instant {
+export function monitorsDueAt(record: ExecutorResourceState): Instant {
   let first = NEVER;
   if (!isMonitored(record) || record.running !== null) return first;
   for (const due of record.monitorDueAt.values()) if (due < first) first = due;
@@ -93,7 +100,7 @@ export function monitorsDueAt(record: ResourceRecord): Instant {
  * Whether the resource's monitors run. A failed resource is monitored only if its failure does not
  * lead to a restart.
  */
-export function isMonitored(record: ResourceRecord): boolean {
+export function isMonitored(record: ExecutorResourceState): boolean {
   if (record.state === "started") return true;
   if (record.state !== "failed" || record.lastFailure?.action !== "monitor") return false;
   const onFail: OnFail | null = configuredOnFail(record, record.lastFailure);

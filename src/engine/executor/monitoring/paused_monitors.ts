@@ -3,20 +3,23 @@
  * which of them still need a probe.
  */
 import type { ResourceId } from "../../../model/mod.ts";
-import type { ResourceRecord } from "../resource_record.ts";
+import type { ExecutorResourceState } from "../resource_record.ts";
 
 export type ResourceIdPredicate = (id: ResourceId) => boolean;
 
 export class PausedMonitors {
   #isPausedNow: ResourceIdPredicate = () => false;
-  readonly #toProbe = new Set<ResourceRecord>();
+  readonly #toProbe = new Set<ExecutorResourceState>();
 
   /**
    * Pauses the monitors of exactly the resources that match `paused`.
    * @returns the resources that are no longer paused. They need a probe, because their state is
    * unknown.
    */
-  pause(paused: ResourceIdPredicate, records: Iterable<ResourceRecord>): readonly ResourceRecord[] {
+  pause(
+    paused: ResourceIdPredicate,
+    records: Iterable<ExecutorResourceState>,
+  ): readonly ExecutorResourceState[] {
     const resumed = [...records].filter(({ id }) => this.#isPausedNow(id) && !paused(id));
     this.#isPausedNow = paused;
     for (const record of resumed) this.#toProbe.add(record);
@@ -27,7 +30,7 @@ export class PausedMonitors {
    * Whether the resource's monitors are paused. After maintenance ends, they stay paused until the
    * resource is probed.
    */
-  isPaused(record: ResourceRecord): boolean {
+  isPaused(record: ExecutorResourceState): boolean {
     return this.#isPausedNow(record.id) || this.#toProbe.has(record);
   }
 
@@ -35,7 +38,7 @@ export class PausedMonitors {
    * Whether the resource must be probed because its monitors have just resumed. A resource whose
    * stop has failed is not probed until an administrator has cleaned it up.
    */
-  needsProbe(record: ResourceRecord): boolean {
+  needsProbe(record: ExecutorResourceState): boolean {
     return this.#toProbe.has(record) && record.state !== "stopFailed";
   }
 
@@ -43,7 +46,7 @@ export class PausedMonitors {
    * Records that the resource no longer needs a probe after maintenance. Call it when a probe
    * begins, or when a start or stop has established the resource's state.
    */
-  noteProbe(record: ResourceRecord): void {
+  noteProbe(record: ExecutorResourceState): void {
     this.#toProbe.delete(record);
   }
 }

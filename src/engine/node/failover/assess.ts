@@ -24,11 +24,11 @@ import {
   type UnitName,
 } from "../../../model/mod.ts";
 import {
+  colocationClosureOf,
   configuredInstancesOf,
   type PlacementDecision,
+  predictPlanOutcomeInStages,
   type ProjectedPlan,
-  projectPlanInStages,
-  withColocatedResources,
 } from "../../scheduler/mod.ts";
 import { resourcesExcludedFromNode } from "../readiness/exclusions.ts";
 import {
@@ -44,7 +44,7 @@ import {
   healthyClusterAfterNodeLoss,
   nodeAttributesIfHealthy,
 } from "./hypothetical_states.ts";
-import type { FailoverBlocker, FailoverReadinessView, UnitFailover } from "./view.ts";
+import type { FailoverBlocker, FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
 
 /** A resource that must stay available after a failover, and whether it must be promoted. */
 interface Service {
@@ -61,7 +61,7 @@ export function* assessFailoverReadiness(
   input: FailoverPredictionInput,
 ): Generator<void, FailoverReadinessView> {
   const services = servicesIn(input);
-  const units: UnitFailover[] = [];
+  const units: UnitFailoverPrediction[] = [];
   for (const node of input.cluster.nodes) {
     // hb does not manage the resources of a node in maintenance.
     if (node.standing === "maintenance" || !services.some((one) => provides(node, one))) continue;
@@ -99,7 +99,7 @@ function* assessLoss(
   lost: NodeName,
   services: readonly Service[],
   input: FailoverPredictionInput,
-): Generator<void, readonly UnitFailover[]> {
+): Generator<void, readonly UnitFailoverPrediction[]> {
   const hypothetical = clusterStateAfterNodeLoss(lost, input);
   const actual = yield* project(hypothetical, services);
   const missing = new Set(missingIn(actual.outcome, services));
@@ -113,17 +113,19 @@ function* assessLoss(
     missing.has(one) || providerOf(one, hypothetical.nodes) === null
   );
   const stranded = loss.explain(new Set([...missing.difference(pinned)].map(({ unit }) => unit)));
-  return [...Map.groupBy(affected, ({ unit }) => unit)].map(([unit, own]): UnitFailover => {
-    const entry = { unit: unit.name, from: lost };
-    const obstacles = stranded.get(unit);
-    if (obstacles !== undefined) return { ...entry, to: null, state: "impossible", obstacles };
-    const moved = own.find((one) => !missing.has(one));
-    const to = moved &&
-      input.cluster.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
-    return to === undefined
-      ? { ...entry, to: null, state: "pinned", obstacles: [] }
-      : { ...entry, to: to.name, state: stateOf(unit, to), obstacles: loss.nodeObstacles(unit) };
-  });
+  return [...Map.groupBy(affected, ({ unit }) => unit)].map(
+    ([unit, own]): UnitFailoverPrediction => {
+      const entry = { unit: unit.name, from: lost };
+      const obstacles = stranded.get(unit);
+      if (obstacles !== undefined) return { ...entry, to: null, state: "impossible", obstacles };
+      const moved = own.find((one) => !missing.has(one));
+      const to = moved &&
+        input.cluster.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
+      return to === undefined
+        ? { ...entry, to: null, state: "pinned", obstacles: [] }
+        : { ...entry, to: to.name, state: stateOf(unit, to), obstacles: loss.nodeObstacles(unit) };
+    },
+  );
 }
 
 const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): readonly Service[] =>
@@ -144,17 +146,17 @@ function* project(
   state: ClusterState,
   services: readonly Service[],
 ): Generator<void, ProjectedPlan> {
-  let projection = yield* projectPlanInStages(state);
+  let projection = yield* predictPlanOutcomeInStages(state);
   for (let plans = 1; plans < MAX_PLANS; plans++) {
     const { transition, outcome } = projection;
     if (transition.actions.length === 0 || missingIn(outcome, services).length === 0) break;
     yield;
-    projection = yield* projectPlanInStages(outcome);
+    projection = yield* predictPlanOutcomeInStages(outcome);
   }
   return projection;
 }
 
-function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
+function stateOf(unit: Unit, node: ClusterNodeState): UnitFailoverPrediction["state"] {
   if (explainWhyUnitWouldFailOnNode(unit, node) !== null) return "unready";
   const { readiness } = node;
   const isVerified = readiness?.state === "current" &&
@@ -191,7 +193,7 @@ class Loss {
     const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
     for (const cause of stranded.difference(dependents)) {
       if (dependents.size === 0) break;
-      const tied = withColocatedResources(this.input.cluster.config, [cause.name]);
+      const tied = colocationClosureOf(this.input.cluster.config, [cause.name]);
       for (const unit of [...dependents].filter(({ name }) => tied.has(name))) {
         obstacles.set(unit, obstacles.get(cause) ?? []);
         dependents.delete(unit);

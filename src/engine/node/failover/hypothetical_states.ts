@@ -12,12 +12,12 @@ import {
   STOPPED_RESOURCE_REPORT,
   usesPingsToDetectIsolation,
 } from "../../../model/mod.ts";
-import type { ClusterView } from "../../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { nodeAttributesOrUtilizationOf } from "../../settings/mod.ts";
 
 export interface FailoverPredictionInput {
-  readonly view: ClusterView;
+  readonly view: ActiveConfigWithRuntimeState;
   readonly cluster: ClusterState;
   /** The version number of each node's resource report. */
   readonly versions: readonly ObservedNodeState["version"][];

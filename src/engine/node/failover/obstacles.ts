@@ -9,11 +9,11 @@ import {
   CONNECTIVITY_LOSS_TEXTS,
   describeBan,
   formatClearBanCommand,
+  formatReasonClause,
   isMember,
   isTwoNodeCluster,
   type NodeName,
   type Reason,
-  reasonText,
   type ResourceBan,
   type Unit,
   virtualIpConnectivityOf,
@@ -33,9 +33,9 @@ export function explainWhyNodeIsExcluded(
   objection: Reason | null,
   bans: readonly ResourceBan[],
 ): FailoverBlocker | null {
-  if (objection?.kind === "otherConfig") return configMismatch(node, reasonText(objection));
+  if (objection?.kind === "otherConfig") return configMismatch(node, formatReasonClause(objection));
   const remedy = objection && remedyFor(objection);
-  if (remedy !== null) return { node, reason: reasonText(objection as Reason), remedy };
+  if (remedy !== null) return { node, reason: formatReasonClause(objection as Reason), remedy };
   const names: readonly (string | undefined)[] = [unit.name, unit.clone?.of];
   const ban = bans.find((one) =>
     banAppliesToNode(one, node) &&
@@ -115,7 +115,9 @@ export function explainWhyNodeIsNotChosen(
   objection: Reason | null,
   lost: NodeName,
 ): FailoverBlocker | null {
-  if (objection !== null) return { node, reason: reasonText(objection), remedy: simulate(lost) };
+  if (objection !== null) {
+    return { node, reason: formatReasonClause(objection), remedy: simulate(lost) };
+  }
   if (unit.clone?.meta.promotable !== true) return null;
   const isStopped = unit.members.some(({ id }) => resources?.[id]?.state === "stopped");
   return isStopped
@@ -146,7 +148,7 @@ export function explainImpossibleFailover(
   }
   const reason = blocked === undefined
     ? "the constraints allow no other node"
-    : reasonText(blocked);
+    : formatReasonClause(blocked);
   return { node: null, reason, remedy: simulate(lost) };
 }
 

@@ -13,13 +13,13 @@ import {
   type Event,
   type Instant,
   type Millis,
+  millisBetween,
   type Rule,
-  since,
 } from "../../../model/mod.ts";
 import { nodeReadinessComparisonKey } from "../../scheduler/mod.ts";
 import { assessFailoverReadiness } from "./assess.ts";
 import type { FailoverPredictionInput } from "./hypothetical_states.ts";
-import type { FailoverReadinessView, UnitFailover } from "./view.ts";
+import type { FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
 
 /**
  * The longest time for which the failover prediction is postponed while resources start or stop.
@@ -70,7 +70,7 @@ export class FailoverTracker {
       return false;
     }
     this.#outdatedSince ??= now;
-    if (since(this.#outdatedSince, now) < MAX_POSTPONEMENT) {
+    if (millisBetween(this.#outdatedSince, now) < MAX_POSTPONEMENT) {
       if (this.#work !== null && !isSame(basis, this.#work.basis)) this.#work = null;
       if (isInTransition(input.cluster)) return false;
     }
@@ -95,7 +95,7 @@ export class FailoverTracker {
       return null;
     }
     this.#unreportedSince ??= now;
-    if (since(this.#unreportedSince, now) < REPORT_AFTER) return null;
+    if (millisBetween(this.#unreportedSince, now) < REPORT_AFTER) return null;
     const before = this.#reported.split(",");
     [this.#reported, this.#unreportedSince] = [units.join(), null];
     const [first] = exposed;
@@ -105,7 +105,7 @@ export class FailoverTracker {
   }
 }
 
-export const isUnitUnableToFailOver = ({ state }: UnitFailover): boolean =>
+export const isUnitUnableToFailOver = ({ state }: UnitFailoverPrediction): boolean =>
   state === "impossible" || state === "unready";
 
 /** The maximum number of reasons that a message lists for a unit that cannot fail over. */
@@ -115,7 +115,7 @@ const MAX_LISTED = 3;
  * Formats the reasons why a resource, group or clone cannot fail over. Each reason is followed by
  * its remedy.
  */
-export const describeWhyFailoverIsBlocked = ({ obstacles }: UnitFailover): string =>
+export const describeWhyFailoverIsBlocked = ({ obstacles }: UnitFailoverPrediction): string =>
   obstacles.slice(0, MAX_LISTED).map(({ reason, remedy }) => `${reason}; ${remedy}`).join(
     "; also, ",
   );

@@ -3,10 +3,10 @@ import type { NodeName, UnitName } from "../../../model/mod.ts";
 
 export interface FailoverReadinessView {
   /** One entry for each resource, group or clone that the loss of a node would move or stop. */
-  readonly units: readonly UnitFailover[];
+  readonly units: readonly UnitFailoverPrediction[];
 }
 
-export interface UnitFailover {
+export interface UnitFailoverPrediction {
   readonly unit: UnitName;
   /** The node that is assumed to fail. */
   readonly from: NodeName;

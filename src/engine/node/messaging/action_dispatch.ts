@@ -13,13 +13,13 @@ import {
 } from "../../../model/mod.ts";
 import type { PlannedAction } from "../../scheduler/mod.ts";
 import type {
+  ActionDispatchMessage,
   DispatchedAction,
-  FenceMessage,
-  OrdersMessage,
+  FenceRequestMessage,
   ReceivedDatagram,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 
 const NEEDS_STORAGE: readonly DispatchedAction["action"][] = ["start", "promote", "migrate_from"];
 
@@ -40,7 +40,7 @@ export class ActionDispatcher {
    */
   #orderSource: OrderSource | null = null;
 
-  constructor(private readonly parts: NodeParts) {}
+  constructor(private readonly parts: NodeEngineComponents) {}
 
   /**
    * Distributes the planned actions if this node is the DC. It executes its own actions, and sends
@@ -96,7 +96,7 @@ export class ActionDispatcher {
    */
   obey(
     { from, seq }: Sender,
-    order: OrdersMessage | FenceMessage,
+    order: ActionDispatchMessage | FenceRequestMessage,
     config: ClusterConfig,
     now: Instant,
   ): void {
@@ -113,7 +113,10 @@ export class ActionDispatcher {
     }
   }
 
-  #execute(orders: readonly DispatchedAction[], { epoch }: Pick<OrdersMessage, "epoch">): void {
+  #execute(
+    orders: readonly DispatchedAction[],
+    { epoch }: Pick<ActionDispatchMessage, "epoch">,
+  ): void {
     if (orders.length === 0) return;
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);

@@ -7,20 +7,27 @@
  * rules.
  */
 import {
-  lastHeartbeat,
+  lastHeartbeatOfAlivePeer,
   type Membership,
   senderReceivesDirectlyFrom,
 } from "../../membership/mod.ts";
-import type { Event, Instant, LinkName, Millis, NodeName, Release } from "../../../model/mod.ts";
+import type {
+  Event,
+  HbReleaseInfo,
+  Instant,
+  LinkName,
+  Millis,
+  NodeName,
+} from "../../../model/mod.ts";
 import {
+  type DatagramRejectionReason,
   type Heartbeat,
   type MessageCodec,
   type ReceivedDatagram,
-  type RejectReason,
   wrapForRelay,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import { IncompatibleNodeTracker, RejectedDatagramLog } from "./limited_events.ts";
+import { IncompatibleNodeTracker, RejectedDatagramCounter } from "./limited_events.ts";
 
 /** The result of receiving one datagram. */
 export interface InboxResult {
@@ -40,7 +47,7 @@ const RELAYS = 2;
 const MAX_HOPS = 2;
 
 export class DatagramInbox {
-  readonly #rejected = new RejectedDatagramLog();
+  readonly #rejected = new RejectedDatagramCounter();
   readonly #incompatible: IncompatibleNodeTracker;
   #received = 0;
 
@@ -65,7 +72,7 @@ export class DatagramInbox {
     return this.#rejected.counters();
   }
 
-  /** Warnings about recently rejected datagrams; see `RejectedDatagramLog`. */
+  /** Warnings about recently rejected datagrams; see `RejectedDatagramCounter`. */
   rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
     return this.#rejected.rejectionWarnings(maxAge, now);
   }
@@ -101,7 +108,7 @@ export class DatagramInbox {
   }
 
   /** This node's hb release, and the protocol level that it currently sends. */
-  get own(): { readonly release: Release; readonly level: number } {
+  get own(): { readonly release: HbReleaseInfo; readonly level: number } {
     const { release, level } = this.codec;
     return { release, level };
   }
@@ -110,7 +117,7 @@ export class DatagramInbox {
    * The release of a node that sent an incompatible message within `maxAge`, or null if it sent
    * none.
    */
-  incompatibleRelease(node: NodeName, maxAge: Millis, now: Instant): Release | null {
+  incompatibleRelease(node: NodeName, maxAge: Millis, now: Instant): HbReleaseInfo | null {
     return this.#incompatible.releaseOf(node, maxAge, now);
   }
 
@@ -124,7 +131,7 @@ export class DatagramInbox {
     return [...this.#count(refused.why, link, now), ...events.map(reported)];
   }
 
-  #count(rejection: RejectReason, link: LinkName, now: Instant): readonly Effect[] {
+  #count(rejection: DatagramRejectionReason, link: LinkName, now: Instant): readonly Effect[] {
     const events = this.#rejected.count(rejection, link, now);
     // The first datagrams of every restarted peer are rejected as possible replays. That is normal,
     // so they are counted but not logged.
@@ -171,7 +178,7 @@ export class DatagramInbox {
   }
 
   #lastHeartbeatOf(name: NodeName): Heartbeat | null {
-    return lastHeartbeat(this.membership.peer(name));
+    return lastHeartbeatOfAlivePeer(this.membership.peer(name));
   }
 }
 

@@ -5,14 +5,18 @@
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
   type Event,
+  type HbReleaseInfo,
   type Instant,
   type LinkName,
   type Millis,
+  millisBetween,
   type NodeName,
-  type Release,
-  since,
 } from "../../../model/mod.ts";
-import { type DecodeError, haveCommonProtocolLevel, type RejectReason } from "../../wire/mod.ts";
+import {
+  type DatagramRejectionReason,
+  haveCommonProtocolLevel,
+  type MessageDecodeError,
+} from "../../wire/mod.ts";
 
 const LOG_INTERVAL: Millis = 60_000;
 
@@ -24,7 +28,7 @@ const DIFFERENT_FILES = {
   unknownKey: "are signed with an unknown key. Use the same keys file",
   badSignature: "have an invalid signature. Use the same keys file",
   unknownNode: "come from a node that is not configured. Use the same cluster.toml",
-} satisfies Partial<Record<RejectReason, string>>;
+} satisfies Partial<Record<DatagramRejectionReason, string>>;
 
 /** Allows one event per key in each `LOG_INTERVAL`. */
 class RateLimiter<Key> {
@@ -33,7 +37,7 @@ class RateLimiter<Key> {
   /** Returns true if the event may be logged now, and if so begins a new interval. */
   tryAcquire(key: Key, now: Instant): boolean {
     const loggedAt = this.#loggedAt.get(key);
-    if (loggedAt !== undefined && since(loggedAt, now) < LOG_INTERVAL) return false;
+    if (loggedAt !== undefined && millisBetween(loggedAt, now) < LOG_INTERVAL) return false;
     this.#loggedAt.set(key, now);
     return true;
   }
@@ -48,7 +52,7 @@ interface RejectionStats {
 }
 
 /** Counts rejected datagrams by reason. */
-export class RejectedDatagramLog {
+export class RejectedDatagramCounter {
   readonly #byReason = new Map<string, RejectionStats>();
   readonly #rateLimiter = new RateLimiter<string>();
   #total = 0;
@@ -74,7 +78,7 @@ export class RejectedDatagramLog {
   rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
     return [...this.#byReason].flatMap(([junk, { at, link }]) => {
       const found = getOwnProperty<string>(DIFFERENT_FILES, junk);
-      if (found === undefined || since(at, now) >= maxAge) return [];
+      if (found === undefined || millisBetween(at, now) >= maxAge) return [];
       return [
         `Packets rejected on ${link}, possibly from a node that appears offline: they ` +
         `${found} on all nodes`,
@@ -91,12 +95,15 @@ export class RejectedDatagramLog {
 
 /** Tracks the nodes that share no protocol level with this node. They are alive but cannot join. */
 export class IncompatibleNodeTracker {
-  readonly #lastSeen = new Map<NodeName, { readonly release: Release; readonly at: Instant }>();
+  readonly #lastSeen = new Map<
+    NodeName,
+    { readonly release: HbReleaseInfo; readonly at: Instant }
+  >();
   readonly #rateLimiter = new RateLimiter<NodeName>();
 
-  constructor(private readonly own: Release) {}
+  constructor(private readonly own: HbReleaseInfo) {}
 
-  note(node: NodeName, { release }: DecodeError, now: Instant): readonly Event[] {
+  note(node: NodeName, { release }: MessageDecodeError, now: Instant): readonly Event[] {
     if (release === null || haveCommonProtocolLevel(release, this.own)) return [];
     this.#lastSeen.set(node, { release, at: now });
     return this.#rateLimiter.tryAcquire(node, now)
@@ -105,14 +112,14 @@ export class IncompatibleNodeTracker {
   }
 
   /** The node's release if it sent an incompatible message within `maxAge`, otherwise null. */
-  releaseOf(node: NodeName, maxAge: Millis, now: Instant): Release | null {
+  releaseOf(node: NodeName, maxAge: Millis, now: Instant): HbReleaseInfo | null {
     const seen = this.#lastSeen.get(node);
-    return seen !== undefined && since(seen.at, now) < maxAge ? seen.release : null;
+    return seen !== undefined && millisBetween(seen.at, now) < maxAge ? seen.release : null;
   }
 }
 
 /** Reports values that could not be stored or sent because they exceed a size limit. */
-export class OversizedValueLog {
+export class OversizedValueEventLimiter {
   readonly #rateLimiter = new RateLimiter<NodeName>();
 
   constructor(private readonly what: Extract<Event, { readonly kind: "excess" }>["what"]) {}

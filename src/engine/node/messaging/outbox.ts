@@ -8,35 +8,35 @@
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import {
-  earliest,
+  earliestInstant,
   type Event,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  since,
 } from "../../../model/mod.ts";
 import type {
-  FenceMessage,
+  ActionDispatchMessage,
+  FenceRequestMessage,
   Heartbeat,
   Message,
   MessageCodec,
   NodeGeneration,
-  OrdersMessage,
   ReportMessage,
   ResendRequest,
   WireMessage,
 } from "../../wire/mod.ts";
 import type { TransientAttributes } from "../requests/attributes.ts";
 import type { Effect } from "../effect.ts";
-import { OversizedValueLog } from "./limited_events.ts";
+import { OversizedValueEventLimiter } from "./limited_events.ts";
 import type { NodeEngineOptions } from "../node_init.ts";
 import type { PublishedNodeState } from "./own_state.ts";
 import {
   areNonResourceReportFieldsSame,
   diffNodeAttributes,
-  type LastReportInputs,
+  type PreviousReportInputs,
   type ReportDelta,
   reportWithoutOperationHistories,
 } from "./report_delta.ts";
@@ -77,7 +77,7 @@ export class Outbox {
    * `Executor.version` counts those.
    */
   #otherChanges = 0;
-  #lastReport: LastReportInputs | null = null;
+  #lastReport: PreviousReportInputs | null = null;
   /** When the oldest unreported operation began, or null if there is none. */
   #begunAt: Instant | null = null;
   #lastHeartbeatKey: string | null = null;
@@ -106,7 +106,7 @@ export class Outbox {
   #beats = 0;
   /** Why the last report could not be sent, or null if it was sent. */
   #tooLong: string | null = null;
-  readonly #oversize = new OversizedValueLog("report");
+  readonly #oversize = new OversizedValueEventLimiter("report");
 
   constructor(
     private readonly codec: MessageCodec,
@@ -137,7 +137,7 @@ export class Outbox {
   get reportDeadline(): Instant {
     if (this.#begunAt === null) return NEVER;
     const changes = this.executor.version - (this.#lastReport?.executor ?? 0);
-    return later(this.#begunAt, Math.max(RESULT_WITHIN, changes * WAIT_PER_CHANGE));
+    return instantAfter(this.#begunAt, Math.max(RESULT_WITHIN, changes * WAIT_PER_CHANGE));
   }
 
   get datagrams(): number {
@@ -292,9 +292,9 @@ export class Outbox {
     if (!this.isDue(now)) {
       if (contentKey === this.#lastHeartbeatKey) return false;
       const pause = Math.max(0, this.membership.names.length + 1 - MAX_UNBATCHED_NODES);
-      const next = later(this.#lastHeartbeatAt, pause);
+      const next = instantAfter(this.#lastHeartbeatAt, pause);
       if (next > now) {
-        this.#nextHeartbeatAt = earliest(this.#nextHeartbeatAt, next);
+        this.#nextHeartbeatAt = earliestInstant(this.#nextHeartbeatAt, next);
         return false;
       }
     }
@@ -306,10 +306,10 @@ export class Outbox {
     this.#lastHeartbeat = message;
     this.#lastHeartbeatAt = now;
     // Heartbeats keep a fixed schedule, so a late one does not delay the following ones.
-    const beat = later(this.#nextHeartbeatAt, interval);
+    const beat = instantAfter(this.#nextHeartbeatAt, interval);
     this.#nextHeartbeatAt = this.isDue(now)
-      ? (beat > now ? beat : later(now, interval))
-      : later(now, interval);
+      ? (beat > now ? beat : instantAfter(now, interval))
+      : instantAfter(now, interval);
     return this.send(message, null, now);
   }
 
@@ -327,7 +327,7 @@ export class Outbox {
    */
   skip(interval: Millis, now: Instant): void {
     this.#begunAt = null;
-    if (this.isDue(now)) this.#nextHeartbeatAt = later(now, interval);
+    if (this.isDue(now)) this.#nextHeartbeatAt = instantAfter(now, interval);
   }
 
   #buildHeartbeat(ownState: PublishedNodeState, now: Instant): Heartbeat {
@@ -381,7 +381,7 @@ export class Outbox {
     if (this.membership.names.length < MAX_UNBATCHED_NODES) {
       return this.sendFullReport(ownState, to, now);
     }
-    if (since(this.#answeredAllAt, now) < REQUEST_BATCH_WINDOW) return [];
+    if (millisBetween(this.#answeredAllAt, now) < REQUEST_BATCH_WINDOW) return [];
     this.#answeredAllAt = now;
     return this.sendFullReport(ownState, null, now);
   }
@@ -402,7 +402,7 @@ export class Outbox {
   noteMissingReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const missedAt = this.#missedAt.get(from) ?? now;
     this.#missedAt.set(from, missedAt);
-    const isLost = since(missedAt, now) >= this.membership.links.delay(from);
+    const isLost = millisBetween(missedAt, now) >= this.membership.links.delay(from);
     return isLost ? this.requestReport(from, interval, now) : [];
   }
 
@@ -410,13 +410,13 @@ export class Outbox {
   requestReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const before = this.#requestedAt.get(from);
     const pause = Math.max(interval * REQUEST_INTERVAL_FRACTION, this.membership.links.delay(from));
-    if (before !== undefined && since(before, now) < pause) return [];
+    if (before !== undefined && millisBetween(before, now) < pause) return [];
     const lost = this.codec.lostFrom(from);
     if (lost === null) return [];
     // In a large cluster, ask all nodes at once if another report was requested a moment ago. Two
     // missing reports suggest a cold start, when every node's report is missing.
     const isForAll = lost.length === 0 && this.membership.names.length >= MAX_UNBATCHED_NODES &&
-      [...this.#requestedAt.values()].some((at) => since(at, now) < REQUEST_BATCH_WINDOW);
+      [...this.#requestedAt.values()].some((at) => millisBetween(at, now) < REQUEST_BATCH_WINDOW);
     const asked = isForAll ? this.membership.names : [from];
     for (const name of asked) this.#requestedAt.set(name, now);
     const received = this.codec.receivedFrom(asked);
@@ -458,13 +458,21 @@ export class Outbox {
    * Sends orders, split over several messages if necessary. The orders are independent of each
    * other.
    */
-  sendOrders(message: OrdersMessage | FenceMessage, to: NodeName, now: Instant): readonly Effect[] {
+  sendOrders(
+    message: ActionDispatchMessage | FenceRequestMessage,
+    to: NodeName,
+    now: Instant,
+  ): readonly Effect[] {
     const sent = this.#trySend(message, to, now);
     const { orders } = message;
     if (sent !== null || orders.length < 2) return sent ?? [];
     const half = Math.ceil(orders.length / 2);
     return [orders.slice(0, half), orders.slice(half)].flatMap((part) =>
-      this.sendOrders({ ...message, orders: part } as OrdersMessage | FenceMessage, to, now)
+      this.sendOrders(
+        { ...message, orders: part } as ActionDispatchMessage | FenceRequestMessage,
+        to,
+        now,
+      )
     );
   }
 

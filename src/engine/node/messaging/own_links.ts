@@ -6,8 +6,8 @@ import {
   type LinkConfig,
   type LinkName,
   type Millis,
+  millisBetween,
   type NodeName,
-  since,
 } from "../../../model/mod.ts";
 
 interface OwnLink {
@@ -54,7 +54,7 @@ export class LocalLinkStates {
   /** The time since this node was last partitioned: 0 if it is now, or null if it never was. */
   cutOffFor(now: Instant): Millis | null {
     this.#noteCutOff(now);
-    return this.#cutOffAt === null ? null : Math.floor(since(this.#cutOffAt, now));
+    return this.#cutOffAt === null ? null : Math.floor(millisBetween(this.#cutOffAt, now));
   }
 
   #noteCutOff(now: Instant): void {

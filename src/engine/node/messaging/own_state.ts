@@ -1,15 +1,15 @@
 /** The state that this node publishes in its heartbeats and reports. */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
-  type FollowedDc,
-  MAX_REASON_LENGTH,
+  formatReasonClause,
+  MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   type NodeName,
   type NodeReport,
   type PendingFencing,
   type Reason,
-  reasonText,
-  type Settings,
+  type RecognizedDcAndEpoch,
+  type RuntimeSettingsByKey,
   truncateWithEllipsis,
   type UnitName,
 } from "../../../model/mod.ts";
@@ -19,12 +19,12 @@ export interface PublishedNodeState
   extends Omit<Heartbeat, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
   readonly self: NodeName;
   readonly generation: number;
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   readonly blocked: readonly BlockedUnit[];
   readonly pending: readonly PendingFencing[];
   readonly cutOffFor: Millis | null;
   readonly reported: NonResourceReportFields;
-  readonly follows: FollowedDc | null;
+  readonly follows: RecognizedDcAndEpoch | null;
 }
 
 /**
@@ -71,10 +71,11 @@ const MIN_REASON = 20;
 
 /**
  * Returns the maximum length of one "why it cannot run" text, in a report that has `count` such
- * texts. The result is at most `MAX_REASON_LENGTH`, because receivers reject longer texts.
+ * texts. The result is at most `MAX_SENT_EXPLANATION_LENGTH`, because receivers reject longer
+ * texts.
  */
 const maxReasonLength = (count: number): number =>
-  Math.max(MIN_REASON, Math.min(MAX_REASON_LENGTH, Math.floor(REASONS_LIMIT / count)));
+  Math.max(MIN_REASON, Math.min(MAX_SENT_EXPLANATION_LENGTH, Math.floor(REASONS_LIMIT / count)));
 
 /**
  * Converts the reason why each group, clone or resource cannot run into text, for reports and the
@@ -85,7 +86,7 @@ export const describeBlockedUnits = (
 ): readonly BlockedUnit[] =>
   blocked.map(({ unit, reason }) => ({
     unit,
-    why: truncateWithEllipsis(reasonText(reason), maxReasonLength(blocked.length)),
+    why: truncateWithEllipsis(formatReasonClause(reason), maxReasonLength(blocked.length)),
     unsureOf: reason.kind === "unknown" ? reason.node : null,
   }));
 
@@ -105,7 +106,7 @@ export const buildPublishedNodeState = (
   blocked: describeBlockedUnits(coordinating?.blocked ?? []),
   pending: coordinating?.fencing.progress.map(({ problem, because, ...rest }) => ({
     ...rest,
-    because: truncateWithEllipsis(because, MAX_REASON_LENGTH),
-    problem: problem === null ? null : truncateWithEllipsis(problem, MAX_REASON_LENGTH),
+    because: truncateWithEllipsis(because, MAX_SENT_EXPLANATION_LENGTH),
+    problem: problem === null ? null : truncateWithEllipsis(problem, MAX_SENT_EXPLANATION_LENGTH),
   })) ?? [],
 });

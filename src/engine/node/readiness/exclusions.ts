@@ -5,15 +5,15 @@
 import {
   banAppliesToNode,
   type ClusterNodeState,
-  configPartsByName,
-  effectiveMeta,
+  effectiveMetaAttributes,
   INFINITY,
   type LocationConstraint,
+  resourceHierarchyByName,
   type ResourceId,
 } from "../../../model/mod.ts";
-import type { ClusterView } from "../../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import { evaluateRule, type RuleContext } from "../../scheduler/mod.ts";
-import { bansIn, runtimeOverridesIn } from "../../settings/mod.ts";
+import { bansInRuntimeSettings, runtimeOverridesIn } from "../../settings/mod.ts";
 
 /**
  * Returns the resources that cannot run on the node, because of a constraint, a ban or the target
@@ -23,10 +23,10 @@ import { bansIn, runtimeOverridesIn } from "../../settings/mod.ts";
  */
 export function resourcesExcludedFromNode(
   { name: node, attributes }: Pick<ClusterNodeState, "name" | "attributes">,
-  { config, units, settings }: ClusterView,
+  { config, units, settings }: ActiveConfigWithRuntimeState,
   now: number,
 ): ReadonlySet<ResourceId> {
-  const parts = configPartsByName(config);
+  const parts = resourceHierarchyByName(config);
   const unitOf = (name: string): string => parts.get(name)?.parents.at(-1)?.name ?? name;
   const builtIn = { "#uname": node, "#id": node, "#kind": "cluster", "#cluster-name": config.name };
   const context = { now, attributes: new Map(Object.entries({ ...attributes, ...builtIn })) };
@@ -34,7 +34,9 @@ export function resourcesExcludedFromNode(
   const allowed = new Set(locations.map(({ resource }) => unitOf(resource)));
   const banned = new Set([
     ...locations.filter(({ where }) => where.score === -INFINITY),
-    ...bansIn(settings, config).filter((ban) => !ban.promoted && banAppliesToNode(ban, node)),
+    ...bansInRuntimeSettings(settings, config).filter((ban) =>
+      !ban.promoted && banAppliesToNode(ban, node)
+    ),
     ...config.locations.filter(({ discovery, resource }) =>
       discovery === "exclusive" && !allowed.has(unitOf(resource))
     ),
@@ -58,7 +60,7 @@ export function resourcesExcludedFromNode(
     const first = banned.has(name) ? 0 : members.findIndex(({ id }) => {
       const part = parts.get(id);
       return part !== undefined &&
-        effectiveMeta(part, config.defaults, overrides).targetRole === "stopped";
+        effectiveMetaAttributes(part, config.defaults, overrides).targetRole === "stopped";
     });
     return first < 0 ? [] : members.slice(first).map(({ id }) => id);
   }));

@@ -1,25 +1,25 @@
 /** Separates real readiness failures from those that are normal on a standby node. */
 import {
   type ClusterConfig,
-  type ReadinessReport,
   type ResourceConfig,
   type ResourceId,
+  type StandbyReadinessReport,
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
-import { withColocatedResources } from "../../scheduler/mod.ts";
+import { colocationClosureOf } from "../../scheduler/mod.ts";
 
 /**
  * A reason why this host may be unable to start a resource. For a problem with a file, `path` is
  * the file's path after resolving symbolic links.
  */
-export type ReadinessProblem =
+export type StandbyReadinessProblem =
   & { readonly reason: string }
   & (
     | { readonly kind: "file"; readonly path: string }
     | { readonly kind: "interface" | "preflight" | "inconclusive" }
   );
 
-export type ResourceReadinessProblem = ReadinessProblem & { readonly resource: ResourceId };
+export type ResourceReadinessProblem = StandbyReadinessProblem & { readonly resource: ResourceId };
 
 const FILE_SYSTEM = /^(Filesystem|ZFS|symlink)$|\.(auto)?mount$/;
 const BLOCK_DEVICE = /^(LVM|LVM-activate|drbd|drbddisk|iscsi|Raid1|mdraid|crypt)$/;
@@ -42,11 +42,11 @@ interface Provider {
  * inconclusive if a stopped resource could have caused it, such as an unmounted file system.
  * @param active the resources that ran on this node during the whole check.
  */
-export function classifyReadinessFindings(
+export function splitFailedAndInconclusiveChecks(
   findings: readonly ResourceReadinessProblem[],
   config: ClusterConfig,
   active: ReadonlySet<ResourceId>,
-): Pick<ReadinessReport, "failed" | "inconclusive"> {
+): Pick<StandbyReadinessReport, "failed" | "inconclusive"> {
   const failed: Record<ResourceId, string> = {};
   const inconclusive: Record<ResourceId, string> = {};
   const providers = findings.length === 0 ? [] : absentProviders(config, active);
@@ -67,11 +67,11 @@ const absentProviders = (
   config.resources.filter(({ id, agent }) =>
     !active.has(id) && [FILE_SYSTEM, BLOCK_DEVICE, INTERFACE].some((one) => one.test(agent.type))
   ).map((resource) => {
-    const tied = withColocatedResources(config, [resource.id]);
+    const tied = colocationClosureOf(config, [resource.id]);
     const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);
     const inSets = config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources))
       .filter((names) => names.some((name) => tied.has(name))).flat();
-    return { resource, related: withColocatedResources(config, [...tied, ...ordered, ...inSets]) };
+    return { resource, related: colocationClosureOf(config, [...tied, ...ordered, ...inSets]) };
   });
 
 function explains({ resource, related }: Provider, finding: ResourceReadinessProblem): boolean {

@@ -1,6 +1,6 @@
 /** Refuses a command that would move a running resource to a node that is not ready for it. */
 import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
-import type { ClusterView } from "../../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import { activeNodesOf, computePlan, initialScheduleInput } from "../../scheduler/mod.ts";
 import type { Request } from "../input.ts";
 import { buildReadinessView } from "./view.ts";
@@ -10,7 +10,7 @@ import { buildReadinessView } from "./view.ts";
  * Forced requests are excluded. So are bans with an explicit ID, because those come from programs
  * such as DRBD's fence handler.
  */
-export const isRefusableMoveRequest = (request: Request): boolean =>
+export const requiresReadyDestinationNode = (request: Request): boolean =>
   (request.kind === "move" || (request.kind === "standby" && request.on) ||
     (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
 
@@ -21,8 +21,8 @@ export const isRefusableMoveRequest = (request: Request): boolean =>
  * - a move, standby or ban that hb may refuse;
  * - a command that can cause a failback.
  */
-export const needsFreshReadiness = (request: Request): boolean =>
-  isRefusableMoveRequest(request) || request.kind === "verifyReadiness" ||
+export const needsStartReadinessRecheck = (request: Request): boolean =>
+  requiresReadyDestinationNode(request) || request.kind === "verifyReadiness" ||
   request.kind === "cleanup" ||
   (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
 
@@ -33,7 +33,7 @@ export const needsFreshReadiness = (request: Request): boolean =>
  */
 export function reasonToRefuseMoveToUnreadyNode(
   { kind }: Request,
-  view: ClusterView,
+  view: ActiveConfigWithRuntimeState,
   before: ClusterState,
   after: () => ClusterState,
 ): string | null {

@@ -8,7 +8,7 @@
  * unchanged result causes no traffic.
  */
 import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
-import type { PeerReports } from "../../coordinator/mod.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -18,14 +18,14 @@ import {
   isWitness,
   type NodeName,
   type NodeReport,
-  type ReadinessReport,
   type ResourceId,
+  type StandbyReadinessReport,
   unitsOf,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
-import { classifyReadinessFindings, type ResourceReadinessProblem } from "./findings.ts";
+import { type ResourceReadinessProblem, splitFailedAndInconclusiveChecks } from "./findings.ts";
 
-interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
+interface Verification extends Pick<StandbyReadinessReport, "request" | "answered"> {
   readonly config: ClusterConfig;
   readonly active: ReadonlySet<ResourceId>;
 }
@@ -39,11 +39,11 @@ const EVENTS_PER_RESULT = 10;
 
 export class ResourceReadinessTracker {
   /** This node's readiness report. Undefined until the first verification is scheduled. */
-  #report: ReadinessReport | undefined;
+  #report: StandbyReadinessReport | undefined;
   #config: ClusterConfig | null = null;
   #isDue = false;
   #running: Verification | null = null;
-  #peerRequests: ReadinessReport["answered"] = {};
+  #peerRequests: StandbyReadinessReport["answered"] = {};
   #ownAnswered = 0;
   readonly #alarms = new Set<ResourceId>();
 
@@ -51,7 +51,7 @@ export class ResourceReadinessTracker {
     private readonly self: NodeName,
     private generation: number,
     private readonly membership: Membership,
-    private readonly reports: PeerReports,
+    private readonly reports: PeerReportStore,
     private readonly executor: Executor,
   ) {}
 
@@ -63,7 +63,7 @@ export class ResourceReadinessTracker {
    * The node's readiness report, which is the same object until it changes. Undefined if the node
    * is offline or runs an older hb.
    */
-  of(node: NodeName): ReadinessReport | undefined {
+  of(node: NodeName): StandbyReadinessReport | undefined {
     if (node === this.self) return this.#report;
     const peer = this.membership.peer(node);
     return peer.kind === "alive"
@@ -152,7 +152,7 @@ export class ResourceReadinessTracker {
     const run = this.#running;
     this.#running = null;
     if (run === null || run.config !== this.#config) return [];
-    const result = classifyReadinessFindings(
+    const result = splitFailedAndInconclusiveChecks(
       findings,
       run.config,
       run.active.intersection(this.#active(run.config, now)),
@@ -175,7 +175,7 @@ export class ResourceReadinessTracker {
     });
   }
 
-  #update(changes: Partial<ReadinessReport>): void {
+  #update(changes: Partial<StandbyReadinessReport>): void {
     const next = this.#report && { ...this.#report, ...changes };
     if (JSON.stringify(next) !== JSON.stringify(this.#report)) this.#report = next;
   }

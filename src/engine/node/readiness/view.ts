@@ -5,15 +5,15 @@
 import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import {
   CONNECTIVITY_LOSS_TEXTS,
-  type ReadinessReport,
   type ResourceId,
+  type StandbyReadinessReport,
   type UnitName,
   virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
-import type { ClusterView } from "../../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import { resourcesExcludedFromNode } from "./exclusions.ts";
 
-export interface ReadinessEntry {
+export interface UnpassedReadinessCheck {
   readonly unit: UnitName;
   readonly resource: ResourceId;
   readonly reason: string;
@@ -25,8 +25,8 @@ export interface ReadinessView {
    * configuration.
    */
   readonly verified: boolean;
-  readonly failed: readonly ReadinessEntry[];
-  readonly inconclusive: readonly ReadinessEntry[];
+  readonly failed: readonly UnpassedReadinessCheck[];
+  readonly inconclusive: readonly UnpassedReadinessCheck[];
   /**
    * The resources, groups and clones that must not run on this node because they are disabled or
    * banned. Their readiness problems are not listed.
@@ -41,12 +41,12 @@ export interface ReadinessView {
  */
 export function buildReadinessView(
   node: Pick<ObservedNodeState, "name" | "attributes" | "readiness" | "standing">,
-  view: ClusterView,
+  view: ActiveConfigWithRuntimeState,
   now: number,
 ): { readonly readiness?: ReadinessView } {
   if (node.readiness === undefined || node.standing === "witness") return {};
   const excluded = resourcesExcludedFromNode(node, view, now);
-  const entries = (reasons: ReadinessReport["failed"]): readonly ReadinessEntry[] =>
+  const entries = (reasons: StandbyReadinessReport["failed"]): readonly UnpassedReadinessCheck[] =>
     view.units.flatMap(({ name: unit, members }) =>
       members.flatMap(({ id: resource }) => {
         const reason = reasons[resource];

@@ -1,25 +1,25 @@
 /** Validates the requests of `hb ban` and `hb clear`, and writes them to the runtime settings. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  type ConfigPart,
-  configPartsByName,
   defaultBanConstraintId,
   explainWhyBansAreUnsupported,
   hasDefaultBanId,
   haveSameBanScope,
   isBanBeingLiftedFromOtherNodes,
   MAX_NAME_LENGTH,
-  MAX_TEXT_LENGTH,
-  mergeSettings,
+  MAX_VALUE_OR_MESSAGE_LENGTH,
+  mergeRuntimeSettings,
   type ResourceBan,
-  type Settings,
+  resourceHierarchyByName,
+  type ResourceHierarchyEntry,
+  type RuntimeSettingsByKey,
   stripInstanceSuffix,
 } from "../../../model/mod.ts";
 import {
-  banKey,
-  bansIn,
+  bansInRuntimeSettings,
   clearPendingMove,
   pendingMoves,
+  runtimeSettingKeyOfBan,
   setBan,
   setSettingTimeLimit,
   updateBanUnlessSuperseded,
@@ -34,15 +34,18 @@ const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
  * key is checked, which is the one for the ban's expiry time.
  */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
-  `lifetime/${banKey(ban)}`.length <= MAX_NAME_LENGTH;
+  `lifetime/${runtimeSettingKeyOfBan(ban)}`.length <= MAX_NAME_LENGTH;
 
 /**
  * Finds the resource, group or clone with this name. The name of a cloned resource or of an
  * instance resolves to the clone. Agents request bans by their own resource name, because they do
  * not know the clone's name.
  */
-function partNamed(name: string, { config }: RuntimeSettingRequestContext): ConfigPart | undefined {
-  const part = configPartsByName(config).get(stripInstanceSuffix(name));
+function partNamed(
+  name: string,
+  { config }: RuntimeSettingRequestContext,
+): ResourceHierarchyEntry | undefined {
+  const part = resourceHierarchyByName(config).get(stripInstanceSuffix(name));
   return part?.parents.find((outer) => config.clones.some((one) => one.name === outer.name)) ??
     part;
 }
@@ -52,7 +55,7 @@ export function acceptBanRequest(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
   view: RuntimeSettingRequestContext,
   seconds: number,
-): Result<Settings, string> | null {
+): Result<RuntimeSettingsByKey, string> | null {
   const { config, self, settings } = view;
   const resource = partNamed(name, view)?.name;
   if (resource === undefined) return null;
@@ -68,7 +71,7 @@ export function acceptBanRequest(
     return refuse("a constraint ID must be an XML name that does not start with cli-ban-");
   }
   const banId = id ?? defaultBanConstraintId(resource, nodes.join());
-  const existing = bansIn(settings, config).find((one) =>
+  const existing = bansInRuntimeSettings(settings, config).find((one) =>
     one.resource === resource && one.id === banId
   );
   const ban = existing ?? { resource, id: banId };
@@ -80,9 +83,9 @@ export function acceptBanRequest(
   const base = existing?.lifting ? updateBanUnlessSuperseded(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
   // Refuse a ban whose value is too long, because peers would reject every report that contains it.
-  if ((banned[banKey(ban)]?.value ?? "").length > MAX_TEXT_LENGTH) {
+  if ((banned[runtimeSettingKeyOfBan(ban)]?.value ?? "").length > MAX_VALUE_OR_MESSAGE_LENGTH) {
     return refuse(
-      `the list of nodes is too long; a ban is limited to ${MAX_TEXT_LENGTH} characters`,
+      `the list of nodes is too long; a ban is limited to ${MAX_VALUE_OR_MESSAGE_LENGTH} characters`,
     );
   }
   if (validateOnly) return ok(settings);
@@ -98,7 +101,7 @@ export function acceptBanRequest(
   ) {
     return refuse(`another request has created or changed the ban ${ban.id}`);
   }
-  return ok(setSettingTimeLimit(banned, banKey(ban), lasts ?? null, self, seconds));
+  return ok(setSettingTimeLimit(banned, runtimeSettingKeyOfBan(ban), lasts ?? null, self, seconds));
 }
 
 /**
@@ -110,12 +113,14 @@ export function acceptClearBanRequest(
   { name, id, node, promoted }: ClearBanRequest,
   view: RuntimeSettingRequestContext,
   seconds: number,
-): Result<Settings, string> | null {
+): Result<RuntimeSettingsByKey, string> | null {
   const { config, self, settings } = view;
   const part = partNamed(name, view);
   const resource = part?.name ?? name;
   const names = [resource, ...part?.memberNames ?? []];
-  const bans = bansIn(settings, config).filter((ban) => names.includes(ban.resource));
+  const bans = bansInRuntimeSettings(settings, config).filter((ban) =>
+    names.includes(ban.resource)
+  );
   if (part === undefined && bans.length === 0) return null;
   const lifted = bans.filter((ban) =>
     (id === null ? hasDefaultBanId(ban) : ban.id === id) &&
@@ -137,5 +142,5 @@ export function acceptClearBanRequest(
   return ok([
     ...[...lifted, ...unseen].map((ban) => setBan(settings, ban, null, self, seconds)),
     ...moves.map((move) => clearPendingMove(settings, move.unit, self, seconds)),
-  ].reduce(mergeSettings, settings));
+  ].reduce(mergeRuntimeSettings, settings));
 }

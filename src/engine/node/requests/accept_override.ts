@@ -4,10 +4,10 @@
  */
 import { isTwoNodeCluster, totalVotesOf } from "../../membership/mod.ts";
 import type { ClusterConfig, Instant, NodeName } from "../../../model/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
-import type { Snapshot } from "../snapshot/snapshot.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
+import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
 
-type Parts = NodeParts & { readonly config: ClusterConfig };
+type Parts = NodeEngineComponents & { readonly config: ClusterConfig };
 
 /**
  * Grants quorum to this partition after an operator has confirmed that `nodes` are powered off.
@@ -76,13 +76,13 @@ function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | nul
       "all unreachable nodes are powered off";
 }
 
-const remainingListenTime = ({ membership }: NodeParts, now: Instant): number =>
+const remainingListenTime = ({ membership }: NodeEngineComponents, now: Instant): number =>
   membership.deadtime - membership.listening(now);
 
 export function buildQuorumOverrideView(
-  parts: NodeParts,
+  parts: NodeEngineComponents,
   now: Instant,
-): Pick<Snapshot["quorum"], "override" | "overrideDelay"> {
+): Pick<ClusterStatusSnapshot["quorum"], "override" | "overrideDelay"> {
   const override = parts.membership.override(now);
   if (override !== null) return { override };
   const overrideDelay = Math.ceil(remainingListenTime(parts, now));

@@ -6,14 +6,14 @@ import { baseResourceId } from "../../executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
-  type ConfigPart,
-  configPartsByName,
-  effectiveMeta,
-  mergeSettings,
+  effectiveMetaAttributes,
+  mergeRuntimeSettings,
   type NodeName,
+  resourceHierarchyByName,
+  type ResourceHierarchyEntry,
   type ResourceId,
   type ResourceMetaAttributes,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
 import {
   isInMaintenance,
@@ -24,13 +24,13 @@ import {
   setSettingTimeLimit,
 } from "../../settings/mod.ts";
 import type { RuntimeSettingRequest } from "../input.ts";
-import type { Snapshot } from "../snapshot/snapshot.ts";
+import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
 
 export interface RuntimeSettingRequestContext {
   readonly self: NodeName;
   readonly config: ClusterConfig;
-  readonly settings: Settings;
-  readonly snapshot: () => Snapshot;
+  readonly settings: RuntimeSettingsByKey;
+  readonly snapshot: () => ClusterStatusSnapshot;
 }
 
 /**
@@ -42,7 +42,7 @@ export function acceptRuntimeSettingRequest(
   request: RuntimeSettingRequest,
   view: RuntimeSettingRequestContext,
   seconds: number,
-): Result<Settings, string> | null {
+): Result<RuntimeSettingsByKey, string> | null {
   if (request.kind === "maintenance") {
     const set = write(maintenance(request.node, request.on, view), view, seconds);
     const key = maintenanceSettingKey(request.node);
@@ -52,7 +52,7 @@ export function acceptRuntimeSettingRequest(
     }
     return ok(setSettingTimeLimit(set, key, lasts, view.self, seconds));
   }
-  const part = configPartsByName(view.config).get(request.name);
+  const part = resourceHierarchyByName(view.config).get(request.name);
   if (part === undefined) return null;
   const overrides = overridesFor(request, part, view);
   return overrides.ok ? ok(write(overrides.value, view, seconds)) : overrides;
@@ -66,9 +66,9 @@ const write = (
   overrides: readonly RuntimeOverride[],
   { settings, self }: RuntimeSettingRequestContext,
   seconds: number,
-): Settings =>
+): RuntimeSettingsByKey =>
   overrides.map((override) => setRuntimeOverride(settings, override, self, seconds)).reduce(
-    mergeSettings,
+    mergeRuntimeSettings,
     settings,
   );
 
@@ -92,7 +92,7 @@ function maintenance(
 
 function overridesFor(
   request: Exclude<RuntimeSettingRequest, { readonly kind: "maintenance" }>,
-  part: ConfigPart,
+  part: ResourceHierarchyEntry,
   view: RuntimeSettingRequestContext,
 ): Result<readonly RuntimeOverride[], string> {
   const { name } = part;
@@ -120,7 +120,7 @@ function overridesFor(
  * or clone and its members, and override a stopped target role in cluster.toml.
  */
 function startOverrides(
-  part: ConfigPart,
+  part: ResourceHierarchyEntry,
   view: RuntimeSettingRequestContext,
 ): Result<readonly RuntimeOverride[], string> {
   const stopped = part.parents.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
@@ -139,7 +139,7 @@ function startOverrides(
 }
 
 function manageOverrides(
-  part: ConfigPart,
+  part: ResourceHierarchyEntry,
   view: RuntimeSettingRequestContext,
 ): Result<readonly RuntimeOverride[], string> {
   const unmanaged = part.parents.findLast((outer) => metaIn(outer, view).managed === false);
@@ -158,7 +158,7 @@ function manageOverrides(
 }
 
 function restart(
-  part: ConfigPart,
+  part: ResourceHierarchyEntry,
   view: RuntimeSettingRequestContext,
 ): Result<readonly RuntimeOverride[], string> {
   const { name } = part;
@@ -186,18 +186,22 @@ function restart(
  * Returns the nodes on which any resource of this resource, group or clone is not known to be
  * stopped.
  */
-const nodesRunning = (part: ConfigPart, { units }: Snapshot): readonly NodeName[] =>
+const nodesRunning = (
+  part: ResourceHierarchyEntry,
+  { units }: ClusterStatusSnapshot,
+): readonly NodeName[] =>
   units.flatMap((unit) => unit.resources)
     .filter(({ id }) => isIn(part, id))
     .flatMap(({ on }) => on.filter(({ state }) => state !== "stopped").map(({ node }) => node));
 
-const isIn = ({ resources }: ConfigPart, id: ResourceId): boolean =>
+const isIn = ({ resources }: ResourceHierarchyEntry, id: ResourceId): boolean =>
   resources.includes(baseResourceId(id));
 
 const metaIn = (
-  part: ConfigPart,
+  part: ResourceHierarchyEntry,
   { config, settings }: RuntimeSettingRequestContext,
-): ResourceMetaAttributes => effectiveMeta(part, config.defaults, runtimeOverridesIn(settings));
+): ResourceMetaAttributes =>
+  effectiveMetaAttributes(part, config.defaults, runtimeOverridesIn(settings));
 
 /**
  * Lists a resource, group or clone and its members. Each entry has the meta attributes that
@@ -207,10 +211,10 @@ const metaIn = (
  * - Any other member has no attributes.
  */
 function partWithMembers(
-  part: ConfigPart,
+  part: ResourceHierarchyEntry,
   { config }: RuntimeSettingRequestContext,
 ): readonly { readonly name: string; readonly configured: ResourceMetaAttributes }[] {
-  const known = configPartsByName(config);
+  const known = resourceHierarchyByName(config);
   const own = { ...config.defaults, ...part.parents.at(-1)?.meta, ...part.parents[0]?.meta };
   const cloned = config.clones.find(({ name }) => name as string === part.name)?.of as string;
   return [

@@ -8,7 +8,7 @@
  * another node is repeated until that node's report acknowledges it, and is visible locally at
  * once. A node never has more attributes than a report can carry.
  */
-import type { PeerReports } from "../../coordinator/mod.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
   type Event,
@@ -26,7 +26,7 @@ import {
 import { explainInvalidAttribute } from "../../settings/mod.ts";
 import type { TransientAttributeWrite } from "../../wire/mod.ts";
 import { AttributeDampening, type AttributeDampeningDelays } from "./dampening.ts";
-import { OversizedValueLog } from "../messaging/limited_events.ts";
+import { OversizedValueEventLimiter } from "../messaging/limited_events.ts";
 
 export type NodeAttributeValues = Readonly<Record<string, string>>;
 
@@ -37,7 +37,7 @@ export class TransientAttributes {
   #written: NodeReport["written"] = {};
   readonly #pending = new Map<NodeName, readonly TransientAttributeWrite[]>();
   #serial = 0;
-  readonly #oversize = new OversizedValueLog("attributes");
+  readonly #oversize = new OversizedValueEventLimiter("attributes");
   /**
    * Warnings about saved attributes that were dropped at start-up because they exceed the limits.
    */
@@ -46,7 +46,7 @@ export class TransientAttributes {
   constructor(
     private readonly self: NodeName,
     private generation: number,
-    private readonly reports: PeerReports,
+    private readonly reports: PeerReportStore,
     saved: NodeAttributeValues,
     now: Instant,
   ) {

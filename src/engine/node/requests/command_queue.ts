@@ -21,26 +21,26 @@
  */
 import { hasQuorum } from "../../membership/mod.ts";
 import {
-  earliest,
+  earliestInstant,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   NEVER,
   type NodeName,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
 import {
-  type ConfirmationRequirements,
-  findMissingConfirmation,
-  hasReceivedSettings,
+  findPartyYetToConfirmCommand,
+  hasPeerReceivedRuntimeSettings,
   ignoresLossOfQuorum,
-  quorumSaveProgressOf,
+  type RequiredCommandConfirmations,
+  settingsReplicationProgressOf,
   warningIfOfflineNodesMissChange,
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
 import type { EngineInput, Request } from "../input.ts";
-import type { NodeParts } from "../node_parts.ts";
-import { needsFreshReadiness } from "../readiness/planned_move.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
+import { needsStartReadinessRecheck } from "../readiness/planned_move.ts";
 
 type Command = EngineInput & { readonly kind: "request" };
 
@@ -63,7 +63,7 @@ const PEER_DATA_WITHIN: Millis = 3000;
 
 interface Waiting {
   readonly command: Command;
-  readonly needs: ConfirmationRequirements;
+  readonly needs: RequiredCommandConfirmations;
   readonly arrived: Instant;
   /**
    * The id of the readiness check that the command waits for, or null. That check asks every node
@@ -73,13 +73,13 @@ interface Waiting {
 }
 
 interface Stored extends Waiting {
-  readonly changes: Settings;
+  readonly changes: RuntimeSettingsByKey;
   readonly storedAt: Instant;
   readonly isTentative: boolean;
 }
 
-const REQUIRED: ConfirmationRequirements = { quorum: true, save: "required" };
-const ADVISED: ConfirmationRequirements = { quorum: true, save: "advised" };
+const REQUIRED: RequiredCommandConfirmations = { quorum: true, save: "required" };
+const ADVISED: RequiredCommandConfirmations = { quorum: true, save: "advised" };
 
 /**
  * Returns what other nodes must confirm for this request, such as quorum or a save to disk. Returns
@@ -88,8 +88,8 @@ const ADVISED: ConfirmationRequirements = { quorum: true, save: "advised" };
  */
 function requirementsOf(
   request: Request,
-  { self, leadership }: NodeParts,
-): ConfirmationRequirements | null {
+  { self, leadership }: NodeEngineComponents,
+): RequiredCommandConfirmations | null {
   switch (request.kind) {
     case "ban":
       if (request.validateOnly) return null;
@@ -142,7 +142,7 @@ export class CommandQueue {
 
   /** @param store validates and stores a command; returns null, or the reason for its refusal. */
   constructor(
-    private readonly parts: NodeParts,
+    private readonly parts: NodeEngineComponents,
     private readonly store: (command: Command, now: Instant) => string | null,
   ) {}
 
@@ -151,16 +151,16 @@ export class CommandQueue {
   }
 
   get deadline(): Instant {
-    return this.isEmpty ? NEVER : earliest(
+    return this.isEmpty ? NEVER : earliestInstant(
       this.#retryAt,
-      ...[...this.#waiting].map(({ arrived }) => later(arrived, CONTACT_WITHIN)),
-      ...[...this.#stored].map(({ arrived }) => later(arrived, REPLY_WITHIN)),
+      ...[...this.#waiting].map(({ arrived }) => instantAfter(arrived, CONTACT_WITHIN)),
+      ...[...this.#stored].map(({ arrived }) => instantAfter(arrived, REPLY_WITHIN)),
     );
   }
 
   submit(command: Command, now: Instant): readonly Effect[] {
     const needs = command.confirm ? requirementsOf(command.request, this.parts) : null;
-    const verification = command.confirm && needsFreshReadiness(command.request)
+    const verification = command.confirm && needsStartReadinessRecheck(command.request)
       ? this.parts.readiness.requestAll()
       : null;
     if (needs === null && verification === null) {
@@ -182,18 +182,18 @@ export class CommandQueue {
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
     const { command, needs, arrived, verification } = waiting;
     const { self, readiness } = this.parts;
-    const missing = findMissingConfirmation(
+    const missing = findPartyYetToConfirmCommand(
       this.parts,
       needs,
       (peer) => this.#hasEchoed(peer, arrived),
       now,
     );
-    const isLate = now >= later(arrived, CONTACT_WITHIN);
+    const isLate = now >= instantAfter(arrived, CONTACT_WITHIN);
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
     const isVerifying = verification !== null && !readiness.isAnswered(verification);
     const awaitsPeers = isVerifying || (needs.reports && this.#lacksReports());
-    if (awaitsPeers && !lacksQuorum && now < later(arrived, PEER_DATA_WITHIN)) return [];
+    if (awaitsPeers && !lacksQuorum && now < instantAfter(arrived, PEER_DATA_WITHIN)) return [];
     this.#waiting.delete(waiting);
     if (lacksQuorum || isLate) {
       const why = lacksQuorum ? "has no quorum" : `cannot reach ${missing ?? "its peers in time"}`;
@@ -224,12 +224,15 @@ export class CommandQueue {
   #finish(stored: Stored, now: Instant): readonly Effect[] {
     const { command, needs, arrived, changes, storedAt, isTentative } = stored;
     const { self } = this.parts;
-    const hasChanges = (peer: NodeName): boolean => hasReceivedSettings(this.parts, peer, changes);
-    const missing = findMissingConfirmation(this.parts, needs, hasChanges, now);
-    const save = needs.save && !isTentative ? quorumSaveProgressOf(this.parts, changes, now) : null;
+    const hasChanges = (peer: NodeName): boolean =>
+      hasPeerReceivedRuntimeSettings(this.parts, peer, changes);
+    const missing = findPartyYetToConfirmCommand(this.parts, needs, hasChanges, now);
+    const save = needs.save && !isTentative
+      ? settingsReplicationProgressOf(this.parts, changes, now)
+      : null;
     const awaitsDisks = save?.isPending &&
-      (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
-    if ((missing !== null || awaitsDisks) && now < later(arrived, REPLY_WITHIN)) return [];
+      (needs.save === "required" || now < instantAfter(storedAt, SAVE_WITHIN));
+    if ((missing !== null || awaitsDisks) && now < instantAfter(arrived, REPLY_WITHIN)) return [];
     this.#stored.delete(stored);
     if (missing !== null) {
       const problem = `the result is unknown: ${self} stored the request, but ${missing} did not ` +
@@ -281,7 +284,10 @@ export class CommandQueue {
   #requestHeartbeats(now: Instant): readonly Effect[] {
     if (this.isEmpty || now < this.#retryAt) return [];
     const { lifecycle, membership: { links, names }, outbox } = this.parts;
-    this.#retryAt = later(now, Math.max(RETRY_AFTER, ...names.map((peer) => links.delay(peer))));
+    this.#retryAt = instantAfter(
+      now,
+      Math.max(RETRY_AFTER, ...names.map((peer) => links.delay(peer))),
+    );
     return lifecycle.mute ? [] : outbox.exchangeHeartbeats(now);
   }
 }

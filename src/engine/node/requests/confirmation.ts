@@ -4,15 +4,15 @@ import {
   type Instant,
   isFencingEnabled,
   isTwoNodeCluster,
-  mergeSettings,
+  mergeRuntimeSettings,
   type NodeName,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
 import type { Request } from "../input.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 
 /** The parties that must confirm a command. */
-export interface ConfirmationRequirements {
+export interface RequiredCommandConfirmations {
   readonly quorum?: true;
   readonly dc?: true;
   /**
@@ -29,16 +29,16 @@ export interface ConfirmationRequirements {
   readonly reports?: true;
 }
 
-export const ignoresLossOfQuorum = ({ change }: NodeParts): boolean =>
+export const ignoresLossOfQuorum = ({ change }: NodeEngineComponents): boolean =>
   change.active.config.noQuorum === "ignore";
 
 /**
  * Returns the party whose confirmation of a command is still missing: "a quorum of nodes", "the DC"
  * or a node's name. Returns null if all have confirmed.
  */
-export function findMissingConfirmation(
-  parts: NodeParts,
-  needs: ConfirmationRequirements,
+export function findPartyYetToConfirmCommand(
+  parts: NodeEngineComponents,
+  needs: RequiredCommandConfirmations,
   confirms: (peer: NodeName) => boolean,
   now: Instant,
 ): string | null {
@@ -56,13 +56,13 @@ export function findMissingConfirmation(
  * True if the peer's report contains these changes to the runtime settings, or newer values for the
  * same settings.
  */
-export const hasReceivedSettings = (
-  { reports }: NodeParts,
+export const hasPeerReceivedRuntimeSettings = (
+  { reports }: NodeEngineComponents,
   peer: NodeName,
-  changes: Settings,
+  changes: RuntimeSettingsByKey,
 ): boolean => contains(reports.settingsOf(peer), changes);
 
-export interface QuorumSaveProgress {
+export interface SettingsReplicationProgress {
   readonly savedBy: readonly NodeName[];
   /** A message that explains why no quorum has saved the changes yet. Null once a quorum has. */
   readonly problem: string | null;
@@ -70,11 +70,11 @@ export interface QuorumSaveProgress {
   readonly isPending: boolean;
 }
 
-export function quorumSaveProgressOf(
-  parts: NodeParts,
-  changes: Settings,
+export function settingsReplicationProgressOf(
+  parts: NodeEngineComponents,
+  changes: RuntimeSettingsByKey,
   now: Instant,
-): QuorumSaveProgress {
+): SettingsReplicationProgress {
   const { self, entries, persistence, reports, runtimeSettings } = parts;
   const nodes = [self, ...parts.membership.onlinePeers];
   const savedBy = nodes.filter((node) =>
@@ -88,7 +88,7 @@ export function quorumSaveProgressOf(
     if (node === self) {
       return persistence.unsaved(runtimeSettings.settings, entries.saved)?.problem ?? null;
     }
-    return hasReceivedSettings(parts, node, changes)
+    return hasPeerReceivedRuntimeSettings(parts, node, changes)
       ? reports.of(node)?.unsaved?.problem ?? null
       : null;
   };
@@ -113,7 +113,7 @@ export function quorumSaveProgressOf(
 export function warningIfOfflineNodesMissChange(
   request: Request,
   savedBy: readonly NodeName[],
-  { change, membership, self }: NodeParts,
+  { change, membership, self }: NodeEngineComponents,
 ): string | null {
   const { config, order } = change.active;
   const leavesRunning = (request.kind === "maintenance" && request.on) ||
@@ -131,20 +131,28 @@ export function warningIfOfflineNodesMissChange(
 }
 
 /** True if this node wrote the setting and no reachable quorum has saved it. */
-export function isSettingUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
+export function isOwnSettingUnsavedByQuorum(
+  parts: NodeEngineComponents,
+  key: string,
+  now: Instant,
+): boolean {
   const setting = parts.runtimeSettings.settings[key];
   return setting?.stamp.by === parts.self &&
-    quorumSaveProgressOf(parts, { [key]: setting }, now).problem !== null;
+    settingsReplicationProgressOf(parts, { [key]: setting }, now).problem !== null;
 }
 
 /**
  * True if the given nodes are enough to confirm a command, which normally requires a quorum. With
  * `no_quorum = "ignore"`, all online nodes together are also enough.
  */
-const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
+const formQuorum = (
+  nodes: readonly NodeName[],
+  parts: NodeEngineComponents,
+  now: Instant,
+): boolean =>
   isAcknowledgementQuorum(nodes, parts, now) ||
   (ignoresLossOfQuorum(parts) &&
     [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));
 
-const contains = (settings: Settings, changes: Settings): boolean =>
-  mergeSettings(settings, changes) === settings;
+const contains = (settings: RuntimeSettingsByKey, changes: RuntimeSettingsByKey): boolean =>
+  mergeRuntimeSettings(settings, changes) === settings;

@@ -11,9 +11,9 @@
  */
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
-  earliest,
+  earliestInstant,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   NEVER,
   type NodeName,
@@ -45,7 +45,7 @@ export class AttributeDampening {
   readonly #entries = new Map<string, Map<NodeName, Entry>>();
 
   get deadline(): Instant {
-    return earliest(NEVER, ...[...this.#entries.values()].map(dueAt));
+    return earliestInstant(NEVER, ...[...this.#entries.values()].map(dueAt));
   }
 
   /** Records a node's current attributes. The first value of an attribute is not delayed. */
@@ -115,6 +115,11 @@ function dueAt(entries: ReadonlyMap<NodeName, Entry>): Instant {
   const changes = [...entries.values()]
     .flatMap(({ change, delay }) => change === null ? [] : [{ ...change, delay }]);
   if (changes.length === 0) return NEVER;
-  const stable = Math.max(...changes.map(({ last, delay }) => later(last, delay))) as Instant;
-  return earliest(stable, ...changes.map(({ first, delay }) => later(first, 2 * delay)));
+  const stable = Math.max(
+    ...changes.map(({ last, delay }) => instantAfter(last, delay)),
+  ) as Instant;
+  return earliestInstant(
+    stable,
+    ...changes.map(({ first, delay }) => instantAfter(first, 2 * delay)),
+  );
 }

@@ -13,20 +13,26 @@
  * outranks both.
  */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { banAppliesToNode, type Settings } from "../../../model/mod.ts";
-import { banKey, bansIn, updateBanUnlessSuperseded } from "../../settings/mod.ts";
-import { hasReceivedSettings } from "./confirmation.ts";
+import { banAppliesToNode, type RuntimeSettingsByKey } from "../../../model/mod.ts";
+import {
+  bansInRuntimeSettings,
+  runtimeSettingKeyOfBan,
+  updateBanUnlessSuperseded,
+} from "../../settings/mod.ts";
+import { hasPeerReceivedRuntimeSettings } from "./confirmation.ts";
 import type { ClearBanRequest } from "../input.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 
 export function acceptBanRemovalStage(
   { name, id, stage }: ClearBanRequest,
-  view: NodeParts & RuntimeSettingRequestContext,
-): Result<Settings, string> {
+  view: NodeEngineComponents & RuntimeSettingRequestContext,
+): Result<RuntimeSettingsByKey, string> {
   const { config, self, settings } = view;
-  const ban = bansIn(settings, config).find((one) => one.resource === name && one.id === id);
-  const setting = ban && settings[banKey(ban)];
+  const ban = bansInRuntimeSettings(settings, config).find((one) =>
+    one.resource === name && one.id === id
+  );
+  const setting = ban && settings[runtimeSettingKeyOfBan(ban)];
   if (ban === undefined || setting === undefined) return ok(settings);
   if (stage === "announce") {
     return ok(
@@ -38,7 +44,7 @@ export function acceptBanRemovalStage(
   if (!ban.lifting) return refuse(`another request has renewed the ban ${id}`);
   const missing = config.nodes.find(({ name: node }) =>
     node !== self && !banAppliesToNode(ban, node) &&
-    !hasReceivedSettings(view, node, { [banKey(ban)]: setting })
+    !hasPeerReceivedRuntimeSettings(view, node, { [runtimeSettingKeyOfBan(ban)]: setting })
   );
   return missing === undefined
     ? ok(updateBanUnlessSuperseded(settings, ban, null, self))

@@ -7,7 +7,7 @@ import type { TransientAttributes } from "./attributes.ts";
  * Stores the node attribute that an operation's result carries, if any. Returns the result, changed
  * to a failure if the attribute cannot be stored.
  */
-export function storeAttributeFromOperation(
+export function storeNodeAttributeFromAgentResult(
   end: FinishedOperation,
   attributes: TransientAttributes,
   self: NodeName,

@@ -5,7 +5,6 @@
 import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansOfUnitOnNode,
-  configPartsByName,
   describeBan,
   type Event,
   type FenceAction,
@@ -14,17 +13,21 @@ import {
   type Instant,
   type NodeName,
   recordSettingsAuthor,
+  resourceHierarchyByName,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
   settingsSizeError,
   type Unit,
   type UnitName,
   type WallTime,
 } from "../../../model/mod.ts";
-import type { ClusterView, ConfigFileRequest } from "../../reconfiguration/mod.ts";
+import type {
+  ActiveConfigWithRuntimeState,
+  ConfigFileChangeRequest,
+} from "../../reconfiguration/mod.ts";
 import {
   acknowledgeSplitBrains,
-  bansIn,
+  bansInRuntimeSettings,
   clusterPropertiesIn,
   describeSetting,
   nodeAttributesOrUtilizationOf,
@@ -33,8 +36,8 @@ import {
   requestFence,
   requestMove,
   setClusterProperty,
+  setNodeAttributeOrUtilization,
   setNodeStandby,
-  setPermanentNodeValue,
   setSettingTimeLimit,
   standbySettingKey,
 } from "../../settings/mod.ts";
@@ -44,24 +47,24 @@ import { overrideQuorum } from "./accept_override.ts";
 import { acceptRuntimeSettingRequest } from "./accept_setting.ts";
 import type { Request } from "../input.ts";
 import { acceptBanRemovalStage } from "./lift_ban.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
-import type { Snapshot } from "../snapshot/snapshot.ts";
+import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
 
-export interface RequestContext extends NodeParts, ClusterView {
+export interface AdminRequestContext extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly generation: number;
   readonly now: Instant;
   /** Computed lazily, because a snapshot is expensive with many resources. */
-  readonly snapshot: () => Snapshot;
+  readonly snapshot: () => ClusterStatusSnapshot;
 }
 
 const HOST_NAME = /^[\w.-]{1,253}$/;
 
-type SettingRequest = Exclude<Request, ConfigFileRequest>;
+type SettingRequest = Exclude<Request, ConfigFileChangeRequest>;
 
-export interface AcceptedRequest {
+export interface AdminRequestChanges {
   /** The runtime settings after the request. */
-  readonly settings: Settings;
+  readonly settings: RuntimeSettingsByKey;
   /** Events for changes that are not runtime settings, such as transient attributes. */
   readonly events: readonly Event[];
 }
@@ -73,9 +76,9 @@ export interface AcceptedRequest {
 export function validateAndApplyAdminRequest(
   by: string | undefined,
   request: SettingRequest,
-  view: RequestContext,
+  view: AdminRequestContext,
   wall: WallTime,
-): Result<AcceptedRequest, string> {
+): Result<AdminRequestChanges, string> {
   const before = transientValue(request, view);
   const settings = accept(request, view, wall);
   if (!settings.ok) return settings;
@@ -86,7 +89,10 @@ export function validateAndApplyAdminRequest(
   return ok({ settings: recordSettingsAuthor(settings.value, view.settings, by), events });
 }
 
-const transientValue = (request: Request, { attributes }: RequestContext): string | undefined =>
+const transientValue = (
+  request: Request,
+  { attributes }: AdminRequestContext,
+): string | undefined =>
   request.kind === "attribute" ? attributes.of(request.node)[request.name] : undefined;
 
 /** The event for a change of a transient attribute, worded like that of a permanent one. */
@@ -102,9 +108,9 @@ function attributeSet(
 
 function accept(
   request: SettingRequest,
-  view: RequestContext,
+  view: AdminRequestContext,
   wall: WallTime,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const accepted = acceptOne(request, view, wall);
   if (!accepted.ok || accepted.value === view.settings) return accepted;
   const excess = settingsSizeError(accepted.value);
@@ -113,9 +119,9 @@ function accept(
 
 function acceptOne(
   request: SettingRequest,
-  view: RequestContext,
+  view: AdminRequestContext,
   wall: WallTime,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const { config, self, settings } = view;
   const seconds = wall / 1000;
   switch (request.kind) {
@@ -150,7 +156,7 @@ function acceptOne(
       // configuration.
       const { node } = request;
       const isKnown = node === null ||
-        bansIn(settings, config).some(({ nodes }) => nodes.includes(node));
+        bansInRuntimeSettings(settings, config).some(({ nodes }) => nodes.includes(node));
       return (isKnown ? null : unknownNode(node, view)) ??
         acceptClearBanRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
     }
@@ -215,9 +221,9 @@ type AttributeRequest = Request & { readonly kind: "attribute" };
  */
 function acceptAttribute(
   request: AttributeRequest,
-  view: RequestContext,
+  view: AdminRequestContext,
   seconds: number,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const { node, name, scope } = request;
   const { self, settings, attributes } = view;
   const value = applyIncrement(request.value, currentOf(request, view));
@@ -228,7 +234,7 @@ function acceptAttribute(
     ) {
       return ok(settings);
     }
-    return setPermanentNodeValue(settings, { kind, node, name, value }, self, seconds);
+    return setNodeAttributeOrUtilization(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
   const isDeleted = node === self && value === null &&
@@ -240,7 +246,7 @@ function acceptAttribute(
 
 function currentOf(
   { node, name, scope }: AttributeRequest,
-  view: RequestContext,
+  view: AdminRequestContext,
 ): string | undefined {
   const { settings, config, attributes } = view;
   if (scope === "reboot") return getOwnProperty(attributes.of(node), name);
@@ -268,9 +274,9 @@ function applyIncrement(value: string | null, current: string | undefined): stri
 function acceptMove(
   name: UnitName,
   to: NodeName | null,
-  view: RequestContext,
+  view: AdminRequestContext,
   seconds: number,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const unit = view.units.find((each) =>
     each.name === name || each.members.some(({ id }) => (id as string) === name)
   );
@@ -286,7 +292,7 @@ function acceptMove(
 }
 
 /** Returns the reason if the unit cannot move to any node, otherwise null. */
-function whyImmovable({ name, clone }: Unit, { snapshot }: RequestContext): string | null {
+function whyImmovable({ name, clone }: Unit, { snapshot }: AdminRequestContext): string | null {
   if (clone !== null && clone.meta.promotable !== true) {
     return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +
       "hb standby NODE";
@@ -306,7 +312,7 @@ function badTarget(
   unit: Unit,
   to: NodeName,
   activeNode: NodeName | null,
-  view: RequestContext,
+  view: AdminRequestContext,
 ): string | null {
   const node = view.snapshot().nodes.find(({ name }) => name === to);
   if (node === undefined) return `there is no node ${to}; the nodes are ${nodesOf(view)}`;
@@ -320,15 +326,23 @@ function badTarget(
     movesBackAtOnce(unit, to, view);
 }
 
-function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestContext): string | null {
-  const [ban] = bansOfUnitOnNode(bansIn(settings, config), unit, to);
+function whyBanned(
+  unit: Unit,
+  to: NodeName,
+  { config, settings }: AdminRequestContext,
+): string | null {
+  const [ban] = bansOfUnitOnNode(bansInRuntimeSettings(settings, config), unit, to);
   return ban === undefined
     ? null
     : `${describeBan(ban.resource, ban)}; first run: ${formatClearBanCommand(ban)}`;
 }
 
 /** Returns the reason if the unit's fail counts ban it from the node, otherwise null. */
-function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestContext): string | null {
+function failedTooOften(
+  { name }: Unit,
+  to: NodeName,
+  { snapshot }: AdminRequestContext,
+): string | null {
   const seen = snapshot().units.find((each) => each.name === name);
   for (const { id, migrationThreshold, on } of seen?.resources ?? []) {
     const { failcount = 0, lastFailure = null } = on.find(({ node }) => node === to) ?? {};
@@ -349,7 +363,7 @@ const count = (times: number): string => times === 1 ? "once" : `${times} times`
  * Checks whether `auto_failback` would immediately undo a move to the node `to`. Returns the error
  * message if so, or else null.
  */
-function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestContext): string | null {
+function movesBackAtOnce(unit: Unit, to: NodeName, view: AdminRequestContext): string | null {
   const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
   if (!view.config.autoFailback || isSticky) return null;
   const online = (name: NodeName) =>
@@ -364,7 +378,11 @@ function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestContext): string
     `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
 }
 
-function nowhereElse(unit: Unit, activeNode: NodeName | null, view: RequestContext): string | null {
+function nowhereElse(
+  unit: Unit,
+  activeNode: NodeName | null,
+  view: AdminRequestContext,
+): string | null {
   const others = view.snapshot().nodes.filter(({ name, standing }) =>
     name !== activeNode && standing === "online"
   );
@@ -379,28 +397,28 @@ function nowhereElse(unit: Unit, activeNode: NodeName | null, view: RequestConte
 function acceptCleanup(
   name: ResourceId | null,
   node: NodeName | null,
-  view: RequestContext,
+  view: AdminRequestContext,
   seconds: number,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const problem = node === null ? null : unknownNode(node, view);
   if (problem !== null) return problem;
-  const members = name === null ? null : configPartsByName(view.config).get(name)?.resources;
+  const members = name === null ? null : resourceHierarchyByName(view.config).get(name)?.resources;
   if (members === undefined) return refuse(unknownName(name ?? "", view));
   return ok(requestCleanup(view.settings, members, node, view.self, seconds));
 }
 
-function unknownNode(node: NodeName, view: RequestContext): Result<never, string> | null {
+function unknownNode(node: NodeName, view: AdminRequestContext): Result<never, string> | null {
   if (view.config.nodes.some(({ name }) => name === node)) return null;
   const meant = findClosestSpelling(node, view.config.nodes.map(({ name }) => name));
   const question = meant === null ? `the nodes are ${nodesOf(view)}` : `did you mean ${meant}?`;
   return refuse(`There is no node ${node}; ${question}`);
 }
 
-const nodesOf = ({ config }: RequestContext): string =>
+const nodesOf = ({ config }: AdminRequestContext): string =>
   config.nodes.map(({ name }) => name).join(", ");
 
-function unknownName(name: string, { config }: RequestContext): string {
-  const names = [...configPartsByName(config).keys()];
+function unknownName(name: string, { config }: AdminRequestContext): string {
+  const names = [...resourceHierarchyByName(config).keys()];
   const meant = findClosestSpelling(name, names);
   const question = meant === null
     ? `the configured names are ${names.join(", ")}`
@@ -411,9 +429,9 @@ function unknownName(name: string, { config }: RequestContext): string {
 function acceptFence(
   node: NodeName,
   action: FenceAction,
-  view: RequestContext,
+  view: AdminRequestContext,
   seconds: number,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   const { devices } = view.config.fencing;
   if (!devices.some(({ targets }) => Object.hasOwn(targets, node))) {
     return refuse(`no [[fence]] device is configured for ${node}`);
@@ -435,9 +453,9 @@ function acceptFence(
  */
 function acceptConfirmation(
   node: NodeName,
-  view: RequestContext,
+  view: AdminRequestContext,
   seconds: number,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   if (view.leadership.isReachable(node)) {
     return refuse(`${node} is not powered off: it is still sending heartbeats`);
   }
@@ -453,9 +471,9 @@ function acceptConfirmation(
  */
 function acceptQuorumOverride(
   nodes: readonly NodeName[],
-  view: RequestContext,
+  view: AdminRequestContext,
   seconds: number,
-): Result<Settings, string> {
+): Result<RuntimeSettingsByKey, string> {
   let { settings } = view;
   for (const node of nodes) {
     const confirmed = unknownNode(node, view) ??
@@ -467,7 +485,7 @@ function acceptQuorumOverride(
   return problem === null ? ok(settings) : refuse(problem);
 }
 
-const requesterOf = ({ self, generation }: RequestContext): NodeGeneration => ({
+const requesterOf = ({ self, generation }: AdminRequestContext): NodeGeneration => ({
   node: self,
   generation,
 });

@@ -2,16 +2,16 @@
 import { baseResourceId, type Executor } from "../../executor/mod.ts";
 import {
   type ClusterConfig,
-  configPartsByName,
-  effectiveMeta,
+  dropInvalidOrExcessSettings,
+  effectiveMetaAttributes,
   type Event,
   type Instant,
-  mergeSettings,
+  mergeRuntimeSettings,
   type NodeName,
+  resourceHierarchyByName,
   type ResourceId,
-  type Settings,
+  type RuntimeSettingsByKey,
   settingsSizeError,
-  settingsWithinLimits,
 } from "../../../model/mod.ts";
 import {
   describeSetting,
@@ -19,7 +19,7 @@ import {
   pendingCleanupsForNode,
   runtimeOverridesIn,
 } from "../../settings/mod.ts";
-import { OversizedValueLog } from "../messaging/limited_events.ts";
+import { OversizedValueEventLimiter } from "../messaging/limited_events.ts";
 
 /**
  * Identifies one write of a runtime setting by the setting's key and the write's logical timestamp.
@@ -29,7 +29,7 @@ interface SettingWrite {
   readonly counter: number;
 }
 
-export class RuntimeSettings {
+export class RuntimeSettingsReplica {
   /**
    * Some runtime settings, such as a cleanup, request an action that must run only once. This maps
    * each such setting to the logical timestamp of the last request that this node has executed.
@@ -37,19 +37,19 @@ export class RuntimeSettings {
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();
 
-  settings: Settings;
+  settings: RuntimeSettingsByKey;
   /** Warnings about saved settings that were dropped at start-up because they exceed the limits. */
   readonly droppedAtStart: readonly Event[];
-  readonly #oversize = new OversizedValueLog("settings");
+  readonly #oversize = new OversizedValueEventLimiter("settings");
 
   constructor(
     self: NodeName,
-    saved: Settings,
+    saved: RuntimeSettingsByKey,
     carriedOut: Readonly<Record<string, number>>,
     now: Instant,
   ) {
     this.carriedOut = carriedOut;
-    this.settings = settingsWithinLimits(saved);
+    this.settings = dropInvalidOrExcessSettings(saved);
     const left = Object.keys(saved).length - Object.keys(this.settings).length;
     const why = left === 0 ? null : `${left} of the saved settings exceed the size limits`;
     this.droppedAtStart = this.#oversize.note(self, why, now);
@@ -58,8 +58,8 @@ export class RuntimeSettings {
   /**
    * Merges a peer's settings. If the result would exceed the size limit, none of them is merged.
    */
-  merge(from: NodeName, theirs: Settings, now: Instant): readonly Event[] {
-    const merged = mergeSettings(this.settings, theirs);
+  merge(from: NodeName, theirs: RuntimeSettingsByKey, now: Instant): readonly Event[] {
+    const merged = mergeRuntimeSettings(this.settings, theirs);
     if (merged === this.settings) return [];
     const excess = settingsSizeError(merged);
     return excess === null ? this.adopt(merged) : this.#oversize.note(from, excess, now);
@@ -69,7 +69,7 @@ export class RuntimeSettings {
    * Replaces the runtime settings with `settings`, which must already be merged with the current
    * ones. Returns an event for each change.
    */
-  adopt(settings: Settings): readonly Event[] {
+  adopt(settings: RuntimeSettingsByKey): readonly Event[] {
     const known = this.settings;
     if (settings === known) return [];
     this.settings = settings;
@@ -116,7 +116,7 @@ export class RuntimeSettings {
  */
 class Unmanaged {
   #config: ClusterConfig | null = null;
-  #settings: Settings | null = null;
+  #settings: RuntimeSettingsByKey | null = null;
   #isClusterInMaintenance = false;
   #isNodeInMaintenance = false;
   #unmanaged: ReadonlySet<ResourceId> = new Set();
@@ -126,17 +126,19 @@ class Unmanaged {
    * Recomputes which resources are unmanaged or in maintenance. Returns true if they may have
    * changed.
    */
-  update(config: ClusterConfig, settings: Settings, self: NodeName): boolean {
+  update(config: ClusterConfig, settings: RuntimeSettingsByKey, self: NodeName): boolean {
     if (config === this.#config && settings === this.#settings) return false;
     this.#config = config;
     this.#settings = settings;
     const overrides = runtimeOverridesIn(settings);
     this.#isClusterInMaintenance = overrides.maintenance ?? config.options.maintenanceMode;
     this.#isNodeInMaintenance = isInMaintenance(settings, self);
-    const parts = configPartsByName(config);
+    const parts = resourceHierarchyByName(config);
     const metas = config.resources.flatMap(({ id }) => {
       const part = parts.get(id);
-      return part === undefined ? [] : [{ id, ...effectiveMeta(part, config.defaults, overrides) }];
+      return part === undefined
+        ? []
+        : [{ id, ...effectiveMetaAttributes(part, config.defaults, overrides) }];
     });
     this.#unmanaged = new Set(metas.flatMap(({ id, managed }) => managed === false ? id : []));
     this.#inMaintenance = new Set(metas.flatMap(({ id, maintenance }) => maintenance ? id : []));

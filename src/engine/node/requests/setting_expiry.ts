@@ -13,14 +13,14 @@
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
-  earliest,
+  earliestInstant,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  type Settings,
-  since,
+  type RuntimeSettingsByKey,
   type WallClock,
 } from "../../../model/mod.ts";
 import {
@@ -28,8 +28,8 @@ import {
   type TimeLimitedSetting,
   timeLimitedSettingsIn,
 } from "../../settings/mod.ts";
-import type { ExpiringSettingView } from "../snapshot/snapshot.ts";
-import type { RuntimeSettings } from "./runtime_settings.ts";
+import type { TimedStandbyOrMaintenanceView } from "../snapshot/snapshot.ts";
+import type { RuntimeSettingsReplica } from "./runtime_settings.ts";
 
 interface Expiry extends TimeLimitedSetting {
   readonly end: Instant;
@@ -41,12 +41,12 @@ interface Expiry extends TimeLimitedSetting {
 }
 
 export class RuntimeSettingExpirer {
-  #settings: Settings | null = null;
+  #settings: RuntimeSettingsByKey | null = null;
   #known: readonly Expiry[] = [];
 
   constructor(
     private readonly self: NodeName,
-    private readonly runtimeSettings: Pick<RuntimeSettings, "settings">,
+    private readonly runtimeSettings: Pick<RuntimeSettingsReplica, "settings">,
     private readonly leadership: Pick<Leadership, "coordinating" | "members">,
     private readonly wall: Pick<WallClock, "at">,
   ) {}
@@ -55,7 +55,7 @@ export class RuntimeSettingExpirer {
    * Undoes the runtime settings whose time limit has passed, and returns the resulting settings. It
    * skips a setting if another node is responsible for undoing it.
    */
-  end(now: Instant): Settings {
+  end(now: Instant): RuntimeSettingsByKey {
     return this.#read(now).filter((one) => this.#localExpiryOf(one) <= now)
       .reduce(
         (all, { key }) => removeExpiredSetting(all, key, this.self, 0),
@@ -68,14 +68,14 @@ export class RuntimeSettingExpirer {
    * need no timer and are ignored: the `end` method undoes them on its next call.
    */
   deadline(now: Instant): Instant {
-    return earliest(
+    return earliestInstant(
       ...this.#read(now).map((one) => this.#localExpiryOf(one)).filter((expiresAt) =>
         expiresAt > now
       ),
     );
   }
 
-  view(now: Instant): readonly ExpiringSettingView[] {
+  view(now: Instant): readonly TimedStandbyOrMaintenanceView[] {
     return this.#read(now).flatMap(({ wish: override, node, key }) =>
       override === "ban" ? [] : { wish: override, node, left: this.timeLeft(key, now) ?? 0 }
     );
@@ -84,7 +84,7 @@ export class RuntimeSettingExpirer {
   /** Returns the time until the runtime setting expires, or null if it has no time limit. */
   timeLeft(key: string, now: Instant): Millis | null {
     const expiresAt = this.#read(now).find((one) => one.key === key)?.end;
-    return expiresAt === undefined ? null : Math.max(0, since(now, expiresAt));
+    return expiresAt === undefined ? null : Math.max(0, millisBetween(now, expiresAt));
   }
 
   /**
@@ -112,6 +112,10 @@ export class RuntimeSettingExpirer {
 
   #learn(override: TimeLimitedSetting, now: Instant): Expiry {
     const left = Math.min(override.length, Math.max(0, override.until - this.wall.at(now)));
-    return { ...override, end: later(now, left), latest: later(now, override.length) };
+    return {
+      ...override,
+      end: instantAfter(now, left),
+      latest: instantAfter(now, override.length),
+    };
   }
 }

@@ -1,18 +1,18 @@
 /** Stores this node's external check results for its report. The planner never reads them. */
 import type {
   Event,
-  ExternalCheckReport,
   NodeName,
-  UnreachableService,
+  ServiceUnreachableFromStandby,
+  StandbyHealthCheckReport,
 } from "../../../model/mod.ts";
 
 export class ExternalCheckResults {
-  #report: ExternalCheckReport | undefined;
+  #report: StandbyHealthCheckReport | undefined;
 
   constructor(private readonly node: NodeName) {}
 
   /** This node's external health check results. Undefined if no check fails. */
-  get report(): ExternalCheckReport | undefined {
+  get report(): StandbyHealthCheckReport | undefined {
     return this.#report;
   }
 
@@ -20,7 +20,7 @@ export class ExternalCheckResults {
    * Stores new external check results. Returns an event for each service that has become
    * unreachable or has recovered.
    */
-  update(report: ExternalCheckReport): readonly Event[] {
+  update(report: StandbyHealthCheckReport): readonly Event[] {
     const { node } = this;
     const [before, after] = [this.#report?.unreachable ?? [], report.unreachable];
     this.#report = report.failures.length + after.length > 0 ? report : undefined;
@@ -33,7 +33,7 @@ export class ExternalCheckResults {
   }
 }
 
-type Services = readonly UnreachableService[];
+type Services = readonly ServiceUnreachableFromStandby[];
 
 const without = (services: Services, others: Services): Services =>
   services.filter(({ resource }) => others.every((other) => other.resource !== resource));

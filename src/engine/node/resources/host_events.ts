@@ -6,9 +6,15 @@ import type { Executor } from "../../executor/mod.ts";
 import type { Instant } from "../../../model/mod.ts";
 import type { EngineInput } from "../input.ts";
 
-export type HostEvent = EngineInput & { readonly kind: "processEnded" | "addressInterface" };
+export type ProcessExitOrInterfaceEvent = EngineInput & {
+  readonly kind: "processEnded" | "addressInterface";
+};
 
-export function handleHostEvent(event: HostEvent, executor: Executor, now: Instant): void {
+export function handleProcessExitOrInterfaceEvent(
+  event: ProcessExitOrInterfaceEvent,
+  executor: Executor,
+  now: Instant,
+): void {
   const isGood = event.kind === "addressInterface" && event.state === "up";
   if (isGood) executor.cleanUp(event.resource, "interfaceUp");
   else executor.noteProcessExit(event.resource, now);

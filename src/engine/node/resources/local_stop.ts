@@ -14,7 +14,7 @@ import {
   type ExecutorEffect,
   type FinishedOperation,
   localStopOrder,
-  type SavedResources,
+  type SavedResourceStates,
   type StopStep,
 } from "../../executor/mod.ts";
 import {
@@ -26,13 +26,13 @@ import {
 } from "../../../model/mod.ts";
 import { leaseExemptionOf } from "../../settings/mod.ts";
 import type { SavedState } from "../saved_state.ts";
-import { RuntimeSettings } from "../requests/runtime_settings.ts";
+import { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 export class LeftoverResourceStopper {
   readonly #executor: Executor;
   readonly #order: readonly StopStep[];
   readonly #isSpared: (id: ResourceId) => boolean;
-  readonly #before: SavedResources;
+  readonly #before: SavedResourceStates;
   readonly #virtualIps: ReadonlySet<ResourceId>;
   #hasMetadata = false;
 
@@ -55,7 +55,12 @@ export class LeftoverResourceStopper {
     this.#virtualIps = new Set(
       config.resources.filter(({ agent }) => isIpAddressAgent(agent)).map(({ id }) => id),
     );
-    const { unmanaged, settings } = new RuntimeSettings(self, saved?.settings ?? {}, {}, now);
+    const { unmanaged, settings } = new RuntimeSettingsReplica(
+      self,
+      saved?.settings ?? {},
+      {},
+      now,
+    );
     unmanaged.update(config, settings, self);
     const exempt = leaseExemptionOf(settings, self);
     const isPublished = (id: ResourceId) => exempt === "all" || exempt.includes(id);
@@ -100,7 +105,7 @@ export class LeftoverResourceStopper {
    * omitted. Resources without a previously saved state are omitted. They were stopped only as a
    * precaution, and must not get a fail count.
    */
-  saved(): SavedResources {
+  saved(): SavedResourceStates {
     const entries = Object.entries(this.#executor.saved());
     return Object.fromEntries(entries.filter(([id]) => Object.hasOwn(this.#before, id)));
   }

@@ -19,7 +19,7 @@
  */
 import { createHash } from "node:crypto";
 import { type Executor, MANUAL_CONTROL_UNMONITORED } from "../../executor/mod.ts";
-import type { PeerReports } from "../../coordinator/mod.ts";
+import type { PeerReportStore } from "../../coordinator/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -29,11 +29,11 @@ import {
   type NodeReport,
   type ResourceId,
   type ResourceReport,
-  type Settings,
+  type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
 import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts";
-import type { RuntimeSettings } from "../requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 /**
  * The value that a node reports in the `manualControl` field of an unmanaged resource. A change of
@@ -62,8 +62,8 @@ export class ManualChangeDetector {
   constructor(
     private readonly self: NodeName,
     private readonly executor: Executor,
-    private readonly reports: PeerReports,
-    private readonly runtimeSettings: RuntimeSettings,
+    private readonly reports: PeerReportStore,
+    private readonly runtimeSettings: RuntimeSettingsReplica,
   ) {}
 
   /**
@@ -177,7 +177,7 @@ const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
  * identifies the unmanaged resources on a node with hb 0.2.0. The reports of that version lack the
  * `manualControl` field, which normally identifies them.
  */
-function exemptIn(settings: Settings, report: NodeReport): (id: ResourceId) => boolean {
+function exemptIn(settings: RuntimeSettingsByKey, report: NodeReport): (id: ResourceId) => boolean {
   const exemption = currentLeaseExemptionOf(settings, report);
   const ids = new Set(exemption === "all" ? Object.keys(report.resources) : exemption);
   return (id) => ids.has(id);

@@ -6,7 +6,7 @@
  * node.
  */
 import type { Executor } from "../../executor/mod.ts";
-import { carrierAttributeName, type ClusterConfig } from "../../../model/mod.ts";
+import { carrierLossAttributeName, type ClusterConfig } from "../../../model/mod.ts";
 
 /**
  * Lets a group's failed services be retried when the interface of its virtual IP regains its
@@ -20,7 +20,7 @@ export function clearFailuresOnCarrierReturn(
   executor: Pick<Executor, "noteReady">,
 ): void {
   for (const { members } of groups) {
-    const index = members.findIndex((id) => carrierAttributeName(id) === attribute);
+    const index = members.findIndex((id) => carrierLossAttributeName(id) === attribute);
     if (index >= 0) executor.noteReady(new Set(members.slice(index + 1)));
   }
 }

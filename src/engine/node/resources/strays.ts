@@ -15,7 +15,7 @@ import {
   startsAtBoot,
   type StrayResource,
 } from "../../../model/mod.ts";
-import type { RuntimeSettings } from "../requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 /**
  * The maximum number of services and addresses that a node reports as outside hb's control. The
@@ -32,7 +32,7 @@ export class StrayResourceTracker {
   constructor(
     private readonly self: NodeName,
     private readonly executor: Executor,
-    private readonly runtimeSettings: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettingsReplica,
   ) {}
 
   /**

@@ -1,6 +1,6 @@
 /** Decides if this node may restore a virtual IP or send periodic gratuitous ARP for it. */
 import type { Instant, ResourceId } from "../../../model/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 import { wasPausedPastTakeoverLimit } from "./own_pause.ts";
 
 /**
@@ -9,7 +9,7 @@ import { wasPausedPastTakeoverLimit } from "./own_pause.ts";
  * engine was due to run next; it is used to detect a pause.
  */
 export function mayClaimAddress(
-  parts: NodeParts,
+  parts: NodeEngineComponents,
   id: ResourceId,
   expected: Instant,
   now: Instant,

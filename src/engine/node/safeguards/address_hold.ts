@@ -13,11 +13,11 @@ import type { Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
+  instantAfter,
   isFencingEnabled,
   isTwoNodeCluster,
   isVirtualIp,
   isWitness,
-  later,
   type Millis,
   mustStopWithoutQuorum,
   NEVER,
@@ -96,7 +96,7 @@ export class VirtualIpTakeoverGuard {
 
   #pingIfDue(node: NodeName, config: ClusterConfig, now: Instant): readonly Effect[] {
     if (this.#nextPing !== NEVER && now < this.#nextPing) return [];
-    this.#nextPing = later(now, VIRTUAL_IP_PING_INTERVAL);
+    this.#nextPing = instantAfter(now, VIRTUAL_IP_PING_INTERVAL);
     if (this.#reply !== null && ++this.#reply.requests > MAX_UNANSWERED) this.#reply = null;
     // Do not ping cloned virtual IPs, because they may be anycast addresses that other hosts also
     // serve.

@@ -18,11 +18,11 @@ import {
 import {
   type ClusterConfig,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
+  millisBetween,
   NEVER,
   type NodeName,
-  since,
 } from "../../../model/mod.ts";
 
 /**
@@ -73,7 +73,7 @@ export class ArbiterVotePolicy {
    */
   inheritedUntil(now: Instant): Instant | null {
     const { lease, inheritableLease: { arbiter } } = this.membership;
-    return this.#mayLend ? Math.max(arbiter ?? now, later(now, lease)) as Instant : arbiter;
+    return this.#mayLend ? Math.max(arbiter ?? now, instantAfter(now, lease)) as Instant : arbiter;
   }
 
   /**
@@ -82,11 +82,11 @@ export class ArbiterVotePolicy {
    */
   settle(view: ArbiterVotePolicyInput, now: Instant): boolean {
     const { config } = view;
-    this.#nextCheckAt = config.arbiter === null ? NEVER : later(now, this.#margin / 2);
+    this.#nextCheckAt = config.arbiter === null ? NEVER : instantAfter(now, this.#margin / 2);
     if (!this.#hasMajorityWithoutArbiter(config, now)) this.#enoughSince = null;
     else this.#enoughSince ??= now;
     const enough = this.#enoughSince;
-    const isNoLongerNeeded = enough !== null && since(enough, now) >= config.deadtime;
+    const isNoLongerNeeded = enough !== null && millisBetween(enough, now) >= config.deadtime;
     if (view.leaves || isNoLongerNeeded || this.#isRequestedByDc(now) || !this.#isVoteUseful(now)) {
       this.#wanted &&= this.#isLent(config, now);
     } else if (enough === null && this.#mayRequest(view, now)) this.#wanted = true;
@@ -103,12 +103,12 @@ export class ArbiterVotePolicy {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
     if (!this.#isNeededByOthers(config)) return null;
     this.#lentAt = now;
-    return since(now, until) * ARBITER_VOTE_SHARING_FRACTION;
+    return millisBetween(now, until) * ARBITER_VOTE_SHARING_FRACTION;
   }
 
   /** True if a peer may still be counting the arbiter's vote that this node shared with it. */
   #isLent({ deadtime }: ClusterConfig, now: Instant): boolean {
-    return this.#lentAt !== null && since(this.#lentAt, now) < deadtime;
+    return this.#lentAt !== null && millisBetween(this.#lentAt, now) < deadtime;
   }
 
   /**
@@ -147,7 +147,7 @@ export class ArbiterVotePolicy {
    */
   #hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
-      this.membership.hasLeaseFrom(name, later(now, this.#margin));
+      this.membership.hasLeaseFrom(name, instantAfter(now, this.#margin));
   }
 
   /**

@@ -15,7 +15,7 @@
  *    operator's confirmation.
  */
 import type { Executor } from "../../executor/mod.ts";
-import { intersectsEveryQuorum, type PeerReports } from "../../coordinator/mod.ts";
+import { intersectsEveryQuorum, type PeerReportStore } from "../../coordinator/mod.ts";
 import { isTwoNodeCluster, type Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
@@ -24,13 +24,13 @@ import {
   type ResourceId,
 } from "../../../model/mod.ts";
 import {
+  leaseExemptionChangeToken,
   leaseExemptionOf,
-  leaseExemptionRevision,
   publishLeaseExemption,
   writeLeaseExemption,
 } from "../../settings/mod.ts";
 import { resourcesToLeaveRunning } from "../resources/left_running.ts";
-import type { RuntimeSettings } from "../requests/runtime_settings.ts";
+import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 /**
  * The state from the previous daemon process that determines which resources may keep running
@@ -65,9 +65,9 @@ export class LeaseExemptionTracker {
   constructor(
     private readonly self: NodeName,
     private readonly membership: Membership,
-    private readonly reports: PeerReports,
+    private readonly reports: PeerReportStore,
     private readonly executor: Executor,
-    private readonly runtimeSettings: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettingsReplica,
     previous: SavedLeaseExemption,
   ) {
     this.#previous = previous;
@@ -111,7 +111,9 @@ export class LeaseExemptionTracker {
   revoke(isOff: (peer: NodeName) => boolean): void {
     const { self, membership, runtimeSettings } = this;
     for (const peer of membership.names) {
-      if (leaseExemptionRevision(runtimeSettings.settings, peer) === null || !isOff(peer)) continue;
+      if (leaseExemptionChangeToken(runtimeSettings.settings, peer) === null || !isOff(peer)) {
+        continue;
+      }
       runtimeSettings.adopt(writeLeaseExemption(runtimeSettings.settings, peer, [], self));
     }
   }
@@ -132,14 +134,14 @@ export class LeaseExemptionTracker {
       ...trustsOwnFile ? executor.ids().filter(unmanaged.onAllNodes) : [],
       ...isUpgrade ? active : [],
     ]).difference(new Set(unacknowledged));
-    this.#revision = leaseExemptionRevision(settings, this.self);
+    this.#revision = leaseExemptionChangeToken(settings, this.self);
     this.#previous = null;
   }
 
   #publish(ids: readonly ResourceId[], coversAll: boolean): void {
     const { self, runtimeSettings } = this;
     const asAll = coversAll && ids.length > 0;
-    const stored = leaseExemptionRevision(runtimeSettings.settings, self);
+    const stored = leaseExemptionChangeToken(runtimeSettings.settings, self);
     const isRevoked = stored === null && this.#revision !== null;
     if (this.#granted.size > 0) this.#granted = new Set(isRevoked ? [] : ids.filter(this.covers));
     const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
@@ -152,7 +154,7 @@ export class LeaseExemptionTracker {
     }
     this.#published = ids;
     this.#isPublishedAsAll = asAll;
-    this.#revision = isCurrent ? stored : leaseExemptionRevision(runtimeSettings.settings, self);
+    this.#revision = isCurrent ? stored : leaseExemptionChangeToken(runtimeSettings.settings, self);
   }
 
   #countAcknowledgements(config: ClusterConfig): void {
@@ -166,7 +168,7 @@ export class LeaseExemptionTracker {
   #isAcknowledged(config: ClusterConfig): boolean {
     const { self, membership, reports } = this;
     const peers = membership.names.filter((peer) =>
-      leaseExemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
+      leaseExemptionChangeToken(reports.savedSettingsOf(peer), self) === this.#revision
     );
     // Exception for a two-node cluster: if the peer is off, this node does not wait for its
     // acknowledgement before running resources without a lease. The command that enables

@@ -8,16 +8,16 @@ import {
   type Event,
   type Instant,
   type Millis,
-  since,
+  millisBetween,
 } from "../../../model/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 
 /**
  * The engine components that must forget what they know about the peers after a long pause of the
  * daemon.
  */
 type PeerKnowledge = Pick<
-  NodeParts,
+  NodeEngineComponents,
   "entries" | "membership" | "safeguards" | "reports" | "lifecycle"
 >;
 
@@ -35,7 +35,7 @@ interface WakeContext extends PeerKnowledge {
  */
 export function handleDaemonPause(node: WakeContext, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;
-  const late = since(node.expected, now);
+  const late = millisBetween(node.expected, now);
   if (!isLate(node, now)) return [];
   membership.discountPause(late, now);
   safeguards.discountPause(late, now);
@@ -53,7 +53,7 @@ export const wasPausedPastTakeoverLimit = (node: WakeContext, now: Instant): boo
   isLate(node, now) && unsafeHeartbeatGap(node, now) !== null;
 
 const isLate = ({ expected, config }: WakeContext, now: Instant): boolean =>
-  since(expected, now) > config.keepalive / 2;
+  millisBetween(expected, now) > config.keepalive / 2;
 
 /** Stops the resources, discards all knowledge of the peers, and rejoins as after a start. */
 export function stopResourcesAndRejoin(
@@ -76,7 +76,7 @@ function unsafeHeartbeatGap(
   now: Instant,
 ): Millis | null {
   const { names, lease, isAlone } = membership;
-  const gap = since(lastKeepaliveAt, now);
+  const gap = millisBetween(lastKeepaliveAt, now);
   // If all peers are off, only a peer that boots can take over. A booting peer waits for initdead
   // instead of deadtime, so this node can safely be silent for longer.
   const limit = isAlone ? config.initdead * LEASE_FRACTION : lease;

@@ -8,7 +8,7 @@ import {
   type ConfirmedEndedGeneration,
   DampenedPingCounts,
   type Leadership,
-  type PeerReports,
+  type PeerReportStore,
 } from "../../coordinator/mod.ts";
 import {
   FenceExecutor,
@@ -31,7 +31,7 @@ import {
   type FencingReport,
   type Instant,
   isStorageFenceAttempt,
-  MAX_REASON_LENGTH,
+  MAX_SENT_EXPLANATION_LENGTH,
   maxWatchdogResetDelay,
   type Millis,
   mustStopWithoutQuorum,
@@ -63,7 +63,7 @@ export interface SplitBrainSafeguardsContext extends ArbiterVotePolicyInput {
 interface Parts {
   readonly self: NodeName;
   readonly membership: Membership;
-  readonly reports: PeerReports;
+  readonly reports: PeerReportStore;
   readonly leadership: Leadership;
   readonly entries: NodeEntries;
 }
@@ -333,4 +333,4 @@ export class SplitBrainSafeguards {
 const clipped = (report: WatchdogDeviceStatus): WatchdogDeviceStatus =>
   report.problem === null
     ? report
-    : { ...report, problem: truncateWithEllipsis(report.problem, MAX_REASON_LENGTH) };
+    : { ...report, problem: truncateWithEllipsis(report.problem, MAX_SENT_EXPLANATION_LENGTH) };

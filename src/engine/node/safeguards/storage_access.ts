@@ -14,13 +14,13 @@ import type {
   NodeName,
   NodeReport,
 } from "../../../model/mod.ts";
-import type { NodeParts } from "../node_parts.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 
 export class StorageFencingTracker {
   /** The peers' finished attempts to fence this node, as last seen. */
   #attempts: ReadonlySet<string> = new Set();
 
-  constructor(private readonly parts: NodeParts) {}
+  constructor(private readonly parts: NodeEngineComponents) {}
 
   /**
    * Returns true if this node was fenced from storage in this generation, so that it must begin a

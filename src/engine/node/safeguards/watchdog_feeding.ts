@@ -5,7 +5,7 @@
 import {
   type ClusterConfig,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   NEVER,
   type WatchdogDeviceStatus,
@@ -48,7 +48,7 @@ export class WatchdogFeeder {
       this.#nextAt = now;
     }
     if (this.#interval === null || now < this.#nextAt) return;
-    this.#nextAt = later(now, this.#interval);
+    this.#nextAt = instantAfter(now, this.#interval);
     const lost = watchdog?.requireQuorum === true && hadQuorum && !quorum;
     this.#isDue = !overdue && !lost;
   }

@@ -1,15 +1,15 @@
 /** Derives keepalived's states for `[[notify]]` scripts from this node's snapshot. */
 import {
-  carrierAttributeName,
-  type ConfigPart,
+  carrierLossAttributeName,
   INFINITY,
   isUnitFullyActive,
   type LocationConstraint,
   type NotifyScriptState,
+  type ResourceHierarchyEntry,
   type Rule,
 } from "../../../model/mod.ts";
 import { evaluateRule } from "../../scheduler/mod.ts";
-import type { ResourceView, Snapshot } from "./snapshot.ts";
+import type { ClusterStatusSnapshot, ResourceView } from "./snapshot.ts";
 
 export interface ObservedVrrpState {
   /**
@@ -30,10 +30,10 @@ export interface ObservedVrrpState {
  * @param now seconds since 1970.
  */
 export function createVrrpStateObserver(
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
   locations: readonly LocationConstraint[],
   now: number,
-): (part: ConfigPart) => ObservedVrrpState {
+): (part: ResourceHierarchyEntry) => ObservedVrrpState {
   const self = snapshot.nodes.find(({ name }) => name === snapshot.node);
   const own = self?.attributes;
   const attributes = new Map<string, string>(
@@ -46,7 +46,7 @@ export function createVrrpStateObserver(
   const local = (view: ResourceView | undefined) =>
     view?.on.find(({ node }) => node === snapshot.node);
   const isFaulty = (view: ResourceView | undefined): boolean =>
-    view !== undefined && (attributes.has(carrierAttributeName(view.id)) ||
+    view !== undefined && (attributes.has(carrierLossAttributeName(view.id)) ||
       (local(view)?.failcount ?? 0) >= (view.migrationThreshold || INFINITY));
   const isIsolated = snapshot.phase !== "starting" && snapshot.links.every(({ up }) => !up);
 
@@ -99,7 +99,7 @@ export type LastNotifiedVrrpState = NotifyScriptState | "INIT";
  * Returns the states for which notify scripts must run next, in order. As in VRRP, a node passes
  * through BACKUP before MASTER.
  */
-export function notifyTransitions(
+export function vrrpStatesToNotify(
   previous: LastNotifiedVrrpState | undefined,
   { state, managed }: ObservedVrrpState,
 ): readonly LastNotifiedVrrpState[] {

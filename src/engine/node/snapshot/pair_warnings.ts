@@ -1,8 +1,8 @@
 /** Explains in the status why a node of a two-node cluster does not take over. */
-import { lastHeartbeat, type Membership } from "../../membership/mod.ts";
+import { lastHeartbeatOfAlivePeer, type Membership } from "../../membership/mod.ts";
 import type { NodeName } from "../../../model/mod.ts";
 
-export const twoNodeClusterWarnings = (membership: Membership): readonly string[] =>
+export const twoNodeNoTakeoverWarnings = (membership: Membership): readonly string[] =>
   membership.names.flatMap((peer) => warningAbout(peer, membership) ?? []);
 
 function warningAbout(peer: NodeName, membership: Membership): string | null {
@@ -20,7 +20,7 @@ function warningAbout(peer: NodeName, membership: Membership): string | null {
     return "Takeover held back: this node was isolated and waits one deadtime for " +
       `${peer} to stop its resources`;
   }
-  if (lastHeartbeat(membership.peer(peer))?.isolated !== true) return null;
+  if (lastHeartbeatOfAlivePeer(membership.peer(peer))?.isolated !== true) return null;
   return `Peer isolated: ${peer} reaches neither this node nor a ping node, so it cannot take ` +
     `over. Check the network and the firewall on ${peer}`;
 }

@@ -6,14 +6,15 @@ import type {
   AgentAction,
   AgentRef,
   Epoch,
-  ExternalCheckReport,
+  FailedResourceRetryStatus,
   FenceAgentRef,
   FenceAttempt,
   FenceConflict,
   FenceDeviceName,
   FenceDeviceReport,
+  FinishedOperationReport,
+  HbReleaseInfo,
   HealthCheckStatus,
-  HistoryEntry,
   LinkName,
   Millis,
   NodeName,
@@ -21,30 +22,29 @@ import type {
   OperationFailures,
   PendingFencing,
   PingNodeName,
-  Release,
   ResourceBan,
   ResourceId,
   ResourceState,
-  RetryStatus,
+  ResourceStopEvidence,
   Role,
   RuntimeResourceOverrides,
   Score,
-  StopEvidence,
+  StandbyHealthCheckReport,
   StrayResource,
   UnitName,
   WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
 import type {
-  ConfigChangeStatus,
-  ConfigRevisionsView,
+  ConfigActivationStatus,
+  ConfigRolloutStatus,
   ConfigValidationView,
 } from "../../reconfiguration/mod.ts";
-import type { SplitBrain } from "../../settings/mod.ts";
+import type { UnitSplitBrainRecord } from "../../settings/mod.ts";
 import type { ReadinessView } from "../readiness/view.ts";
 
 export type { ArbiterView } from "../../arbiter/mod.ts";
 
-export interface Snapshot {
+export interface ClusterStatusSnapshot {
   readonly cluster: string;
   readonly node: NodeName;
   readonly generation: number;
@@ -80,14 +80,14 @@ export interface Snapshot {
    * that all nodes are known to support.
    */
   readonly level: number;
-  readonly config: ConfigChangeStatus;
+  readonly config: ConfigActivationStatus;
   /** Each node's validation result for the cluster.toml that was last distributed, or null. */
   readonly given: ConfigValidationView | null;
   /**
    * The state of cluster-wide changes of cluster.toml. Absent in Heartbeat 3 mode and in the status
    * of an older hb.
    */
-  readonly revisions?: ConfigRevisionsView;
+  readonly revisions?: ConfigRolloutStatus;
   readonly nodes: readonly NodeView[];
   readonly units: readonly UnitView[];
   /**
@@ -97,7 +97,7 @@ export interface Snapshot {
   /** The runtime settings with which administrators override cluster.toml. */
   readonly wishes: RuntimeResourceOverrides;
   /** The standby and maintenance settings that have a time limit. */
-  readonly limited: readonly ExpiringSettingView[];
+  readonly limited: readonly TimedStandbyOrMaintenanceView[];
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBanView[];
   /**
@@ -106,7 +106,7 @@ export interface Snapshot {
    */
   readonly unacknowledged?: readonly ResourceId[];
   /** Split brains that no administrator has acknowledged. Absent if there are none. */
-  readonly splitBrains?: readonly SplitBrain[];
+  readonly splitBrains?: readonly UnitSplitBrainRecord[];
   readonly links: readonly LinkView[];
   readonly pace: LoadThrottleView;
   /** Pacemaker's cluster properties, including those that agents have set. */
@@ -128,7 +128,7 @@ export interface ResourceBanView extends ResourceBan {
   readonly unconfirmed?: true;
 }
 
-export interface ExpiringSettingView {
+export interface TimedStandbyOrMaintenanceView {
   readonly wish: "standby" | "maintenance";
   /** The node in standby or maintenance. Null if the setting applies to the whole cluster. */
   readonly node: NodeName | null;
@@ -165,7 +165,7 @@ export interface NodeView {
    * For an offline node, the evidence that its resources have stopped. It does not cover the
    * resources in the field `mayRun`.
    */
-  readonly stopEvidence?: StopEvidence;
+  readonly stopEvidence?: ResourceStopEvidence;
   /** Resources that may still run on the node although it is offline. Absent if there are none. */
   readonly mayRun?: readonly ResourceId[];
   /** True if an administrator has set standby, even if the node is offline. */
@@ -216,7 +216,7 @@ export interface NodeView {
   /** The SBD devices that cannot fence the node; absent if there are none. */
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
   /** The results of the node's external health checks. Absent if none fails. */
-  readonly externalChecks?: ExternalCheckReport;
+  readonly externalChecks?: StandbyHealthCheckReport;
   /** Resources that run, or would start, outside of hb on the node; absent if there are none. */
   readonly strays?: readonly StrayResource[];
   /**
@@ -235,7 +235,7 @@ export interface NodeView {
   }[];
 }
 
-export interface HbReleaseView extends Release {
+export interface HbReleaseView extends HbReleaseInfo {
   /**
    * True if this hb release shares a protocol level with the local node's, so that they can
    * communicate.
@@ -373,23 +373,23 @@ export interface ResourceView extends DesiredState {
   readonly unmonitored?: true;
   /** Present if the resource may run on two nodes while it moves (`overlap = true`). */
   readonly overlaps?: true;
-  readonly on: readonly ResourceOnNode[];
+  readonly on: readonly ResourceStatusOnNode[];
 }
 
 /** The state of a resource on one node, from that node's last report. */
-export interface ResourceOnNode {
+export interface ResourceStatusOnNode {
   readonly node: NodeName;
   readonly state: ResourceState;
   readonly promoted: boolean;
   /** The operation in progress, or null. */
   readonly busy: AgentAction | null;
   readonly failcount: Score;
-  readonly lastFailure: HistoryEntry | null;
+  readonly lastFailure: FinishedOperationReport | null;
   readonly failures: readonly OperationFailures[];
   /** The status of the resource's health check. Absent unless one is active. */
   readonly check?: HealthCheckStatus;
   /** Absent unless the resource has a failure that hb retries. */
-  readonly retry?: RetryStatus;
+  readonly retry?: FailedResourceRetryStatus;
   /** Recent operations, oldest first. */
-  readonly history: readonly HistoryEntry[];
+  readonly history: readonly FinishedOperationReport[];
 }

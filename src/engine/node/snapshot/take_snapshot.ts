@@ -4,53 +4,53 @@ import type { ObservedNodeState } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
-  explainSbdNotReady,
+  digestListsOverlap,
+  explainWhySbdMayNotResetNode,
   type FenceAgentRef,
   fenceConflicts,
   formatBlockedTakeoverWarning,
+  formatReasonClause,
   type GenerationEndReason,
   type Instant,
   isFencingEnabled,
+  millisBetween,
   type NodeName,
   type NodeState,
-  reasonText,
   type ResourceId,
   type ResourceReport,
-  sameDigest,
-  sbdDevicesFor,
-  since,
+  sbdFenceDevicesTargeting,
 } from "../../../model/mod.ts";
-import type { ClusterView } from "../../reconfiguration/mod.ts";
+import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
-  banKey,
-  bansIn,
+  bansInRuntimeSettings,
   clusterPropertiesIn,
   fenceRequestsIn,
   isInMaintenance,
   isNodeInStandby,
   nodeAttributesOrUtilizationOf,
   runtimeOverridesIn,
+  runtimeSettingKeyOfBan,
   unacknowledgedSplitBrainsIn,
 } from "../../settings/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
 import { buildQuorumOverrideView } from "../requests/accept_override.ts";
-import { isSettingUnconfirmed } from "../requests/confirmation.ts";
-import type { NodeParts } from "../node_parts.ts";
+import { isOwnSettingUnsavedByQuorum } from "../requests/confirmation.ts";
+import type { NodeEngineComponents } from "../node_parts.ts";
 import { describeBlockedUnits } from "../messaging/own_state.ts";
-import { twoNodeClusterWarnings } from "./pair_warnings.ts";
+import { twoNodeNoTakeoverWarnings } from "./pair_warnings.ts";
 import { buildReadinessView } from "../readiness/view.ts";
 import { resourcesLeftRunningOn } from "../node_states.ts";
 import type {
+  ClusterStatusSnapshot,
   FencingView,
   NodeAttributesView,
   NodeLifecyclePhase,
   NodeStatus,
   NodeView,
-  Snapshot,
 } from "./snapshot.ts";
 import { buildUnitViews } from "./unit_view.ts";
 
-export interface ClusterSnapshotSources extends NodeParts, ClusterView {
+export interface ClusterSnapshotSources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly generation: number;
   /** This node's view of the state of each node. */
   readonly seen: readonly ObservedNodeState[];
@@ -58,7 +58,10 @@ export interface ClusterSnapshotSources extends NodeParts, ClusterView {
 
 type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
 
-export function takeClusterSnapshot(sources: ClusterSnapshotSources, now: Instant): Snapshot {
+export function takeClusterSnapshot(
+  sources: ClusterSnapshotSources,
+  now: Instant,
+): ClusterStatusSnapshot {
   const { self, config, leadership } = sources;
   const overrides = runtimeOverridesIn(sources.settings);
   const maintenance = overrides.maintenance ?? config.options.maintenanceMode;
@@ -69,11 +72,13 @@ export function takeClusterSnapshot(sources: ClusterSnapshotSources, now: Instan
     ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
     ...buildReadinessView(seen, sources, sources.wall.at(now) / 1000),
   }));
-  const bans = bansIn(sources.settings, config)
+  const bans = bansInRuntimeSettings(sources.settings, config)
     .map((ban) => ({
       ...ban,
-      left: sources.settingExpiry.timeLeft(banKey(ban), now),
-      ...isSettingUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
+      left: sources.settingExpiry.timeLeft(runtimeSettingKeyOfBan(ban), now),
+      ...isOwnSettingUnsavedByQuorum(sources, runtimeSettingKeyOfBan(ban), now)
+        ? { unconfirmed: true as const }
+        : {},
     }));
   const unacknowledged = sources.exemption.unacknowledged.filter(
     sources.runtimeSettings.unmanaged.here,
@@ -85,7 +90,7 @@ export function takeClusterSnapshot(sources: ClusterSnapshotSources, now: Instan
     generation: sources.generation,
     phase: phaseOf(sources),
     coordinator: leadership.coordinator,
-    apart: leadership.noCoordinatorReason && reasonText(leadership.noCoordinatorReason),
+    apart: leadership.noCoordinatorReason && formatReasonClause(leadership.noCoordinatorReason),
     epoch: leadership.accepted,
     quorum: {
       ...leadership.quorum,
@@ -171,7 +176,7 @@ function unitsUnknownTo(
 const optionsOf = (
   { name, noQuorum, options, fencing, watchdog }: ClusterConfig,
   maintenance: boolean,
-): Snapshot["properties"] => ({
+): ClusterStatusSnapshot["properties"] => ({
   "cluster-infrastructure": "hb",
   "cluster-name": name,
   "have-watchdog": String(watchdog !== null),
@@ -257,21 +262,21 @@ function viewPeer(
   const links = membership.links.of(name, now).map(({ link, up, heardAt, gaps }) => ({
     link,
     up,
-    heardAgo: heardAt === null ? null : since(heardAt, now),
+    heardAgo: heardAt === null ? null : millisBetween(heardAt, now),
     gaps,
   }));
   return {
     ...stateOf(seen, sources),
     because: contactWith(peer, sources.entries.endingOf(name, sources.config, now)),
     generation: peer.kind === "unseen" ? null : peer.generation,
-    heardAgo: peer.kind === "unseen" ? null : since(peer.lastHeartbeatAt, now),
+    heardAgo: peer.kind === "unseen" ? null : millisBetween(peer.lastHeartbeatAt, now),
     worstSilence: membership.longestGap(name, now),
-    heardFor: peer.kind === "alive" ? since(peer.aliveSince, now) : null,
+    heardFor: peer.kind === "alive" ? millisBetween(peer.aliveSince, now) : null,
     late: peer.kind === "alive" && peer.late,
     hearsUs: peer.kind === "alive" ? peer.hearsUs : null,
     sameConfig: keepalive === null
       ? null
-      : sameDigest(keepalive.configDigest, sources.configDigest),
+      : digestListsOverlap(keepalive.configDigest, sources.configDigest),
     hb: keepalive === null
       ? incompatibleReleaseView(name, sources, now)
       : { ...keepalive.release, understood: true },
@@ -302,8 +307,8 @@ function reportedFields(name: NodeName, sources: ClusterSnapshotSources) {
   const report = name === self ? safeguards.reported : reports.of(name);
   const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
   const strays = name === self ? sources.strays.report : reports.of(name)?.strays;
-  const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
-    const problem = explainSbdNotReady(device, name, safeguards.sbdOf(name));
+  const sbdProblems = sbdFenceDevicesTargeting(config.fencing, name).flatMap((device) => {
+    const problem = explainWhySbdMayNotResetNode(device, name, safeguards.sbdOf(name));
     return problem === null ? [] : [{ device: device.name, problem }];
   });
   return {
@@ -329,7 +334,7 @@ function stateOf(
     ...departure?.except.length ? { mayRun: departure.except } : {},
     standby: isNodeInStandby(settings, name),
     maintenance: isInMaintenance(settings, name),
-    unclean: unclean && reasonText(unclean),
+    unclean: unclean && formatReasonClause(unclean),
   } as const;
 }
 
@@ -443,7 +448,7 @@ function warningsOf(
     ...saveProblems,
     ...isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
-    ...twoNodeClusterWarnings(membership),
+    ...twoNodeNoTakeoverWarnings(membership),
     ...addressHold.current === null ? [] : [formatBlockedTakeoverWarning(addressHold.current)],
     ...remarks,
   ];

@@ -6,14 +6,14 @@ import { baseResourceId, type CloneSettings, resourceInstancesOf } from "../../e
 import { redactAgentArguments } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
-  type ConfigPart,
-  configPartsByName,
-  createDisabledDependencyFinder,
-  effectiveMeta,
+  createStoppedDependencyLookup,
+  effectiveMetaAttributes,
   isUnitFullyActive,
   membersAllowedToOverlapInMove,
   type NodeName,
   type ResourceConfig,
+  resourceHierarchyByName,
+  type ResourceHierarchyEntry,
   type ResourceId,
   type ResourceReport,
   type RuntimeResourceOverrides,
@@ -21,7 +21,7 @@ import {
 } from "../../../model/mod.ts";
 import type { PlacementDecision } from "../../scheduler/mod.ts";
 import type { BlockedUnit } from "../../wire/mod.ts";
-import type { CloneView, ResourceOnNode, ResourceView, UnitView } from "./snapshot.ts";
+import type { CloneView, ResourceStatusOnNode, ResourceView, UnitView } from "./snapshot.ts";
 
 export interface UnitViewSources {
   readonly config: ClusterConfig;
@@ -43,8 +43,8 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
     if (known === undefined) instances.set(base, { ids: [id], traits });
     else known.ids.push(id);
   }
-  const parts = configPartsByName(sources.config);
-  const disabledDependencyOf = createDisabledDependencyFinder(
+  const parts = resourceHierarchyByName(sources.config);
+  const disabledDependencyOf = createStoppedDependencyLookup(
     sources.config,
     sources.units,
     sources.overrides,
@@ -73,7 +73,7 @@ interface Instances {
 function viewUnit(
   unit: Unit,
   instances: ReadonlyMap<ResourceId, Instances>,
-  parts: ReadonlyMap<string, ConfigPart>,
+  parts: ReadonlyMap<string, ResourceHierarchyEntry>,
   sources: UnitViewSources,
   placement: PlacementDecision | undefined,
   obstacle: BlockedUnit | undefined,
@@ -144,10 +144,10 @@ function viewClone({ clone }: Unit, traits: CloneSettings | null): CloneView | n
 type DesiredState = Pick<UnitView, "targetRole" | "managed" | "maintenance">;
 
 function desiredStateOf(
-  part: ConfigPart | undefined,
+  part: ResourceHierarchyEntry | undefined,
   { config, overrides: overrides }: UnitViewSources,
 ): DesiredState {
-  const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, overrides);
+  const meta = part === undefined ? {} : effectiveMetaAttributes(part, config.defaults, overrides);
   const everywhere = overrides.maintenance ?? config.options.maintenanceMode;
   const maintenance = everywhere || (meta.maintenance ?? false);
   const managed = (meta.managed ?? true) && !maintenance;
@@ -160,7 +160,7 @@ function viewResource(
   desired: DesiredState,
   { resources, left }: UnitViewSources,
 ): ResourceView {
-  const on = [...resources].flatMap(([node, reports]): readonly ResourceOnNode[] => {
+  const on = [...resources].flatMap(([node, reports]): readonly ResourceStatusOnNode[] => {
     const report = reports[id] ?? left.get(node)?.[id];
     if (report === undefined) return [];
     const { state, promoted, busy, failcount, lastFailure, failures, history } = report;

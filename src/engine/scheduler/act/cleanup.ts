@@ -9,7 +9,7 @@ import {
   totalFailcount,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findOrCreateResourceAction, newOrdering } from "../graph/mod.ts";
+import { addActionOrdering, findOrCreateResourceAction } from "../graph/mod.ts";
 
 /**
  * Schedules the deletion of a resource's history on a node, between its stop and its start. It is
@@ -27,8 +27,8 @@ export function scheduleHistoryDeletion(
   // The order is stop, history deletion, start. If the deletion is optional, the orderings also
   // propagate: a required stop makes the deletion required, which makes the start required.
   const flags = optional ? ORDERING_FLAGS.impliesThen : ORDERING_FLAGS.optional;
-  newOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
-  newOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);
+  addActionOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
+  addActionOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);
 }
 
 /** Schedules an action that clears a resource's fail count on a node (pe__clear_failcount). */
@@ -52,7 +52,7 @@ export function clearFailcount(
  * Clears fail counts that have expired or that belong to an earlier resource definition. This must
  * run before fail counts are compared with migration-threshold.
  */
-export function clearPastFailures(working: WorkingSet): void {
+export function clearObsoleteFailcounts(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
     if (resource.kind !== "primitive") continue;
     for (const [index, fact] of resource.facts) {
@@ -81,7 +81,7 @@ export function clearOrphanFailcounts(working: WorkingSet): void {
     for (const node of working.nodes) {
       if (!node.online || effectiveFailcount(working, resource, node) === 0) continue;
       const action = clearFailcount(working, resource, node, "it is orphaned");
-      newOrdering(working, { action }, { resource, task: "stop" }, ORDERING_FLAGS.optional);
+      addActionOrdering(working, { action }, { resource, task: "stop" }, ORDERING_FLAGS.optional);
     }
   }
 }

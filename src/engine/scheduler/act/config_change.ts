@@ -15,7 +15,7 @@ import {
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName, RecurringOperationState, ResourceStateOnNode } from "../input.ts";
 import { clearFailcount, scheduleHistoryDeletion } from "./cleanup.ts";
-import { findOrCreateResourceAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
+import { addActionOrdering, findOrCreateResourceAction, triggerUnfencing } from "../graph/mod.ts";
 import { rescheduleRecurringOperation, scheduleRecurringCancellation } from "./recurring.ts";
 
 const BECAUSE = "resource definition change";
@@ -24,7 +24,7 @@ const BECAUSE = "resource definition change";
  * Compares each node's resource history with the configuration, and schedules the restarts, reloads
  * and cleanups that the differences require.
  */
-export function applyConfigChanges(working: WorkingSet): void {
+export function scheduleActionsForConfigChanges(working: WorkingSet): void {
   const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
   const named = Map.groupBy(primitives, ({ id }) => id);
   for (const primitive of primitives) {
@@ -137,7 +137,7 @@ function reload(working: WorkingSet, resource: Primitive, node: SchedulerNode): 
   action.reason ??= BECAUSE;
   for (const task of ["stop", "demote"]) {
     const flags = ORDERING_FLAGS.optional | ORDERING_FLAGS.cancelsFirst;
-    newOrdering(working, { action }, { resource, task }, flags);
+    addActionOrdering(working, { action }, { resource, task }, flags);
   }
 }
 

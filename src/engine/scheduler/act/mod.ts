@@ -2,7 +2,7 @@
  * Creates every action that a plan may need. Most stay optional; `order/` decides which are
  * required.
  *
- *     before assignment   clearPastFailures · applyConfigChanges
+ *     before assignment   clearObsoleteFailcounts · scheduleActionsForConfigChanges
  *     each node           scheduleProbes · scheduleFencingAndShutdowns
  *     each resource       createResourceActions: role changes, monitors, migrations, and the
  *                         pseudo actions of groups and clones
@@ -12,8 +12,8 @@
  * Input: resources with `role`, `runningOn`, `nextRole` and `assignedTo`. Output: the graph's
  * actions.
  */
-export { clearOrphanFailcounts, clearPastFailures } from "./cleanup.ts";
-export { applyConfigChanges } from "./config_change.ts";
+export { clearObsoleteFailcounts, clearOrphanFailcounts } from "./cleanup.ts";
+export { scheduleActionsForConfigChanges } from "./config_change.ts";
 export { createResourceActions } from "./create_actions.ts";
 export { scheduleFencingAndShutdowns } from "./node_down.ts";
 export { createCloneNotifyActions } from "./notifications.ts";

@@ -8,10 +8,10 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
-  canFence,
+  addActionOrdering,
   findOrCreateFenceAction,
   findOrCreateNodeAction,
-  newOrdering,
+  mayPartitionFenceNode,
   orderActions,
 } from "../graph/mod.ts";
 import { orderActionsAroundFencing } from "./fence_order.ts";
@@ -27,7 +27,7 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   const shutdowns: GraphAction[] = [];
   let last: GraphAction | null = null;
   for (const node of working.nodes) {
-    if (managing && node.unclean && canFence(working, node)) {
+    if (managing && node.unclean && mayPartitionFenceNode(working, node)) {
       const fencing = findOrCreateFenceAction(working, node, null, false, "node is unclean");
       orderActionsAroundFencing(working, fencing);
       if (node.dc) last = fencing;
@@ -71,7 +71,7 @@ function newShutdown(working: WorkingSet, node: SchedulerNode): GraphAction {
     if (resource === null || resource.maintenance) continue;
     if (!resource.managed && !resource.blocked) continue;
     action.optional = false;
-    newOrdering(
+    addActionOrdering(
       working,
       { action },
       { action: shutdown },

@@ -14,7 +14,11 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findOrCreateResourceAction, newOrdering, orderAfterUnfencing } from "../graph/mod.ts";
+import {
+  addActionOrdering,
+  findOrCreateResourceAction,
+  orderAfterUnfencing,
+} from "../graph/mod.ts";
 
 /** Creates the missing probes on all online, clean nodes (pcmk__schedule_probes). */
 export function scheduleProbes(working: WorkingSet): void {
@@ -98,9 +102,9 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   const flags = blocks
     ? ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst
     : ORDERING_FLAGS.optional;
-  newOrdering(working, { action: probe }, { resource: whole, task: "start" }, flags);
+  addActionOrdering(working, { action: probe }, { resource: whole, task: "start" }, flags);
   if (whole !== primitive || !primitive.reload) return;
-  newOrdering(
+  addActionOrdering(
     working,
     { action: probe },
     { resource: whole, task: "reload-agent" },

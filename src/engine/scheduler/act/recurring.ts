@@ -11,8 +11,8 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
+  addActionOrdering,
   findOrCreateResourceAction,
-  newOrdering,
   orderActions,
   resourceActionsForTask,
   resourceActionsOnNode,
@@ -89,7 +89,7 @@ function monitorActive(
   if (nextRole === "promoted") monitor.expects = OCF_EXIT_STATUS.promoted;
   if (!resource.managed) return;
   const after = (task: string, flags: number): void =>
-    newOrdering(working, { resource, task }, { action: monitor }, flags);
+    addActionOrdering(working, { resource, task }, { action: monitor }, flags);
   after("start", ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst);
   after("reload-agent", ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst);
   if (nextRole === "promoted") {
@@ -108,7 +108,7 @@ function cancelForRole(working: WorkingSet, recurring: RecurringOperation): void
   const action = newCancel(working, recurring);
   const task = changeOfRole(resource);
   if (task !== null) {
-    newOrdering(working, { action }, { resource, task }, ORDERING_FLAGS.needsFirst);
+    addActionOrdering(working, { action }, { resource, task }, ORDERING_FLAGS.needsFirst);
   }
 }
 
@@ -165,7 +165,7 @@ function cancelBeforeStart(working: WorkingSet, recurring: RecurringOperation): 
   const { resource } = recurring;
   const action = newCancel(working, recurring);
   if (resource.nextRole !== "started" && resource.nextRole !== "unpromoted") return;
-  newOrdering(working, { action }, { resource, task: "start" }, ORDERING_FLAGS.needsFirst);
+  addActionOrdering(working, { action }, { resource, task: "start" }, ORDERING_FLAGS.needsFirst);
 }
 
 function orderAfterStops(
@@ -178,7 +178,7 @@ function orderAfterStops(
     if (!stop.runnable) monitor.runnable = false;
     if (resource.managed) {
       const flags = ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.needsFirst;
-      newOrdering(working, { action: stop }, { action: monitor }, flags);
+      addActionOrdering(working, { action: stop }, { action: monitor }, flags);
     }
   }
 }
@@ -204,7 +204,7 @@ export function scheduleRecurringCancellation(
 ): void {
   const action = newCancel(working, recurring);
   const { resource } = recurring;
-  newOrdering(working, { resource, task: "stop" }, { action }, ORDERING_FLAGS.optional);
+  addActionOrdering(working, { resource, task: "stop" }, { action }, ORDERING_FLAGS.optional);
 }
 
 /** Reschedules a recurring operation whose definition has changed (pcmk__reschedule_recurring). */

@@ -3,10 +3,10 @@
  * scores or its promotion score. Source: Pacemaker's method `apply_coloc_score`.
  */
 import {
-  type AssignmentState,
   copyNodeScores,
   hasEligibleNode,
   haveSameAttributeValue,
+  type NodeAssignmentScratchState,
   recordColocationScoreChanges,
   replaceNodeScores,
 } from "./assignment.ts";
@@ -34,7 +34,7 @@ import { assignPrimitiveOrStop } from "./finish_assignment.ts";
  * or clone instances of the resources that the constraint names.
  */
 export function applyColocationScores(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: ChildResource,
   primary: Resource,
   colocation: Colocation,
@@ -51,7 +51,7 @@ export function applyColocationScores(
  * first member's scores change, because the other members follow it.
  */
 function applyToGroup(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   group: Group,
   primary: Resource,
   colocation: Colocation,
@@ -64,7 +64,7 @@ function applyToGroup(
 }
 
 function applyToPrimitive(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   primary: Resource,
   colocation: Colocation,
@@ -80,7 +80,7 @@ function applyToPrimitive(
 }
 
 function applyWithPrimitive(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   primary: Primitive,
   colocation: Colocation,
@@ -100,7 +100,7 @@ function applyWithPrimitive(
  * to run, so it is applied to the group's last member.
  */
 function applyWithGroup(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   group: Group,
   colocation: Colocation,
@@ -116,7 +116,7 @@ function applyWithGroup(
 }
 
 function applyToScores(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   place: SchedulerNode | null,
   { score, nodeAttribute }: Colocation,
@@ -146,7 +146,7 @@ function applyToScores(
  * roles, it keeps the promotion score in the resource's `priority` field.
  */
 function applyToPriority(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   primary: Primitive,
   { score, nodeAttribute, dependentRole, primaryRole }: Colocation,
@@ -162,7 +162,7 @@ function applyToPriority(
 }
 
 function applyWithClone(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   clone: Clone,
   colocation: Colocation,
@@ -198,7 +198,7 @@ const copiesPerNode = (resource: Resource): number =>
   resource.kind === "clone" ? resource.meta.cloneNodeMax : 1;
 
 function applyInterleaved(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   clone: Clone,
   colocation: Colocation,
@@ -213,7 +213,7 @@ function applyInterleaved(
  * `merged` is true, also adds each instance's node score to the dependent's score on that node.
  */
 function restrictToNodesOf(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   instances: readonly ChildResource[],
   merged: boolean,
@@ -242,7 +242,7 @@ function restrictToNodesOf(
  * Returns the clone instance's score on its assigned node. For a cloned group, this is the score of
  * its first assigned member.
  */
-function assignedScoreOf(a: AssignmentState, instance: ChildResource): number {
+function assignedScoreOf(a: NodeAssignmentScratchState, instance: ChildResource): number {
   const placed = primitivesOf(instance).find(({ assignedTo }) => assignedTo !== null);
   return placed === undefined ? 0 : a.assignedScore[placed.index] as number;
 }
@@ -252,7 +252,7 @@ function assignedScoreOf(a: AssignmentState, instance: ChildResource): number {
  * colocation's `primaryRole`.
  */
 function applyWithPromotable(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   clone: Clone,
   { score, nodeAttribute, dependentRole, primaryRole }: Colocation,
@@ -279,7 +279,7 @@ function applyWithPromotable(
 }
 
 function applyPromotablePriority(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   dependent: Primitive,
   clone: Clone,
   { score, primaryRole }: Colocation,

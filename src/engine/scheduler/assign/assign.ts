@@ -1,6 +1,6 @@
 /** Assigns resources to nodes. */
 import type { Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
-import { type AssignmentState, newAssignmentState } from "./assignment.ts";
+import { newAssignmentState, type NodeAssignmentScratchState } from "./assignment.ts";
 import { sortResourcesForAssignment } from "./resource_order.ts";
 import { assignPrimitive } from "./primitive.ts";
 import { assignGroupMembersToNodes } from "./group.ts";
@@ -20,7 +20,7 @@ export function assignAllResources(working: WorkingSet): void {
  * as a clone does. Source: Pacemaker's method `assign`.
  */
 export function assignResource(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Resource,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {

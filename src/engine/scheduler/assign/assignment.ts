@@ -12,7 +12,7 @@ import {
 import { recordScoreTableCopy } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-export interface AssignmentState {
+export interface NodeAssignmentScratchState {
   readonly working: WorkingSet;
   /** By node index: 1 if the node is available to run resources. */
   readonly usable: Uint8Array;
@@ -39,7 +39,7 @@ export interface AssignmentState {
   merges: number;
 }
 
-export function newAssignmentState(working: WorkingSet): AssignmentState {
+export function newAssignmentState(working: WorkingSet): NodeAssignmentScratchState {
   let size = 0;
   for (const { index } of working.byId.values()) size = Math.max(size, index + 1);
   return {
@@ -56,13 +56,13 @@ export function newAssignmentState(working: WorkingSet): AssignmentState {
 
 /** Whether the node is available and the resource's score on it is not negative. */
 export const isEligibleNode = (
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   { scores }: NodeScores,
   node: SchedulerNode,
 ): boolean => a.usable[node.index] === 1 && (scores[node.index] as number) >= 0;
 
 /** Whether any available node has a non-negative score (pcmk__any_node_available). */
-export function hasEligibleNode(a: AssignmentState, scores: Int32Array): boolean {
+export function hasEligibleNode(a: NodeAssignmentScratchState, scores: Int32Array): boolean {
   for (let node = 0; node < scores.length; node += 1) {
     if (a.usable[node] === 1 && (scores[node] as number) >= 0) return true;
   }
@@ -74,7 +74,10 @@ export function hasEligibleNode(a: AssignmentState, scores: Int32Array): boolean
  * also counts the copy with `recordScoreTableCopy`, because Pacemaker's tie-breaking node order
  * changes each time it copies its hash table of scores.
  */
-export function copyNodeScores({ working }: AssignmentState, scores: Int32Array): Int32Array {
+export function copyNodeScores(
+  { working }: NodeAssignmentScratchState,
+  scores: Int32Array,
+): Int32Array {
   const copy = scores.slice();
   if (working.input.options.placementStrategy !== "default") recordScoreTableCopy(scores, copy);
   return copy;
@@ -91,7 +94,7 @@ export function replaceNodeScores(resource: Resource, scores: Int32Array): void 
  * node.
  */
 export function groupNodesByAttributeValue(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   attribute: string,
 ): Int32Array | null {
   if (attribute === "#uname" || attribute === "#id") return null;
@@ -110,7 +113,7 @@ export function groupNodesByAttributeValue(
 
 /** Whether two nodes count as one location for a colocation on this node attribute. */
 export function haveSameAttributeValue(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   attribute: string,
   one: SchedulerNode,
   other: SchedulerNode,
@@ -121,7 +124,7 @@ export function haveSameAttributeValue(
 
 /** Records a colocation's changes to a resource's scores, for `hb explain`. */
 export function recordColocationScoreChanges(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Resource,
   before: Int32Array,
   { id, inGroup }: Colocation,

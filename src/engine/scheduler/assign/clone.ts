@@ -1,5 +1,9 @@
 /** Distributes a clone's instances over the nodes. Source: pcmk__clone_allocate. */
-import { type AssignmentState, copyNodeScores, replaceNodeScores } from "./assignment.ts";
+import {
+  copyNodeScores,
+  type NodeAssignmentScratchState,
+  replaceNodeScores,
+} from "./assignment.ts";
 import {
   addScoreOnAllNodes,
   childrenOf,
@@ -27,7 +31,7 @@ import {
 } from "./new_colocation.ts";
 
 export function assignClone(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   clone: Clone,
   preferred: SchedulerNode | null,
 ): void {
@@ -45,7 +49,7 @@ export function assignClone(
   clone.unassigned = clone.assigning = false;
 }
 
-function distributeInstances(a: AssignmentState, clone: Clone): void {
+function distributeInstances(a: NodeAssignmentScratchState, clone: Clone): void {
   const { scores } = clone.allowed;
   clone.allowed.counts = new Int32Array(scores.length);
   let usable = 0;
@@ -77,7 +81,7 @@ function distributeInstances(a: AssignmentState, clone: Clone): void {
 }
 
 interface Distribution {
-  readonly a: AssignmentState;
+  readonly a: NodeAssignmentScratchState;
   readonly clone: Clone;
   /** By node index: the number of instances assigned to the node. */
   readonly counts: Int32Array;

@@ -6,10 +6,10 @@
 import { addScores, INFINITY } from "../../../model/mod.ts";
 import { type Colocation, type Group, type Resource, SCORE_NOT_ALLOWED } from "../state/mod.ts";
 import {
-  type AssignmentState,
   copyNodeScores,
   groupNodesByAttributeValue,
   hasEligibleNode,
+  type NodeAssignmentScratchState,
   recordColocationScoreChanges,
   replaceNodeScores,
 } from "./assignment.ts";
@@ -61,7 +61,7 @@ const { fround } = Math;
  * the sums without modifying `scores`.
  */
 function addColocatedScores(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Resource,
   scores: Int32Array,
   merging: MergeOptions,
@@ -81,7 +81,10 @@ function addColocatedScores(
  * Returns a resource's node scores merged with those of the resources that it is colocated with
  * (its primaries). The result determines the order in which resources are assigned.
  */
-export function scoresWithColocationPrimaries(a: AssignmentState, resource: Resource): Int32Array {
+export function scoresWithColocationPrimaries(
+  a: NodeAssignmentScratchState,
+  resource: Resource,
+): Int32Array {
   const merging: MergeOptions = {
     attribute: "#uname",
     factor: 1,
@@ -104,7 +107,7 @@ const firstOf = (group: Group) => group.children[0] as Group["children"][number]
 const lastOf = (group: Group) => group.children.at(-1) as Group["children"][number];
 
 function followOthers(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Resource,
   before: Int32Array | null,
   own: Int32Array,
@@ -143,7 +146,7 @@ function withUnusable(scores: Int32Array): Int32Array {
 }
 
 function addOwnScores(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   { allowed }: Resource,
   scores: Int32Array,
   { attribute, factor, positive }: MergeOptions,
@@ -174,7 +177,7 @@ function addOwnScores(
  * each group.
  */
 function bestScoreByNodeClass(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   scores: Int32Array,
   places: Int32Array,
 ): Int32Array {
@@ -203,7 +206,7 @@ function scaledScore(score: number, factor: number): number {
  * too. By default, adding a dependent's scores never makes a non-negative score negative.
  */
 export const mergeColocationScores = (
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   side: "dependent" | "primary",
   colocation: Colocation,
   scores: Int32Array,
@@ -225,7 +228,7 @@ export const mergeColocationScores = (
  * The primary then prefers nodes that also suit the dependent.
  */
 export function addColocationDependentScores(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Resource,
   colocation: Colocation,
   positive: boolean,

@@ -1,6 +1,6 @@
 /** Assigns a primitive to its chosen node, or unassigns it (pcmk__finalize_assignment). */
 import { clearActionFlag, type FlagChangeListener } from "../graph/mod.ts";
-import { type AssignmentState, isEligibleNode } from "./assignment.ts";
+import { isEligibleNode, type NodeAssignmentScratchState } from "./assignment.ts";
 import {
   OCF_EXIT_STATUS,
   type Primitive,
@@ -22,7 +22,7 @@ const untracked: FlagChangeListener = () => {};
  * `node` is null, or if the node is ineligible and `forced` is false.
  */
 export function assignPrimitiveOrStop(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Primitive,
   node: SchedulerNode | null,
   forced: boolean,

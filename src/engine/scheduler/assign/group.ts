@@ -2,7 +2,7 @@
  * Assigns a group: the first member chooses a node, and the other members follow it. Source:
  * pcmk__group_assign.
  */
-import type { AssignmentState } from "./assignment.ts";
+import type { NodeAssignmentScratchState } from "./assignment.ts";
 import type { Group, SchedulerNode } from "../state/mod.ts";
 import { recordAllocationScoreLines } from "./score_lines.ts";
 import { assignPrimitive } from "./primitive.ts";
@@ -17,7 +17,7 @@ import { INFINITY } from "../../../model/mod.ts";
  * placed. Returns null if no member could be placed, or if the group does not colocate its members.
  */
 export function assignGroupMembersToNodes(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   group: Group,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {

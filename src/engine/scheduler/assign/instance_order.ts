@@ -1,5 +1,5 @@
 /** The order in which clone instances are assigned (pcmk__cmp_instance). */
-import type { AssignmentState } from "./assignment.ts";
+import type { NodeAssignmentScratchState } from "./assignment.ts";
 import {
   byInstanceNumber,
   childrenOf,
@@ -19,7 +19,7 @@ import { dependentInfluencesPrimary } from "./new_colocation.ts";
  * optional comparator `before` is applied first, and the usual criteria break its ties.
  */
 export function sortCloneInstances(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   instances: ChildResource[],
   before: (one: ChildResource, other: ChildResource) => number = () => 0,
 ): void {
@@ -32,7 +32,7 @@ export function sortCloneInstances(
 }
 
 interface InstanceSortKey {
-  readonly a: AssignmentState;
+  readonly a: NodeAssignmentScratchState;
   readonly instance: ChildResource;
   /** The number of nodes on which the instance is active. */
   readonly activeNodeCount: number;
@@ -54,7 +54,7 @@ interface InstanceSortKey {
   attraction: number | null;
 }
 
-function sortKeyOf(a: AssignmentState, instance: ChildResource): InstanceSortKey {
+function sortKeyOf(a: NodeAssignmentScratchState, instance: ChildResource): InstanceSortKey {
   const active = currentNodeOf(instance);
   const misplaced = active !== null && (instance.allowed.scores[active.index] as number) < 0;
   const node = misplaced ? null : active;

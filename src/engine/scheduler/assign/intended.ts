@@ -2,7 +2,7 @@
  * Keeps a resource on the target node that an earlier plan chose for it, even if another node now
  * scores higher. Pacemaker has no equivalent.
  */
-import { type AssignmentState, isEligibleNode } from "./assignment.ts";
+import { isEligibleNode, type NodeAssignmentScratchState } from "./assignment.ts";
 import {
   type ChildResource,
   type Primitive,
@@ -22,7 +22,7 @@ import type { PreviouslyChosenNodes } from "../input.ts";
  * resources need. Undefined if the caller should choose a node by score as usual.
  */
 export function chooseNodeFromEarlierPlan(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Primitive,
   preferences: readonly (SchedulerNode | null)[],
 ): SchedulerNode | null | undefined {

@@ -18,14 +18,17 @@ import {
   soleNodeOfResource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { type AssignmentState, copyNodeScores, isEligibleNode } from "./assignment.ts";
+import { copyNodeScores, isEligibleNode, type NodeAssignmentScratchState } from "./assignment.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 /**
  * Returns the resource's node scores, with -INFINITY for each last-resort node if a better-ranked
  * node can run the resource.
  */
-export function scoresWithLastResortsBanned(a: AssignmentState, resource: Primitive): Int32Array {
+export function scoresWithLastResortsBanned(
+  a: NodeAssignmentScratchState,
+  resource: Primitive,
+): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
   // Do not ban low-ranked nodes for clone instances. An instance that fails its health check may

@@ -5,7 +5,7 @@
 import {
   childrenOf,
   findConstraintResource,
-  type LocationScores,
+  type LocationConstraintScores,
   type Primitive,
   type Resource,
   type SchedulerNode,
@@ -15,7 +15,7 @@ import {
 import { addScores, type LocationConstraint, type Role, type Score } from "../../../model/mod.ts";
 import { evaluateRule } from "../rule.ts";
 import { nodeScoreWithoutConstraints } from "./node_order.ts";
-import { nodeHealthScoresFor, parseScoreText } from "../score_text.ts";
+import { nodeHealthColorScoresFor, parseScoreText } from "../score_text.ts";
 
 export function unpackLocationConstraints(working: WorkingSet): void {
   for (const constraint of working.input.constraints.locations) {
@@ -72,7 +72,7 @@ function ruleScore(
 }
 
 const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
-  parseScoreText(text, nodeHealthScoresFor(options.nodeHealth));
+  parseScoreText(text, nodeHealthColorScoresFor(options.nodeHealth));
 
 /**
  * Returns the role to which a location constraint applies, or null if it applies to all roles. A
@@ -116,7 +116,7 @@ export function applyLocationScores(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
     const { locations } = resource;
     for (let index = locations.length - 1; index >= 0; index -= 1) {
-      applyLocation(working, resource, locations[index] as LocationScores, true);
+      applyLocation(working, resource, locations[index] as LocationConstraintScores, true);
     }
   }
 }
@@ -128,7 +128,7 @@ export function applyLocationScores(working: WorkingSet): void {
 function applyLocation(
   working: WorkingSet,
   resource: Resource,
-  location: LocationScores,
+  location: LocationConstraintScores,
   scored: boolean,
 ): void {
   if (location.role === null || location.role === resource.nextRole) {
@@ -147,7 +147,7 @@ function applyLocation(
 function addLocation(
   working: WorkingSet,
   resource: Resource,
-  location: LocationScores,
+  location: LocationConstraintScores,
   scored: boolean,
 ): void {
   const { scores } = resource.allowed;

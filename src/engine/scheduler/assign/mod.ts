@@ -1,9 +1,9 @@
 /**
  * Assigns a node to each primitive, and a role to each instance of a promotable clone.
  *
- *     unpackPlacementConstraints  attach locations, node health, colocations and tickets
- *     applyIndependentNodeScores  score nodes for each resource: locations, stickiness, failures
- *     assignAllResources          for each resource, by priority:
+ *     unpackPlacementConstraints    attach locations, node health, colocations and tickets
+ *     applyNonColocationNodeScores  score nodes for each resource: locations, stickiness, failures
+ *     assignAllResources            for each resource, by priority:
  *         assign its colocation primaries, apply colocations, pick the best node
  *         group: assign the first member; the other members follow it
  *         clone: assign instances that can stay, then the rest, then roles
@@ -27,5 +27,5 @@ export { unassignAndStop } from "./finish_assignment.ts";
 export { glibMergeSort } from "./glib_order.ts";
 export { hasWorseRankThanAssignedNode } from "./last_resort.ts";
 export { addColocationToResources } from "./new_colocation.ts";
-export { applyIndependentNodeScores, unpackPlacementConstraints } from "./node_criteria.ts";
+export { applyNonColocationNodeScores, unpackPlacementConstraints } from "./node_criteria.ts";
 export { allocationScoreLinesOf } from "./score_lines.ts";

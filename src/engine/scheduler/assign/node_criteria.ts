@@ -32,7 +32,7 @@ export function unpackPlacementConstraints(working: WorkingSet): void {
 }
 
 /** Applies locations, stickiness, failures, shutdown locks, and resource-discovery. */
-export function applyIndependentNodeScores(working: WorkingSet): void {
+export function applyNonColocationNodeScores(working: WorkingSet): void {
   applyShutdownLocks(working);
   applyLocationScores(working);
   for (const resource of working.byId.values()) {

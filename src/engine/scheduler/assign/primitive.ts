@@ -3,10 +3,10 @@
  * (pcmk__primitive_assign).
  */
 import {
-  type AssignmentState,
   copyNodeScores,
   hasEligibleNode,
   isEligibleNode,
+  type NodeAssignmentScratchState,
   replaceNodeScores,
 } from "./assignment.ts";
 import {
@@ -35,7 +35,7 @@ import { scoresWithLastResortsBanned } from "./last_resort.ts";
  * chosen unless another node scores higher.
  */
 export function assignPrimitive(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
@@ -60,7 +60,11 @@ export function assignPrimitive(
  * node first. Two kinds of colocation are ignored if they would leave no eligible node: an optional
  * anti-colocation, and a colocation of the promoted role.
  */
-function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colocation): void {
+function applyThisWith(
+  a: NodeAssignmentScratchState,
+  resource: Primitive,
+  colocation: Colocation,
+): void {
   const { score, dependentRole, primary } = colocation;
   const revertible = dependentRole === "promoted" || (score < 0 && score > -INFINITY);
   const before = revertible ? copyNodeScores(a, resource.allowed.scores) : null;
@@ -71,7 +75,7 @@ function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colo
   }
 }
 
-function limitRole({ working }: AssignmentState, resource: Primitive): void {
+function limitRole({ working }: NodeAssignmentScratchState, resource: Primitive): void {
   if (resource.nextRole === "stopped") {
     addScoreOnAllNodes(
       resource,
@@ -88,7 +92,11 @@ function limitRole({ working }: AssignmentState, resource: Primitive): void {
   }
 }
 
-function place(a: AssignmentState, resource: Primitive, preferred: SchedulerNode | null): void {
+function place(
+  a: NodeAssignmentScratchState,
+  resource: Primitive,
+  preferred: SchedulerNode | null,
+): void {
   const { working } = a;
   const { fencingEnabled, stopAllResources } = working.input.options;
   if (fencingEnabled && !working.fencingPossible) resource.managed = false;
@@ -113,7 +121,7 @@ function place(a: AssignmentState, resource: Primitive, preferred: SchedulerNode
 }
 
 function chooseNode(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {

@@ -2,14 +2,14 @@
  * Chooses which instances of a promotable clone to promote, after all instances are assigned.
  * Source: pcmk__set_instance_roles.
  */
-import { type AssignmentState, replaceNodeScores } from "./assignment.ts";
+import { type NodeAssignmentScratchState, replaceNodeScores } from "./assignment.ts";
 import {
   addScoreOnAllNodes,
   childrenOf,
   type ChildResource,
   type Clone,
   highestRoleOf,
-  type LocationScores,
+  type LocationConstraintScores,
   type Resource,
   roleRank,
   type SchedulerNode,
@@ -27,7 +27,7 @@ import { lastResortRankForPromotion } from "./last_resort.ts";
 import { mergeColocationScores } from "./colocated_scores.ts";
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
-export function chooseInstanceRoles(a: AssignmentState, clone: Clone): void {
+export function chooseInstanceRoles(a: NodeAssignmentScratchState, clone: Clone): void {
   const promoted = new Int32Array(a.working.nodes.length);
   clone.allowed.counts = null;
   for (const instance of clone.children) setPromotionPriority(a, clone, instance);
@@ -50,7 +50,11 @@ export function chooseInstanceRoles(a: AssignmentState, clone: Clone): void {
  * Computes an instance's promotion priority from its promotion score and the constraints on the
  * promoted role, and stores it in `priority`.
  */
-function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildResource): void {
+function setPromotionPriority(
+  a: NodeAssignmentScratchState,
+  clone: Clone,
+  instance: ChildResource,
+): void {
   if (highestRoleOf(instance, "now") === "started") startUnpromoted(instance);
   const place = soleNodeOfResource(instance, "next");
   if (place === null) return;
@@ -90,11 +94,11 @@ function startUnpromoted(resource: Resource): void {
 
 function addPromotedLocations(
   instance: ChildResource,
-  locations: readonly LocationScores[],
+  locations: readonly LocationConstraintScores[],
   place: SchedulerNode,
 ): void {
   for (let index = locations.length - 1; index >= 0; index -= 1) {
-    const { role, scores } = locations[index] as LocationScores;
+    const { role, scores } = locations[index] as LocationConstraintScores;
     const score = role === "promoted" ? scores.get(place.index) : undefined;
     if (score !== undefined) instance.priority = addScores(instance.priority, score);
   }
@@ -104,7 +108,7 @@ function addPromotedLocations(
  * Sorts the instances by promotion priority, highest first, after applying the colocations of the
  * promoted role. Source: sort_promotable_instances.
  */
-function sortByPromotionPriority(a: AssignmentState, clone: Clone): void {
+function sortByPromotionPriority(a: NodeAssignmentScratchState, clone: Clone): void {
   if (a.ranked.has(clone)) return;
   a.ranked.add(clone);
   a.merging[clone.index] = 1;
@@ -138,7 +142,7 @@ function addPrioritiesToNodeScores({ children, allowed: { scores } }: Clone): vo
   }
 }
 
-function applyPromotedColocations(a: AssignmentState, clone: Clone): void {
+function applyPromotedColocations(a: NodeAssignmentScratchState, clone: Clone): void {
   for (const colocation of [...clone.thisWith]) {
     if (colocation.dependentRole !== "promoted") continue;
     const revertible = colocation.score < INFINITY;
@@ -173,7 +177,7 @@ function setSortIndexFromNodeScore(clone: Clone, instance: ChildResource): void 
  * node_to_be_promoted_on.
  */
 function promotionNode(
-  { working, usable }: AssignmentState,
+  { working, usable }: NodeAssignmentScratchState,
   clone: Clone,
   instance: ChildResource,
   promoted: Int32Array,
@@ -211,7 +215,7 @@ function eligiblePromotionNode(
   return full && resource.managed ? null : place;
 }
 
-function whyUnpromoted({ working }: AssignmentState, instance: ChildResource): string {
+function whyUnpromoted({ working }: NodeAssignmentScratchState, instance: ChildResource): string {
   const place = soleNodeOfResource(instance, "next");
   return place !== null && instancePromotionScoreOn(working, instance, place) === null
     ? `no promotion score has been set on ${place.name}; check the agent's messages in the log`

@@ -2,7 +2,7 @@
  * Promotion scores: node attributes (`master-RESOURCE`) that agents set to rank the instances for
  * promotion.
  */
-import type { AssignmentState } from "./assignment.ts";
+import type { NodeAssignmentScratchState } from "./assignment.ts";
 import {
   type ChildResource,
   type Clone,
@@ -15,13 +15,13 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { addScores } from "../../../model/mod.ts";
-import { nodeHealthScoresFor, parseScoreText } from "../score_text.ts";
+import { nodeHealthColorScoresFor, parseScoreText } from "../score_text.ts";
 
 /**
  * Adds the agents' promotion scores to each instance's node scores, and raises each instance's
  * priority to its highest promotion score (pcmk__add_promotion_scores).
  */
-export function addPromotionScores(a: AssignmentState, clone: Clone): void {
+export function addPromotionScores(a: NodeAssignmentScratchState, clone: Clone): void {
   if (a.scored.has(clone)) return;
   a.scored.add(clone);
   for (const instance of clone.children) {
@@ -68,7 +68,7 @@ function scoreOfPrimitive(
   if (text === undefined && !instance.unique) text = attributes.get(`master-${instance.baseId}`);
   return text === undefined
     ? null
-    : parseScoreText(text, nodeHealthScoresFor(working.input.options.nodeHealth));
+    : parseScoreText(text, nodeHealthColorScoresFor(working.input.options.nodeHealth));
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { AssignmentState } from "./assignment.ts";
+import type { NodeAssignmentScratchState } from "./assignment.ts";
 import { nodeOrderWithoutConstraints } from "./node_order.ts";
 import { scoresWithColocationPrimaries } from "./colocated_scores.ts";
 import { INFINITY } from "../../../model/mod.ts";
@@ -24,7 +24,7 @@ interface ResourceSortKey {
  * Sorts resources by priority, then by their score on their current node, then by their scores on
  * each node, best node first.
  */
-export function sortResourcesForAssignment(a: AssignmentState): void {
+export function sortResourcesForAssignment(a: NodeAssignmentScratchState): void {
   const { working } = a;
   const nodes = nodeOrderWithoutConstraints(working);
   const sortKeys = working.resources.map((resource): ResourceSortKey => {

@@ -9,7 +9,7 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { AssignmentState } from "./assignment.ts";
+import type { NodeAssignmentScratchState } from "./assignment.ts";
 import { byNodeName } from "./glib_order.ts";
 import { formatScore, type Score } from "../../../model/mod.ts";
 
@@ -22,7 +22,7 @@ export const allocationScoreLinesOf = (working: WorkingSet): readonly string[] =
 
 /** Records the current node scores of a resource and of its children. */
 export function recordAllocationScoreLines(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Resource,
   when: string,
 ): void {
@@ -40,7 +40,7 @@ export function recordAllocationScoreLines(
 
 /** Records the promotion score of an instance. */
 export function recordPromotionScoreLine(
-  { working }: AssignmentState,
+  { working }: NodeAssignmentScratchState,
   resource: Resource,
   node: SchedulerNode | null,
   score: Score,

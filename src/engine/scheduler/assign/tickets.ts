@@ -4,15 +4,15 @@
  */
 import {
   addScoreOnAllNodes,
-  blockResource,
+  blockActionsOnResource,
   childrenOf,
   findConstraintResource,
   type Resource,
   type TicketDependency,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { TicketInput } from "../input.ts";
-import { fenceNode } from "../graph/mod.ts";
+import type { SchedulerTicketState } from "../input.ts";
+import { markUncleanAndScheduleFencing } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 export function unpackTicketConstraints(working: WorkingSet): void {
@@ -35,7 +35,7 @@ export function unpackTicketConstraints(working: WorkingSet): void {
 }
 
 /** Whether the ticket is granted and not on standby. */
-export const isTicketGranted = (state: TicketInput | null): boolean =>
+export const isTicketGranted = (state: SchedulerTicketState | null): boolean =>
   state !== null && state.granted && !state.standby;
 
 function applyMissing(working: WorkingSet, resource: Resource, ticket: TicketDependency): void {
@@ -62,11 +62,13 @@ function applyLoss(working: WorkingSet, resource: Resource, ticket: TicketDepend
     case "fence":
       if (role !== null && role !== resource.role) return;
       ban(working, resource, ticket);
-      for (const node of resource.runningOn) fenceNode(working, node, "deadman ticket was lost");
+      for (const node of resource.runningOn) {
+        markUncleanAndScheduleFencing(working, node, "deadman ticket was lost");
+      }
       return;
     case "freeze":
       if (role !== null && role !== resource.role) return;
-      blockResource(resource);
+      blockActionsOnResource(resource);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Utilization: tracks the free capacity of nodes, and bans nodes that have too little. */
-import { type AssignmentState, isEligibleNode } from "./assignment.ts";
+import { isEligibleNode, type NodeAssignmentScratchState } from "./assignment.ts";
 import {
   addNodeScore,
   type Clone,
@@ -38,7 +38,7 @@ export function addNodeCapacity(capacity: Map<string, number>, used: Amounts): v
  * the node with the most free capacity.
  */
 export function banNodesWithoutCapacity(
-  a: AssignmentState,
+  a: NodeAssignmentScratchState,
   resource: Primitive,
 ): SchedulerNode | null {
   if (a.working.input.options.placementStrategy === "default") return null;

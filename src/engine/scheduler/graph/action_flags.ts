@@ -50,7 +50,7 @@ export function clearActionFlagWithReason(
 /** An action's boolean flags as bits, so that several can be tested at once. */
 export const ACTION_FLAG_BITS = { optional: 1, runnable: 2, migrateRunnable: 4 } as const;
 
-export const ownActionFlags = (action: GraphAction): number =>
+export const actionFlagsAsBitmask = (action: GraphAction): number =>
   (action.optional ? ACTION_FLAG_BITS.optional : 0) |
   (action.runnable ? ACTION_FLAG_BITS.runnable : 0) |
   (action.migrateRunnable ? ACTION_FLAG_BITS.migrateRunnable : 0);
@@ -72,7 +72,7 @@ export function effectiveActionFlags(
     case "clone":
       return cloneFlags(action, resource, node, touch);
     default:
-      return ownActionFlags(action);
+      return actionFlagsAsBitmask(action);
   }
 }
 

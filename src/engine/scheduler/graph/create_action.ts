@@ -3,7 +3,7 @@ import { GraphAction, type Resource, type SchedulerNode, type WorkingSet } from 
 import type { Millis } from "../../../model/mod.ts";
 
 /** The fields that identify an action. */
-export interface ActionIdentity {
+export interface GraphActionKeyFields {
   readonly resource: Resource | null;
   readonly node: SchedulerNode | null;
   readonly task: string;
@@ -20,7 +20,10 @@ export interface ActionIdentity {
  * Finds or creates the action for this task, interval and node. A matching action that has no node
  * yet is bound to the requested node.
  */
-export function findOrCreateGraphAction(working: WorkingSet, name: ActionIdentity): GraphAction {
+export function findOrCreateGraphAction(
+  working: WorkingSet,
+  name: GraphActionKeyFields,
+): GraphAction {
   const { resource, node, task, interval = 0 } = name;
   const key = name.key ?? (resource === null ? task : null);
   const among = resource?.actions ?? working.nonResourceActions.get(key ?? task) ?? [];

@@ -1,8 +1,8 @@
 /** Actions that fence (STONITH) or unfence a node. */
 import {
   type GraphAction,
+  hasCompletedUnfencing,
   isFenceDevice,
-  isUnfenced,
   isUnfencingUsed,
   needsUnfencing,
   type Resource,
@@ -38,7 +38,7 @@ export function findOrCreateFenceAction(
     // The reason why the node became unclean takes precedence over later reasons.
     if (kind === working.input.options.fencingAction) action.reason ??= node.uncleanBecause;
   }
-  if (!optional && canFence(working, node)) action.optional = false;
+  if (!optional && mayPartitionFenceNode(working, node)) action.optional = false;
   action.reason ??= because;
   if (!optional && kind !== "on" && working.input.options.priorityFencingDelay > 0) {
     action.meta.set("priority_fencing_delay", String(fencingDelay(working, node)));
@@ -50,7 +50,11 @@ export function findOrCreateFenceAction(
  * Marks a node as unclean and creates its fencing action. Its resources may run elsewhere only
  * after it has been fenced.
  */
-export function fenceNode(working: WorkingSet, node: SchedulerNode, because: string): void {
+export function markUncleanAndScheduleFencing(
+  working: WorkingSet,
+  node: SchedulerNode,
+  because: string,
+): void {
   if (node.unclean) return;
   node.unclean = true;
   node.uncleanBecause = because;
@@ -61,7 +65,7 @@ export function fenceNode(working: WorkingSet, node: SchedulerNode, because: str
  * Whether this partition may fence the node. A partition without quorum may fence only its own
  * members, unless no-quorum-policy is `ignore`. Source: pe_can_fence.
  */
-export const canFence = (working: WorkingSet, node: SchedulerNode): boolean =>
+export const mayPartitionFenceNode = (working: WorkingSet, node: SchedulerNode): boolean =>
   working.fencingPossible &&
   (working.quorum || working.input.options.noQuorumPolicy === "ignore" || node.online);
 
@@ -109,7 +113,7 @@ export function orderAfterUnfencing(
   const concerned = isFenceDevice(resource) ? isUnfencingUsed(working) : needsUnfencing(resource);
   if (!concerned) return;
   orderActions(findOrCreateFenceAction(working, node, "on", true, null), action, flags);
-  if (!isUnfenced(node)) {
+  if (!hasCompletedUnfencing(node)) {
     triggerUnfencing(working, null, node, `required by ${resource.id} ${action.task}`);
   }
 }

@@ -1,13 +1,13 @@
 /**
  * Builds the action graph. Every scheduler stage uses these functions.
  *
- *     findOrCreate…Action                     create a resource, node or pseudo action
- *     fenceAction · fenceNode                 schedule fencing
- *     triggerUnfencing                        schedule unfencing
- *     newOrdering · addOrderingBetweenTasks   order actions that may not exist yet
- *     orderActions                            add an edge between two actions
- *     findLatestResourceAction                find a resource's action by task
- *     clearActionFlag · effectiveActionFlags  clear or read "optional" and "runnable"
+ *     findOrCreate…Action                          create a resource, node or pseudo action
+ *     fenceAction · markUncleanAndScheduleFencing  schedule fencing
+ *     triggerUnfencing                             schedule unfencing
+ *     addActionOrdering · addOrderingBetweenTasks  order actions that may not exist yet
+ *     orderActions                                 add an edge between two actions
+ *     findLatestResourceAction                     find a resource's action by task
+ *     clearActionFlag · effectiveActionFlags       clear or read "optional" and "runnable"
  *
  * The functions update `actions` and `orderings` of the working set and of its resources.
  *
@@ -18,18 +18,18 @@
  */
 export {
   ACTION_FLAG_BITS,
+  actionFlagsAsBitmask,
   clearActionFlag,
   clearActionFlagWithReason,
   effectiveActionFlags,
   type FlagChangeListener,
   type GraphActionFlagName,
-  ownActionFlags,
 } from "./action_flags.ts";
 export { orderActions } from "./edge.ts";
 export {
-  canFence,
-  fenceNode,
   findOrCreateFenceAction,
+  markUncleanAndScheduleFencing,
+  mayPartitionFenceNode,
   orderAfterUnfencing,
   triggerUnfencing,
 } from "./fence_action.ts";
@@ -45,4 +45,4 @@ export {
 } from "./find_action.ts";
 export { findOrCreateNodeAction, findOrCreatePseudoAction } from "./create_action.ts";
 export { findOrCreateResourceAction, newResourcePseudoAction } from "./new_action.ts";
-export { addOrderingBetweenTasks, newOrdering } from "./new_ordering.ts";
+export { addActionOrdering, addOrderingBetweenTasks } from "./new_ordering.ts";

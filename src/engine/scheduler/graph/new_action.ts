@@ -3,10 +3,10 @@
  * Source: Pacemaker's custom_action.
  */
 import { type GraphAction, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
-import { type ActionIdentity, findOrCreateGraphAction } from "./create_action.ts";
-import { fenceNode } from "./fence_action.ts";
+import { findOrCreateGraphAction, type GraphActionKeyFields } from "./create_action.ts";
+import { markUncleanAndScheduleFencing } from "./fence_action.ts";
 
-interface ActionSpec extends ActionIdentity {
+interface ActionSpec extends GraphActionKeyFields {
   readonly resource: Resource;
   readonly optional: boolean;
 }
@@ -57,7 +57,7 @@ function judgeRunnable(working: WorkingSet, resource: Resource, action: GraphAct
   } else if (!node.online) {
     action.runnable = false;
     if (resource.managed && action.task === "stop" && !node.unclean) {
-      fenceNode(working, node, "stop is unrunnable");
+      markUncleanAndScheduleFencing(working, node, "stop is unrunnable");
     }
   } else if (node.pending) {
     action.runnable = false;

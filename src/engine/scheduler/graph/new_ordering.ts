@@ -26,7 +26,7 @@ type End =
  * `ORDERING_FLAGS`. Instead of an action, either argument may give a resource and a task name.
  * These are looked up once all actions exist, and match on every node. Source: pcmk__new_ordering.
  */
-export function newOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
+export function addActionOrdering(working: WorkingSet, first: End, then: End, flags: number): void {
   if (flags === ORDERING_FLAGS.none) return;
   const ordering: ActionOrdering = {
     firstResource: resourceOf(first),
@@ -52,7 +52,7 @@ export const addOrderingBetweenTasks = (
   thenTask: string,
   flags: number,
 ): void =>
-  newOrdering(
+  addActionOrdering(
     working,
     { resource: first, task: firstTask },
     { resource: then, task: thenTask },

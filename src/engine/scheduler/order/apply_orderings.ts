@@ -7,7 +7,7 @@ import {
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { FlagPropagation } from "./flag_propagation.ts";
+import { ActionFlagPropagator } from "./flag_propagation.ts";
 import { updateActionForOrderings } from "./update_action.ts";
 import {
   findOrCreateResourceAction,
@@ -27,7 +27,7 @@ export function applyOrderings(working: WorkingSet): void {
   // Resolve the orderings in creation order, because resolving one may create a missing action that
   // later orderings refer to.
   for (const ordering of working.orderings) resolve(working, ordering);
-  const settling = new FlagPropagation(working, updateActionForOrderings);
+  const settling = new ActionFlagPropagator(working, updateActionForOrderings);
   forEachNewestFirst(working.actions, (action) => blockColocationDependents(settling, action));
   addProbeOrderings(working);
   forEachNewestFirst(working.actions, (action) => settling.update(action));

@@ -1,5 +1,5 @@
 /** Mandatory colocations: if the primary cannot start, the dependent cannot. */
-import type { FlagPropagation } from "./flag_propagation.ts";
+import type { ActionFlagPropagator } from "./flag_propagation.ts";
 import { type GraphAction, type Resource, topLevelResourceOf } from "../state/mod.ts";
 import { clearActionFlag, findLatestResourceAction, forEachNewestFirst } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
@@ -9,7 +9,7 @@ import { INFINITY } from "../../../model/mod.ts";
  * run with the action's resource become unrunnable too. Nothing happens if another instance of that
  * resource can still be started or promoted.
  */
-export function blockColocationDependents(s: FlagPropagation, action: GraphAction): void {
+export function blockColocationDependents(s: ActionFlagPropagator, action: GraphAction): void {
   const { resource, task, runnable } = action;
   if (runnable || resource === null || (task !== "start" && task !== "promote")) return;
   const top = topLevelResourceOf(resource);
@@ -27,7 +27,7 @@ export function blockColocationDependents(s: FlagPropagation, action: GraphActio
   }
 }
 
-function block(s: FlagPropagation, resource: Resource, task: string, because: string): void {
+function block(s: ActionFlagPropagator, resource: Resource, task: string, because: string): void {
   forEachNewestFirst(resource.actions, (action) => {
     if (action.task !== task || !clearActionFlag(action, "runnable", s.touch)) return;
     action.reason ??= because;

@@ -9,10 +9,10 @@ import type {
   SchedulerNode,
   WorkingSet,
 } from "../state/mod.ts";
-import { ACTION_FLAG_BITS, effectiveActionFlags, ownActionFlags } from "../graph/mod.ts";
+import { ACTION_FLAG_BITS, actionFlagsAsBitmask, effectiveActionFlags } from "../graph/mod.ts";
 
 /** Bit flags for which of an ordering's two actions changed. */
-export const CHANGED_ACTION_BITS = { nothing: 0, first: 1, then: 2 } as const;
+export const ORDERING_SIDE_CHANGED_BITS = { nothing: 0, first: 1, then: 2 } as const;
 
 /**
  * The maximum recursion depth of `update`. Deeper updates are queued until the outermost call ends.
@@ -34,7 +34,7 @@ interface CachedFlags {
  * changes of each action, so that an ordering is evaluated again only if one of its two actions has
  * changed.
  */
-export class FlagPropagation {
+export class ActionFlagPropagator {
   /** A logical clock: the total number of flag changes. */
   clock = 0;
   /** The number of flag changes of each action, by action id. */
@@ -51,11 +51,11 @@ export class FlagPropagation {
   readonly #nodeFlags = new Map<GraphAction, CachedFlags>();
   readonly #later: GraphAction[] = [];
   #depth = 0;
-  readonly #scan: (settling: FlagPropagation, action: GraphAction) => void;
+  readonly #scan: (settling: ActionFlagPropagator, action: GraphAction) => void;
 
   constructor(
     readonly working: WorkingSet,
-    scan: (settling: FlagPropagation, action: GraphAction) => void,
+    scan: (settling: ActionFlagPropagator, action: GraphAction) => void,
   ) {
     this.#scan = scan;
     this.#actions = new Uint32Array(working.actions.length);
@@ -88,7 +88,7 @@ export class FlagPropagation {
    */
   flagsOf(action: GraphAction, node: SchedulerNode | null): number {
     if (action.resource === null || action.resource.kind === "primitive") {
-      return ownActionFlags(action);
+      return actionFlagsAsBitmask(action);
     }
     const known = node === null ? this.#wholeFlags : this.#nodeFlags;
     const last = known.get(action);

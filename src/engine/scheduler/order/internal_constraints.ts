@@ -17,7 +17,11 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { addOrderingBetweenTasks, findOrCreateFenceAction, newOrdering } from "../graph/mod.ts";
+import {
+  addActionOrdering,
+  addOrderingBetweenTasks,
+  findOrCreateFenceAction,
+} from "../graph/mod.ts";
 import { addUtilizationOrderings } from "./load_ordering.ts";
 import { addColocationToResources } from "../assign/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
@@ -105,9 +109,9 @@ function orderUnfencing(working: WorkingSet, resource: Primitive): void {
   for (const node of working.nodes) {
     if (resource.allowed.scores[node.index] === SCORE_NOT_ALLOWED) continue;
     const action = findOrCreateFenceAction(working, node, "on", true, null);
-    newOrdering(working, { resource, task: "stop" }, { action }, optional | sameNode);
+    addActionOrdering(working, { resource, task: "stop" }, { action }, optional | sameNode);
     const onNode = ORDERING_FLAGS.impliesThenThere | sameNode;
-    newOrdering(working, { action }, { resource, task: "start" }, onNode);
+    addActionOrdering(working, { action }, { resource, task: "start" }, onNode);
   }
 }
 

@@ -10,7 +10,7 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findOrCreatePseudoAction, newOrdering } from "../graph/mod.ts";
+import { addActionOrdering, findOrCreatePseudoAction } from "../graph/mod.ts";
 
 /**
  * If the placement strategy uses utilization, orders a resource's stops before, and its starts
@@ -21,13 +21,13 @@ export function addUtilizationOrderings(working: WorkingSet, resource: Primitive
   if (resource.input.utilization.size === 0) return;
   for (const node of resource.runningOn) {
     const end = { action: loadStopped(working, node) };
-    newOrdering(working, { resource, task: "stop" }, end, ORDERING_FLAGS.load);
+    addActionOrdering(working, { resource, task: "stop" }, end, ORDERING_FLAGS.load);
   }
   for (const node of working.nodes) {
     if (resource.allowed.scores[node.index] === SCORE_NOT_ALLOWED) continue;
     const end = { action: loadStopped(working, node) };
-    newOrdering(working, end, { resource, task: "start" }, ORDERING_FLAGS.load);
-    newOrdering(working, end, { resource, task: "migrate_to" }, ORDERING_FLAGS.load);
+    addActionOrdering(working, end, { resource, task: "start" }, ORDERING_FLAGS.load);
+    addActionOrdering(working, end, { resource, task: "migrate_to" }, ORDERING_FLAGS.load);
   }
 }
 

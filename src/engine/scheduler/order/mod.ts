@@ -3,8 +3,8 @@
  *
  *     unpackOrderConstraints  order constraints ─► orderings
  *     addInternalConstraints  implicit orders of resources, groups and clones ─► orderings
- *     applyOrderings          orderings ─► edges; propagates flags (`FlagPropagation`)
- *     markActionsInPlan       selects the required, runnable actions and their prerequisites
+ *     applyOrderings          orderings ─► edges; propagates flags (`ActionFlagPropagator`)
+ *     selectActionsForPlan    selects the required, runnable actions and their prerequisites
  *
  * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
  *
@@ -16,5 +16,5 @@
  */
 export { applyOrderings } from "./apply_orderings.ts";
 export { addInternalConstraints } from "./internal_constraints.ts";
-export { markActionsInPlan } from "./plan.ts";
+export { selectActionsForPlan } from "./plan.ts";
 export { unpackOrderConstraints } from "./unpack_orders.ts";

@@ -11,7 +11,7 @@ import { effectiveActionFlags, forEachNewestFirst } from "../graph/mod.ts";
 import { createCloneNotifyActions } from "../act/mod.ts";
 
 /** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
-export function markActionsInPlan(working: WorkingSet): void {
+export function selectActionsForPlan(working: WorkingSet): void {
   for (const resource of working.resources) addResource(working, resource);
   forEachNewestFirst(working.actions, add);
 }

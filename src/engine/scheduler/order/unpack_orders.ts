@@ -4,7 +4,7 @@
  */
 import type {
   OrderConstraint,
-  OrderedAction,
+  OrderConstraintAction,
   OrderSetConstraint,
   ResourceSet,
 } from "../../../model/mod.ts";
@@ -14,7 +14,11 @@ import {
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { addOrderingBetweenTasks, findOrCreatePseudoAction, newOrdering } from "../graph/mod.ts";
+import {
+  addActionOrdering,
+  addOrderingBetweenTasks,
+  findOrCreatePseudoAction,
+} from "../graph/mod.ts";
 
 type Kind = OrderConstraint["kind"];
 
@@ -37,7 +41,7 @@ export function unpackOrderConstraints(working: WorkingSet): void {
 }
 
 /** The opposite action, for the reverse direction of a symmetrical constraint. */
-function inverse(action: OrderedAction): OrderedAction {
+function inverse(action: OrderConstraintAction): OrderConstraintAction {
   switch (action) {
     case "start":
       return "stop";
@@ -61,7 +65,7 @@ const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSetConstraint)
  * Returns the `ORDERING_FLAGS` bits for an optional, serialize or mandatory order constraint.
  * Source: Pacemaker's ordering_flags_for_kind.
  */
-function flagsOf(kind: Kind, first: OrderedAction, symmetry: Symmetry): number {
+function flagsOf(kind: Kind, first: OrderConstraintAction, symmetry: Symmetry): number {
   switch (kind) {
     case "optional":
       return ORDERING_FLAGS.optional;
@@ -72,7 +76,7 @@ function flagsOf(kind: Kind, first: OrderedAction, symmetry: Symmetry): number {
   }
 }
 
-function mandatoryFlags(first: OrderedAction, symmetry: Symmetry): number {
+function mandatoryFlags(first: OrderConstraintAction, symmetry: Symmetry): number {
   switch (symmetry) {
     case "one-way":
       return ORDERING_FLAGS.oneWay;
@@ -137,7 +141,7 @@ function orderAfterEnough(
   const instances = first.kind === "clone" ? first.children : [];
   for (const instance of instances) {
     const end = { resource: instance, task: order.firstAction };
-    newOrdering(
+    addActionOrdering(
       working,
       end,
       { action: point },
@@ -145,12 +149,12 @@ function orderAfterEnough(
     );
   }
   const end = { resource: then, task: order.thenAction };
-  newOrdering(working, { action: point }, end, flags | ORDERING_FLAGS.needsFirst);
+  addActionOrdering(working, { action: point }, end, flags | ORDERING_FLAGS.needsFirst);
 }
 
 interface OrderedSet {
   readonly input: ResourceSet;
-  readonly action: OrderedAction;
+  readonly action: OrderConstraintAction;
   readonly members: readonly Resource[];
 }
 
@@ -252,9 +256,9 @@ function ends(set: OrderedSet, end: "first" | "last"): readonly Resource[] {
 function orderAfterAny(
   working: WorkingSet,
   first: OrderedSet,
-  firstAction: OrderedAction,
+  firstAction: OrderConstraintAction,
   then: OrderedSet,
-  thenAction: OrderedAction,
+  thenAction: OrderConstraintAction,
   flags: number,
 ): void {
   const point = findOrCreatePseudoAction(working, `one-or-more:${first.input.id}`);
@@ -262,7 +266,7 @@ function orderAfterAny(
   point.runnable = true;
   for (const member of first.members) {
     const end = { resource: member, task: firstAction };
-    newOrdering(
+    addActionOrdering(
       working,
       end,
       { action: point },
@@ -271,6 +275,6 @@ function orderAfterAny(
   }
   for (const member of then.members) {
     const end = { resource: member, task: thenAction };
-    newOrdering(working, { action: point }, end, flags | ORDERING_FLAGS.needsFirst);
+    addActionOrdering(working, { action: point }, end, flags | ORDERING_FLAGS.needsFirst);
   }
 }

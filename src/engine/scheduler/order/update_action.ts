@@ -2,7 +2,7 @@
  * Updates an action and its predecessors according to their orderings, which can make either one
  * required or unrunnable. Source: pcmk__update_action_for_orderings.
  */
-import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
+import { type ActionFlagPropagator, ORDERING_SIDE_CHANGED_BITS } from "./flag_propagation.ts";
 import {
   containsResource,
   type GraphAction,
@@ -14,10 +14,10 @@ import {
 } from "../state/mod.ts";
 import { blockColocationDependents } from "./block_dependents.ts";
 import {
+  actionFlagsAsBitmask,
   completionPseudoTaskOf,
   findLatestResourceAction,
   orderActions,
-  ownActionFlags,
 } from "../graph/mod.ts";
 import { applyEdgeFlagsToActions } from "./update_edge.ts";
 
@@ -25,11 +25,11 @@ import { applyEdgeFlagsToActions } from "./update_edge.ts";
  * Evaluates each ordering in which the action `then` comes second, once. If that changes an
  * action's flags, the change is propagated immediately to the actions before and after it.
  */
-export function updateActionForOrderings(s: FlagPropagation, then: GraphAction): void {
+export function updateActionForOrderings(s: ActionFlagPropagator, then: GraphAction): void {
   const wasRunnable = then.runnable;
   const before = allFlags(then);
   if (then.requiresAny) beginCount(then);
-  let changed: number = CHANGED_ACTION_BITS.nothing;
+  let changed: number = ORDERING_SIDE_CHANGED_BITS.nothing;
   // Visit the newest edge first, as Pacemaker does. Edges that are added during the loop are not
   // visited.
   for (let index = then.before.length - 1; index >= 0; index -= 1) {
@@ -45,25 +45,26 @@ export function updateActionForOrderings(s: FlagPropagation, then: GraphAction):
     // action, its version now differs, so the edge is evaluated again.
     edge.seenFirst = seenFirst;
     edge.seenThen = seenThen;
-    changed = (changed & ~CHANGED_ACTION_BITS.first) | now;
-    if ((now & CHANGED_ACTION_BITS.first) !== 0) {
+    changed = (changed & ~ORDERING_SIDE_CHANGED_BITS.first) | now;
+    if ((now & ORDERING_SIDE_CHANGED_BITS.first) !== 0) {
       s.updateAfter(first);
       s.update(first);
     }
   }
   if (then.requiresAny) {
     changed = allFlags(then) === before
-      ? changed & ~CHANGED_ACTION_BITS.then
-      : changed | CHANGED_ACTION_BITS.then;
+      ? changed & ~ORDERING_SIDE_CHANGED_BITS.then
+      : changed | ORDERING_SIDE_CHANGED_BITS.then;
     if (then.runnable !== wasRunnable) s.touch(then);
   }
-  if ((changed & CHANGED_ACTION_BITS.then) === 0) return;
+  if ((changed & ORDERING_SIDE_CHANGED_BITS.then) === 0) return;
   if (wasRunnable && !then.runnable) blockColocationDependents(s, then);
   s.update(then);
   s.updateAfter(then);
 }
 
-const allFlags = (action: GraphAction): number => ownActionFlags(action) | (action.shown ? 8 : 0);
+const allFlags = (action: GraphAction): number =>
+  actionFlagsAsBitmask(action) | (action.shown ? 8 : 0);
 
 /**
  * Some actions are runnable once a minimum number of their predecessors are. This resets the count
@@ -75,14 +76,14 @@ function beginCount(then: GraphAction): void {
   then.runnable = false;
 }
 
-function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): number {
+function updateOne(s: ActionFlagPropagator, edge: IncomingEdge, then: GraphAction): number {
   const first = edge.action;
   const firstNode = nodeOf(first);
   const thenNode = nodeOf(then);
   const apart = firstNode !== null && thenNode !== null && firstNode !== thenNode;
   if (apart && (edge.type & ORDERING_FLAGS.sameNode) !== 0) {
     edge.type = ORDERING_FLAGS.none;
-    return CHANGED_ACTION_BITS.nothing;
+    return ORDERING_SIDE_CHANGED_BITS.nothing;
   }
   if (
     (edge.type & ORDERING_FLAGS.cancelsFirst) !== 0 && first.resource !== null && !then.optional
@@ -91,12 +92,12 @@ function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): n
   }
   const end = completionActionFor(first, then);
   if (end !== first) {
-    if (!orderActions(end, then, edge.type)) return CHANGED_ACTION_BITS.nothing;
+    if (!orderActions(end, then, edge.type)) return ORDERING_SIDE_CHANGED_BITS.nothing;
     edge.type = ORDERING_FLAGS.none;
     // The action `then` now waits for a group's or clone's completion action, such as `running`.
     // Mark `then` as changed, so that this new ordering is evaluated.
     s.touch(then);
-    return CHANGED_ACTION_BITS.then;
+    return ORDERING_SIDE_CHANGED_BITS.then;
   }
   const firstFlags = s.flagsForOrdering(first, thenNode);
   const thenFlags = s.flagsForOrdering(then, firstNode);
@@ -114,7 +115,7 @@ function nodeOf(action: GraphAction): SchedulerNode | null {
     : action.node;
 }
 
-function cancel(s: FlagPropagation, action: GraphAction): void {
+function cancel(s: ActionFlagPropagator, action: GraphAction): void {
   if (!action.optional) {
     action.optional = true;
     s.touch(action);

@@ -1,6 +1,6 @@
 /** Applies each `ORDERING_FLAGS` flag of one edge to its two actions. */
 import { ACTION_FLAG_BITS, clearActionFlag, type GraphActionFlagName } from "../graph/mod.ts";
-import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
+import { type ActionFlagPropagator, ORDERING_SIDE_CHANGED_BITS } from "./flag_propagation.ts";
 import {
   type GraphAction,
   type IncomingEdge,
@@ -8,27 +8,28 @@ import {
   type Resource,
 } from "../state/mod.ts";
 import {
+  applyOrderingFlagToActions,
   isInterleavedOrdering,
-  type OrderingFlagUpdate,
-  updateOrderedActions,
+  type OrderingFlagPropagationStep,
 } from "./update_related.ts";
 
 const BOTH = ACTION_FLAG_BITS.optional | ACTION_FLAG_BITS.runnable;
 
 /**
  * Updates the two actions of an ordering edge according to the edge's flags. Returns a bit mask
- * (`CHANGED_ACTION_BITS`) of the actions that changed. `firstFlags` and `thenFlags` are the flags
- * of the earlier and the later action, including the effect of group members and clone instances.
+ * (`ORDERING_SIDE_CHANGED_BITS`) of the actions that changed. `firstFlags` and `thenFlags` are the
+ * flags of the earlier and the later action, including the effect of group members and clone
+ * instances.
  */
 export function applyEdgeFlagsToActions(
-  s: FlagPropagation,
+  s: ActionFlagPropagator,
   edge: IncomingEdge,
   then: GraphAction,
   firstFlags: number,
   thenFlags: number,
 ): number {
   const first = edge.action;
-  let changed: number = CHANGED_ACTION_BITS.nothing;
+  let changed: number = ORDERING_SIDE_CHANGED_BITS.nothing;
   // Choose the node that the ordering applies to. For a clone, only the instances on that node are
   // updated.
   let node = then.node;
@@ -38,8 +39,8 @@ export function applyEdgeFlagsToActions(
   }
   const apply = (whose: Resource | null, type: number, filter: number, flags = firstFlags) => {
     if (whose === null) return;
-    const relation: OrderingFlagUpdate = { first, then, node, flags, filter, type };
-    changed |= updateOrderedActions(s, whose, relation);
+    const relation: OrderingFlagPropagationStep = { first, then, node, flags, filter, type };
+    changed |= applyOrderingFlagToActions(s, whose, relation);
   };
   const { resource } = then;
   if (has(edge, ORDERING_FLAGS.impliesThen)) {
@@ -50,14 +51,14 @@ export function applyEdgeFlagsToActions(
       firstFlags & ACTION_FLAG_BITS.optional,
     );
     if (resource === null && (firstFlags & ACTION_FLAG_BITS.optional) === 0) {
-      changed |= clear(s, then, "optional", CHANGED_ACTION_BITS.then);
+      changed |= clear(s, then, "optional", ORDERING_SIDE_CHANGED_BITS.then);
     }
   }
   if (has(edge, ORDERING_FLAGS.restart)) apply(resource, ORDERING_FLAGS.restart, BOTH);
   if (has(edge, ORDERING_FLAGS.impliesFirst)) {
     apply(first.resource, ORDERING_FLAGS.impliesFirst, ACTION_FLAG_BITS.optional);
     if (first.resource === null && (firstFlags & ACTION_FLAG_BITS.optional) === 0) {
-      changed |= clear(s, first, "runnable", CHANGED_ACTION_BITS.first);
+      changed |= clear(s, first, "runnable", ORDERING_SIDE_CHANGED_BITS.first);
     }
   }
   if (has(edge, ORDERING_FLAGS.impliesFirstIfPromoted)) {
@@ -73,7 +74,7 @@ export function applyEdgeFlagsToActions(
   if (has(edge, ORDERING_FLAGS.needsFirst)) {
     apply(resource, ORDERING_FLAGS.needsFirst, ACTION_FLAG_BITS.runnable);
     if (resource === null && (firstFlags & ACTION_FLAG_BITS.runnable) === 0) {
-      changed |= clear(s, then, "runnable", CHANGED_ACTION_BITS.then);
+      changed |= clear(s, then, "runnable", ORDERING_SIDE_CHANGED_BITS.then);
     }
   }
   if (has(edge, ORDERING_FLAGS.migration)) {
@@ -89,7 +90,7 @@ export function applyEdgeFlagsToActions(
     apply(resource, ORDERING_FLAGS.oneWay, ACTION_FLAG_BITS.runnable);
   }
   showPoints(edge, then, firstFlags, thenFlags);
-  if (isStuckStop(edge)) changed |= clear(s, then, "runnable", CHANGED_ACTION_BITS.then);
+  if (isStuckStop(edge)) changed |= clear(s, then, "runnable", ORDERING_SIDE_CHANGED_BITS.then);
   return changed;
 }
 
@@ -97,21 +98,21 @@ const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !==
 
 /**
  * Clears a flag of the action. Returns `whose`, the bit that marks this action as changed, if the
- * flag was set. Returns `CHANGED_ACTION_BITS.nothing` if it was already clear.
+ * flag was set. Returns `ORDERING_SIDE_CHANGED_BITS.nothing` if it was already clear.
  */
 const clear = (
-  s: FlagPropagation,
+  s: ActionFlagPropagator,
   action: GraphAction,
   flag: GraphActionFlagName,
   whose: number,
-): number => clearActionFlag(action, flag, s.touch) ? whose : CHANGED_ACTION_BITS.nothing;
+): number => clearActionFlag(action, flag, s.touch) ? whose : ORDERING_SIDE_CHANGED_BITS.nothing;
 
 function countRunnable(then: GraphAction): number {
   then.requiredBefore.runnable += 1;
   const enough = then.requiredBefore.runnable >= then.requiredBefore.count;
-  if (!enough || then.runnable) return CHANGED_ACTION_BITS.nothing;
+  if (!enough || then.runnable) return ORDERING_SIDE_CHANGED_BITS.nothing;
   then.runnable = true;
-  return CHANGED_ACTION_BITS.then;
+  return ORDERING_SIDE_CHANGED_BITS.then;
 }
 
 /**

@@ -11,19 +11,19 @@ import {
   type SchedulerNode,
   soleNodeOfResource,
 } from "../state/mod.ts";
-import { CHANGED_ACTION_BITS, type FlagPropagation } from "./flag_propagation.ts";
+import { type ActionFlagPropagator, ORDERING_SIDE_CHANGED_BITS } from "./flag_propagation.ts";
 import {
   ACTION_FLAG_BITS,
+  actionFlagsAsBitmask,
   announcedOrOwnTaskOf,
   clearActionFlagWithReason,
   findLatestResourceAction,
   instanceTaskOfCloneAction,
   orderActions,
-  ownActionFlags,
 } from "../graph/mod.ts";
 import { findCompatibleCloneInstance, unassignAndStop } from "../assign/mod.ts";
 
-export interface OrderingFlagUpdate {
+export interface OrderingFlagPropagationStep {
   readonly first: GraphAction;
   readonly then: GraphAction;
   /** Limits the update to instances on this node. Null for all nodes. */
@@ -46,12 +46,12 @@ export interface OrderingFlagUpdate {
  * Applies one ordering flag (`ORDERING_FLAGS`) to a pair of actions.
  * @param whose the resource. If it is a group or clone, the flag also applies to its children's
  * actions.
- * @returns a mask of `CHANGED_ACTION_BITS` that shows which actions changed.
+ * @returns a mask of `ORDERING_SIDE_CHANGED_BITS` that shows which actions changed.
  */
-export function updateOrderedActions(
-  s: FlagPropagation,
+export function applyOrderingFlagToActions(
+  s: ActionFlagPropagator,
   whose: Resource,
-  relation: OrderingFlagUpdate,
+  relation: OrderingFlagPropagationStep,
 ): number {
   switch (whose.kind) {
     case "primitive":
@@ -63,21 +63,23 @@ export function updateOrderedActions(
   }
 }
 
-function updateGroup(s: FlagPropagation, relation: OrderingFlagUpdate): number {
+function updateGroup(s: ActionFlagPropagator, relation: OrderingFlagPropagationStep): number {
   let changed = updatePair(s, relation);
   const { then, node } = relation;
   const { resource } = then;
   if (resource === null || resource.kind === "primitive") return changed;
   for (const member of resource.children) {
     const part = findLatestResourceAction(member, then.task, node);
-    if (part !== null) changed |= updateOrderedActions(s, member, { ...relation, then: part });
+    if (part !== null) {
+      changed |= applyOrderingFlagToActions(s, member, { ...relation, then: part });
+    }
   }
   return changed;
 }
 
-function updateClone(s: FlagPropagation, relation: OrderingFlagUpdate): number {
+function updateClone(s: ActionFlagPropagator, relation: OrderingFlagPropagationStep): number {
   const { first, then, node } = relation;
-  if (then.resource === null) return CHANGED_ACTION_BITS.nothing;
+  if (then.resource === null) return ORDERING_SIDE_CHANGED_BITS.nothing;
   if (isInterleavedOrdering(first, then)) return updateInterleaved(s, relation);
   let changed = updatePair(s, relation);
   if (then.resource.kind === "primitive") return changed;
@@ -85,9 +87,9 @@ function updateClone(s: FlagPropagation, relation: OrderingFlagUpdate): number {
     const part = findLatestResourceAction(instance, then.task, node);
     if (part === null) continue;
     if ((s.flagsOf(part, node) & ACTION_FLAG_BITS.runnable) === 0) continue;
-    const now = updateOrderedActions(s, instance, { ...relation, then: part });
+    const now = applyOrderingFlagToActions(s, instance, { ...relation, then: part });
     changed |= now;
-    if ((now & CHANGED_ACTION_BITS.then) !== 0) s.updateAfter(part);
+    if ((now & ORDERING_SIDE_CHANGED_BITS.then) !== 0) s.updateAfter(part);
   }
   return changed;
 }
@@ -105,12 +107,12 @@ export function isInterleavedOrdering(first: GraphAction, then: GraphAction): bo
   return (goesDown ? first.resource : then.resource).meta.interleave;
 }
 
-function updateInterleaved(s: FlagPropagation, relation: OrderingFlagUpdate): number {
+function updateInterleaved(s: ActionFlagPropagator, relation: OrderingFlagPropagationStep): number {
   const { first, then, node, type } = relation;
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") {
-    return CHANGED_ACTION_BITS.nothing;
+    return ORDERING_SIDE_CHANGED_BITS.nothing;
   }
-  let changed: number = CHANGED_ACTION_BITS.nothing;
+  let changed: number = ORDERING_SIDE_CHANGED_BITS.nothing;
   const task = instanceTaskOfCloneAction(first);
   const point = announcedOrOwnTaskOf(first);
   const when = point === "stopped" || point === "demoted" ? "now" : "next";
@@ -119,7 +121,7 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingFlagUpdate): nu
     if (beside === null) {
       const needed = (type & (ORDERING_FLAGS.needsFirst | ORDERING_FLAGS.impliesThen)) !== 0;
       if (when === "next" && needed && unassignAndStop(instance, s.touch)) {
-        changed |= CHANGED_ACTION_BITS.then;
+        changed |= ORDERING_SIDE_CHANGED_BITS.then;
       }
       continue;
     }
@@ -128,10 +130,10 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingFlagUpdate): nu
     if (firstPart === null || thenPart === null) continue;
     if (orderActions(firstPart, thenPart, type)) {
       s.touch(thenPart);
-      changed |= CHANGED_ACTION_BITS.first | CHANGED_ACTION_BITS.then;
+      changed |= ORDERING_SIDE_CHANGED_BITS.first | ORDERING_SIDE_CHANGED_BITS.then;
     }
     const flags = s.flagsOf(firstPart, node);
-    changed |= updateOrderedActions(s, instance, {
+    changed |= applyOrderingFlagToActions(s, instance, {
       ...relation,
       first: firstPart,
       then: thenPart,
@@ -146,8 +148,8 @@ function updateInterleaved(s: FlagPropagation, relation: OrderingFlagUpdate): nu
  * or clone instances.
  */
 function updatePair(
-  s: FlagPropagation,
-  { first, then, flags, filter, type }: OrderingFlagUpdate,
+  s: ActionFlagPropagator,
+  { first, then, flags, filter, type }: OrderingFlagPropagationStep,
 ): number {
   const firstBefore = stateOf(first);
   const thenBefore = stateOf(then);
@@ -196,25 +198,30 @@ function updatePair(
     case ORDERING_FLAGS.restart:
       restart(s, first, then, filter);
   }
-  let changed: number = CHANGED_ACTION_BITS.nothing;
+  let changed: number = ORDERING_SIDE_CHANGED_BITS.nothing;
   if (stateOf(then) !== thenBefore) {
-    changed |= CHANGED_ACTION_BITS.then;
+    changed |= ORDERING_SIDE_CHANGED_BITS.then;
     // Re-evaluate a child resource's action immediately. Otherwise the stop and start of a member
     // of a cloned group would not be ordered.
     if ((then.resource?.parent ?? null) !== null) s.update(then);
   }
-  if (stateOf(first) !== firstBefore) changed |= CHANGED_ACTION_BITS.first;
+  if (stateOf(first) !== firstBefore) changed |= ORDERING_SIDE_CHANGED_BITS.first;
   return changed;
 }
 
-const stateOf = (action: GraphAction): number => ownActionFlags(action) | (action.pseudo ? 8 : 0);
+const stateOf = (action: GraphAction): number =>
+  actionFlagsAsBitmask(action) | (action.pseudo ? 8 : 0);
 
 /**
  * Applies an asymmetrical ordering. If the action `first` is unrunnable, the action `then` becomes
  * unrunnable too. The exception is an optional start or stop whose resource is already in that
  * state.
  */
-function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: GraphAction): void {
+function blockAfterUnrunnable(
+  s: ActionFlagPropagator,
+  first: GraphAction,
+  then: GraphAction,
+): void {
   const { resource, task } = then;
   if (resource === null || first.runnable) return;
   if (then.optional) {
@@ -231,7 +238,12 @@ function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: Grap
  * Applies the ordering between the stop and the start of a restart. If the start is required, the
  * stop becomes required too. In a group, this also stops the later members.
  */
-function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filter: number): void {
+function restart(
+  s: ActionFlagPropagator,
+  first: GraphAction,
+  then: GraphAction,
+  filter: number,
+): void {
   const wanted = (filter & ACTION_FLAG_BITS.optional) !== 0 && !then.optional;
   // The stop of a restart is required even if the start that follows it is unrunnable.
   const stuck = (filter & ACTION_FLAG_BITS.runnable) !== 0 && !then.runnable &&

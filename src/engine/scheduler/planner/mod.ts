@@ -51,9 +51,9 @@
  * they print. `prediction/projection` runs the stages to assess failover readiness.
  */
 export {
+  colocationClosureOf,
   configuredInstancesOf,
   type ConfiguredResourceInstance,
-  withColocatedResources,
 } from "./input/configured_input.ts";
 export {
   inputForCycleRetry,
@@ -61,12 +61,20 @@ export {
   retryDelayAfterPlanCycle,
 } from "./rules/cycles.ts";
 export { currentSchedulerInput, forecastPlan } from "./prediction/forecast.ts";
-export { onlyPossibleNodeOf } from "./input/last_active.ts";
+export { onlyNodeThatMayBeRunning } from "./input/last_active.ts";
 export { isWronglyActiveOnSeveralNodes } from "./rules/multiple_active.ts";
-export { hasExternalChange, nextScheduleInput, type PreviousPlan } from "./input/next_input.ts";
-export { type ProjectedPlan, projectPlanInStages } from "./prediction/projection.ts";
+export {
+  hasChangeNotCausedByPlan,
+  nextScheduleInput,
+  type PreviousPlan,
+} from "./input/next_input.ts";
+export { predictPlanOutcomeInStages, type ProjectedPlan } from "./prediction/projection.ts";
 export { resourcesLinkedByConstraints } from "./input/related_resources.ts";
-export { activeNodesOf, isActiveStatus, resourceStatusOn } from "./input/resource_status.ts";
+export {
+  activeNodesOf,
+  isActiveFailedOrChanging,
+  resourceStatusOn,
+} from "./input/resource_status.ts";
 export { computePlan, computePlanInStages } from "./schedule.ts";
 export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";
 export { withSimulatedEvents } from "./prediction/scenario.ts";

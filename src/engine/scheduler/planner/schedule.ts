@@ -2,8 +2,8 @@
 import { baseResourceId } from "../../executor/mod.ts";
 import type { UnitName } from "../../../model/mod.ts";
 import type { BlockedResourceAction } from "../input.ts";
-import { runSchedulerInStages, runToCompletion } from "../run.ts";
-import type { BlockedUnit, PlannedAction, Transition } from "../transition_plan.ts";
+import { runGeneratorToCompletion, runSchedulerInStages } from "../run.ts";
+import type { BlockedUnit, PlannedAction, TransitionPlan } from "../transition_plan.ts";
 import {
   removeUnsafePlannedActions,
   type StartBlockedByColocation,
@@ -12,40 +12,43 @@ import { ActionReasons } from "./output/action_reasons.ts";
 import { findBlockedUnits } from "./output/blocked.ts";
 import { isNotificationAction, planChangesNothing } from "./prediction/state_after_plan.ts";
 import {
-  overlapCopiesIn,
-  unitsWithOverlapMembers,
-  withOverlapCopiesHidden,
+  extraInstancesDuringMoves,
+  unitsAllowingMoveOverlap,
+  withExtraInstancesAsStopped,
 } from "./rules/overlap.ts";
 import { deferBlockedCloneInstances, withoutCircularMigrations } from "./rules/corrected_input.ts";
-import { isBestStateOfCycle, retryDelayAfterPlanCycle } from "./rules/cycles.ts";
+import { retryDelayAfterPlanCycle, runsMostResourcesInPlanCycle } from "./rules/cycles.ts";
 import { plannedFencesOf, unitsBlockedByFencing } from "./rules/fencing.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
-import { withOverlappingMoves } from "./rules/overlap_move.ts";
-import { findPinsAgainstEndlessMoves, findStartsUndoneByLaterPlans } from "./rules/stable_plan.ts";
+import { reorderMovesToStartBeforeStop } from "./rules/overlap_move.ts";
+import { findPlacementsToStopMoveLoop, findStartsUndoneByLaterPlans } from "./rules/stable_plan.ts";
 import { type LiveSchedulerInput, liveSchedulerInput } from "./input/scheduler_input.ts";
 import { gratuitousArpActions, withStopsOfSplitBrainCopies } from "./rules/multiple_active.ts";
 import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
 import { unitPlacementsWithScores } from "./output/placements.ts";
-import { extractPlan, type MustWaitForOperation } from "./output/read_plan.ts";
+import {
+  extractPlanFromActionGraph,
+  type PendingOperationWaitPredicate,
+} from "./output/read_plan.ts";
 import { isAwaitingHealthCheck, resourceStatusOn } from "./input/resource_status.ts";
 import { withFailCountsHiddenForRetry } from "./rules/retries.ts";
-import { type ScheduleInput, unitsByMember } from "./input/schedule_input.ts";
+import { type ScheduleInput, unitsByResourceId } from "./input/schedule_input.ts";
 import { runSchedulerAvoidingUnreadyNodes } from "./rules/unready_nodes.ts";
 
 /**
  * Plans the actions that bring the cluster to its wanted state. The plan is empty if it is already
  * there.
  */
-export const computePlan = (input: ScheduleInput): Transition =>
-  runToCompletion(computePlanInStages(input));
+export const computePlan = (input: ScheduleInput): TransitionPlan =>
+  runGeneratorToCompletion(computePlanInStages(input));
 
 /** Like `schedule`, but yields between stages, so that the caller can send heartbeats. */
-export function* computePlanInStages(input: ScheduleInput): Generator<void, Transition> {
-  const { schedulerInput: _, ...transition } = yield* computeCheckedPlan(input);
+export function* computePlanInStages(input: ScheduleInput): Generator<void, TransitionPlan> {
+  const { schedulerInput: _, ...transition } = yield* computeSafetyCheckedPlan(input);
   return transition;
 }
 
-interface Plan extends Transition {
+interface Plan extends TransitionPlan {
   /**
    * The input of the scheduler run that produced the actions. If the scheduler was rerun with
    * corrected input, this is the input of the last run.
@@ -54,22 +57,22 @@ interface Plan extends Transition {
 }
 
 /** Runs all stages of planning, including cycle detection and the final check. */
-export function* computeCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
+export function* computeSafetyCheckedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* stablePlan(input);
   // The plan is empty, so the moves that earlier plans began are complete. Forget their
   // destinations and plan again, because better nodes may exist now.
   if (input.targets.length > 0 && planChangesNothing(plan)) {
-    return yield* computeCheckedPlan({ ...input, targets: [] });
+    return yield* computeSafetyCheckedPlan({ ...input, targets: [] });
   }
   const { schedulerInput } = plan;
-  const finished = isBestStateOfCycle(input) ? withoutChanges(plan, input) : plan;
+  const finished = runsMostResourcesInPlanCycle(input) ? withoutChanges(plan, input) : plan;
   return { ...withholdUnsafeActions(finished, schedulerInput, input), schedulerInput };
 }
 
 /** Computes a plan, and leaves out the actions that later plans would undo. */
 function* stablePlan(input: ScheduleInput): Generator<void, Plan> {
   const first = yield* planInStages(input);
-  const staying = yield* findPinsAgainstEndlessMoves(first, input, planInStages);
+  const staying = yield* findPlacementsToStopMoveLoop(first, input, planInStages);
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
   let plan = staying.length === 0 ? first : yield* planInStages(lasting);
   let shortLived: readonly BlockedResourceAction[] = [];
@@ -90,9 +93,9 @@ const isSameAction = (one: BlockedResourceAction, other: BlockedResourceAction):
 /** Computes one plan. It does not check whether later plans would undo its actions. */
 function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const known = withReportsAdaptedToDcConfig(reported);
-  const overlapping = unitsWithOverlapMembers(known);
-  const copies = overlapCopiesIn(known, overlapping);
-  const input = withFailCountsHiddenForRetry(withOverlapCopiesHidden(known, copies));
+  const overlapping = unitsAllowingMoveOverlap(known);
+  const copies = extraInstancesDuringMoves(known, overlapping);
+  const input = withFailCountsHiddenForRetry(withExtraInstancesAsStopped(known, copies));
   const unrestricted = liveSchedulerInput(input);
   yield;
   const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
@@ -107,7 +110,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   yield;
   const placements = unitPlacementsWithScores(working, input);
   const reasons = new ActionReasons(input, placements);
-  const read = extractPlan(working, busyIn(known), (action) => reasons.of(action));
+  const read = extractPlanFromActionGraph(working, busyIn(known), (action) => reasons.of(action));
   const planned = withStopsOfSplitBrainCopies(read.actions, input);
   const { actions: filtered, blocked, separated } = removeUnsafePlannedActions(
     planned,
@@ -115,7 +118,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     live,
     input,
   );
-  const actions = withOverlappingMoves(filtered, overlapping, copies, known, working);
+  const actions = reorderMovesToStartBeforeStop(filtered, overlapping, copies, known, working);
   return {
     fences: plannedFencesOf(working, live, input),
     actions: [...actions, ...gratuitousArpActions(actions, input)],
@@ -136,13 +139,13 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
 }
 
 function unitsIn(actions: readonly PlannedAction[], input: ScheduleInput): ReadonlySet<UnitName> {
-  const unitOf = unitsByMember(input);
+  const unitOf = unitsByResourceId(input);
   return new Set(
     actions.flatMap(({ resource }) => unitOf.get(baseResourceId(resource))?.name ?? []),
   );
 }
 
-const busyIn = ({ nodes }: ScheduleInput): MustWaitForOperation => (id, name, wanted) => {
+const busyIn = ({ nodes }: ScheduleInput): PendingOperationWaitPredicate => (id, name, wanted) => {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined || !resourceStatusOn(node, { id }).busy) return false;
   return (wanted !== "stop" && wanted !== "demote") || !isAwaitingHealthCheck(node, id);
@@ -181,7 +184,7 @@ const asPermanentBlock = (blocked: BlockedUnit): BlockedUnit =>
  * Pauses the plan when hb's own actions keep returning the cluster to an earlier state. It removes
  * all actions except gratuitous ARP, and reports the affected units as blocked.
  */
-function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
+function withoutChanges(plan: TransitionPlan, input: ScheduleInput): TransitionPlan {
   const changes = plan.actions.filter((action) => !isNotificationAction(action));
   const staying = [...unitsIn(changes, input)].map((unit): BlockedUnit => ({
     unit,

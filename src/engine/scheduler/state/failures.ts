@@ -1,5 +1,5 @@
 /** Fail counts, their expiry, and the effective on-fail policy of an operation. */
-import type { FailureInput, PrimitiveInput } from "../input.ts";
+import type { SchedulerFailCount, SchedulerPrimitiveInput } from "../input.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import { addScores, type Millis, type OnFail, type OperationOptions } from "../../../model/mod.ts";
 import type { WorkingSet } from "./working_set.ts";
@@ -11,7 +11,7 @@ import type { SchedulerNode } from "./node.ts";
  * `migrate_to` and `migrate_from`.
  */
 export function findConfiguredOperation(
-  input: PrimitiveInput,
+  input: SchedulerPrimitiveInput,
   task: string,
   interval: Millis,
 ): OperationOptions | undefined {
@@ -27,7 +27,7 @@ export function findConfiguredOperation(
  */
 function onFailOf(
   working: WorkingSet,
-  input: PrimitiveInput,
+  input: SchedulerPrimitiveInput,
   task: string,
   interval: Millis,
 ): OnFail {
@@ -48,22 +48,22 @@ function onFailOf(
 const isPromotedMonitor = (one: Partial<OperationOptions>): boolean =>
   one.name === "monitor" && one.role === "promoted" && (one.interval ?? 0) > 0;
 
-const promotedMonitor = (input: PrimitiveInput): OperationOptions | undefined =>
+const promotedMonitor = (input: SchedulerPrimitiveInput): OperationOptions | undefined =>
   input.operations.find((one) =>
     isPromotedMonitor(one) && one.enabled !== false && one.onFail !== undefined &&
     one.onFail !== "demote"
   );
 
 /** Caches the failures of each working set by node and resource. */
-const indexes = new WeakMap<WorkingSet, ReadonlyMap<string, readonly FailureInput[]>>();
-const NONE: readonly FailureInput[] = [];
+const indexes = new WeakMap<WorkingSet, ReadonlyMap<string, readonly SchedulerFailCount[]>>();
+const NONE: readonly SchedulerFailCount[] = [];
 
 /** Failures of a resource on a node. Instances of an anonymous clone share them. */
 function failuresOf(
   working: WorkingSet,
   resource: Primitive,
   node: SchedulerNode,
-): readonly FailureInput[] {
+): readonly SchedulerFailCount[] {
   if (working.input.failures.length === 0) return NONE;
   const index = getOrInsertComputed(
     indexes,
@@ -102,7 +102,7 @@ export function effectiveFailcount(
 function failureTimeout(
   working: WorkingSet,
   resource: Primitive,
-  failures: readonly FailureInput[],
+  failures: readonly SchedulerFailCount[],
 ): number {
   const blocks = failures.some(({ operation, lasting }) =>
     lasting ??

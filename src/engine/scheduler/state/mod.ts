@@ -12,7 +12,11 @@
 export { GraphAction, type IncomingEdge, OCF_EXIT_STATUS, type OutgoingEdge } from "./action.ts";
 export { effectiveFailcount, findConfiguredOperation, totalFailcount } from "./failures.ts";
 export { type ResolvedMetaAttributes, resolveMetaAttributes } from "./meta.ts";
-export { findConstraintResource, nameInOperationHistory, ResourceHistoryNames } from "./names.ts";
+export {
+  findConstraintResource,
+  nameInOperationHistory,
+  OperationHistoryNameIndex,
+} from "./names.ts";
 export { isNodeAvailable, type SchedulerNode } from "./node.ts";
 export { type ActionOrdering, ORDERING_FLAGS } from "./ordering.ts";
 export {
@@ -23,14 +27,14 @@ export {
   soleNodeOfResource,
 } from "./resource_queries.ts";
 export {
+  hasCompletedUnfencing,
   isFenceDevice,
-  isUnfenced,
   isUnfencingUsed,
   needsFencing,
   needsUnfencing,
 } from "./requirement.ts";
 export {
-  blockResource,
+  blockActionsOnResource,
   byInstanceNumber,
   childrenOf,
   type ChildResource,
@@ -39,7 +43,7 @@ export {
   containsResource,
   enclosingCloneOf,
   type Group,
-  type LocationScores,
+  type LocationConstraintScores,
   type NodeScoreComponent,
   type NodeScores,
   type NotificationPseudoActions,
@@ -50,5 +54,10 @@ export {
   type TicketDependency,
   topLevelResourceOf,
 } from "./resource.ts";
-export { addNodeScore, addScoreOnAllNodes, newNodeScores, SCORE_NOT_ALLOWED } from "./scores.ts";
+export {
+  addNodeScore,
+  addScoreOnAllNodes,
+  createUniformNodeScores,
+  SCORE_NOT_ALLOWED,
+} from "./scores.ts";
 export type { WorkingSet } from "./working_set.ts";

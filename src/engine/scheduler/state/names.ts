@@ -7,7 +7,7 @@
 import type { WorkingSet } from "./working_set.ts";
 import { childrenOf, type Primitive, type Resource, topLevelResourceOf } from "./resource.ts";
 
-export class ResourceHistoryNames {
+export class OperationHistoryNameIndex {
   /** All resource ids, and all other names under which operation histories record resources. */
   readonly #known = new Set<string>();
 

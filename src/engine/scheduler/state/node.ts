@@ -1,5 +1,5 @@
 /** A node's state during one scheduler run (pe_node_t). */
-import type { NodeInput } from "../input.ts";
+import type { SchedulerNodeInput } from "../input.ts";
 import type { Resource } from "./resource.ts";
 import type { GraphAction } from "./action.ts";
 
@@ -7,7 +7,7 @@ export interface SchedulerNode {
   /** The node's position in the configuration and in every score array. */
   readonly index: number;
   readonly name: string;
-  readonly input: NodeInput;
+  readonly input: SchedulerNodeInput;
   online: boolean;
   /** The node must be fenced before its resources may run elsewhere. */
   unclean: boolean;

@@ -19,7 +19,7 @@ export const isFenceDevice = (resource: Resource): resource is Primitive =>
 export const isUnfencingUsed = (working: WorkingSet): boolean => working.input.options.unfencing;
 
 /** Whether the node has been unfenced since it was last fenced (pcmk__node_unfenced). */
-export function isUnfenced({ attributes }: SchedulerNode): boolean {
+export function hasCompletedUnfencing({ attributes }: SchedulerNode): boolean {
   const when = attributes.get("#node-unfenced");
   return when !== undefined && when !== "0";
 }

@@ -4,12 +4,12 @@ import type { Role, Score, TicketConstraint } from "../../../model/mod.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { GraphAction } from "./action.ts";
 import type {
-  CloneInput,
-  GroupInput,
   PlannerLocationConstraint,
-  PrimitiveInput,
   ResourceStateOnNode,
-  TicketInput,
+  SchedulerCloneInput,
+  SchedulerGroupInput,
+  SchedulerPrimitiveInput,
+  SchedulerTicketState,
 } from "../input.ts";
 
 export type Resource = Primitive | Group | Clone;
@@ -79,7 +79,7 @@ interface ResourceBase {
   /** The assigned node. A group has that of its first assigned member. */
   assignedTo: SchedulerNode | null;
   /** The resource's location constraints, including those for node health. */
-  readonly locations: LocationScores[];
+  readonly locations: LocationConstraintScores[];
   /** The colocations in which this resource is the dependent. */
   readonly thisWith: Colocation[];
   /** The colocations in which this resource is the primary. */
@@ -91,7 +91,7 @@ interface ResourceBase {
    * Cache for `resourceDiscoveryOf`. Null if probes are unrestricted, and undefined until first
    * used.
    */
-  discovery: ResourceDiscovery | null | undefined;
+  discovery: ResourceProbePolicy | null | undefined;
   /**
    * The named components of the resource's scores, for `hb explain`. Null unless scores are
    * collected.
@@ -127,7 +127,7 @@ export interface NodeScoreComponent {
 
 export interface Primitive extends ResourceBase {
   readonly kind: "primitive";
-  readonly input: PrimitiveInput;
+  readonly input: SchedulerPrimitiveInput;
   /** The resource's state on each node, by node index. */
   readonly facts: Map<number, ResourceStateOnNode>;
   /** The pending operation, or null. */
@@ -156,7 +156,7 @@ export interface Primitive extends ResourceBase {
 
 export interface Group extends ResourceBase {
   readonly kind: "group";
-  readonly input: GroupInput;
+  readonly input: SchedulerGroupInput;
   readonly children: Primitive[];
   /** The final promotion score, if the group is a clone instance. */
   sortIndex: Score;
@@ -166,7 +166,7 @@ export interface Group extends ResourceBase {
 
 export interface Clone extends ResourceBase {
   readonly kind: "clone";
-  readonly input: CloneInput;
+  readonly input: SchedulerCloneInput;
   readonly children: ChildResource[];
   readonly promotable: boolean;
   readonly ordered: boolean;
@@ -191,7 +191,7 @@ export interface NotificationPseudoActions {
 }
 
 /** A location constraint, resolved to node scores. */
-export interface LocationScores {
+export interface LocationConstraintScores {
   /**
    * The label that `hb explain` shows for this score: `location ID`, or `health` for node health.
    */
@@ -206,14 +206,14 @@ export interface LocationScores {
 }
 
 /** The nodes on which a resource may be probed (resource-discovery). */
-export interface ResourceDiscovery {
+export interface ResourceProbePolicy {
   /**
    * True if the resource is probed only on the nodes named by constraints with
    * `resource-discovery=exclusive`.
    */
   readonly exclusive: boolean;
   /** The discovery mode by node index. The default is `always`. */
-  readonly modes: ReadonlyMap<number, LocationScores["discovery"]>;
+  readonly modes: ReadonlyMap<number, LocationConstraintScores["discovery"]>;
 }
 
 /**
@@ -240,7 +240,7 @@ export interface Colocation {
 /** A ticket constraint and the state of its ticket, which is null if unknown. */
 export interface TicketDependency {
   readonly constraint: TicketConstraint;
-  readonly state: TicketInput | null;
+  readonly state: SchedulerTicketState | null;
 }
 
 /** The clone that contains the resource or is the resource itself. Null if there is none. */
@@ -275,7 +275,7 @@ export function containsResource(outer: Resource, inner: Resource): boolean {
 export const byInstanceNumber = (one: Resource, other: Resource): number => one.index - other.index;
 
 /** Blocks all actions on the resource until an administrator intervenes. */
-export function blockResource(resource: Resource): void {
+export function blockActionsOnResource(resource: Resource): void {
   resource.managed = false;
   resource.blocked = true;
 }

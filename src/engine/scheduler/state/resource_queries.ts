@@ -2,9 +2,9 @@
  * Queries for the current and next node and role of any resource, and for its resource-discovery.
  */
 import {
-  type LocationScores,
+  type LocationConstraintScores,
   type Resource,
-  type ResourceDiscovery,
+  type ResourceProbePolicy,
   roleRank,
 } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
@@ -84,7 +84,7 @@ function waitsForFencing(resource: Resource): boolean {
   return child !== undefined && waitsForFencing(child);
 }
 
-type Mode = LocationScores["discovery"];
+type Mode = LocationConstraintScores["discovery"];
 
 /**
  * Returns the `resource-discovery` settings from the location constraints of the resource and its
@@ -94,14 +94,14 @@ type Mode = LocationScores["discovery"];
  * role-specific constraint is matched against the resource's next role at that moment. Later role
  * changes have no effect.
  */
-export function resourceDiscoveryOf(resource: Resource): ResourceDiscovery | null {
+export function resourceDiscoveryOf(resource: Resource): ResourceProbePolicy | null {
   if (resource.discovery === undefined) resource.discovery = collect(resource);
   return resource.discovery;
 }
 
 const STRENGTH: Readonly<Record<Mode, number>> = { always: 0, never: 1, exclusive: 2 };
 
-function collect(resource: Resource): ResourceDiscovery | null {
+function collect(resource: Resource): ResourceProbePolicy | null {
   const modes = new Map<number, Mode>();
   let exclusive = false;
   for (let one: Resource | null = resource; one !== null; one = one.parent) {

@@ -9,7 +9,7 @@ import type { SchedulerNode } from "./node.ts";
  */
 export const SCORE_NOT_ALLOWED = -0x8000_0000;
 
-export const newNodeScores = (nodes: number, score: Score): NodeScores => ({
+export const createUniformNodeScores = (nodes: number, score: Score): NodeScores => ({
   scores: new Int32Array(nodes).fill(score),
   counts: null,
 });

@@ -4,7 +4,7 @@
  */
 import {
   addNodeScore,
-  blockResource,
+  blockActionsOnResource,
   needsFencing,
   type Primitive,
   type Resource,
@@ -50,10 +50,10 @@ function applyMultipleActive(working: WorkingSet, resource: Primitive): void {
       for (const node of working.nodes) resource.allowed.scores[node.index] = -INFINITY;
       return;
     case "block": {
-      blockResource(resource);
+      blockActionsOnResource(resource);
       const { parent } = resource;
       if (parent?.kind !== "group" || parent.meta.multipleActive !== "block") return;
-      for (const member of parent.children) blockResource(member);
+      for (const member of parent.children) blockActionsOnResource(member);
       return;
     }
     case "stop_start":

@@ -5,7 +5,7 @@
 import {
   addNodeScore,
   addScoreOnAllNodes,
-  blockResource,
+  blockActionsOnResource,
   type Primitive,
   type Resource,
   roleRank,
@@ -13,9 +13,9 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { FailureReaction, LiveMigrationState, ResourceStateOnNode } from "../input.ts";
+import type { LiveMigrationState, ResourceStateOnNode, SchedulerOnFailPolicy } from "../input.ts";
 import { findResourceByHistoryName } from "./find_instance.ts";
-import { fenceNode, findOrCreateResourceAction } from "../graph/mod.ts";
+import { findOrCreateResourceAction, markUncleanAndScheduleFencing } from "../graph/mod.ts";
 import { roleForcedByTargetRole, unpackPrimitive } from "./resources.ts";
 import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
 import { addActiveNode } from "./add_running.ts";
@@ -50,7 +50,7 @@ function unpackFact(working: WorkingSet, fact: ResourceStateOnNode, node: Schedu
   const before = resource.role;
   resource.role = fact.role;
   noteNextRole(resource, fact);
-  if (fact.blocked) blockResource(resource);
+  if (fact.blocked) blockActionsOnResource(resource);
   if (fact.shutdownLock === "held") resource.lockedTo = node;
   else if (fact.shutdownLock === "expired") {
     findOrCreateResourceAction(working, { resource, node, task: "lrm_delete", optional: false });
@@ -258,14 +258,14 @@ function applyResourceState(
 function noteUnreachable(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   if (roleRank(resource.role) <= roleRank("stopped") || node.online || node.maintenance) return;
   if (!resource.managed || !working.input.options.fencingEnabled) return;
-  fenceNode(working, node, `${resource.id} is thought to be active there`);
+  markUncleanAndScheduleFencing(working, node, `${resource.id} is thought to be active there`);
 }
 
 /** Applies the on-fail policy. */
 function applyOnFail(
   working: WorkingSet,
   resource: Primitive,
-  reaction: FailureReaction,
+  reaction: SchedulerOnFailPolicy,
   node: SchedulerNode,
 ): void {
   const active = roleRank(resource.role) > roleRank("stopped");
@@ -277,12 +277,12 @@ function applyOnFail(
       findOrCreateResourceAction(working, { resource, node, task: "demote", optional: false });
       return;
     case "fence":
-      return fenceNode(working, node, `${resource.id} failed there`);
+      return markUncleanAndScheduleFencing(working, node, `${resource.id} failed there`);
     case "standby":
       node.standby = node.standbyOnFail = true;
       return;
     case "block":
-      return blockResource(resource);
+      return blockActionsOnResource(resource);
     case "ban":
       return addNodeScore(
         resource,

@@ -1,9 +1,9 @@
 /**
  * The first scheduler stage builds the working set from the input.
  *
- *     NodeInput           ─► SchedulerNode                 with its state and attributes
- *     ResourceInput       ─► Primitive · Group · Clone     trees, with every instance
- *     ResourceStateOnNode ─► role, node, flags, bans       of the resource or instance that it names
+ *     SchedulerNodeInput      ─► SchedulerNode                 with its state and attributes
+ *     SchedulerResourceInput  ─► Primitive · Group · Clone     trees, with every instance
+ *     ResourceStateOnNode     ─► role, node, flags, bans       of the resource or instance that it names
  *
  * It unpacks nodes, then resources by priority, then facts in recorded order. Each fact about an
  * anonymous clone goes to the first free instance.

@@ -5,9 +5,9 @@
 import {
   type ChildResource,
   type Clone,
+  createUniformNodeScores,
   enclosingCloneOf,
   type Group,
-  newNodeScores,
   type Primitive,
   type ResolvedMetaAttributes,
   resolveMetaAttributes,
@@ -16,11 +16,11 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import type {
-  CloneInput,
-  GroupInput,
-  PrimitiveInput,
-  ResourceInput,
+  SchedulerCloneInput,
+  SchedulerGroupInput,
   SchedulerInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
 } from "../input.ts";
 import {
   type ResourceMetaAttributes,
@@ -38,7 +38,7 @@ export function unpackResources(w: WorkingSet): void {
   w.resources.sort((one, other) => other.priority - one.priority);
 }
 
-function unpackResource(w: WorkingSet, input: ResourceInput, parent: Parent): Resource {
+function unpackResource(w: WorkingSet, input: SchedulerResourceInput, parent: Parent): Resource {
   switch (input.kind) {
     case "primitive":
       return unpackPrimitive(w, input, parent);
@@ -49,7 +49,11 @@ function unpackResource(w: WorkingSet, input: ResourceInput, parent: Parent): Re
   }
 }
 
-export function unpackPrimitive(w: WorkingSet, input: PrimitiveInput, parent: Parent): Primitive {
+export function unpackPrimitive(
+  w: WorkingSet,
+  input: SchedulerPrimitiveInput,
+  parent: Parent,
+): Primitive {
   const meta = resolveMetaAttributes(input.meta, parent?.meta ?? null, input.defaults);
   return enlist(w, {
     ...baseOf(w, input, meta, parent),
@@ -67,7 +71,7 @@ export function unpackPrimitive(w: WorkingSet, input: PrimitiveInput, parent: Pa
   });
 }
 
-function unpackGroup(w: WorkingSet, input: GroupInput, parent: Parent): Group {
+function unpackGroup(w: WorkingSet, input: SchedulerGroupInput, parent: Parent): Group {
   const meta = resolveMetaAttributes(input.meta, parent?.meta ?? null, input.defaults);
   const group: Group = enlist(w, {
     ...baseOf(w, input, meta, parent),
@@ -82,7 +86,7 @@ function unpackGroup(w: WorkingSet, input: GroupInput, parent: Parent): Group {
   return group;
 }
 
-function unpackClone(w: WorkingSet, input: CloneInput): Clone {
+function unpackClone(w: WorkingSet, input: SchedulerCloneInput): Clone {
   const own = resolveMetaAttributes(input.meta, null, input.defaults);
   const unique = own.globallyUnique && canBeUnique(input.child);
   // Clones default to a stickiness of 1, so that instances do not swap nodes needlessly.
@@ -124,7 +128,7 @@ export function addCloneInstance(w: WorkingSet, clone: Clone): ChildResource {
  * Whether the agents support unique instances. Init scripts and systemd units cannot distinguish
  * two instances on one node.
  */
-const canBeUnique = (child: PrimitiveInput | GroupInput): boolean =>
+const canBeUnique = (child: SchedulerPrimitiveInput | SchedulerGroupInput): boolean =>
   child.kind === "group"
     ? child.members.every(canBeUnique)
     : supportsUniqueClones(child.agent.class);
@@ -145,11 +149,16 @@ const numberIn = (parent: Parent): string =>
     ? `:${parent.children.length}`
     : parent?.id.slice(parent.baseId.length) ?? "";
 
-function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMetaAttributes, parent: Parent) {
+function baseOf(
+  w: WorkingSet,
+  input: SchedulerResourceInput,
+  meta: ResolvedMetaAttributes,
+  parent: Parent,
+) {
   const { options } = w.input;
   const maintenance = options.maintenanceMode || meta.maintenance;
   const size = w.nodes.length;
-  const allowed = newNodeScores(size, SCORE_NOT_ALLOWED);
+  const allowed = createUniformNodeScores(size, SCORE_NOT_ALLOWED);
   if (options.symmetric) {
     for (const node of w.nodes) allowed.scores[node.index] = node.input.score;
   }
@@ -216,7 +225,7 @@ function isPromotable(meta: ResourceMetaAttributes, parent: Parent): boolean {
 
 /** The effective `requires` of a resource. Source: Pacemaker Explained, `requires`. */
 function requirementOf(
-  input: PrimitiveInput,
+  input: SchedulerPrimitiveInput,
   { requires }: ResolvedMetaAttributes,
   { options }: SchedulerInput,
 ): Primitive["requires"] {

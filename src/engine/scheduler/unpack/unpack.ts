@@ -1,5 +1,5 @@
 /** Builds the working set from the scheduler's input. */
-import type { NodeInput, ResourceInput, SchedulerInput } from "../input.ts";
+import type { SchedulerInput, SchedulerNodeInput, SchedulerResourceInput } from "../input.ts";
 import type { SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { unpackResources } from "./resources.ts";
 import { unpackResourceStates } from "./facts.ts";
@@ -46,7 +46,7 @@ function noteUnclean(working: WorkingSet): void {
   }
 }
 
-const hasFenceDevice = (resources: readonly ResourceInput[]): boolean =>
+const hasFenceDevice = (resources: readonly SchedulerResourceInput[]): boolean =>
   resources.some((input) =>
     input.kind === "primitive"
       ? input.agent.class === "stonith"
@@ -77,7 +77,7 @@ const unpackNodes = ({ nodes, options }: SchedulerInput): readonly SchedulerNode
   }));
 
 /** The node's attributes plus the built-in ones, such as `#uname`. Source: Pacemaker Explained. */
-function attributesOf(input: NodeInput, clusterName: string | null): Map<string, string> {
+function attributesOf(input: SchedulerNodeInput, clusterName: string | null): Map<string, string> {
   const attributes = new Map(input.attributes);
   attributes.set("#uname", input.name);
   attributes.set("#id", input.id);

@@ -3,18 +3,18 @@
  */
 import {
   type ColocationConstraint,
-  readBoolean,
+  parsePacemakerBoolean,
   type Role,
   type Score,
 } from "../../../model/mod.ts";
 import type { XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
 import { readCibScore } from "../value.ts";
-import type { ConstraintReferences } from "./names.ts";
+import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
   type ParsedResourceSet,
+  readConstraintRoleFilter,
   readResourceSets,
-  readRoleFilter,
   resolveConstraintReference,
   toResourceSet,
 } from "./resource_set.ts";
@@ -28,21 +28,21 @@ interface ColocationSettings {
 
 export function readColocation(
   reading: CibReadContext,
-  names: ConstraintReferences,
+  names: ConstraintResourceIdResolver,
   element: XmlElement,
 ): readonly ColocationConstraint[] {
   const { id = "", score, influence, rsc } = element.attributes;
   const tie: ColocationSettings = {
     id,
     score: readCibScore(score),
-    influence: readBoolean(influence),
+    influence: parsePacemakerBoolean(influence),
   };
   const sets = readResourceSets(reading, names, element);
   if (sets === null) return [];
   if (sets.length > 0) return colocateSets(tie, sets);
   const withRsc = element.attributes["with-rsc"];
-  const role = readRoleFilter(element.attributes["rsc-role"]);
-  const withRole = readRoleFilter(element.attributes["with-rsc-role"]);
+  const role = readConstraintRoleFilter(element.attributes["rsc-role"]);
+  const withRole = readConstraintRoleFilter(element.attributes["with-rsc-role"]);
   const dependent = resolveConstraintReference(names, rsc, { role });
   const primary = resolveConstraintReference(names, withRsc, { role: withRole });
   if (dependent === null || primary === null) {

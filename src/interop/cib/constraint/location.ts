@@ -1,12 +1,12 @@
 /** Reads `rsc_location` elements. Each yields one constraint per resource and rule. */
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { LocationConstraint, Role } from "../../../model/mod.ts";
-import type { HealthScores } from "../../../engine/scheduler/mod.ts";
+import type { NodeHealthColorScores } from "../../../engine/scheduler/mod.ts";
 import { childElementsNamed, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
 import { expandPatternSubmatches, type PatternSubmatches, readCibRule } from "../rule_element.ts";
-import { readCibKeyword, readCibRole, readCibScore } from "../value.ts";
-import type { ConstraintReferences } from "./names.ts";
+import { readCibEnumValue, readCibRole, readCibScore } from "../value.ts";
+import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
   readResourceSets,
   resolveConstraintReference,
@@ -15,8 +15,8 @@ import {
 
 export interface CibConstraintReadContext {
   readonly reading: CibReadContext;
-  readonly names: ConstraintReferences;
-  readonly health: HealthScores;
+  readonly names: ConstraintResourceIdResolver;
+  readonly health: NodeHealthColorScores;
   /** The names of the configured nodes. */
   readonly nodes: ReadonlySet<string>;
 }
@@ -141,7 +141,7 @@ function forResource(
   const { id = "", node } = element.attributes;
   const score = ofSet ?? element.attributes["score"];
   const discovery =
-    readCibKeyword(element.attributes["resource-discovery"], ["never", "exclusive"]) ??
+    readCibEnumValue(element.attributes["resource-discovery"], ["never", "exclusive"]) ??
       "always";
   if (node !== undefined && score !== undefined) {
     const known = [...nodes].find((one) => one.toLowerCase() === node.toLowerCase());
@@ -178,7 +178,11 @@ function forResource(
   });
 }
 
-function scoreOf(rule: XmlElement, health: HealthScores, matches: PatternSubmatches | null) {
+function scoreOf(
+  rule: XmlElement,
+  health: NodeHealthColorScores,
+  matches: PatternSubmatches | null,
+) {
   const { score } = rule.attributes;
   const attribute = rule.attributes["score-attribute"];
   if (score !== undefined || attribute === undefined) return readCibScore(score, health);

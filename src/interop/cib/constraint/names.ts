@@ -4,10 +4,10 @@
  */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
 import { childElementsNamed, firstChildElementNamed, type XmlElement } from "../element.ts";
-import type { ResourceInput } from "../../../engine/scheduler/mod.ts";
+import type { SchedulerResourceInput } from "../../../engine/scheduler/mod.ts";
 import type { CibResources } from "../resource.ts";
 
-export class ConstraintReferences {
+export class ConstraintResourceIdResolver {
   readonly #known = new Map<string, string>();
   readonly #cloned = new Set<string>();
   readonly #expansions = new Map<string, readonly string[]>();
@@ -52,7 +52,7 @@ export class ConstraintReferences {
     }
   }
 
-  #note(input: ResourceInput): void {
+  #note(input: SchedulerResourceInput): void {
     this.#known.set(input.id, input.id);
     if (input.kind === "group") {
       for (const member of input.members) this.#known.set(member.id, member.id);

@@ -1,9 +1,13 @@
 /** Reads `rsc_order` constraints, between two resources or between resource sets. */
-import { isTrueText, type OrderConstraint, type OrderSetConstraint } from "../../../model/mod.ts";
+import {
+  type OrderConstraint,
+  type OrderSetConstraint,
+  parsesAsBooleanTrue,
+} from "../../../model/mod.ts";
 import type { XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readCibKeyword, readCibScore } from "../value.ts";
-import type { ConstraintReferences } from "./names.ts";
+import { readCibEnumValue, readCibScore } from "../value.ts";
+import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
   readOrderConstraintAction,
   readResourceSets,
@@ -19,7 +23,7 @@ export type ParsedOrderConstraint =
 /** Returns null, after recording a warning, if the constraint is ignored. */
 export function readOrderConstraint(
   reading: CibReadContext,
-  names: ConstraintReferences,
+  names: ConstraintResourceIdResolver,
   element: XmlElement,
 ): ParsedOrderConstraint | null {
   const { id = "", first, then } = element.attributes;
@@ -62,7 +66,7 @@ export function readOrderConstraint(
       thenAction: thenAction ?? firstAction ?? "start",
       kind,
       symmetrical,
-      requireAll: requireAll === undefined || isTrueText(requireAll),
+      requireAll: requireAll === undefined || parsesAsBooleanTrue(requireAll),
     },
   };
 }
@@ -76,7 +80,7 @@ function readKind(reading: CibReadContext, element: XmlElement): OrderConstraint
   if (kind === undefined) {
     return score !== undefined && readCibScore(score) === 0 ? "optional" : "mandatory";
   }
-  const known = readCibKeyword(kind, ["mandatory", "optional", "serialize"]);
+  const known = readCibEnumValue(kind, ["mandatory", "optional", "serialize"]);
   if (known !== null) return known;
   reading.warn(element, `has unknown kind ${kind}; assuming Mandatory`);
   return "mandatory";
@@ -85,4 +89,4 @@ function readKind(reading: CibReadContext, element: XmlElement): OrderConstraint
 const readSymmetry = (element: XmlElement, kind: OrderConstraint["kind"]): boolean =>
   kind !== "serialize" &&
   (element.attributes["symmetrical"] === undefined ||
-    isTrueText(element.attributes["symmetrical"]));
+    parsesAsBooleanTrue(element.attributes["symmetrical"]));

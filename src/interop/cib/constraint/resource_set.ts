@@ -1,9 +1,13 @@
 /** Reads the resource sets of constraints, and expands templates and tags to their resources. */
-import { isTrueText, type OrderedAction, type ResourceSet } from "../../../model/mod.ts";
+import {
+  type OrderConstraintAction,
+  parsesAsBooleanTrue,
+  type ResourceSet,
+} from "../../../model/mod.ts";
 import { childElementsNamed, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readCibKeyword, readCibRole, readCibScore } from "../value.ts";
-import type { ConstraintReferences } from "./names.ts";
+import { readCibEnumValue, readCibRole, readCibScore } from "../value.ts";
+import type { ConstraintResourceIdResolver } from "./names.ts";
 
 export interface ParsedResourceSet extends ResourceSet {
   /**
@@ -30,7 +34,7 @@ type Members = readonly (string | null)[];
  */
 export function readResourceSets(
   reading: CibReadContext,
-  names: ConstraintReferences,
+  names: ConstraintResourceIdResolver,
   constraint: XmlElement,
 ): readonly ParsedResourceSet[] | null {
   const elements: XmlElement[] = [];
@@ -63,7 +67,7 @@ export function readResourceSets(
 const namesIn = (set: XmlElement): readonly string[] =>
   childElementsNamed(set, "resource_ref").map(({ attributes }) => attributes["id"] ?? "");
 
-function membersOf(names: ConstraintReferences, name: string): Members {
+function membersOf(names: ConstraintResourceIdResolver, name: string): Members {
   const one = names.resource(name);
   return one !== null ? [one] : (names.expand(name) ?? []).map((id) => names.resource(id));
 }
@@ -77,11 +81,11 @@ function readSet(element: XmlElement, members: Members): ParsedResourceSet {
     resources: members.slice(0, gap < 0 ? undefined : gap) as readonly string[],
     complete: gap < 0,
     last: members.at(-1) ?? null,
-    sequential: sequential === undefined || isTrueText(sequential),
-    orderedByEnds: sequential !== undefined && isTrueText(sequential),
-    requireAll: requireAll === undefined || isTrueText(requireAll),
+    sequential: sequential === undefined || parsesAsBooleanTrue(sequential),
+    orderedByEnds: sequential !== undefined && parsesAsBooleanTrue(sequential),
+    requireAll: requireAll === undefined || parsesAsBooleanTrue(requireAll),
     action: readOrderConstraintAction(action),
-    role: readRoleFilter(role),
+    role: readConstraintRoleFilter(role),
     score: score === undefined ? null : readCibScore(score),
     ordering: ordering?.toLowerCase() ?? "group",
   };
@@ -104,7 +108,7 @@ export type ResolvedConstraintReference =
  * that resource, and a template or tag gives a set of resources. Returns null if the id is unknown.
  */
 export function resolveConstraintReference(
-  names: ConstraintReferences,
+  names: ConstraintResourceIdResolver,
   name: string | undefined,
   { role = null, action = null }: Partial<Pick<ResourceSet, "role" | "action">>,
 ): ResolvedConstraintReference | null {
@@ -144,14 +148,14 @@ const newSet = (
   ...settings,
 });
 
-export const readOrderConstraintAction = (text: string | undefined): OrderedAction | null =>
-  readCibKeyword(text, ["start", "stop", "promote", "demote"]);
+export const readOrderConstraintAction = (text: string | undefined): OrderConstraintAction | null =>
+  readCibEnumValue(text, ["start", "stop", "promote", "demote"]);
 
 /**
  * Parses the role to which a colocation or ticket constraint applies. Returns null if it applies to
  * any role. The role `Started` also gives null.
  */
-export function readRoleFilter(text: string | undefined) {
+export function readConstraintRoleFilter(text: string | undefined) {
   const role = readCibRole(text);
   return role === "started" || role === "unknown" ? null : role;
 }

@@ -1,22 +1,22 @@
 /**
  * Reads `rsc_ticket` elements, each as one constraint per resource, and the state of the tickets.
  */
-import { isTrueText, type Role, type TicketConstraint } from "../../../model/mod.ts";
-import type { TicketInput } from "../../../engine/scheduler/mod.ts";
+import { parsesAsBooleanTrue, type Role, type TicketConstraint } from "../../../model/mod.ts";
+import type { SchedulerTicketState } from "../../../engine/scheduler/mod.ts";
 import { childElementsNamed, elementAtPath, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
-import { readCibKeyword } from "../value.ts";
-import type { ConstraintReferences } from "./names.ts";
+import { readCibEnumValue } from "../value.ts";
+import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
+  readConstraintRoleFilter,
   readResourceSets,
-  readRoleFilter,
   resolveConstraintReference,
   setsUpToFirstUnknownMember,
 } from "./resource_set.ts";
 
 export function readTicketConstraint(
   reading: CibReadContext,
-  names: ConstraintReferences,
+  names: ConstraintResourceIdResolver,
   element: XmlElement,
 ): readonly TicketConstraint[] {
   const { ticket, rsc } = element.attributes;
@@ -31,7 +31,7 @@ export function readTicketConstraint(
       set.resources.map((resource) => constraintOf(element, set.id, ticket, resource, set.role))
     );
   }
-  const role = readRoleFilter(element.attributes["rsc-role"]);
+  const role = readConstraintRoleFilter(element.attributes["rsc-role"]);
   const meant = resolveConstraintReference(names, rsc, { role });
   if (meant === null) {
     reading.warn(
@@ -54,7 +54,7 @@ function constraintOf(
   resource: string,
   role: Role | null,
 ): TicketConstraint {
-  const policy = readCibKeyword(element.attributes["loss-policy"], [
+  const policy = readCibEnumValue(element.attributes["loss-policy"], [
     "fence",
     "freeze",
     "demote",
@@ -64,11 +64,11 @@ function constraintOf(
   return { id, resource, role, ticket, lossPolicy };
 }
 
-export const readTicketStates = (cib: XmlElement): readonly TicketInput[] =>
+export const readTicketStates = (cib: XmlElement): readonly SchedulerTicketState[] =>
   childElementsNamed(elementAtPath(cib, "status", "tickets"), "ticket_state").flatMap(
     ({ attributes }) => {
       const { id, granted, standby } = attributes;
       if (id === undefined) return [];
-      return [{ id, granted: isTrueText(granted), standby: isTrueText(standby) }];
+      return [{ id, granted: parsesAsBooleanTrue(granted), standby: parsesAsBooleanTrue(standby) }];
     },
   );

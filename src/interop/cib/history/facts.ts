@@ -2,7 +2,11 @@
  * Reduces the operation histories to one summary (`ResourceStateOnNode`) per resource and node, in
  * the order in which Pacemaker reads them.
  */
-import { instanceNumber, isTrueText, stripInstanceSuffix } from "../../../model/mod.ts";
+import {
+  cloneInstanceNumberOf,
+  parsesAsBooleanTrue,
+  stripInstanceSuffix,
+} from "../../../model/mod.ts";
 import {
   type ClusterOptions,
   type RecurringOperationState,
@@ -87,7 +91,7 @@ function primitiveOf(
 ): CibPrimitive | null {
   const exact = primitives.get(recorded);
   if (exact !== undefined) return exact.clone?.unique ? null : exact;
-  const number = instanceNumber(recorded);
+  const number = cloneInstanceNumberOf(recorded);
   const cloned = primitives.get(stripInstanceSuffix(recorded));
   const clone = cloned?.clone ?? null;
   if (cloned === undefined || clone === null) return null;
@@ -98,8 +102,9 @@ function isManaged(primitive: CibPrimitive, options: ClusterOptions): boolean {
   if (primitive.orphan && !options.stopOrphanResources) return false;
   const { meta } = primitive;
   const managed = meta.get("is-managed");
-  if (options.maintenanceMode || isTrueText(meta.get("maintenance"))) return false;
-  return managed === undefined || managed.toLowerCase() === "default" || isTrueText(managed);
+  if (options.maintenanceMode || parsesAsBooleanTrue(meta.get("maintenance"))) return false;
+  return managed === undefined || managed.toLowerCase() === "default" ||
+    parsesAsBooleanTrue(managed);
 }
 
 /**

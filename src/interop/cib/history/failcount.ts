@@ -1,7 +1,7 @@
 /** Reads fail counts from node attributes such as `fail-count-web#monitor_10000`. */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import { addScores, type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
-import type { FailureInput } from "../../../engine/scheduler/mod.ts";
+import type { SchedulerFailCount } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
 import { readCibInteger, readCibScore } from "../value.ts";
@@ -16,7 +16,7 @@ export interface FailcountTotal {
 const NONE: FailcountTotal = { count: 0, last: 0 };
 
 export class FailcountTotals {
-  readonly #counted: readonly FailureInput[];
+  readonly #counted: readonly SchedulerFailCount[];
   /** The total fail counts by node, then by resource. */
   readonly #sums = new Map<string, Map<string, FailcountTotal>>();
 
@@ -46,7 +46,7 @@ export class FailcountTotals {
     }
   }
 
-  get all(): readonly FailureInput[] {
+  get all(): readonly SchedulerFailCount[] {
     return this.#counted;
   }
 
@@ -72,7 +72,7 @@ function countedName(
 
 interface Counting {
   readonly resource: string;
-  readonly operation: FailureInput["operation"];
+  readonly operation: SchedulerFailCount["operation"];
   count: number;
   last: number | null;
 }

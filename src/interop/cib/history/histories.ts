@@ -20,15 +20,15 @@ import type { OperationHistoryContext } from "./state.ts";
  * only from the `node_state` elements. Interpreting a failed operation may later mark a node as
  * unclean.
  */
-export interface CibHistoryInput extends OperationHistoryContext {
+export interface CibOperationHistoryInput extends OperationHistoryContext {
   readonly states: readonly XmlElement[];
   readonly primitives: ReadonlyMap<string, CibPrimitive>;
 }
 
-export class CibHistories implements OperationHistories {
+export class CibOperationHistories implements OperationHistories {
   #facts: readonly ResourceStateOnNode[] | null = null;
 
-  constructor(private readonly source: CibHistoryInput) {}
+  constructor(private readonly source: CibOperationHistoryInput) {}
 
   facts(): readonly ResourceStateOnNode[] {
     return this.#facts ??= this.#readFacts();
@@ -41,7 +41,7 @@ export class CibHistories implements OperationHistories {
     return readResourceStatesFromHistory({ ...source, nodes }, source.states, source.primitives);
   }
 
-  after(steps: readonly OperationHistoryUpdate[]): CibHistories {
+  after(steps: readonly OperationHistoryUpdate[]): CibOperationHistories {
     if (steps.length === 0) return this;
     const { source } = this;
     const fenced = new Set<string>();
@@ -56,7 +56,7 @@ export class CibHistories implements OperationHistories {
       }
     }
     const nodes = source.nodes.map((node) => fenced.has(node.name) ? switchedOff(node) : node);
-    return new CibHistories({ ...source, nodes, records });
+    return new CibOperationHistories({ ...source, nodes, records });
   }
 }
 

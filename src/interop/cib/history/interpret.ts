@@ -1,6 +1,6 @@
 /** Replays the operation history of a resource on a node to derive its current state. */
 import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
-import { type FailureReaction, roleRank } from "../../../engine/scheduler/mod.ts";
+import { roleRank, type SchedulerOnFailPolicy } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
 import {
   isMaskedProbeFailure,
@@ -16,7 +16,7 @@ import {
   replaySuccessfulMigrateTo,
 } from "./migration.ts";
 import { type OperationOutcome, remapOperationOutcome } from "./outcome.ts";
-import { isMoreSevereReaction, onFailPolicyForFailedOperation } from "./reaction.ts";
+import { isMoreSevereOnFailPolicy, onFailPolicyForFailedOperation } from "./reaction.ts";
 import type { HistoryReplayState } from "./state.ts";
 
 /** Actions whose results do not show whether the resource is running. */
@@ -213,7 +213,7 @@ function fail(
   const { task } = entry;
   const reaction = onFailPolicyForFailedOperation(state, entry);
   state.lastFailure = entry;
-  if (isMoreSevereReaction(reaction, state.reaction)) state.reaction = reaction;
+  if (isMoreSevereOnFailPolicy(reaction, state.reaction)) state.reaction = reaction;
   switch (task) {
     case "stop":
       state.ban(state.node.name, "__stop_fail__", true);
@@ -241,7 +241,11 @@ function fail(
  * Sets the resource's role after a failed demote. With `on-fail=block`, the resource stays
  * promoted. In all other cases it loses that role, so that later plans do not repeat the demote.
  */
-function failDemotion(state: HistoryReplayState, exit: number, reaction: FailureReaction): void {
+function failDemotion(
+  state: HistoryReplayState,
+  exit: number,
+  reaction: SchedulerOnFailPolicy,
+): void {
   if (reaction === "block") {
     state.role = "promoted";
     state.clearNextRole();

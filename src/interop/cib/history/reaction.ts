@@ -3,7 +3,7 @@
  * "Operation Properties".
  */
 import { stripInstanceSuffix } from "../../../model/mod.ts";
-import type { FailureReaction } from "../../../engine/scheduler/mod.ts";
+import type { SchedulerOnFailPolicy } from "../../../engine/scheduler/mod.ts";
 import { type CibOperation, effectiveOperationSettings, parseOnFailKeyword } from "../operation.ts";
 import type { CibReadContext } from "../reading.ts";
 import type { CibPrimitive } from "../primitive.ts";
@@ -11,7 +11,7 @@ import type { OperationHistoryEntry } from "./entry.ts";
 import type { HistoryReplayState } from "./state.ts";
 import { readCibRole } from "../value.ts";
 
-const SEVERITY: readonly FailureReaction[] = [
+const SEVERITY: readonly SchedulerOnFailPolicy[] = [
   "ignore",
   "demote",
   "restart",
@@ -23,13 +23,15 @@ const SEVERITY: readonly FailureReaction[] = [
   "fence",
 ];
 
-export const isMoreSevereReaction = (one: FailureReaction, other: FailureReaction): boolean =>
-  SEVERITY.indexOf(one) > SEVERITY.indexOf(other);
+export const isMoreSevereOnFailPolicy = (
+  one: SchedulerOnFailPolicy,
+  other: SchedulerOnFailPolicy,
+): boolean => SEVERITY.indexOf(one) > SEVERITY.indexOf(other);
 
 export function onFailPolicyForFailedOperation(
   { interpreter: { reading, options: { fencingEnabled } }, primitive, record }: HistoryReplayState,
   entry: OperationHistoryEntry,
-): FailureReaction {
+): SchedulerOnFailPolicy {
   const { task } = entry;
   const asked = configuredReaction(
     reading,
@@ -72,7 +74,7 @@ function configuredReaction(
   primitive: CibPrimitive,
   operation: CibOperation | null,
   { task, interval }: OperationHistoryEntry,
-): FailureReaction | null {
+): SchedulerOnFailPolicy | null {
   if (task === "delete") return "ignore";
   const agent = primitive.input.agent;
   const value = effectiveOperationSettings(reading, agent, operation, task, interval).get(
@@ -92,7 +94,7 @@ function configuredReaction(
  * Returns the `on-fail` of the resource's monitor for the promoted role. It applies to a failed
  * demote that has no `on-fail` of its own.
  */
-function promotedReaction(primitive: CibPrimitive): FailureReaction | null {
+function promotedReaction(primitive: CibPrimitive): SchedulerOnFailPolicy | null {
   for (const operation of primitive.operations) {
     const asked = parseOnFailKeyword(operation.element.attributes["on-fail"]);
     if (asked === null || asked === "demote" || !operation.enabled) continue;

@@ -3,9 +3,9 @@ import type { Role } from "../../../model/mod.ts";
 import {
   type AgentErrorBan,
   type ClusterOptions,
-  type FailureReaction,
   type LiveMigrationState,
   roleRank,
+  type SchedulerOnFailPolicy,
 } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
@@ -29,7 +29,7 @@ export interface OperationHistoryContext {
 
 export class HistoryReplayState {
   role: Role = "unknown";
-  reaction: FailureReaction = "ignore";
+  reaction: SchedulerOnFailPolicy = "ignore";
   lastFailure: OperationHistoryEntry | null = null;
   failureIgnored = false;
   /** The reason why a probe could not check the resource, or null. */

@@ -7,16 +7,16 @@
  */
 import type { XmlElement } from "../../cib/mod.ts";
 import {
-  addToGroup,
-  type ConfigEdit,
+  addResourcesToGroup,
+  type ConfigTextTransform,
   dissolveGroupOrClone,
   removeConfigObject,
-  removeFromGroup,
+  removeResourcesFromGroup,
   type TomlTable,
 } from "../../../config/mod.ts";
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
-import { CRM_MEMBER_REF } from "../pacemaker/crm_commands.ts";
-import { isFenceDevice } from "../pacemaker/resources.ts";
+import { CRM_CHILD_PLACEHOLDER_TAG } from "../pacemaker/crm_commands.ts";
+import { isStonithPrimitive } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
 import { putConstraintInConfig } from "./constraints.ts";
 import {
@@ -27,16 +27,20 @@ import {
 } from "./containers.ts";
 import { removeFenceDeviceBan } from "./device_bans.ts";
 import { asTomlStringList, EditedConfigFile } from "./edited_file.ts";
-import { putFenceDeviceInConfig, updateFenceDevice } from "./fence_devices.ts";
+import { importFenceDeviceFromCib, updateFenceDevice } from "./fence_devices.ts";
 import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
 import {
   addPlaceholderFenceDevices,
   removeLeftoverPlaceholderFenceDevices,
 } from "./manual_fencing.ts";
-import { removeOperations, setOperation } from "./operations.ts";
+import { addOrReplaceResourceOperation, removeOperations } from "./operations.ts";
 import { primitiveToTomlKeys, updateParamsOrUtilization } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
-import { updateClusterProperties, updateDefaults, updateMetaAttributes } from "./settings.ts";
+import {
+  updateClusterProperties,
+  updateMetaAttributes,
+  updateResourceOrOpDefaults,
+} from "./settings.ts";
 
 export interface AppliedCibChanges {
   readonly text: string;
@@ -55,7 +59,7 @@ export function applyCibChanges(
   const file = new EditedConfigFile(text);
   try {
     for (const change of changes) applyChange(file, change);
-    const addsDevice = changes.some((one) => one.kind === "add" && isFenceDevice(one.element));
+    const addsDevice = changes.some((one) => one.kind === "add" && isStonithPrimitive(one.element));
     if (isLive && addsDevice) addPlaceholderFenceDevices(file);
   } catch (error) {
     if (error instanceof CibChangeError) return refuse(error.message);
@@ -68,10 +72,11 @@ export function applyCibChanges(
  * Wraps `applyCibChanges` as an edit of the running cluster's configuration. Its notes for the
  * administrator are discarded.
  */
-export const cibChangesToConfigEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
-  const applied = applyCibChanges(text, changes, true);
-  return applied.ok ? ok(applied.value.text) : applied;
-};
+export const cibChangesToConfigEdit =
+  (changes: readonly CibChange[]): ConfigTextTransform => (text) => {
+    const applied = applyCibChanges(text, changes, true);
+    return applied.ok ? ok(applied.value.text) : applied;
+  };
 
 function applyChange(file: EditedConfigFile, change: CibChange): void {
   const kind = "id" in change ? file.find(change.id)?.kind : undefined;
@@ -93,17 +98,17 @@ function applyChange(file: EditedConfigFile, change: CibChange): void {
     case "op-set":
       return kind === "fence"
         ? updateFenceDevice(file, change.id, new Map(), [change.op])
-        : setOperation(file, change.id, change.op, change.kind === "op-set");
+        : addOrReplaceResourceOperation(file, change.id, change.op, change.kind === "op-set");
     case "op-remove":
       return removeOperations(file, change.id, change.op);
     case "group-add":
-      file.apply(addToGroup(change.id, change.members, change));
+      file.apply(addResourcesToGroup(change.id, change.members, change));
       return adaptToEnclosingClone(file, change.id);
     case "group-remove":
       return file.apply(
         kind === "group" && change.members.length === 0
           ? dissolveGroupOrClone(change.id)
-          : removeFromGroup(change.id, change.members),
+          : removeResourcesFromGroup(change.id, change.members),
       );
     case "unclone":
       return uncloneResource(file, change.id);
@@ -111,7 +116,7 @@ function applyChange(file: EditedConfigFile, change: CibChange): void {
       return removeFencingLevels(file, change);
     case "rsc_defaults":
     case "op_defaults":
-      return updateDefaults(file, change.kind, change.values);
+      return updateResourceOrOpDefaults(file, change.kind, change.values);
     case "property":
       return updateClusterProperties(file, change.values);
   }
@@ -156,7 +161,7 @@ const KINDS = {
 function add(file: EditedConfigFile, element: XmlElement, replace: boolean): void {
   if (element.name === "fencing-level") return addFencingLevel(file, element);
   const { id, description } = element.attributes;
-  const kind = isFenceDevice(element) ? "fence" : getOwnProperty(KINDS, element.name);
+  const kind = isStonithPrimitive(element) ? "fence" : getOwnProperty(KINDS, element.name);
   if (kind === undefined) {
     throw new CibChangeError(`hb does not support ${element.name} in commands`);
   }
@@ -165,7 +170,7 @@ function add(file: EditedConfigFile, element: XmlElement, replace: boolean): voi
   if (current !== undefined && (!replace || current.kind !== kind)) {
     throw new CibChangeError(`${current.kind} ${id} already exists`);
   }
-  if (kind === "fence") putFenceDeviceInConfig(file, element);
+  if (kind === "fence") importFenceDeviceFromCib(file, element);
   else if (kind === "resource" || kind === "group" || kind === "clone") {
     const keys = kind === "resource"
       ? primitiveToTomlKeys(file, element)
@@ -199,7 +204,7 @@ function addMembers(
   return parent.children.flatMap((child) => {
     const { name, attributes: { id = "" }, children } = child;
     if (name === "primitive" || name === "group") add(file, child, replace);
-    else if (name !== "resource_ref" && name !== CRM_MEMBER_REF) {
+    else if (name !== "resource_ref" && name !== CRM_CHILD_PLACEHOLDER_TAG) {
       if (name === "meta_attributes" || children.length === 0) return [];
       throw new CibChangeError(
         `hb does not support the parameter ${children[0]?.attributes["name"]} on a group or ` +

@@ -11,7 +11,7 @@ import {
   type XmlElement,
 } from "../../cib/mod.ts";
 import type { CibChange, NameValuePairUpdates } from "./cib_change.ts";
-import { operationIdentity } from "./operations.ts";
+import { operationNameDepthRoleKey } from "./operations.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { xmlElement } from "./translate.ts";
 
@@ -183,7 +183,7 @@ function operationChanges(
 ): Changes {
   const [removed, added] = [onlyIn(before, after), onlyIn(after, before)];
   const hasCounterpart = (op: XmlElement, others: readonly XmlElement[]): boolean =>
-    others.some((other) => operationIdentity(other) === operationIdentity(op));
+    others.some((other) => operationNameDepthRoleKey(other) === operationNameDepthRoleKey(op));
   return [
     ...removed.filter((op) => !hasCounterpart(op, added))
       .map((op) => ({ kind: "op-remove", id, op } as const)),

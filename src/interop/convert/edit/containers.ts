@@ -1,10 +1,10 @@
 /** Adds and dissolves groups and clones. */
 import type { XmlElement } from "../../cib/mod.ts";
 import {
-  type ConfigEdit,
+  type ConfigTextTransform,
   moveConstraintsToClone,
-  redirectConstraints as redirect,
   removeCloneFromConfig,
+  replaceResourcesInConstraints as redirect,
   type TomlTable,
 } from "../../../config/mod.ts";
 import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
@@ -61,7 +61,7 @@ export function redirectConstraints(
   applyRedirection(file, redirect(names, target), target);
 }
 
-function applyRedirection(file: EditedConfigFile, edit: ConfigEdit, target: string): void {
+function applyRedirection(file: EditedConfigFile, edit: ConfigTextTransform, target: string): void {
   const constraints = () => file.entries("location", "colocation", "order");
   const before = constraints();
   file.apply(edit);

@@ -4,7 +4,7 @@
  */
 import { fenceDeviceBanId } from "../../../model/mod.ts";
 import { asTomlStringList, type EditedConfigFile, isTomlTable, omitKeys } from "./edited_file.ts";
-import { readFenceDevice, writeFenceDevice } from "./fence_devices.ts";
+import { readFenceDevice, writeFenceDeviceTables } from "./fence_devices.ts";
 
 const usersOf = (file: EditedConfigFile, id: string): readonly string[] =>
   asTomlStringList(readFenceDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
@@ -23,7 +23,7 @@ export function banFenceDeviceFromNode(
   const plugs = new Map(device.plugs);
   const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);
   const { delay } = device.keys;
-  writeFenceDevice(file, {
+  writeFenceDeviceTables(file, {
     ...device,
     keys: {
       ...device.keys,
@@ -55,7 +55,7 @@ export function removeFenceDeviceBan(file: EditedConfigFile, constraint: string)
     const keys = from.length < nodes.length
       ? { ...device.keys, from }
       : omitKeys(device.keys, ["from"]);
-    writeFenceDevice(file, { ...device, keys });
+    writeFenceDeviceTables(file, { ...device, keys });
     return true;
   }
   return false;

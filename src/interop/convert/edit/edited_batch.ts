@@ -7,7 +7,7 @@ import {
   parseXml,
   type PcsBatchFileBaseline,
   pcsBatchTextDigest,
-  type XmlBatchFile,
+  type PcsXmlBatchFile,
   type XmlElement,
 } from "../../cib/mod.ts";
 import { listConfigObjects } from "../../../config/mod.ts";
@@ -37,7 +37,7 @@ export function cibConfigurationDigest(xml: string): string | null {
  * whose batch files had no XML.
  */
 export function applyPcsBatchFileEdits(
-  batch: XmlBatchFile<PcsBatchFileBaseline>,
+  batch: PcsXmlBatchFile<PcsBatchFileBaseline>,
 ): Result<AppliedCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;

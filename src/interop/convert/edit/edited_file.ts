@@ -4,7 +4,7 @@
  */
 import {
   addConfigObject,
-  type ConfigEdit,
+  type ConfigTextTransform,
   listConfigObjects,
   readTomlValue,
   removeConfigObject,
@@ -72,7 +72,7 @@ export class EditedConfigFile {
     this.notes.add(text);
   }
 
-  apply(edit: ConfigEdit): void {
+  apply(edit: ConfigTextTransform): void {
     const edited = edit(this.#text);
     if (!edited.ok) throw new CibChangeError(edited.problem);
     this.#replaceText(edited.value);

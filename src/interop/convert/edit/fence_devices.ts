@@ -8,9 +8,9 @@ import { findNodeMatchingPlugName } from "../../../model/mod.ts";
 import {
   convertFenceDevices,
   fencePlugParamNames,
+  fixedPlugInFenceParams,
   hostListParamNames,
   nodesInHostList,
-  plugSetByFenceParams,
   tomlKeyForPacemakerFenceParam,
 } from "../pacemaker/fences.ts";
 import type { NameValuePairUpdates } from "./cib_change.ts";
@@ -26,7 +26,7 @@ import { removePlaceholderFenceDevices } from "./manual_fencing.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { buildNvPairSetElement, convertCibFragment, xmlElement } from "./translate.ts";
 
-export interface FenceDeviceEntry {
+export interface EditableFenceDevice {
   readonly id: string;
   /** The keys of the device's [[fence]] table, except `nodes` and `level`. */
   readonly keys: TomlTable;
@@ -44,7 +44,7 @@ function deviceOf(
   file: EditedConfigFile,
   id: string,
   tables: readonly TomlTable[],
-): FenceDeviceEntry {
+): EditableFenceDevice {
   const targets = tables.flatMap(({ nodes = file.nodes.map(({ name }) => name), level = 1 }) =>
     (isTomlTable(nodes) ? Object.keys(nodes) : asTomlStringList(nodes))
       .map((node) => ({
@@ -66,16 +66,16 @@ function deviceOf(
   };
 }
 
-export function readFenceDevice(file: EditedConfigFile, id: string): FenceDeviceEntry {
+export function readFenceDevice(file: EditedConfigFile, id: string): EditableFenceDevice {
   const parts = file.parts("fence", id);
   if (parts.length === 0) throw new CibChangeError(`there is no fence device ${id}`);
   return deviceOf(file, id, parts.map(({ table }) => table));
 }
 
-export const readFenceDevices = (file: EditedConfigFile): readonly FenceDeviceEntry[] =>
+export const readFenceDevices = (file: EditedConfigFile): readonly EditableFenceDevice[] =>
   file.ids("fence").map((id) => readFenceDevice(file, id));
 
-export function writeFenceDevice(file: EditedConfigFile, device: FenceDeviceEntry): void {
+export function writeFenceDeviceTables(file: EditedConfigFile, device: EditableFenceDevice): void {
   const { id, keys, plugs, levels, fencesAll } = device;
   const byLevel = Map.groupBy(plugs, ([node]) => levels.get(node) ?? 1);
   const tables = [...byLevel].map(([level, targets]): TomlTable => {
@@ -99,7 +99,7 @@ export function writeFenceDevice(file: EditedConfigFile, device: FenceDeviceEntr
  * devices on a level must succeed, whereas Pacemaker without a topology needs only one device. The
  * device therefore goes on a new level after the node's other devices. Existing levels are kept.
  */
-function writeWithLevels(file: EditedConfigFile, device: FenceDeviceEntry): void {
+function writeWithLevels(file: EditedConfigFile, device: EditableFenceDevice): void {
   const current = readFenceDevices(file).find(({ id }) => id === device.id)?.levels;
   const targets = [...device.plugs.keys()];
   const added = targets.filter((node) => !current?.has(node));
@@ -109,10 +109,10 @@ function writeWithLevels(file: EditedConfigFile, device: FenceDeviceEntry): void
   );
   const next = Math.max(0, ...used) + 1;
   const levels = new Map(targets.map((node) => [node, current?.get(node) ?? next]));
-  writeFenceDevice(file, { ...device, levels });
+  writeFenceDeviceTables(file, { ...device, levels });
 }
 
-function convertDevice(file: EditedConfigFile, element: XmlElement): FenceDeviceEntry {
+function convertDevice(file: EditedConfigFile, element: XmlElement): EditableFenceDevice {
   const pairs = childElementsNamed(element, "instance_attributes").flatMap(({ children }) =>
     children
   );
@@ -141,7 +141,7 @@ function convertDevice(file: EditedConfigFile, element: XmlElement): FenceDevice
   return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }
 
-export function putFenceDeviceInConfig(file: EditedConfigFile, element: XmlElement): void {
+export function importFenceDeviceFromCib(file: EditedConfigFile, element: XmlElement): void {
   const device = convertDevice(file, element);
   const kept = Object.entries(file.find(device.id)?.table ?? {})
     .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
@@ -184,7 +184,7 @@ export function updateFenceDevice(
     values.has(name)
   );
   if (keepsPlugs && !hostListParamNames(agent).some((name) => values.has(name))) {
-    return writeFenceDevice(file, { ...current, keys });
+    return writeFenceDeviceTables(file, { ...current, keys });
   }
   const plugs = new Map(
     [...changed.plugs].map(([node, plug]) => [node, keepsPlugs && current.plugs.get(node) || plug]),
@@ -199,12 +199,12 @@ export function updateFenceDevice(
  */
 function targetParams(
   file: EditedConfigFile,
-  { keys, plugs, fencesAll }: FenceDeviceEntry,
+  { keys, plugs, fencesAll }: EditableFenceDevice,
   values: NameValuePairUpdates,
 ): NameValuePairUpdates {
   const agent = String(keys["agent"]);
   const owner = findNodeMatchingPlugName(
-    plugSetByFenceParams(agent, values) ?? "",
+    fixedPlugInFenceParams(agent, values) ?? "",
     file.nodes.map(({ name }) => name),
   );
   const isListed = [...hostListParamNames(agent), "pcmk_host_map"].some((name) => values.get(name));

@@ -3,7 +3,7 @@ import type { XmlElement } from "../../cib/mod.ts";
 import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";
 import type { EditedConfigFile } from "./edited_file.ts";
-import { readFenceDevice, readFenceDevices, writeFenceDevice } from "./fence_devices.ts";
+import { readFenceDevice, readFenceDevices, writeFenceDeviceTables } from "./fence_devices.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 /** The devices of a node by level, in ascending order. */
@@ -21,7 +21,7 @@ function setLevel(file: EditedConfigFile, id: string, node: string, level: numbe
   if (!device.plugs.has(node)) {
     throw new CibChangeError(`${id} cannot fence ${node}; add the node to its pcmk_host_list`);
   }
-  writeFenceDevice(file, { ...device, levels: new Map(device.levels).set(node, level) });
+  writeFenceDeviceTables(file, { ...device, levels: new Map(device.levels).set(node, level) });
 }
 
 function noteTopology(file: EditedConfigFile, node: string): void {

@@ -1,7 +1,12 @@
 /** Changes the operations of a resource. Its `monitor` key counts as an operation. */
-import { descendantsOf, readCibRole, readDurationMillis, type XmlElement } from "../../cib/mod.ts";
+import {
+  descendantsOf,
+  parseCibDurationMillis,
+  readCibRole,
+  type XmlElement,
+} from "../../cib/mod.ts";
 import { parseDurationMillis, type TomlTable } from "../../../config/mod.ts";
-import { ACTIONS_WITH_TIMEOUT } from "../../../model/mod.ts";
+import { ACTIONS_WITH_CONFIGURABLE_TIMEOUT } from "../../../model/mod.ts";
 import { OperationConverter } from "../pacemaker/operations.ts";
 import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
@@ -29,9 +34,11 @@ const optionsOf = (op: XmlElement): ReadonlyMap<string, string> =>
  */
 function checkNames(op: XmlElement): void {
   const { name = "" } = op.attributes;
-  if (![...ACTIONS_WITH_TIMEOUT, ...UNSCHEDULED].includes(name)) {
+  if (![...ACTIONS_WITH_CONFIGURABLE_TIMEOUT, ...UNSCHEDULED].includes(name)) {
     throw new CibChangeError(
-      `hb does not support the operation ${name}; use ${ACTIONS_WITH_TIMEOUT.join(", ")}`,
+      `hb does not support the operation ${name}; use ${
+        ACTIONS_WITH_CONFIGURABLE_TIMEOUT.join(", ")
+      }`,
     );
   }
   const unknown = [...optionsOf(op).keys()].find((option) => !OPTIONS.includes(option));
@@ -75,7 +82,7 @@ export function withoutImplicitMonitor(file: EditedConfigFile, resource: TomlTab
 const identity = ({ name, depth = 0, role = "" }: TomlTable): string => `${name} ${depth} ${role}`;
 const BASIC_MONITOR = identity({ name: "monitor" });
 
-export function operationIdentity(op: XmlElement): string {
+export function operationNameDepthRoleKey(op: XmlElement): string {
   const { name = "", role, OCF_CHECK_LEVEL: depth = 0 } = Object.fromEntries(optionsOf(op));
   const word = readCibRole(role) ?? "started";
   return identity({ name, depth, role: word === "started" ? "" : word });
@@ -101,7 +108,7 @@ function withoutOperation(resource: TomlTable, removed: string): TomlTable {
   );
 }
 
-export function setOperation(
+export function addOrReplaceResourceOperation(
   file: EditedConfigFile,
   id: string,
   op: XmlElement,
@@ -109,7 +116,7 @@ export function setOperation(
 ): void {
   const entry = file.primitive(id);
   const keys = operationsToTomlKeys(file, [op]);
-  const wanted = operationIdentity(op);
+  const wanted = operationNameDepthRoleKey(op);
   const isSame = (table: TomlTable): boolean => identity(table) === wanted;
   if (!replace && operationsIn(entry.table).some(isSame)) {
     throw new CibChangeError(
@@ -143,7 +150,7 @@ function matches(table: TomlTable, op: XmlElement): boolean {
     if (name === "OCF_CHECK_LEVEL") return Number(value) === (table["depth"] ?? 0);
     if (name === "role") return readCibRole(value) === (current ?? "started");
     return ["interval", "timeout", "start-delay"].includes(name)
-      ? readDurationMillis(value) === parseDurationMillis(String(current ?? "0s"))
+      ? parseCibDurationMillis(value) === parseDurationMillis(String(current ?? "0s"))
       : value === String(current);
   });
 }

@@ -2,7 +2,11 @@
 import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import { type TomlTable, VIP_PARAMS } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { toIpaddr2Params, writeAgentAndParams, writeResourceParams } from "../pacemaker/agent.ts";
+import {
+  convertResourceParamsToToml,
+  toIpaddr2Params,
+  writeAgentAndParams,
+} from "../pacemaker/agent.ts";
 import {
   setUtilization,
   unsupportedAgentReason,
@@ -66,7 +70,7 @@ function agentKeys(file: EditedConfigFile, element: XmlElement, mayBeVip: boolea
     // Accept the class `hb`, because `crm configure show` prints it for hb's built-in agents.
     if (standard === "hb") configuration.set(table, "agent", `hb:${type}`, copy, "class", "type");
     if (standard === "hb" || standard === undefined) {
-      writeResourceParams(configuration, table, params);
+      convertResourceParamsToToml(configuration, table, params);
     } else {
       const problem = unsupportedAgentReason(copy);
       if (problem !== null) throw new CibChangeError(problem);

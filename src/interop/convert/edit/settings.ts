@@ -1,10 +1,10 @@
 /** Changes meta attributes, resource and operation defaults, and cluster properties. */
-import { isTrueText } from "../../../model/mod.ts";
+import { parsesAsBooleanTrue } from "../../../model/mod.ts";
 import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
-  convertDefaults,
+  convertRscAndOpDefaults,
   isMetaAttribute,
   tomlKeyOfMetaAttribute,
   writeMetaAttributes,
@@ -50,7 +50,7 @@ export function metaAttributesToTomlKeys(
     (configuration, copy) => {
       const pairs = configuration.pairsIn(copy, "meta_attributes");
       const promotable = current["promotable"] === true ||
-        pairs.some(({ name, value }) => name === "promotable" && isTrueText(value));
+        pairs.some(({ name, value }) => name === "promotable" && parsesAsBooleanTrue(value));
       const fitting = kind === "clone" && current["unique"] !== true
         ? dropInapplicableCloneLimits(configuration, pairs, promotable)
         : pairs;
@@ -98,7 +98,7 @@ const OPERATION_DEFAULTS: Readonly<Record<string, string>> = {
   "on-fail": "on_fail",
 };
 
-export function updateDefaults(
+export function updateResourceOrOpDefaults(
   file: EditedConfigFile,
   section: "rsc_defaults" | "op_defaults",
   values: NameValuePairUpdates,
@@ -116,7 +116,7 @@ export function updateDefaults(
       file,
       section,
       buildNvPairSetElement("meta_attributes", values),
-      convertDefaults,
+      convertRscAndOpDefaults,
     ),
   );
 }
@@ -138,7 +138,7 @@ export function updateClusterProperties(
       configuration.report("left", element, "add a [watchdog] table with hb config edit");
     }
     // Some legacy properties convert to resource or operation defaults.
-    convertDefaults(configuration);
+    convertRscAndOpDefaults(configuration);
   });
   merge(file, tables);
   if (asTomlTable(tables["fencing"])["enabled"] === true && file.entries("fence").length === 0) {

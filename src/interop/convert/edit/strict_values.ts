@@ -10,7 +10,7 @@ import {
   readOrderConstraintAction,
   type XmlElement,
 } from "../../cib/mod.ts";
-import { readBoolean, REDACTED } from "../../../model/mod.ts";
+import { parsePacemakerBoolean, REDACTED } from "../../../model/mod.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];
@@ -58,7 +58,7 @@ const FORMATS: readonly Format[] = [
     "globally-unique notify ordered collocated interleave promotable enabled symmetrical " +
     "sequential require-all influence",
     "true or false",
-    (value) => readBoolean(value) !== null,
+    (value) => parsePacemakerBoolean(value) !== null,
   ],
   [
     "role target-role rsc-role with-rsc-role",

@@ -6,7 +6,7 @@ import { firstChildElementNamed, upgradeLegacyCibSchema, type XmlElement } from 
 import type { TomlTable } from "../../../config/mod.ts";
 import { ConvertedConfigBuilder } from "../draft.ts";
 import { CibConversionTracker, redactParamValue } from "../pacemaker/configuration.ts";
-import { type ConversionDiagnostic, ConversionOutcomes } from "../statement.ts";
+import { type StatementConversionDiagnostic, StatementConversionTracker } from "../statement.ts";
 import type { NameValuePairUpdates } from "./cib_change.ts";
 import { type EditedConfigFile, parseTomlRoot } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
@@ -45,7 +45,7 @@ export function convertCibFragment(
   refuseNotes = false,
 ): TomlTable {
   rejectInvalidCibValues(element);
-  const account = new ConversionOutcomes();
+  const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   // Declaring an old schema version makes `upgradeLegacyCibSchema` translate legacy names, as `hb
   // convert` does for crm scripts.
@@ -71,7 +71,7 @@ export function convertCibFragment(
   return parseTomlRoot(draft.lines.join("\n"));
 }
 
-const describe = ({ statement, text }: ConversionDiagnostic): string =>
+const describe = ({ statement, text }: StatementConversionDiagnostic): string =>
   `${statement.text}: ${text}`;
 
 function label({ name, attributes }: XmlElement, attribute?: string): string {

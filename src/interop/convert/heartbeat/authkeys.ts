@@ -24,7 +24,7 @@ interface AuthkeysLine {
  * run Heartbeat. hb uses a new key, so that knowing an old secret does not give control of the
  * cluster.
  */
-export function formatHeartbeatSecrets(task: ConversionTask): string {
+export function formatAuthkeysAsComments(task: ConversionTask): string {
   const { account } = task;
   const lines = readLines(task);
   const keys = lines.filter(({ first }) => first !== "auth");

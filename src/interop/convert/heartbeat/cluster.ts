@@ -1,5 +1,5 @@
 /** Converts the ha.cf directives for nodes, the cluster name, auto_failback and logging. */
-import { readBoolean } from "../../../model/mod.ts";
+import { parsePacemakerBoolean } from "../../../model/mod.ts";
 import { LOG_FACILITIES } from "../../../config/mod.ts";
 import type { ConvertedConfigBuilder } from "../draft.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
@@ -48,9 +48,9 @@ export function convertAutoFailbackDirective(
 ): void {
   const { account } = settings;
   const cluster = draft.table("[cluster]");
-  const read = (word: string) => /^legacy$/i.test(word) ? "legacy" : readBoolean(word);
+  const read = (word: string) => /^legacy$/i.test(word) ? "legacy" : parsePacemakerBoolean(word);
   const directive = settings.value("auto_failback", read, "on, off or legacy");
-  const nice = settings.value("nice_failback", readBoolean, "on or off");
+  const nice = settings.value("nice_failback", parsePacemakerBoolean, "on or off");
   if (nice !== null) {
     if (directive === null) cluster.setUnless(false, "auto_failback", !nice.value, nice.statement);
     else account.needless(nice.statement, "auto_failback overrides this setting");
@@ -92,7 +92,7 @@ export function convertLogDirectives(settings: HaCfSettings, draft: ConvertedCon
   if (level !== null) {
     log.setUnless("info", "level", level.value === 0 ? "info" : "debug", level.statement);
   }
-  const daemon = settings.value("use_logd", readBoolean, "yes or no");
+  const daemon = settings.value("use_logd", parsePacemakerBoolean, "yes or no");
   if (daemon === null) return;
   if (!daemon.value) account.needless(daemon.statement, "hb does not use a logging daemon");
   else {

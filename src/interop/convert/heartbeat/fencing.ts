@@ -27,7 +27,7 @@ const PLUGINS: Readonly<Record<string, string>> = {
 /** The parameters that name the nodes to fence. */
 const TARGETS = ["hostname", "hostlist", "nodename"];
 
-export function convertFencing(
+export function convertHaCfFencing(
   settings: HaCfSettings,
   nodes: readonly string[],
   draft: ConvertedConfigBuilder,

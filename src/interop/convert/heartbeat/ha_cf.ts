@@ -3,7 +3,7 @@
  * ha.cf(5) of Heartbeat 3.0.6, and the daemon's messages for slightly malformed files.
  */
 import { formatSpellingSuggestion } from "../../../base/mod.ts";
-import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
+import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { InputFile } from "../task.ts";
 
 export interface HaCfDirective {
@@ -36,7 +36,7 @@ export type HaCfDirectiveName = typeof HA_CF_DIRECTIVES[number];
  */
 export function readHaCf(
   { name: file, text }: InputFile,
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
 ): readonly HaCfDirective[] {
   return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
     const content = whole.replace(/#.*/, "");
@@ -61,7 +61,7 @@ function nameOf(
   written: string,
   values: readonly string[],
   statement: SourceStatement,
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
 ): Pick<HaCfDirective, "name" | "values"> | null {
   const [before = "", ...after] = written.split("=");
   const isAssigned = after.length > 0 || values[0]?.startsWith("=") === true;
@@ -97,7 +97,7 @@ const withoutSecrets = (name: string, values: readonly string[]): string =>
 export class HaCfSettings {
   constructor(
     readonly directives: readonly HaCfDirective[],
-    readonly account: ConversionOutcomes,
+    readonly account: StatementConversionTracker,
   ) {}
 
   all(...names: readonly HaCfDirectiveName[]): readonly HaCfDirective[] {

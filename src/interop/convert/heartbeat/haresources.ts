@@ -2,7 +2,7 @@
  * Parses haresources as Heartbeat does: each line is a resource group, and starts with the
  * preferred node. Source: the ResourceManager shell script of Heartbeat 3.0.6.
  */
-import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
+import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { InputFile } from "../task.ts";
 
 export interface HaresourcesLine {
@@ -22,7 +22,7 @@ interface Word {
 
 export function readHaresources(
   file: InputFile,
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
 ): readonly HaresourcesLine[] {
   const enter = (word: Word, text = word.text): SourceStatement => {
     const statement = { file: file.name, line: word.line, column: word.column, text };

@@ -5,8 +5,8 @@
  *     haresources ─ readHaresources ─► groups, resources ─► virtual IPs ─┐
  *     ha.cf ─ readHaCf ─► HaCfSettings ─► nodes, times, links ◄──────────┘ pings, fencing, logs
  */
-import { readBoolean } from "../../../model/mod.ts";
-import type { ConversionOutcomes } from "../statement.ts";
+import { parsePacemakerBoolean } from "../../../model/mod.ts";
+import type { StatementConversionTracker } from "../statement.ts";
 import { type ConversionTask, findInputFile, type LocalHostFacts } from "../task.ts";
 import {
   convertAutoFailbackDirective,
@@ -15,13 +15,13 @@ import {
   convertNodeDirectives,
   type HeartbeatResourceFileKind,
 } from "./cluster.ts";
-import { convertFencing } from "./fencing.ts";
+import { convertHaCfFencing } from "./fencing.ts";
 import { HaCfSettings, isSameNodeName, readHaCf } from "./ha_cf.ts";
 import { type HaresourcesLine, readHaresources } from "./haresources.ts";
 import { convertHeartbeatLinks } from "./links.ts";
 import type { IpaddrArgument } from "./ipaddr_argument.ts";
-import { convertRemainingDirectives } from "./remaining_directives.ts";
-import { convertPings } from "./pings.ts";
+import { convertRespawnAndUnmappedDirectives } from "./remaining_directives.ts";
+import { convertHaCfPingDirectives } from "./pings.ts";
 import { convertHaresources, type HaresourcesContext } from "./resources.ts";
 import { convertHaCfTimeouts } from "./times.ts";
 
@@ -56,10 +56,10 @@ export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | nu
   convertAutoFailbackDirective(settings, draft, decider);
   const virtualIps = convertLines(lines, decider, { nodes, host: here, draft, account });
   convertHeartbeatLinks(settings, draft, { nodes, virtualIps, host: here });
-  convertPings(settings, draft, times);
-  convertFencing(settings, nodes, draft);
+  convertHaCfPingDirectives(settings, draft, times);
+  convertHaCfFencing(settings, nodes, draft);
   convertLogDirectives(settings, draft);
-  convertRemainingDirectives(settings, draft);
+  convertRespawnAndUnmappedDirectives(settings, draft);
 }
 
 /**
@@ -82,7 +82,7 @@ function resourceSourceOf(
   const nodeDirective = settings.last("crm", "pacemaker");
   if (nodeDirective === null) return "haresources";
   const { statement, values } = nodeDirective;
-  if (readBoolean(values.at(-1) ?? "") === false) {
+  if (parsePacemakerBoolean(values.at(-1) ?? "") === false) {
     account.needless(statement, "hb has a built-in resource manager");
     return "haresources";
   }
@@ -128,7 +128,10 @@ function convertLines(
   return convertHaresources(lines, place);
 }
 
-function reportIgnoredLines(lines: readonly HaresourcesLine[], account: ConversionOutcomes): void {
+function reportIgnoredLines(
+  lines: readonly HaresourcesLine[],
+  account: StatementConversionTracker,
+): void {
   for (const { statement, resources } of lines) {
     for (const each of [statement, ...resources]) {
       account.needless(each, "with crm on, Heartbeat ignores haresources and uses the CIB");

@@ -3,7 +3,7 @@
  * scripts do. Consecutive slashes count as one, and a field that starts with a digit is not an
  * interface.
  */
-import { parseNetwork } from "../../../config/mod.ts";
+import { parseIpNetwork } from "../../../config/mod.ts";
 import { broadcastAddressOf, ok, refuse, type Result } from "../../../base/mod.ts";
 import { prefixLengthOfNetmask } from "../draft.ts";
 import { stripInterfaceAlias } from "./media.ts";
@@ -31,7 +31,7 @@ export interface IpaddrArgument {
 /** Parses the argument of IPaddr, or returns the reason why it is invalid. */
 export function parseIpaddrArgument(word: string): Result<IpaddrArgument, string> {
   const [address = "", ...fields] = word.split("/").filter((part) => part !== "");
-  if (typeof parseNetwork(address)?.address !== "number") {
+  if (typeof parseIpNetwork(address)?.address !== "number") {
     return refuse(`${address || word} is not an IPv4 address`);
   }
   const [mask, ...behind] = fields;
@@ -67,9 +67,9 @@ function explainBroadcast(
   prefix: number | null,
 ): string | null {
   if (broadcast === undefined || prefix === null) return null;
-  const own = parseNetwork(address)?.address;
+  const own = parseIpNetwork(address)?.address;
   return typeof own === "number" &&
-      parseNetwork(broadcast)?.address === broadcastAddressOf(own, prefix)
+      parseIpNetwork(broadcast)?.address === broadcastAddressOf(own, prefix)
     ? null
     : `hb uses the last address of the /${prefix} network as the ` +
       `broadcast address, not ${broadcast}`;

@@ -2,14 +2,14 @@
  * Converts the media of ha.cf to [[link]] tables: one per network interface and one per serial
  * line.
  */
-import { isInNetwork, parseNetwork, tomlValue } from "../../../config/mod.ts";
-import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
+import { formatTomlValue, isInNetwork, parseIpNetwork } from "../../../config/mod.ts";
+import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
 import {
   DEFAULT_UDP_PORT,
-  type HeartbeatMedia,
+  type HaCfMediaAndUdpPorts,
   type HeartbeatMedium,
   readHeartbeatMedia,
 } from "./media.ts";
@@ -90,9 +90,9 @@ function convertSerial(settings: HaCfSettings, draft: ConvertedConfigBuilder): v
  * @param first the line number of the first link.
  */
 function convertPort(
-  cluster: DraftTable,
+  cluster: ConvertedTomlTableBuilder,
   port: number,
-  ports: HeartbeatMedia["ports"],
+  ports: HaCfMediaAndUdpPorts["ports"],
   first: number,
 ): void {
   const { account } = cluster;
@@ -119,7 +119,7 @@ function convertPort(
 }
 
 function write(
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   kind: HeartbeatMedium["kind"],
   interfaceName: string,
   ...from: SourceStatement[]
@@ -140,7 +140,7 @@ interface Choice {
 }
 
 function writeUnicastLink(
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   media: readonly HeartbeatMedium[],
   around: LinkConversionContext,
   isSure: boolean,
@@ -199,7 +199,7 @@ function choose(
 }
 
 const wanted = (nodes: readonly string[]): string =>
-  `addresses = ${tomlValue(Object.fromEntries(nodes.map((node) => [node, "…"])))}`;
+  `addresses = ${formatTomlValue(Object.fromEntries(nodes.map((node) => [node, "…"])))}`;
 
 const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
 
@@ -244,6 +244,6 @@ function isOnSameNetwork(
 }
 
 function isWithin(address: string, network: string): boolean {
-  const parsed = parseNetwork(network);
+  const parsed = parseIpNetwork(network);
   return parsed !== null && isInNetwork(address, parsed);
 }

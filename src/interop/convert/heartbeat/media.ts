@@ -1,5 +1,5 @@
 /** Parses the network media of ha.cf: ucast, bcast and mcast. */
-import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
+import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import { type HaCfDirective, type HaCfSettings, readUnsignedInteger } from "./ha_cf.ts";
 
 export interface HeartbeatMedium {
@@ -14,7 +14,7 @@ export interface HeartbeatMedium {
   readonly statement: SourceStatement;
 }
 
-export interface HeartbeatMedia {
+export interface HaCfMediaAndUdpPorts {
   readonly media: readonly HeartbeatMedium[];
   /** The ports of all `udpport` lines, in file order. */
   readonly ports: readonly { readonly port: number; readonly statement: SourceStatement }[];
@@ -24,9 +24,9 @@ export interface HeartbeatMedia {
 export const DEFAULT_UDP_PORT = 694;
 
 /** Reads the media in file order, because `udpport` applies only to the lines after it. */
-export function readHeartbeatMedia(settings: HaCfSettings): HeartbeatMedia {
+export function readHeartbeatMedia(settings: HaCfSettings): HaCfMediaAndUdpPorts {
   const { account } = settings;
-  const ports: HeartbeatMedia["ports"][number][] = [];
+  const ports: HaCfMediaAndUdpPorts["ports"][number][] = [];
   let port = DEFAULT_UDP_PORT;
   const media = settings.all(
     "bcast",
@@ -88,7 +88,7 @@ export const stripInterfaceAlias = (name: string): string => name.replace(/:.*/,
 /** Parses `udpport`. Heartbeat truncates a larger number to 16 bits. */
 function readPort(
   { values, statement }: HaCfDirective,
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
 ): number | null {
   const parsed = readUnsignedInteger(values.at(-1) ?? "");
   if (parsed === null || parsed === 0) {
@@ -107,7 +107,7 @@ function readPort(
 function readUcast(
   { values: [interfaceName = "", peer, ...more], statement }: HaCfDirective,
   port: number,
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
 ): readonly HeartbeatMedium[] {
   if (peer === undefined) {
     account.refused(statement, "the peer address is missing; expected ucast INTERFACE ADDRESS");

@@ -1,7 +1,7 @@
 /** Converts `ping`, `ping_group` and `deadping` to [[ping]] tables. */
-import { parseNetwork, pingTimesWithDefaults } from "../../../config/mod.ts";
+import { parseIpNetwork, resolvePingIntervalAndDeadping } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
-import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
+import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
 import type { HaCfSettings } from "./ha_cf.ts";
 import { readHaCfDuration } from "./times.ts";
 
@@ -10,14 +10,14 @@ import { readHaCfDuration } from "./times.ts";
  *
  * @param times the keepalive and deadtime of the converted cluster.
  */
-export function convertPings(
+export function convertHaCfPingDirectives(
   settings: HaCfSettings,
   draft: ConvertedConfigBuilder,
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {
   const { account } = settings;
   const asked = new Set<string>();
-  const isNew = (host: string) => parseNetwork(host) !== null && !asked.has(host);
+  const isNew = (host: string) => parseIpNetwork(host) !== null && !asked.has(host);
   for (const { name, values, statement } of settings.all("ping", "ping6", "ping_group")) {
     const hosts = name === "ping_group" ? values.slice(1) : values;
     const fit = hosts.filter(isNew);
@@ -56,7 +56,7 @@ export function convertPings(
 
 function setDeadping(
   settings: HaCfSettings,
-  tables: readonly DraftTable[],
+  tables: readonly ConvertedTomlTableBuilder[],
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {
   const configured = readHaCfDuration(settings, "deadping");
@@ -64,7 +64,7 @@ function setDeadping(
   const { account } = settings;
   const { statement } = configured;
   if (tables.length === 0) return account.needless(statement, "no ping node is configured");
-  const usual = pingTimesWithDefaults({ interval: null, deadping: null }, {
+  const usual = resolvePingIntervalAndDeadping({ interval: null, deadping: null }, {
     ...times,
     ...UNSET_TIMES,
   });

@@ -30,7 +30,7 @@ const WITHOUT_KEY = omissionReasonsByKeyword({
     "[[node]] with witness = true, or an [arbiter]",
 });
 
-export function convertRemainingDirectives(
+export function convertRespawnAndUnmappedDirectives(
   settings: HaCfSettings,
   draft: ConvertedConfigBuilder,
 ): void {

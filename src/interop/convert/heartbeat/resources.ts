@@ -1,14 +1,14 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
-import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
-import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
+import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
+import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { LocalHostFacts } from "../task.ts";
 import { isSameNodeName } from "./ha_cf.ts";
 import type { HaresourcesLine } from "./haresources.ts";
 import { type IpaddrArgument, parseIpaddrArgument } from "./ipaddr_argument.ts";
-import { type HaresourcesScript, readResourceScript } from "./scripts.ts";
+import { type HaresourcesScript, parseHaresourcesScriptSpec } from "./scripts.ts";
 
 interface Resource {
-  readonly table: DraftTable;
+  readonly table: ConvertedTomlTableBuilder;
   readonly name: string;
   readonly address: IpaddrArgument | null;
   /** The resource script, or null for a virtual IP. */
@@ -24,7 +24,7 @@ export interface HaresourcesContext {
   /** Facts about the local host, or null if it is not a cluster node. */
   readonly host: LocalHostFacts | null;
   readonly draft: ConvertedConfigBuilder;
-  readonly account: ConversionOutcomes;
+  readonly account: StatementConversionTracker;
 }
 
 /**
@@ -136,7 +136,7 @@ function convertScript(
   place: HaresourcesContext,
 ): Resource | null {
   const { draft, account } = place;
-  const script = readResourceScript(statement.text, place.host);
+  const script = parseHaresourcesScriptSpec(statement.text, place.host);
   if (!script.ok) {
     account.left(statement, `hb cannot run this resource: ${script.problem}`);
     return null;

@@ -46,7 +46,7 @@ const HELPER_SCRIPTS =
  * @param host facts about a cluster node. If the script is missing there, a systemd unit of the
  * same name is used.
  */
-export function readResourceScript(
+export function parseHaresourcesScriptSpec(
   word: string,
   host: LocalHostFacts | null,
 ): Result<HaresourcesScript, string> {

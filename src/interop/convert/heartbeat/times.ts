@@ -3,17 +3,17 @@
  * of Heartbeat and hb.
  */
 import {
-  CLUSTER_TIME_RANGES,
+  HEARTBEAT_TIMER_LIMITS,
   heartbeatTimesOf,
   MIN_KEEPALIVES_PER_DEADTIME,
   parseDurationMillis,
 } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
-import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
+import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { HaCfDirectiveName, HaCfSettings } from "./ha_cf.ts";
 
-type TimeName = keyof typeof CLUSTER_TIME_RANGES;
+type TimeName = keyof typeof HEARTBEAT_TIMER_LIMITS;
 
 interface Time {
   readonly value: Millis;
@@ -32,7 +32,7 @@ const DEADTIME: Millis = 10_000;
  * Writes keepalive, deadtime, warntime and initdead to [cluster]. Returns the resulting keepalive
  * and deadtime.
  */
-export function convertHaCfTimeouts(settings: HaCfSettings, cluster: DraftTable) {
+export function convertHaCfTimeouts(settings: HaCfSettings, cluster: ConvertedTomlTableBuilder) {
   const { account } = settings;
   const read = (name: TimeName) => {
     const time = readHaCfDuration(settings, name);
@@ -74,7 +74,7 @@ export function convertHaCfTimeouts(settings: HaCfSettings, cluster: DraftTable)
 }
 
 function setTime(
-  cluster: DraftTable,
+  cluster: ConvertedTomlTableBuilder,
   name: TimeName,
   { value, statement }: Time,
   usual: Millis | undefined,
@@ -123,16 +123,16 @@ function readMillis(word: string): { readonly millis: Millis; unit: string | nul
 function withinRange(
   name: TimeName,
   { value, statement }: { readonly value: Millis; readonly statement: SourceStatement },
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
 ): Millis {
-  const [low = 0, high = 0] = CLUSTER_TIME_RANGES[name].map((limit) =>
+  const [low = 0, high = 0] = HEARTBEAT_TIMER_LIMITS[name].map((limit) =>
     parseDurationMillis(limit) ?? 0
   );
   const nearest = Math.min(Math.max(Math.round(value), low), high);
   if (nearest !== Math.round(value)) {
     account.changed(
       statement,
-      `adjusted to the range that hb accepts, ${CLUSTER_TIME_RANGES[name].join(" to ")}`,
+      `adjusted to the range that hb accepts, ${HEARTBEAT_TIMER_LIMITS[name].join(" to ")}`,
     );
   }
   return nearest;
@@ -142,7 +142,11 @@ function withinRange(
  * Shortens keepalive if it is too long for deadtime. Deadtime stays unchanged because it determines
  * the failover time.
  */
-function limitKeepalive(keepalive: Time, deadtime: Time, account: ConversionOutcomes): Time {
+function limitKeepalive(
+  keepalive: Time,
+  deadtime: Time,
+  account: StatementConversionTracker,
+): Time {
   const maxKeepalive = deadtime.value / MIN_KEEPALIVES_PER_DEADTIME;
   if (keepalive.value <= maxKeepalive) return keepalive;
   const step = maxKeepalive >= 1000 ? 100 : maxKeepalive >= 100 ? 10 : 1;

@@ -1,8 +1,8 @@
 /** Merges the hosts' definitions of one virtual IP into the parameters of `hb:vip`. */
 import { parseVipRoutes, type TomlValue, VIP_PARAMS } from "../../../config/mod.ts";
-import { placeholderFor } from "./host.ts";
+import { formatMissingValuePlaceholder } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
@@ -19,11 +19,11 @@ export const interfaceOfVirtualAddress = (
   { address, instance }: VirtualAddressDefinition,
 ): string | null =>
   address.interface ?? instance.directives.get("interface")?.args[0] ??
-    (address.address.includes(":") ? placeholderFor("its interface") : null);
+    (address.address.includes(":") ? formatMissingValuePlaceholder("its interface") : null);
 
 export function mergedVipParams(
   definitions: readonly VirtualAddressDefinition[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): Readonly<Record<string, TomlValue>> {
   const common = <Value>(
     what: string,
@@ -72,7 +72,7 @@ export function mergedVipParams(
   );
 }
 
-function routesOf({ routes }: VrrpInstance, reporter: KeepalivedReporter): string | null {
+function routesOf({ routes }: VrrpInstance, reporter: KeepalivedConversionReporter): string | null {
   const texts = routes.flatMap((entry) => {
     const text = [entry.keyword, ...entry.args].map((word) => word === "gw" ? "via" : word).join(
       " ",
@@ -88,7 +88,7 @@ function routesOf({ routes }: VrrpInstance, reporter: KeepalivedReporter): strin
 function garpTime(
   { directives }: VrrpInstance,
   keyword: string,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): string | null {
   const entry = directives.get(keyword);
   const seconds = readNumberDirective(directives, keyword, [0, 86_400], reporter);

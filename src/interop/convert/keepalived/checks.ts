@@ -4,16 +4,16 @@
  * has a weight, its result changes the node's score. A missing result counts against the node.
  */
 import { type KeepalivedCheckDefinition, readKeepalivedCheckDefinition } from "./definition.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import {
   addNamedLocationConstraint,
   type KeepalivedCheckLocationRule,
-  reportUselessWeights,
+  reportWeightsTooSmallToFailOver,
   ruleMatchingHosts,
-  writePriorityLimitRules,
+  writeVrrpPriorityClampRules,
 } from "./priorities.ts";
 import type { VrrpCheckWeight, VrrpTrackedCheck } from "./tracked.ts";
 
@@ -30,14 +30,14 @@ interface Use {
 
 type Uses = readonly [Use, ...Use[]];
 
-export class TrackedCheckConverter {
+export class KeepalivedCheckConverter {
   /**
    * The names of the `ocf:hb:check` resources generated so far. Each key identifies a keepalived
    * check by its definition and by the hosts that use it.
    */
   readonly #names = new Map<string, string>();
 
-  constructor(readonly reporter: KeepalivedReporter) {}
+  constructor(readonly reporter: KeepalivedConversionReporter) {}
 
   /**
    * Writes an `ocf:hb:check` resource for each tracked check. Returns how the checks affect the
@@ -86,8 +86,8 @@ export class TrackedCheckConverter {
       if (score === "attribute") table.set("score_attribute", check, "");
       else table.set("score", score ?? "-INFINITY", score === null ? "" : "ten times the weight");
     }
-    writePriorityLimitRules(resource, effects, place, reporter);
-    reportUselessWeights(effects, place, reporter);
+    writeVrrpPriorityClampRules(resource, effects, place, reporter);
+    reportWeightsTooSmallToFailOver(effects, place, reporter);
   }
 
   #useOf(tracked: VrrpTrackedCheck): Use | null {
@@ -127,7 +127,7 @@ export class TrackedCheckConverter {
     if (known !== undefined) return known;
     const name = draft.freeName(tracked.name + (tracked.kind === "track_interface" ? "-up" : ""));
     const origin = (part: keyof KeepalivedCheckDefinition["lines"]) => {
-      const entries: readonly KeepalivedEntry[] = uses.flatMap(({ definition }) =>
+      const entries: readonly KeepalivedDirective[] = uses.flatMap(({ definition }) =>
         definition.lines[part]
       );
       return entries.length > 0 ? this.reporter.cite(entries) : "";

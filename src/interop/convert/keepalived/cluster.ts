@@ -1,17 +1,17 @@
 /** Writes the cluster name, keepalive and deadtime to [cluster]. */
 import { formatMillis } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 
 /**
  * Writes the [cluster] table of cluster.toml.
  * @param instances the VRRP instances of all hosts.
  */
-export function writeClusterTable(
+export function convertVrrpToClusterTable(
   instances: readonly VrrpInstance[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const table = reporter.draft.table("[cluster]");
   const routers = instances.flatMap(({ directives }) => directives.get("virtual_router_id") ?? []);
@@ -40,8 +40,8 @@ const DEFAULT_DOWN_TIMER_ADVERTS = 3;
  */
 function writeTimes(
   instances: readonly VrrpInstance[],
-  table: DraftTable,
-  reporter: KeepalivedReporter,
+  table: ConvertedTomlTableBuilder,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const adverts = instances.map((instance) => ({
     seconds: advertOf(instance, reporter) ?? DEFAULT_ADVERT_INT,
@@ -88,7 +88,7 @@ function writeTimes(
 const MAX_KEEPALIVE = 60_000;
 const MAX_DEADTIME = 3_600_000;
 
-function advertOf(instance: VrrpInstance, reporter: KeepalivedReporter): number | null {
+function advertOf(instance: VrrpInstance, reporter: KeepalivedConversionReporter): number | null {
   const seconds = readNumberDirective(instance.directives, "advert_int", [0.01, 255], reporter);
   const entry = instance.directives.get("advert_int");
   if (seconds === null || entry === undefined) return null;

@@ -2,9 +2,9 @@
  * Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`.
  */
 import { quoteShellArgument } from "../../../base/mod.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { buildPgrepCheckCommand } from "./process_check.ts";
 import {
   readNumberDirective,
@@ -14,7 +14,7 @@ import {
 } from "./tracked.ts";
 
 type Params = Readonly<Record<string, string | number>>;
-type Directives = ReadonlyMap<string, KeepalivedEntry>;
+type Directives = ReadonlyMap<string, KeepalivedDirective>;
 
 export interface KeepalivedCheckDefinition {
   readonly params: Params;
@@ -23,7 +23,7 @@ export interface KeepalivedCheckDefinition {
   readonly weight: VrrpCheckWeight;
   /** The lines of keepalived.conf that define the check. An interface check has none. */
   readonly lines: Readonly<
-    Record<"block" | "params" | "interval" | "weight", readonly KeepalivedEntry[]>
+    Record<"block" | "params" | "interval" | "weight", readonly KeepalivedDirective[]>
   >;
 }
 
@@ -35,7 +35,10 @@ interface Kind {
    * Converts the directives of the check's block to resource parameters. Returns null if they do
    * not say what to check.
    */
-  readonly paramsOf: (directives: Directives, reporter: KeepalivedReporter) => Params | null;
+  readonly paramsOf: (
+    directives: Directives,
+    reporter: KeepalivedConversionReporter,
+  ) => Params | null;
 }
 
 /**
@@ -80,7 +83,7 @@ const KINDS: Readonly<Record<Exclude<VrrpTrackedCheck["kind"], "track_interface"
  */
 export function readKeepalivedCheckDefinition(
   { host, kind, name, entry }: VrrpTrackedCheck,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): KeepalivedCheckDefinition | null {
   if (kind === "track_interface") return interfaceUp(name);
   const { blocks, words, defaultWeight, paramsOf } = KINDS[kind];
@@ -94,7 +97,7 @@ export function readKeepalivedCheckDefinition(
     );
     return null;
   }
-  const directives = new Map<string, KeepalivedEntry>();
+  const directives = new Map<string, KeepalivedDirective>();
   for (const line of block.block ?? []) {
     if (words.includes(line.keyword)) directives.set(line.keyword, line);
     else reporter.reportFromTable(line, new Map(), words);
@@ -128,7 +131,10 @@ export function readKeepalivedCheckDefinition(
   };
 }
 
-function scriptParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
+function scriptParams(
+  directives: Directives,
+  reporter: KeepalivedConversionReporter,
+): Params | null {
   const script = directives.get("script");
   const command = script?.args.join(" ");
   if (!script || !command) return null;
@@ -171,7 +177,10 @@ function scriptParams(directives: Directives, reporter: KeepalivedReporter): Par
  * Converts `vrrp_track_process` to parameters of `ocf:hb:check`. hb polls every second, so a delay
  * of N seconds becomes a `fall` or `rise` count of N + 1.
  */
-function processParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
+function processParams(
+  directives: Directives,
+  reporter: KeepalivedConversionReporter,
+): Params | null {
   const command = buildPgrepCheckCommand(directives, reporter);
   const delay = (param: string, word: string): Params => {
     const seconds = readNumberDirective(directives, directives.has(word) ? word : "delay", [
@@ -185,7 +194,7 @@ function processParams(directives: Directives, reporter: KeepalivedReporter): Pa
     : { command, ...delay("fall", "terminate_delay"), ...delay("rise", "fork_delay") };
 }
 
-function fileParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
+function fileParams(directives: Directives, reporter: KeepalivedConversionReporter): Params | null {
   const file = directives.get("file")?.args[0];
   if (!file) return null;
   const init = directives.get("init_file");

@@ -1,11 +1,11 @@
 /**
  * Parses keepalived.conf into a tree. Each entry has a keyword, arguments and an optional block.
  */
-import type { ConversionOutcomes, SourceStatement } from "../statement.ts";
+import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
 import type { InputFile } from "../task.ts";
 import { preprocessKeepalivedConf, type SourceLine } from "./source_lines.ts";
 
-export interface KeepalivedEntry {
+export interface KeepalivedDirective {
   readonly keyword: string;
   /** The arguments, without quotes. */
   readonly args: readonly string[];
@@ -19,7 +19,7 @@ export interface KeepalivedEntry {
    * The entries nested in this entry's `{ … }` block. Null if it has no block, or if the block's
    * lines are not converted separately.
    */
-  readonly block: readonly KeepalivedEntry[] | null;
+  readonly block: readonly KeepalivedDirective[] | null;
 }
 
 /** Blocks in which each line is a separate statement. Any other block is one statement. */
@@ -74,9 +74,9 @@ export class KeepalivedParser {
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
 
-  constructor(readonly file: InputFile, readonly account: ConversionOutcomes) {}
+  constructor(readonly file: InputFile, readonly account: StatementConversionTracker) {}
 
-  read(host: string | null): readonly KeepalivedEntry[] {
+  read(host: string | null): readonly KeepalivedDirective[] {
     const { lines, elsewhere } = preprocessKeepalivedConf(this.file.text, host);
     for (const { line } of lines) this.#read.add(line);
     for (const each of elsewhere) this.#elsewhere.set(each.line, each);
@@ -167,8 +167,8 @@ export class KeepalivedParser {
     { first, start, words }: Header,
     end: number,
     text: string,
-    block: readonly KeepalivedEntry[] | null,
-  ): KeepalivedEntry {
+    block: readonly KeepalivedDirective[] | null,
+  ): KeepalivedDirective {
     // A block header without arguments, such as `global_defs {`, carries no setting. It is
     // therefore left out of the list of statements to convert.
     const isBareHeader = block !== null && block.length > 0 && words.length === 1;
@@ -213,7 +213,7 @@ interface Header {
 interface Open {
   /** The header of the block, or null for the top level of the file. */
   readonly header: Header | null;
-  readonly entries: KeepalivedEntry[];
+  readonly entries: KeepalivedDirective[];
   readonly isWhole: boolean;
 }
 

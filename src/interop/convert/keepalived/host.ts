@@ -4,9 +4,9 @@
  */
 import { isPrototypeKey } from "../../../base/mod.ts";
 import { toValidConfigObjectName } from "../draft.ts";
-import type { ConversionOutcomes } from "../statement.ts";
+import type { StatementConversionTracker } from "../statement.ts";
 import type { InputFile, LocalHostFacts as HostFacts } from "../task.ts";
-import { type KeepalivedEntry, KeepalivedParser } from "./entry.ts";
+import { type KeepalivedDirective, KeepalivedParser } from "./entry.ts";
 import { hostNamesInConditions } from "./source_lines.ts";
 
 export interface KeepalivedHost {
@@ -15,7 +15,7 @@ export interface KeepalivedHost {
   /** The comment for cluster.toml that explains how the node name was determined. */
   readonly nameFrom: string;
   /** The host's parsed configuration, or null if its file was not given. */
-  readonly entries: readonly KeepalivedEntry[] | null;
+  readonly entries: readonly KeepalivedDirective[] | null;
 }
 
 const AS_UNAME = "must match uname -n";
@@ -29,7 +29,7 @@ const UNKNOWN =
  */
 export function readKeepalivedHosts(
   files: readonly InputFile[],
-  account: ConversionOutcomes,
+  account: StatementConversionTracker,
   here: HostFacts | null,
 ): readonly KeepalivedHost[] {
   const names = namesByPath(files.map(({ name }) => name));
@@ -37,16 +37,17 @@ export function readKeepalivedHosts(
     const reader = new KeepalivedParser(file, account);
     const named = files.length > 1 ? [] : hostNamesInConditions(file.text);
     const isHere = here !== null && isFileOf(file, here);
-    const name = isHere ? toNodeName(here.hostname) : names[index] ?? null;
+    const name = isHere ? sanitizeNodeName(here.hostname) : names[index] ?? null;
     const own = named.length > 0
       ? named.map((id, position): KeepalivedHost => ({
-        name: toNodeName(id) ?? placeholderFor(`host ${position + 1}`),
+        name: sanitizeNodeName(id) ?? formatMissingValuePlaceholder(`host ${position + 1}`),
         nameFrom: `(*) from the @${id} lines; ${AS_UNAME}, which can differ ` +
           "if keepalived was started with -i",
         entries: reader.read(id),
       }))
       : [{
-        name: name ?? placeholderFor(files.length > 1 ? `host ${index + 1}` : "this host"),
+        name: name ??
+          formatMissingValuePlaceholder(files.length > 1 ? `host ${index + 1}` : "this host"),
         nameFrom: isHere
           ? "the local host name, because the input is this host's keepalived.conf"
           : name === null
@@ -73,8 +74,8 @@ function isFileOf({ name, text }: InputFile, { interfaces }: HostFacts): boolean
  * Creates a host with a placeholder name, for a VRRP peer whose keepalived.conf was not passed to
  * `hb convert`.
  */
-export const placeholderHost = (number: number, isOnly: boolean): KeepalivedHost => ({
-  name: placeholderFor(isOnly ? "other host" : `other host ${number}`),
+export const placeholderVrrpPeerHost = (number: number, isOnly: boolean): KeepalivedHost => ({
+  name: formatMissingValuePlaceholder(isOnly ? "other host" : `other host ${number}`),
   nameFrom: UNKNOWN,
   entries: null,
 });
@@ -96,7 +97,7 @@ function namesByPath(paths: readonly string[]): readonly (string | null)[] {
 }
 
 const nameWithin = (part: string): string | null =>
-  toNodeName(
+  sanitizeNodeName(
     part.replaceAll(/\.(conf|cfg|txt|orig|bak)(?=\.|$)/gi, "").replace(/keepalived/i, "")
       .replaceAll(/^[-_.\s]+|[-_.\s]+$/g, ""),
   );
@@ -105,10 +106,13 @@ const nameWithin = (part: string): string | null =>
 export const topLevelBlocksOf = (
   { entries }: KeepalivedHost,
   keyword: string,
-): readonly KeepalivedEntry[] => (entries ?? []).filter((entry) => entry.keyword === keyword);
+): readonly KeepalivedDirective[] => (entries ?? []).filter((entry) => entry.keyword === keyword);
 
 /** The last line with this keyword in the host's `global_defs`. */
-export const findGlobalDef = (host: KeepalivedHost, keyword: string): KeepalivedEntry | undefined =>
+export const findGlobalDef = (
+  host: KeepalivedHost,
+  keyword: string,
+): KeepalivedDirective | undefined =>
   topLevelBlocksOf(host, "global_defs").flatMap(({ block }) => block ?? [])
     .findLast((entry) => entry.keyword === keyword);
 
@@ -116,13 +120,13 @@ export const findGlobalDef = (host: KeepalivedHost, keyword: string): Keepalived
  * Formats a placeholder for a value that the input lacks. It is not a valid name or address, so `hb
  * check` rejects it.
  */
-export const placeholderFor = (what: string): string => `<${what}>`;
+export const formatMissingValuePlaceholder = (what: string): string => `<${what}>`;
 
 /**
  * Converts text to a valid node name, or returns null if nothing usable remains. The rules for
  * names are in `config/schema/cluster_values.ts`.
  */
-export function toNodeName(text: string): string | null {
+export function sanitizeNodeName(text: string): string | null {
   const plain = toValidConfigObjectName(text, 64);
   return plain === "" || isPrototypeKey(plain) ? null : plain;
 }

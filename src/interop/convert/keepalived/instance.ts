@@ -1,10 +1,10 @@
 /** Reads one host's `vrrp_instance`, keeping the source line of each setting. */
 import type { SourceStatement } from "../statement.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { readTrackedChecks, type VrrpTrackedCheck } from "./tracked.ts";
-import { INSTANCE_OMISSION_REASONS } from "./omissions.ts";
+import { VRRP_INSTANCE_OMISSION_REASONS } from "./omissions.ts";
 import { readVirtualAddress, type VirtualAddress } from "./virtual_address.ts";
 
 export interface VrrpInstance {
@@ -12,12 +12,12 @@ export interface VrrpInstance {
   readonly name: string;
   readonly statement: SourceStatement;
   /** The single-valued directives by keyword. As in keepalived, the last occurrence wins. */
-  readonly directives: ReadonlyMap<string, KeepalivedEntry>;
+  readonly directives: ReadonlyMap<string, KeepalivedDirective>;
   readonly addresses: readonly VirtualAddress[];
-  readonly routes: readonly KeepalivedEntry[];
-  readonly peers: readonly KeepalivedEntry[];
+  readonly routes: readonly KeepalivedDirective[];
+  readonly peers: readonly KeepalivedDirective[];
   readonly tracked: readonly VrrpTrackedCheck[];
-  readonly notifyLines: readonly KeepalivedEntry[];
+  readonly notifyLines: readonly KeepalivedDirective[];
   /** The VRRP version. Version 2 supports advertisement intervals of whole seconds only. */
   readonly version: 2 | 3;
 }
@@ -71,12 +71,12 @@ const RULES =
 
 export function readVrrpInstance(
   host: KeepalivedHost,
-  entry: KeepalivedEntry,
-  reporter: KeepalivedReporter,
+  entry: KeepalivedDirective,
+  reporter: KeepalivedConversionReporter,
 ): VrrpInstance {
-  const directives = new Map<string, KeepalivedEntry>();
-  const blocks = new Map<string, readonly KeepalivedEntry[]>();
-  const notices: KeepalivedEntry[] = [];
+  const directives = new Map<string, KeepalivedDirective>();
+  const blocks = new Map<string, readonly KeepalivedDirective[]>();
+  const notices: KeepalivedDirective[] = [];
   for (const each of entry.block ?? []) {
     const keyword = each.keyword === "mcast_src_ip" ? "unicast_src_ip" : each.keyword;
     if (BLOCKS.includes(keyword)) {
@@ -104,9 +104,9 @@ export function readVrrpInstance(
         reporter.refused(earlier, `overridden by line ${each.statement.line}`);
       }
       directives.delete("nopreempt");
-      reporter.reportFromTable(each, INSTANCE_OMISSION_REASONS);
+      reporter.reportFromTable(each, VRRP_INSTANCE_OMISSION_REASONS);
     } else if (NOTIFY_KEYWORDS.includes(keyword)) notices.push(each);
-    else {reporter.reportFromTable(each, INSTANCE_OMISSION_REASONS, [
+    else {reporter.reportFromTable(each, VRRP_INSTANCE_OMISSION_REASONS, [
         ...VALUES,
         ...BLOCKS,
         ...NOTIFY_KEYWORDS,
@@ -118,7 +118,7 @@ export function readVrrpInstance(
   }
   for (const each of blocks.get("virtual_rules") ?? []) reporter.left(each, RULES);
   for (const each of blocks.get("track_bfd") ?? []) {
-    reporter.reportFromTable({ ...each, keyword: "track_bfd" }, INSTANCE_OMISSION_REASONS);
+    reporter.reportFromTable({ ...each, keyword: "track_bfd" }, VRRP_INSTANCE_OMISSION_REASONS);
   }
   const addresses = [
     ...blocks.get("virtual_ipaddress") ?? [],
@@ -140,7 +140,7 @@ export function readVrrpInstance(
 
 function versionOf(
   host: KeepalivedHost,
-  entry: KeepalivedEntry,
+  entry: KeepalivedDirective,
   addresses: readonly VirtualAddress[],
 ): 2 | 3 {
   if (addresses[0]?.address.includes(":")) return 3;

@@ -8,18 +8,18 @@
  * Every line becomes a cluster.toml key or a note. `omissions.ts` has the reasons for directives
  * without a key.
  */
-import type { ConversionOutcomes } from "../statement.ts";
+import type { StatementConversionTracker } from "../statement.ts";
 import type { ConversionTask, InputFile, LocalHostFacts as HostFacts } from "../task.ts";
-import { TrackedCheckConverter } from "./checks.ts";
-import { writeClusterTable } from "./cluster.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import { KeepalivedCheckConverter } from "./checks.ts";
+import { convertVrrpToClusterTable } from "./cluster.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import { type KeepalivedHost, readKeepalivedHosts } from "./host.ts";
-import { KeepalivedReporter } from "./reporter.ts";
+import { KeepalivedConversionReporter } from "./reporter.ts";
 import { writeNodesAndLinks } from "./links.ts";
-import { readVrrpPlacement, writeFailback } from "./placement.ts";
+import { readVrrpNodePreferences, writeAutoFailbackOption } from "./placement.ts";
 import { writeFailbackDelay } from "./preempt_delay.ts";
-import { writeVrrpUnit } from "./services.ts";
-import { readVrrpUnits } from "./unit.ts";
+import { writeVrrpResourceOrGroup } from "./services.ts";
+import { readVrrpInstancesAndSyncGroups } from "./unit.ts";
 import { GLOBAL_DEFS_OMISSION_REASONS, TOP_LEVEL_OMISSION_REASONS } from "./omissions.ts";
 import { convertLvsVirtualServers } from "./virtual_servers.ts";
 
@@ -34,20 +34,20 @@ export function convertKeepalived(
 ): void {
   const own = files.filter(isKeepalived);
   if (own.length === 0) return;
-  const reporter = new KeepalivedReporter(draft);
+  const reporter = new KeepalivedConversionReporter(draft);
   const hosts = readKeepalivedHosts(own, account, here);
-  const units = readVrrpUnits(hosts, reporter);
+  const units = readVrrpInstancesAndSyncGroups(hosts, reporter);
   const routers = units.flatMap((unit) => unit.routers);
   if (routers.length > 0) {
-    writeClusterTable(routers.flat(), reporter);
+    convertVrrpToClusterTable(routers.flat(), reporter);
     const all = writeNodesAndLinks(hosts, routers, reporter);
     const context = {
       hosts: all,
-      checks: new TrackedCheckConverter(reporter),
+      checks: new KeepalivedCheckConverter(reporter),
       reporter,
-      taken: new Map<string, KeepalivedEntry>(),
+      taken: new Map<string, KeepalivedDirective>(),
     };
-    const placed = units.map((unit) => ({ unit, place: readVrrpPlacement(unit, reporter) }));
+    const placed = units.map((unit) => ({ unit, place: readVrrpNodePreferences(unit, reporter) }));
     const interfaceNames = new Set(
       routers.flat().flatMap(({ directives, addresses }) => [
         ...directives.get("interface")?.args.slice(0, 1) ?? [],
@@ -55,9 +55,9 @@ export function convertKeepalived(
       ]),
     );
     const tables = placed.map(({ unit, place }) =>
-      writeVrrpUnit(unit, place, interfaceNames, context)
+      writeVrrpResourceOrGroup(unit, place, interfaceNames, context)
     );
-    writeFailback(placed.map(({ place }) => place), tables, reporter);
+    writeAutoFailbackOption(placed.map(({ place }) => place), tables, reporter);
     writeFailbackDelay(placed, reporter);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
     convertLvsVirtualServers(hosts, names, reporter);
@@ -79,10 +79,10 @@ const NAMED = ["vrrp_instance", "vrrp_sync_group"];
  */
 function reportRemainingEntries(
   { entries }: KeepalivedHost,
-  account: ConversionOutcomes,
-  reporter: KeepalivedReporter,
+  account: StatementConversionTracker,
+  reporter: KeepalivedConversionReporter,
 ): void {
-  const isOpen = ({ statement }: KeepalivedEntry) => account.outcomesOf(statement).size === 0;
+  const isOpen = ({ statement }: KeepalivedDirective) => account.outcomesOf(statement).size === 0;
   for (const entry of entries ?? []) {
     const { keyword, args, block } = entry;
     const lines = block ?? [];
@@ -114,7 +114,7 @@ function reportRemainingEntries(
  * Returns a keepalived.conf entry and all entries nested in it. Block headers without arguments are
  * omitted, because they carry no setting.
  */
-const linesWithin = (entry: KeepalivedEntry): readonly KeepalivedEntry[] => {
+const linesWithin = (entry: KeepalivedDirective): readonly KeepalivedDirective[] => {
   const lines = entry.block ?? [];
   return [
     ...lines.length === 0 || entry.args.length > 0 ? [entry] : [],

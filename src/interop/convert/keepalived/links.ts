@@ -1,7 +1,11 @@
 /** Writes the [[node]] and [[link]] tables. */
-import type { KeepalivedEntry } from "./entry.ts";
-import { type KeepalivedHost, placeholderFor, placeholderHost } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedDirective } from "./entry.ts";
+import {
+  formatMissingValuePlaceholder,
+  type KeepalivedHost,
+  placeholderVrrpPeerHost,
+} from "./host.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import type { VrrpVirtualRouter } from "./unit.ts";
 
 /**
@@ -11,7 +15,7 @@ import type { VrrpVirtualRouter } from "./unit.ts";
 export function writeNodesAndLinks(
   hosts: readonly KeepalivedHost[],
   routers: readonly VrrpVirtualRouter[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): readonly KeepalivedHost[] {
   const unicasts = routers.map(unicastOf);
   const strangers = Math.max(...unicasts.map((unicast) => unicast?.strangers.length ?? 0));
@@ -19,7 +23,10 @@ export function writeNodesAndLinks(
   const unseen = Math.max(strangers, hosts.length === 1 ? 1 : 0);
   const all = [
     ...hosts,
-    ...Array.from({ length: unseen }, (_, index) => placeholderHost(index + 1, unseen === 1)),
+    ...Array.from(
+      { length: unseen },
+      (_, index) => placeholderVrrpPeerHost(index + 1, unseen === 1),
+    ),
   ];
   for (const { name, nameFrom } of all) {
     reporter.draft.table("[[node]]").set("name", name, nameFrom);
@@ -42,7 +49,7 @@ interface Unicast {
   readonly addresses: ReadonlyMap<KeepalivedHost, string>;
   /** The addresses of VRRP peers whose keepalived.conf is not among the input. */
   readonly strangers: readonly string[];
-  readonly entries: readonly KeepalivedEntry[];
+  readonly entries: readonly KeepalivedDirective[];
 }
 
 /** Returns a virtual router's unicast addresses, or null if it uses multicast. */
@@ -74,10 +81,10 @@ function writeLink(
   unicast: Unicast | null,
   hosts: readonly KeepalivedHost[],
   linked: Set<string>,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const places = router.flatMap(({ directives }) => directives.get("interface") ?? []);
-  const fallback = places[0]?.args[0] ?? placeholderFor("its interface");
+  const fallback = places[0]?.args[0] ?? formatMissingValuePlaceholder("its interface");
   const names = hosts.map((host) =>
     router.find((each) => each.host === host)?.directives.get("interface")?.args[0] ?? fallback
   );
@@ -115,7 +122,7 @@ function writeLink(
   const addresses = hosts.map((host) => [
     host.name,
     unicast.addresses.get(host) ?? (host.entries === null ? strangers.shift() : undefined) ??
-      placeholderFor("its address"),
+      formatMissingValuePlaceholder("its address"),
   ]);
   table.set("addresses", Object.fromEntries(addresses), reporter.cite(unicast.entries));
 }
@@ -130,7 +137,7 @@ const PEER_OPTIONS = /^((min|max)_ttl \d+ ?)*$/;
  * Returns the address of a peer or source line. It drops a prefix length, as keepalived does, and
  * normalizes IPv6 so that the hosts' files match.
  */
-function addressIn({ keyword, args }: KeepalivedEntry): string {
+function addressIn({ keyword, args }: KeepalivedDirective): string {
   const address = (keyword.endsWith("_src_ip") ? args[0] ?? "" : keyword).replace(/\/\d+$/, "");
   return URL.parse(`http://[${address}]`)?.hostname.slice(1, -1) ?? address;
 }

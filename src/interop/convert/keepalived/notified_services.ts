@@ -1,21 +1,21 @@
 /** Turns the services that `notify_master` and similar directives start and stop into resources. */
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
 
-export interface NotifiedService {
+export interface ServiceRunByNotifyScript {
   readonly name: string;
   /** The resource agent, such as `systemd:nginx`. */
   readonly agent: string;
-  readonly lines: readonly KeepalivedEntry[];
+  readonly lines: readonly KeepalivedDirective[];
 }
 
 /**
  * Returns the services that follow the virtual IP: `notify_master` starts them and `notify_backup`
  * stops them.
  */
-export function findNotifiedServices(
+export function findServicesRunByNotifyScripts(
   instances: readonly VrrpInstance[],
-): readonly NotifiedService[] {
+): readonly ServiceRunByNotifyScript[] {
   const orders = instances.flatMap(({ notifyLines }) => notifyLines).map((line) => ({
     line,
     isMaster: line.keyword === "notify_master",

@@ -1,13 +1,13 @@
 /** Converts `notify`, `notify_master` and the other notify directives to [[notify]] tables. */
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
 import { NOTIFY_KEYWORDS, type VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
-import type { VrrpUnit } from "./unit.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
+import type { VrrpInstanceOrSyncGroup } from "./unit.ts";
 
 interface Script {
   readonly source: VrrpInstance;
-  readonly entry: KeepalivedEntry;
+  readonly entry: KeepalivedDirective;
   readonly isGroup: boolean;
   readonly command: readonly string[];
   /** The user and group that run the script. Either may be missing. */
@@ -20,16 +20,16 @@ interface Target {
    * The notify lines that only start or stop a service. They are not converted, because the service
    * becomes a resource.
    */
-  readonly replaced: ReadonlySet<KeepalivedEntry>;
+  readonly replaced: ReadonlySet<KeepalivedDirective>;
   /** Returns an instance's base priority, which applies while no location rule matches. */
   readonly priorityOf: (instance: VrrpInstance) => number;
 }
 
-export function writeNotifyScripts(
-  unit: VrrpUnit,
+export function convertNotifyDirectives(
+  unit: VrrpInstanceOrSyncGroup,
   { resource, replaced, priorityOf }: Target,
   hosts: readonly KeepalivedHost[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const groups = unit.groups.map(({ shared }) => shared);
   const known = hosts.filter(({ entries }) => entries !== null).length;
@@ -79,9 +79,9 @@ const QUOTED = /"([^"]*)"|'([^']*)'/g;
 
 function readScript(
   source: VrrpInstance,
-  entry: KeepalivedEntry,
+  entry: KeepalivedDirective,
   isGroup: boolean,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): Script | null {
   const [text = "", ...owner] = entry.args;
   const words = (text.match(WORD) ?? []).map((word) => word.replaceAll(QUOTED, "$1$2"));

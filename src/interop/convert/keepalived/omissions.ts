@@ -7,7 +7,7 @@
  * keyword in neither list is an error.
  */
 import { omissionReasonsByKeyword } from "../reason.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 
 const GARP_COUNT = "hb repeats gratuitous ARP itself";
 const GARP_TIMING = "hb sends gratuitous ARP without a rate limit for 2 s after a takeover, and " +
@@ -36,7 +36,7 @@ const DURATIONS = /_(delay|interval|extra_if)$/;
 /**
  * True if the directive's value turns its feature off. Omitting such a directive changes nothing.
  */
-export const isDirectiveTurnedOff = ({ keyword, args }: KeepalivedEntry): boolean =>
+export const isDirectiveTurnedOff = ({ keyword, args }: KeepalivedDirective): boolean =>
   SWITCHES.test(keyword)
     ? /^(off|false|no)$/.test(args.join(" "))
     : DURATIONS.test(keyword) && /^0+(\.0+)?$/.test(args.join(" "));
@@ -103,7 +103,7 @@ export const GLOBAL_DEFS_OMISSION_REASONS = omissionReasonsByKeyword({
 });
 
 /** The directives of instances and sync groups that have no key in cluster.toml. */
-export const INSTANCE_OMISSION_REASONS = omissionReasonsByKeyword({
+export const VRRP_INSTANCE_OMISSION_REASONS = omissionReasonsByKeyword({
   authentication: "hb signs every message; hb convert -o DIR generates the keys " +
     "file, which you copy to all nodes",
   "garp_master_repeat garp_lower_prio_repeat garp_master_refresh_repeat": GARP_COUNT,

@@ -1,11 +1,11 @@
 /** Converts `priority`, `state` and `nopreempt` to node preferences and failback. */
-import type { DraftTable } from "../draft.ts";
-import type { KeepalivedEntry } from "./entry.ts";
-import { type KeepalivedHost, placeholderFor } from "./host.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
+import type { KeepalivedDirective } from "./entry.ts";
+import { formatMissingValuePlaceholder, type KeepalivedHost } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
-import type { VrrpUnit } from "./unit.ts";
+import type { VrrpInstanceOrSyncGroup } from "./unit.ts";
 
 /** keepalived's default priority. */
 const DEFAULT_PRIORITY = 100;
@@ -28,7 +28,7 @@ export interface VrrpNodePreferences {
    * The `nopreempt` line that prevents failback, or null if the virtual IPs return to their
    * preferred node.
    */
-  readonly nopreemptLine: KeepalivedEntry | null;
+  readonly nopreemptLine: KeepalivedDirective | null;
 }
 
 interface Rank {
@@ -36,9 +36,9 @@ interface Rank {
   readonly priority: number;
 }
 
-export function readVrrpPlacement(
-  unit: VrrpUnit,
-  reporter: KeepalivedReporter,
+export function readVrrpNodePreferences(
+  unit: VrrpInstanceOrSyncGroup,
+  reporter: KeepalivedConversionReporter,
 ): VrrpNodePreferences {
   const instances = unit.routers.flat();
   const hosts = new Set(instances.map(({ host }) => host));
@@ -87,10 +87,10 @@ export const initialVrrpStateOf = (directives: VrrpInstance["directives"]): stri
  */
 export function writeNodePreferences(
   { ranks }: VrrpNodePreferences,
-  unit: DraftTable,
+  unit: ConvertedTomlTableBuilder,
   hosts: readonly KeepalivedHost[],
   isWeighted: boolean,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const absent = hosts.filter((host) => host.entries === null);
   if (!isWeighted && absent.length > 0) return writeByState(ranks, unit, absent, reporter);
@@ -110,9 +110,9 @@ export function writeNodePreferences(
  * `state` and `priority` are converted, so those of the other instances are reported as unused.
  */
 function reportUnusedPriorities(
-  { routers }: VrrpUnit,
+  { routers }: VrrpInstanceOrSyncGroup,
   ranks: readonly Rank[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   for (const instance of routers.flat()) {
     const state = instance.directives.get("state");
@@ -131,9 +131,9 @@ function reportUnusedPriorities(
 
 function writeScores(
   ranks: readonly Rank[],
-  unit: DraftTable,
+  unit: ConvertedTomlTableBuilder,
   absent: readonly KeepalivedHost[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const resource = unit.get("name") ?? "";
   const scores = ranks.map(({ instance: { host, directives }, priority }) => ({
@@ -144,7 +144,7 @@ function writeScores(
   }));
   const gaps = absent.map((host) => ({
     host,
-    score: placeholderFor("ten times its priority"),
+    score: formatMissingValuePlaceholder("ten times its priority"),
     origin: "(*) a number without quotes",
   }));
   for (const [index, { host, score, origin }] of [...scores, ...gaps].entries()) {
@@ -158,7 +158,11 @@ const ARITHMETIC =
   "As in VRRP, the node with the highest total runs the virtual IP. Scores are ten times " +
   "keepalived's values, so that a priority difference of 1 outweighs stickiness.";
 
-function writeOrder(ranks: readonly Rank[], unit: DraftTable, reporter: KeepalivedReporter): void {
+function writeOrder(
+  ranks: readonly Rank[],
+  unit: ConvertedTomlTableBuilder,
+  reporter: KeepalivedConversionReporter,
+): void {
   const priorities = ranks.flatMap(({ instance }) => instance.directives.get("priority") ?? []);
   const isEven = ranks.length > 1 && ranks.every(({ priority }) => priority === ranks[0]?.priority);
   if (isEven) {
@@ -186,9 +190,9 @@ function writeOrder(ranks: readonly Rank[], unit: DraftTable, reporter: Keepaliv
  */
 function writeByState(
   ranks: readonly Rank[],
-  unit: DraftTable,
+  unit: ConvertedTomlTableBuilder,
   absent: readonly KeepalivedHost[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const [first] = ranks;
   if (first === undefined) return;
@@ -216,10 +220,10 @@ function writeByState(
  *
  * @param tables the [[resource]] or [[group]] table for each element of `places`.
  */
-export function writeFailback(
+export function writeAutoFailbackOption(
   places: readonly VrrpNodePreferences[],
-  tables: readonly (DraftTable | null)[],
-  reporter: KeepalivedReporter,
+  tables: readonly (ConvertedTomlTableBuilder | null)[],
+  reporter: KeepalivedConversionReporter,
 ): void {
   const cluster = reporter.draft.table("[cluster]");
   const staying = places.flatMap(({ nopreemptLine }) => nopreemptLine ?? []);

@@ -1,19 +1,19 @@
 /** Converts `preempt_delay`, which belongs to an instance, to the cluster's `failback_delay`. */
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { initialVrrpStateOf, type VrrpNodePreferences } from "./placement.ts";
 import { readNumberDirective } from "./tracked.ts";
-import type { VrrpUnit } from "./unit.ts";
+import type { VrrpInstanceOrSyncGroup } from "./unit.ts";
 
 interface Delay {
   readonly seconds: number;
-  readonly entry: KeepalivedEntry;
+  readonly entry: KeepalivedDirective;
 }
 
 export function writeFailbackDelay(
-  units: readonly { readonly unit: VrrpUnit; readonly place: VrrpNodePreferences }[],
-  reporter: KeepalivedReporter,
+  units: readonly { readonly unit: VrrpInstanceOrSyncGroup; readonly place: VrrpNodePreferences }[],
+  reporter: KeepalivedConversionReporter,
 ): void {
   const byUnit = units.map(({ unit, place }) => ({
     place,
@@ -41,7 +41,7 @@ export function writeFailbackDelay(
 function delayOf(
   { directives }: VrrpInstance,
   { nopreemptLine }: VrrpNodePreferences,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): Delay | null {
   const entry = directives.get("preempt_delay");
   const seconds = readNumberDirective(directives, "preempt_delay", [0, 1000], reporter);

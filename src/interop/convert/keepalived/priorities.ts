@@ -1,8 +1,8 @@
 /** Models how the weights of keepalived's checks change the VRRP priority of each host. */
-import type { ConvertedConfigBuilder, DraftTable } from "../draft.ts";
-import type { KeepalivedEntry } from "./entry.ts";
-import { type KeepalivedHost, toNodeName } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
+import type { KeepalivedDirective } from "./entry.ts";
+import { type KeepalivedHost, sanitizeNodeName } from "./host.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import type { VrrpTrackedCheck } from "./tracked.ts";
 
@@ -27,7 +27,7 @@ export interface KeepalivedCheckLocationRule {
   readonly hosts: readonly KeepalivedHost[] | null;
   readonly tracked: readonly VrrpTrackedCheck[];
   /** The `weight` lines in keepalived.conf that define the check's weight. */
-  readonly weighedBy: readonly KeepalivedEntry[];
+  readonly weighedBy: readonly KeepalivedDirective[];
 }
 
 /** Returns a rule that matches these hosts or, with "ne", all other hosts. */
@@ -36,7 +36,7 @@ export function ruleMatchingHosts(
   operator: "eq" | "ne" = "eq",
 ): string {
   const tests = hosts.map(({ name }) =>
-    `#uname ${operator} ${toNodeName(name) === name ? name : `"${name}"`}`
+    `#uname ${operator} ${sanitizeNodeName(name) === name ? name : `"${name}"`}`
   );
   return tests.length === 1
     ? tests.join()
@@ -50,7 +50,7 @@ export function ruleMatchingHosts(
 export function addNamedLocationConstraint(
   draft: ConvertedConfigBuilder,
   wanted: string,
-): DraftTable {
+): ConvertedTomlTableBuilder {
   const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
   const base = draft.freeName(wanted);
   let name = base;
@@ -101,11 +101,11 @@ const MAX_COMBINED = 4;
  * Each combination of check results that leaves the range gets a rule that corrects the score. If
  * the combinations cannot be enumerated, a single offset keeps all scores positive.
  */
-export function writePriorityLimitRules(
+export function writeVrrpPriorityClampRules(
   resource: string,
   effects: readonly KeepalivedCheckLocationRule[],
   place: VrrpNodePreferences,
-  { draft }: KeepalivedReporter,
+  { draft }: KeepalivedConversionReporter,
 ): void {
   const ranges = rangesOf(effects, place).filter(({ weights }) => weights.length > 0);
   const write = (suffix: string, rule: string, score: number, comment: string): void => {
@@ -146,10 +146,10 @@ const OFFSET =
  * Reports checks whose weights are too small to ever cause a failover. The script of such a check
  * usually forces the failover by stopping keepalived, which has no effect on hb.
  */
-export function reportUselessWeights(
+export function reportWeightsTooSmallToFailOver(
   effects: readonly KeepalivedCheckLocationRule[],
   place: VrrpNodePreferences,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const ranges = rangesOf(effects, place);
   const canOvertake = ranges.some((one, index) =>

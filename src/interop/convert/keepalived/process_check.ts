@@ -1,10 +1,10 @@
 /** Converts `vrrp_track_process` to a pgrep command. */
 import { quoteShellArgument } from "../../../base/mod.ts";
-import type { KeepalivedEntry } from "./entry.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedDirective } from "./entry.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { readNumberDirective } from "./tracked.ts";
 
-type Directives = ReadonlyMap<string, KeepalivedEntry>;
+type Directives = ReadonlyMap<string, KeepalivedDirective>;
 
 /** The kernel truncates a process name to 15 characters. */
 const COMM = 15;
@@ -12,7 +12,7 @@ const COMM = 15;
 /** Returns the shell command that checks for the process, or null if the block names no process. */
 export function buildPgrepCheckCommand(
   directives: Directives,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): string | null {
   const words = directives.get("process")?.args ?? [];
   const [program = ""] = words;
@@ -40,7 +40,7 @@ export function buildPgrepCheckCommand(
 function suffix(
   directives: Directives,
   hasArguments: boolean,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): string {
   const match = directives.get("param_match");
   if (match !== undefined) {

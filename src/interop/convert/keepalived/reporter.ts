@@ -5,28 +5,28 @@
 import { findClosestSpelling } from "../../../base/mod.ts";
 import type { ConvertedConfigBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
-import type { KeepalivedEntry } from "./entry.ts";
-import type { OmissionReason } from "../reason.ts";
+import type { KeepalivedDirective } from "./entry.ts";
+import type { SettingOmissionReason } from "../reason.ts";
 import { isDirectiveTurnedOff } from "./omissions.ts";
 
 /**
  * Reports the conversion messages for lines of keepalived.conf. Each message is reported once per
  * line, even if that line was read for several hosts.
  */
-export class KeepalivedReporter {
+export class KeepalivedConversionReporter {
   readonly #reported = new Set<string>();
 
   constructor(readonly draft: ConvertedConfigBuilder) {}
 
-  needless({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
+  needless({ statement }: Pick<KeepalivedDirective, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.needless(statement, text);
   }
 
-  left({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
+  left({ statement }: Pick<KeepalivedDirective, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.left(statement, text);
   }
 
-  refused({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
+  refused({ statement }: Pick<KeepalivedDirective, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.refused(statement, text);
   }
 
@@ -35,7 +35,7 @@ export class KeepalivedReporter {
    * comment on the generated cluster.toml key. A line that is identical on several hosts is
    * returned once.
    */
-  cite(entries: readonly Pick<KeepalivedEntry, "statement">[]): readonly SourceStatement[] {
+  cite(entries: readonly Pick<KeepalivedDirective, "statement">[]): readonly SourceStatement[] {
     const statements = entries.map(({ statement }) => statement);
     for (const statement of statements) this.draft.account.carried(statement);
     const texts = statements.map(({ text }) => text);
@@ -43,7 +43,7 @@ export class KeepalivedReporter {
   }
 
   /** Validates a block that takes no arguments and must not be empty. */
-  checkUnnamedBlock(entry: KeepalivedEntry): void {
+  checkUnnamedBlock(entry: KeepalivedDirective): void {
     const { keyword, args, block } = entry;
     if (args.length > 0) this.refused(entry, `${keyword} does not accept arguments before {`);
     else if (!block?.length) this.refused(entry, `the ${keyword} block is empty and has no effect`);
@@ -54,8 +54,8 @@ export class KeepalivedReporter {
    * A keyword that is not in `table` is reported as an error.
    */
   reportFromTable(
-    entry: KeepalivedEntry,
-    table: ReadonlyMap<string, OmissionReason>,
+    entry: KeepalivedDirective,
+    table: ReadonlyMap<string, SettingOmissionReason>,
     known: Iterable<string> = [],
   ): void {
     const verdict = table.get(entry.keyword);
@@ -71,7 +71,7 @@ export class KeepalivedReporter {
     );
   }
 
-  #isNew(statement: KeepalivedEntry["statement"], text: string): boolean {
+  #isNew(statement: KeepalivedDirective["statement"], text: string): boolean {
     const key = `${statement.file}:${statement.line}:${statement.column}:${text}`;
     if (this.#reported.has(key)) return false;
     this.#reported.add(key);

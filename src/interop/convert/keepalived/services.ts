@@ -3,29 +3,32 @@
  * sync group, or an instance with more addresses or with services, becomes a group.
  */
 import { isLinkLocalIpv6 } from "../../../config/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import {
   interfaceOfVirtualAddress,
   mergedVipParams,
   type VirtualAddressDefinition,
 } from "./address_params.ts";
-import type { TrackedCheckConverter } from "./checks.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedCheckConverter } from "./checks.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
-import { findNotifiedServices, type NotifiedService } from "./notified_services.ts";
-import { writeNotifyScripts } from "./notify_scripts.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
+import {
+  findServicesRunByNotifyScripts,
+  type ServiceRunByNotifyScript,
+} from "./notified_services.ts";
+import { convertNotifyDirectives } from "./notify_scripts.ts";
 import { type VrrpNodePreferences, writeNodePreferences } from "./placement.ts";
-import type { VrrpUnit, VrrpVirtualRouter } from "./unit.ts";
+import type { VrrpInstanceOrSyncGroup, VrrpVirtualRouter } from "./unit.ts";
 import { checksTrackedByVrrpUnit, writeNoCarrierBanRule } from "./unit_tracking.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
 export interface KeepalivedConversionContext {
   readonly hosts: readonly KeepalivedHost[];
-  readonly checks: TrackedCheckConverter;
-  readonly reporter: KeepalivedReporter;
+  readonly checks: KeepalivedCheckConverter;
+  readonly reporter: KeepalivedConversionReporter;
   /** The line that first defined each address. */
-  readonly taken: Map<string, KeepalivedEntry>;
+  readonly taken: Map<string, KeepalivedDirective>;
 }
 
 /**
@@ -34,17 +37,17 @@ export interface KeepalivedConversionContext {
  *
  * @param interfaceNames the network interfaces of all VRRP instances and virtual IPs.
  */
-export function writeVrrpUnit(
-  unit: VrrpUnit,
+export function writeVrrpResourceOrGroup(
+  unit: VrrpInstanceOrSyncGroup,
   place: VrrpNodePreferences,
   interfaceNames: ReadonlySet<string>,
   context: KeepalivedConversionContext,
-): DraftTable | null {
+): ConvertedTomlTableBuilder | null {
   const { checks, reporter, hosts } = context;
   const addresses = unit.routers.flatMap((router) => addressesOf(router, context));
   const instances = unit.routers.flat();
   const sources = [...instances, ...unit.groups.map(({ shared }) => shared)];
-  const services = findNotifiedServices(sources);
+  const services = findServicesRunByNotifyScripts(sources);
   reporter.cite(sources);
   for (const each of instances.filter((instance) => instance.addresses.length === 0)) {
     const isCalling = sources.some(({ notifyLines }) => notifyLines.length > 0);
@@ -72,7 +75,7 @@ export function writeVrrpUnit(
   if (first !== undefined && interfaceNames.size === 1) {
     writeNoCarrierBanRule(unit, table, reporter);
   }
-  writeNotifyScripts(
+  convertNotifyDirectives(
     unit,
     {
       resource: name,
@@ -95,7 +98,7 @@ const STAYS = "with nopreempt, a weight never causes a failover, in keepalived o
 /** One virtual IP with its definitions on all hosts. */
 interface MergedAddress {
   readonly address: string;
-  readonly lines: readonly KeepalivedEntry[];
+  readonly lines: readonly KeepalivedDirective[];
   readonly definitions: readonly VirtualAddressDefinition[];
 }
 
@@ -147,7 +150,7 @@ function writeAddress(
   name: string,
   { lines, definitions }: MergedAddress,
   { reporter }: KeepalivedConversionContext,
-): DraftTable {
+): ConvertedTomlTableBuilder {
   return reporter.draft.table("[[resource]]")
     .set("name", name, reporter.cite(definitions.map(({ instance }) => instance)))
     .set("agent", "hb:vip", "")
@@ -155,12 +158,12 @@ function writeAddress(
 }
 
 function writeGroup(
-  unit: VrrpUnit,
+  unit: VrrpInstanceOrSyncGroup,
   name: string,
   addresses: readonly MergedAddress[],
-  services: readonly NotifiedService[],
+  services: readonly ServiceRunByNotifyScript[],
   context: KeepalivedConversionContext,
-): DraftTable {
+): ConvertedTomlTableBuilder {
   const { reporter } = context;
   const { draft } = reporter;
   const headers = unit.statements.map((statement) => ({ statement }));

@@ -1,7 +1,7 @@
 /** Reads the checks that an instance tracks, and the weight of each. */
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 
 const KINDS = ["track_interface", "track_script", "track_process", "track_file"] as const;
 
@@ -15,7 +15,7 @@ export interface VrrpTrackedCheck {
   readonly weight: VrrpCheckWeight | null;
   /** The setting that makes keepalived ignore this check's weight, if there is one. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
-  readonly entry: KeepalivedEntry;
+  readonly entry: KeepalivedDirective;
 }
 
 export interface VrrpCheckWeight {
@@ -33,8 +33,8 @@ export interface VrrpCheckWeight {
 
 export const readTrackedChecks = (
   host: KeepalivedHost,
-  blocks: ReadonlyMap<string, readonly KeepalivedEntry[]>,
-  reporter: KeepalivedReporter,
+  blocks: ReadonlyMap<string, readonly KeepalivedDirective[]>,
+  reporter: KeepalivedConversionReporter,
 ): readonly VrrpTrackedCheck[] =>
   KINDS.flatMap((kind) =>
     (blocks.get(kind) ?? []).map((entry): VrrpTrackedCheck => {
@@ -49,9 +49,9 @@ export const readTrackedChecks = (
  * Parses a weight such as `-20` or `2 reverse`. Reports an error and returns null if it is invalid.
  */
 export function readVrrpCheckWeight(
-  entry: KeepalivedEntry,
+  entry: KeepalivedDirective,
   [text = "", ...rest]: readonly string[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): VrrpCheckWeight | null {
   if (/^[+-]?\d{1,3}$/.test(text) && Math.abs(Number(text)) <= 254) {
     return { value: Number(text), isReversed: rest[0] === "reverse" };
@@ -65,10 +65,10 @@ export function readVrrpCheckWeight(
  * or out of range, which is reported.
  */
 export function readNumberDirective(
-  directives: ReadonlyMap<string, KeepalivedEntry>,
+  directives: ReadonlyMap<string, KeepalivedDirective>,
   word: string,
   [min, max]: readonly [number, number],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): number | null {
   const entry = directives.get(word);
   if (entry === undefined) return null;

@@ -1,14 +1,14 @@
 /**
- * Merges the hosts' keepalived.conf files into `VrrpUnit`s. Each is one `vrrp_instance`, or all
- * instances of a `vrrp_sync_group`, and fails over as a whole.
+ * Merges the hosts' keepalived.conf files into `VrrpInstanceOrSyncGroup`s. Each is one
+ * `vrrp_instance`, or all instances of a `vrrp_sync_group`, and fails over as a whole.
  */
 import type { SourceStatement } from "../statement.ts";
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";
 import { readVrrpInstance, type VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 
-export interface VrrpUnit {
+export interface VrrpInstanceOrSyncGroup {
   /** The name of the instance or sync group in the first file. */
   readonly name: string;
   readonly statements: readonly SourceStatement[];
@@ -21,17 +21,17 @@ export interface VrrpSyncGroup {
   /** The sync group's own keepalived.conf directives, parsed like those of a `vrrp_instance`. */
   readonly shared: VrrpInstance;
   /** The lines of keepalived.conf that list the VRRP instances of this sync group. */
-  readonly lines: readonly KeepalivedEntry[];
+  readonly lines: readonly KeepalivedDirective[];
   readonly members: readonly VrrpVirtualRouter[];
 }
 
 /** One virtual router: the matching instances on all hosts. Never empty. */
 export type VrrpVirtualRouter = readonly VrrpInstance[];
 
-export function readVrrpUnits(
+export function readVrrpInstancesAndSyncGroups(
   hosts: readonly KeepalivedHost[],
-  reporter: KeepalivedReporter,
-): readonly VrrpUnit[] {
+  reporter: KeepalivedConversionReporter,
+): readonly VrrpInstanceOrSyncGroup[] {
   const instances = hosts.map((host) =>
     topLevelBlocksOf(host, "vrrp_instance").map((entry) => readVrrpInstance(host, entry, reporter))
   );
@@ -42,7 +42,7 @@ export function readVrrpUnits(
     )
   );
   const placed = new Set<VrrpVirtualRouter>();
-  return routers.flatMap((router): readonly VrrpUnit[] => {
+  return routers.flatMap((router): readonly VrrpInstanceOrSyncGroup[] => {
     if (placed.has(router)) return [];
     const around = groups.filter(({ members }) => members.includes(router));
     const members = new Set([router, ...around.flatMap((group) => group.members)]);
@@ -57,7 +57,7 @@ export function readVrrpUnits(
 /** Matches instances across hosts by `virtual_router_id`, because their names may differ. */
 function routersOf(
   hosts: readonly (readonly VrrpInstance[])[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): readonly VrrpVirtualRouter[] {
   const routers: VrrpInstance[][] = [];
   for (const instances of hosts) {
@@ -87,9 +87,9 @@ const routerIdOf = ({ directives }: VrrpInstance): string =>
 
 function readGroup(
   host: KeepalivedHost,
-  entry: KeepalivedEntry,
+  entry: KeepalivedDirective,
   routers: readonly VrrpVirtualRouter[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): VrrpSyncGroup {
   const own = (entry.block ?? []).filter(({ keyword }) => keyword !== "group");
   const lists = (entry.block ?? []).filter(({ keyword }) => keyword === "group");

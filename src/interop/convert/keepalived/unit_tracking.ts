@@ -1,12 +1,12 @@
 /** Collects the checks that an instance or a sync group tracks. */
-import { carrierAttributeName, resourceId } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import { asResourceId, carrierLossAttributeName } from "../../../model/mod.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import { topLevelBlocksOf } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { addNamedLocationConstraint } from "./priorities.ts";
 import type { VrrpTrackedCheck } from "./tracked.ts";
-import type { VrrpSyncGroup, VrrpUnit } from "./unit.ts";
+import type { VrrpInstanceOrSyncGroup, VrrpSyncGroup } from "./unit.ts";
 
 /**
  * Returns all checks that a VRRP instance or sync group tracks. keepalived also tracks interfaces
@@ -14,7 +14,7 @@ import type { VrrpSyncGroup, VrrpUnit } from "./unit.ts";
  * a location rule that bans nodes without a carrier replaces them.
  */
 export function checksTrackedByVrrpUnit(
-  { routers, groups }: VrrpUnit,
+  { routers, groups }: VrrpInstanceOrSyncGroup,
   interfaces: ReadonlySet<string>,
 ): readonly VrrpTrackedCheck[] {
   const ofInstances = routers.flat().flatMap((instance) => {
@@ -53,9 +53,9 @@ const tracksPrimary = ({ host, statement }: VrrpInstance): boolean =>
  * virtual IP.
  */
 export function writeNoCarrierBanRule(
-  { routers }: VrrpUnit,
-  table: DraftTable,
-  { draft }: KeepalivedReporter,
+  { routers }: VrrpInstanceOrSyncGroup,
+  table: ConvertedTomlTableBuilder,
+  { draft }: KeepalivedConversionReporter,
 ): void {
   if (!routers.flat().every(tracksPrimary)) return;
   const name = String(table.get("name"));
@@ -63,7 +63,7 @@ export function writeNoCarrierBanRule(
   addNamedLocationConstraint(draft, `${name}-requires-carrier`).set("resource", name, "")
     .set(
       "rule",
-      `defined ${carrierAttributeName(resourceId(String(address)))}`,
+      `defined ${carrierLossAttributeName(asResourceId(String(address)))}`,
       "the interface has no carrier",
     )
     .set("score", "-INFINITY", "");

@@ -1,7 +1,7 @@
 /** Parses a line of `virtual_ipaddress`: an address followed by options of `ip address add`. */
-import { parseNetwork } from "../../../config/mod.ts";
-import type { KeepalivedEntry } from "./entry.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import { parseIpNetwork } from "../../../config/mod.ts";
+import type { KeepalivedDirective } from "./entry.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 
 export interface VirtualAddress {
   /** The address in the format of `hb:vip`, such as `10.0.0.5/24` or `fd00::5/64`. */
@@ -12,7 +12,7 @@ export interface VirtualAddress {
   readonly label: string | null;
   /** The `preferred_lft` option, in seconds or "forever". Null selects the default of `hb:vip`. */
   readonly preferredLifetime: string | null;
-  readonly entry: KeepalivedEntry;
+  readonly entry: KeepalivedDirective;
 }
 
 const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "preferred_lft"];
@@ -21,12 +21,12 @@ const UNSUPPORTED_FLAGS = ["home", "-nodad", "autojoin", "noprefixroute", "mngtm
 
 /** Parses an address line. Reports an error and returns null if the address is invalid. */
 export function readVirtualAddress(
-  entry: KeepalivedEntry,
-  reporter: KeepalivedReporter,
+  entry: KeepalivedDirective,
+  reporter: KeepalivedConversionReporter,
 ): VirtualAddress | null {
   const { keyword, args } = entry;
   const [plain = "", prefix] = keyword.split("/");
-  const isAddress = parseNetwork(keyword) !== null;
+  const isAddress = parseIpNetwork(keyword) !== null;
   // Text that does not resemble an address is kept as a placeholder: <VIP>, {{ vip }},
   // KEEPALIVED_VIP.
   if (!isAddress && /^[\da-fA-F.:/]*$/.test(keyword)) {
@@ -76,10 +76,10 @@ const subnetBroadcast = (address: string, length: number): string =>
     .join(".");
 
 function reportUnsupportedOptions(
-  entry: KeepalivedEntry,
+  entry: KeepalivedDirective,
   options: ReadonlyMap<string, string>,
   label: string | null,
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   if (options.has("label") && label === null) {
     reporter.left(entry, `invalid label ${options.get("label")}; expected INTERFACE:NAME`);

@@ -2,9 +2,9 @@
  * hb is not a load balancer. It copies `virtual_server` blocks to a file for keepalived's
  * checker-only mode, and runs that keepalived on every node as a clone.
  */
-import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedDirective } from "./entry.ts";
 import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";
-import type { KeepalivedReporter } from "./reporter.ts";
+import type { KeepalivedConversionReporter } from "./reporter.ts";
 
 const UNIT = "keepalived-lvs";
 const CONFIG_PATH = `/etc/keepalived/${UNIT}.conf`;
@@ -41,7 +41,7 @@ const SHARED =
 export function convertLvsVirtualServers(
   hosts: readonly KeepalivedHost[],
   units: readonly string[],
-  reporter: KeepalivedReporter,
+  reporter: KeepalivedConversionReporter,
 ): void {
   const servers = hosts.flatMap((host) => topLevelBlocksOf(host, "virtual_server"));
   if (servers.length === 0) return;
@@ -81,8 +81,8 @@ export function convertLvsVirtualServers(
   }
 }
 
-function checkerConfig(host: KeepalivedHost, reporter: KeepalivedReporter): string {
-  const blocks = (...keywords: readonly string[]): readonly KeepalivedEntry[] =>
+function checkerConfig(host: KeepalivedHost, reporter: KeepalivedConversionReporter): string {
+  const blocks = (...keywords: readonly string[]): readonly KeepalivedDirective[] =>
     (host.entries ?? []).filter(({ keyword }) => keywords.includes(keyword));
   const servers = blocks("SSL", "virtual_server_group", "virtual_server");
   const uses = (check: string): boolean => servers.some(({ source }) => source.includes(check));

@@ -1,15 +1,15 @@
 /** Converts the agent and parameters of a primitive. */
 import type { XmlElement } from "../../cib/mod.ts";
 import {
-  corosyncAgentProblem,
+  explainAgentNeedsCorosync,
   explainInvalidParamName,
-  tomlKey,
+  formatTomlKey,
   type TomlTable,
   VIP_PARAMS,
 } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import { formatAgentRef, isInProcessAgent, parseAgentRef } from "../../../model/mod.ts";
-import { type DraftTable, prefixLengthOfNetmask } from "../draft.ts";
+import { type ConvertedTomlTableBuilder, prefixLengthOfNetmask } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 
 /**
@@ -56,7 +56,7 @@ export function toIpaddr2Params(params: TomlTable): ReadonlyMap<string, string> 
  */
 export function writeAgentAndParams(
   configuration: CibConversionTracker,
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   element: XmlElement,
   params: readonly EffectiveNvPair[],
   alone: boolean,
@@ -66,7 +66,7 @@ export function writeAgentAndParams(
   if (agent === null) return;
   // Keep a resource in the generated cluster.toml even if hb does not support its agent. If it were
   // dropped, the resources that depend on it could start without it.
-  const unsupported = corosyncAgentProblem(agent);
+  const unsupported = explainAgentNeedsCorosync(agent);
   if (unsupported !== null) {
     configuration.task.account.gathered("left", configuration.of(element, "type"), unsupported);
   }
@@ -91,7 +91,11 @@ export function writeAgentAndParams(
         one === element ? configuration.of(one, ...agentAttributes) : configuration.of(one)
       );
     configuration.setBy(table, "agent", text, origin);
-    writeResourceParams(configuration, table, params.filter((pair) => !places.includes(pair)));
+    convertResourceParamsToToml(
+      configuration,
+      table,
+      params.filter((pair) => !places.includes(pair)),
+    );
   } else {
     configuration.set(table, "agent", agent, element, ...agentAttributes);
     if (element.attributes["class"] === "service") {
@@ -99,13 +103,13 @@ export function writeAgentAndParams(
         "Pacemaker prefers an init script of this name. If one exists, use lsb:NAME instead.",
       );
     }
-    writeResourceParams(configuration, table, params);
+    convertResourceParamsToToml(configuration, table, params);
   }
 }
 
-export function writeResourceParams(
+export function convertResourceParamsToToml(
   configuration: CibConversionTracker,
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   params: readonly EffectiveNvPair[],
 ): void {
   for (const { name, value, element } of params) {
@@ -116,7 +120,7 @@ export function writeResourceParams(
         "copy this value from its file in /var/lib/pacemaker/lrm/secrets",
       );
     } else if (explainInvalidParamName(name) === null) {
-      configuration.set(table, `params.${tomlKey(name)}`, value, element);
+      configuration.set(table, `params.${formatTomlKey(name)}`, value, element);
     } else configuration.report("left", element, explainInvalidParamName(name) ?? "");
   }
 }

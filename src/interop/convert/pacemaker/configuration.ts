@@ -13,9 +13,9 @@ import {
   type XmlPosition,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import { findSecretsInParams, redact } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
-import type { ConversionDiagnostic, SourceStatement } from "../statement.ts";
+import { findSecretsInParams, redactSecretsInText } from "../../../model/mod.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
+import type { SourceStatement, StatementConversionDiagnostic } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 
 /** The `nvpair` that takes precedence among all sets that define its name. */
@@ -99,7 +99,7 @@ export class CibConversionTracker {
    * source.
    */
   set(
-    table: DraftTable,
+    table: ConvertedTomlTableBuilder,
     key: string,
     value: TomlValue,
     element: XmlElement,
@@ -114,7 +114,7 @@ export class CibConversionTracker {
    * already contains it.
    */
   setBy(
-    table: DraftTable,
+    table: ConvertedTomlTableBuilder,
     key: string,
     value: TomlValue,
     sources: readonly SourceStatement[],
@@ -144,7 +144,7 @@ export class CibConversionTracker {
    * Adds a remark for the administrator about the XML attributes of an element and its descendants.
    * Attributes that are already converted or have a remark are skipped.
    */
-  report(fate: ConversionDiagnostic["fate"], element: XmlElement, text: string): void {
+  report(fate: StatementConversionDiagnostic["fate"], element: XmlElement, text: string): void {
     this.reportStatements(
       fate,
       [element, ...descendantsOf(element)].flatMap((one) => this.of(one)),
@@ -153,7 +153,7 @@ export class CibConversionTracker {
   }
 
   reportStatements(
-    fate: ConversionDiagnostic["fate"],
+    fate: StatementConversionDiagnostic["fate"],
     statements: readonly SourceStatement[],
     text: string,
   ): void {
@@ -275,4 +275,4 @@ function attributesOf(
 
 /** Redacts the secrets in a value, so that it can appear in comments and messages. */
 export const redactParamValue = (name: string, value: string): string =>
-  redact(value, findSecretsInParams({ [name]: value }));
+  redactSecretsInText(value, findSecretsInParams({ [name]: value }));

@@ -3,13 +3,17 @@
  * the table.
  */
 import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { CibConversionTracker } from "./configuration.ts";
 import type { CibIdToNameMap, ConvertedCibObject } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
-import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
+import {
+  omittedAsUnconverted,
+  omittedAsUnnecessary,
+  type SettingOmissionReason,
+} from "../reason.ts";
 
-export interface ConstraintContext {
+export interface ConstraintConversionContext {
   readonly configuration: CibConversionTracker;
   /** The converted resources, groups, clones, templates and tags. */
   readonly names: CibIdToNameMap;
@@ -22,11 +26,11 @@ export interface ConstraintContext {
   readonly fences: ReadonlySet<string>;
 }
 
-export function newConstraintTable(
-  { configuration, constraintNames }: ConstraintContext,
+export function addConstraintTomlTable(
+  { configuration, constraintNames }: ConstraintConversionContext,
   header: "[[location]]" | "[[colocation]]" | "[[order]]",
   element: XmlElement,
-): DraftTable {
+): ConvertedTomlTableBuilder {
   const table = configuration.task.draft.table(header);
   const { id = element.name } = element.attributes;
   configuration.set(table, "name", constraintNames.make(id, 255), element, "id");
@@ -35,30 +39,30 @@ export function newConstraintTable(
 
 /** Resolves a resource id, or returns the reason why a constraint on it cannot be converted. */
 export function resolveConstraintTarget(
-  { names, ids, fences }: ConstraintContext,
+  { names, ids, fences }: ConstraintConversionContext,
   id = "",
-): ConvertedCibObject | OmissionReason {
+): ConvertedCibObject | SettingOmissionReason {
   const found = names.find(id);
-  if (found?.isUnused) return reasonNotNeeded(`no resource uses template ${id}`);
+  if (found?.isUnused) return omittedAsUnnecessary(`no resource uses template ${id}`);
   if (found !== null) return found;
-  if (fences.has(id)) return reasonNotNeeded("fence devices are not resources in hb");
-  return ids.has(id)
-    ? reasonNotConverted(`${id} was not converted`)
-    : reasonNotNeeded(`${id || "the resource"} does not exist, so this constraint has no effect`);
+  if (fences.has(id)) return omittedAsUnnecessary("fence devices are not resources in hb");
+  return ids.has(id) ? omittedAsUnconverted(`${id} was not converted`) : omittedAsUnnecessary(
+    `${id || "the resource"} does not exist, so this constraint has no effect`,
+  );
 }
 
 export const isOmissionReason = (
-  found: ConvertedCibObject | OmissionReason,
-): found is OmissionReason => "fate" in found;
+  found: ConvertedCibObject | SettingOmissionReason,
+): found is SettingOmissionReason => "fate" in found;
 
 /**
  * Resolves the resource sets of a constraint. Returns null if it has none, or a reason if a member
  * cannot be resolved.
  */
 export function resolveResourceSets(
-  context: ConstraintContext,
+  context: ConstraintConversionContext,
   constraint: XmlElement,
-): ResolvedResourceSets | OmissionReason | null {
+): ResolvedResourceSets | SettingOmissionReason | null {
   const { configuration } = context;
   const elements = childElementsNamed(constraint, "resource_set")
     .flatMap((reference) => configuration.resolve(reference) ?? []);

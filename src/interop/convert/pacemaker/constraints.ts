@@ -2,51 +2,58 @@
  * Converts constraints. `rsc_colocation` and `rsc_order` become [[colocation]] and [[order]]
  * tables.
  */
-import { isTrueText, readBoolean } from "../../../model/mod.ts";
+import { parsePacemakerBoolean, parsesAsBooleanTrue } from "../../../model/mod.ts";
 import {
   firstChildElementNamed,
   readCibScore,
+  readConstraintRoleFilter,
   readOrderConstraintAction,
-  readRoleFilter,
   type XmlElement,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import type { DraftTable } from "../draft.ts";
-import { convertLocation } from "./locations.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
+import { convertLocationConstraint } from "./locations.ts";
 import { toTomlScore } from "./toml_values.ts";
 import type { ConvertedCibObject } from "./names.ts";
-import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
 import {
-  type ConstraintContext,
+  omittedAsUnconverted,
+  omittedAsUnnecessary,
+  type SettingOmissionReason,
+} from "../reason.ts";
+import {
+  addConstraintTomlTable,
+  type ConstraintConversionContext,
   isOmissionReason,
-  newConstraintTable,
   resolveConstraintTarget,
   type ResolvedResourceSets,
   resolveResourceSets,
 } from "./constraint_context.ts";
 
-export function convertConstraint(context: ConstraintContext, element: XmlElement): void {
+export function convertConstraint(context: ConstraintConversionContext, element: XmlElement): void {
   const reason = convertOne(context, element);
   if (reason !== null) context.configuration.report(reason.fate, element, reason.text);
 }
 
-function convertOne(context: ConstraintContext, element: XmlElement): OmissionReason | null {
+function convertOne(
+  context: ConstraintConversionContext,
+  element: XmlElement,
+): SettingOmissionReason | null {
   if (firstChildElementNamed(element, "lifetime") !== null) {
-    return reasonNotConverted(
+    return omittedAsUnconverted(
       "hb does not support constraint lifetimes; use a date in the rule of a [[location]]",
     );
   }
   switch (element.name) {
     case "rsc_location":
-      return convertLocation(context, element);
+      return convertLocationConstraint(context, element);
     case "rsc_colocation":
       return convertColocation(context, element);
     case "rsc_order":
       return convertOrder(context, element);
     case "rsc_ticket":
-      return reasonNotConverted("hb does not support tickets or multi-site clusters");
+      return omittedAsUnconverted("hb does not support tickets or multi-site clusters");
     default:
-      return reasonNotConverted(`hb does not support ${element.name}`);
+      return omittedAsUnconverted(`hb does not support ${element.name}`);
   }
 }
 
@@ -60,43 +67,46 @@ interface Two {
  * resolved.
  */
 function pairOf(
-  context: ConstraintContext,
+  context: ConstraintConversionContext,
   element: XmlElement,
   one: string,
   other: string,
-): Two | OmissionReason {
+): Two | SettingOmissionReason {
   const first = resolveConstraintTarget(context, element.attributes[one]);
   const second = resolveConstraintTarget(context, element.attributes[other]);
   if (isOmissionReason(first)) return first;
   return isOmissionReason(second) ? second : { first, second };
 }
 
-function convertColocation(context: ConstraintContext, element: XmlElement): OmissionReason | null {
+function convertColocation(
+  context: ConstraintConversionContext,
+  element: XmlElement,
+): SettingOmissionReason | null {
   const { configuration } = context;
   const { score, influence, "node-attribute": attribute } = element.attributes;
   const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return reasonNotNeeded("a colocation with only one resource has no effect");
+    return omittedAsUnnecessary("a colocation with only one resource has no effect");
   }
   const isListed =
     sets?.some(({ element: { attributes } }) =>
       (attributes["ordering"] ?? "group").toLowerCase() !== "group"
     ) ?? false;
   if (isListed && sets?.length !== 1) {
-    return reasonNotConverted(
+    return omittedAsUnconverted(
       "hb does not support the ordering attribute with multiple sets; split the constraint",
     );
   }
   if (sets === null && readCibScore(score) === 0) {
-    return reasonNotNeeded("a colocation with score 0 has no effect");
+    return omittedAsUnnecessary("a colocation with score 0 has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "rsc", "with-rsc") : null;
   if (pair !== null && "fate" in pair) return pair;
   if (pair !== null && pair.first.name === pair.second.name) {
-    return reasonNotNeeded("this constraint relates a resource to itself");
+    return omittedAsUnnecessary("this constraint relates a resource to itself");
   }
-  const table = newConstraintTable(context, "[[colocation]]", element);
+  const table = addConstraintTomlTable(context, "[[colocation]]", element);
   if (sets !== null) setSets(context, table, sets, isListed);
   if (pair !== null) {
     const sides = [
@@ -115,7 +125,7 @@ function convertColocation(context: ConstraintContext, element: XmlElement): Omi
     }
   }
   configuration.set(table, "score", toTomlScore(score), element, "score");
-  const isInfluence = readBoolean(influence);
+  const isInfluence = parsePacemakerBoolean(influence);
   if (isInfluence !== null) {
     configuration.set(table, "influence", isInfluence, element, "influence");
   }
@@ -123,24 +133,27 @@ function convertColocation(context: ConstraintContext, element: XmlElement): Omi
   return null;
 }
 
-function convertOrder(context: ConstraintContext, element: XmlElement): OmissionReason | null {
+function convertOrder(
+  context: ConstraintConversionContext,
+  element: XmlElement,
+): SettingOmissionReason | null {
   const { configuration } = context;
   const { kind, score, symmetrical, "require-all": all } = element.attributes;
   const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return reasonNotNeeded("an order with only one resource has no effect");
+    return omittedAsUnnecessary("an order with only one resource has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "first", "then") : null;
   if (pair !== null && "fate" in pair) return pair;
   const never = pair === null ? null : findUnpromotable(pair, element);
   if (never !== null) {
-    return reasonNotConverted(
+    return omittedAsUnconverted(
       `Pacemaker ignores this order because ${never.name} is not promotable; to start it ` +
         'after the promotion, add an [[order]] with then_action = "start"',
     );
   }
-  const table = newConstraintTable(context, "[[order]]", element);
+  const table = addConstraintTomlTable(context, "[[order]]", element);
   if (sets !== null) setSets(context, table, sets, false);
   if (pair !== null) {
     const sides = [["first", pair.first], ["then", pair.second]] as const;
@@ -152,7 +165,7 @@ function convertOrder(context: ConstraintContext, element: XmlElement): Omission
       }
     }
     if (all !== undefined) {
-      configuration.set(table, "require_all", isTrueText(all), element, "require-all");
+      configuration.set(table, "require_all", parsesAsBooleanTrue(all), element, "require-all");
     }
   }
   // Legacy configurations mark an order as optional with a score of 0.
@@ -162,7 +175,13 @@ function convertOrder(context: ConstraintContext, element: XmlElement): Omission
     configuration.set(table, "kind", word, element, kind === undefined ? "score" : "kind");
   }
   if (symmetrical !== undefined && word !== "serialize") {
-    configuration.set(table, "symmetrical", isTrueText(symmetrical), element, "symmetrical");
+    configuration.set(
+      table,
+      "symmetrical",
+      parsesAsBooleanTrue(symmetrical),
+      element,
+      "symmetrical",
+    );
   }
   const usual = ["kind", "score", "symmetrical", "first-action", "then-action"];
   configuration.markImplied(element, ...usual, ...SET_ATTRIBUTES);
@@ -179,7 +198,7 @@ const isAlone = (sets: ResolvedResourceSets): boolean =>
  * are omitted unless the resource is promotable.
  */
 function roleOf(text: string | undefined, { promotable }: ConvertedCibObject): string | null {
-  const role = readRoleFilter(text);
+  const role = readConstraintRoleFilter(text);
   return promotable || role === "stopped" ? role : null;
 }
 
@@ -210,8 +229,8 @@ function findUnpromotable(
  * a group's.
  */
 function setSets(
-  { configuration }: ConstraintContext,
-  table: DraftTable,
+  { configuration }: ConstraintConversionContext,
+  table: ConvertedTomlTableBuilder,
   sets: ResolvedResourceSets,
   isListed: boolean,
 ): void {
@@ -225,8 +244,8 @@ function setSets(
       promotable: members.every((one) => one.promotable),
     };
     const more: Record<string, TomlValue | null> = {
-      sequential: sequential !== undefined && !isTrueText(sequential) ? false : null,
-      require_all: all !== undefined && !isTrueText(all) ? false : null,
+      sequential: sequential !== undefined && !parsesAsBooleanTrue(sequential) ? false : null,
+      require_all: all !== undefined && !parsesAsBooleanTrue(all) ? false : null,
       role: roleOf(role, everyone),
       action: actionOf(action, everyone),
       score: score === undefined ? null : toTomlScore(score),

@@ -3,7 +3,11 @@
  * omit only if an entry in `RULES` says so. `hb convert` reports a setting without an entry as
  * unrecognized.
  */
-import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
+import {
+  omittedAsUnconverted,
+  omittedAsUnnecessary,
+  type SettingOmissionReason,
+} from "../reason.ts";
 import type { ConversionTask } from "../task.ts";
 import { type CorosyncConf, walkCorosyncSettings } from "./corosync.ts";
 
@@ -11,12 +15,14 @@ import { type CorosyncConf, walkCorosyncSettings } from "./corosync.ts";
  * Explains why some corosync.conf settings are omitted. `keys` holds space-separated patterns that
  * match `key` or `key=value` within `section`.
  */
-type Rule = readonly [section: string, keys: string, reason: OmissionReason];
+type Rule = readonly [section: string, keys: string, reason: SettingOmissionReason];
 
-const INTERNAL = reasonNotNeeded("this setting only tunes Corosync's own protocol or process");
-const INACTIVE = reasonNotNeeded("this setting has no effect here");
-const LINKS = reasonNotNeeded("hb sends heartbeats on every [[link]], by default to UDP port 694");
-const NETWORK = reasonNotConverted(
+const INTERNAL = omittedAsUnnecessary("this setting only tunes Corosync's own protocol or process");
+const INACTIVE = omittedAsUnnecessary("this setting has no effect here");
+const LINKS = omittedAsUnnecessary(
+  "hb sends heartbeats on every [[link]], by default to UDP port 694",
+);
+const NETWORK = omittedAsUnconverted(
   "hb convert did not create a link from this setting; add or edit a [[link]]",
 );
 
@@ -36,25 +42,25 @@ const RULES: readonly Rule[] = [
   [
     "totem",
     "secauth crypto_(hash|model|type|compat) key keyfile block_unlisted_ips",
-    reasonNotNeeded("hb authenticates every message with its own keys file"),
+    omittedAsUnnecessary("hb authenticates every message with its own keys file"),
   ],
   ["totem", "transport ip_version link_mode rrp_.*", LINKS],
   [
     "totem",
     "consensus heartbeat_failures_allowed",
-    reasonNotConverted(
+    omittedAsUnconverted(
       "this setting changes the failover time, which only deadtime controls in hb; review it",
     ),
   ],
   [
     "totem",
     "token_warning",
-    reasonNotConverted("set warntime in [cluster] to this percentage of deadtime"),
+    omittedAsUnconverted("set warntime in [cluster] to this percentage of deadtime"),
   ],
   [
     "totem",
     "netmtu knet_mtu",
-    reasonNotConverted("hb has no MTU setting; test the links if their MTU is low"),
+    omittedAsUnconverted("hb has no MTU setting; test the links if their MTU is low"),
   ],
   [
     "totem.interface",
@@ -65,21 +71,21 @@ const RULES: readonly Rule[] = [
   [
     "totem.interface",
     "mcastport",
-    reasonNotConverted("hb uses UDP port 694; open it, or set port in [[link]]"),
+    omittedAsUnconverted("hb uses UDP port 694; open it, or set port in [[link]]"),
   ],
   [
     "totem.interface",
     "knet_transport",
-    reasonNotConverted("hb supports only UDP; open UDP port 694"),
+    omittedAsUnconverted("hb supports only UDP; open UDP port 694"),
   ],
   ["totem.interface", "bindnetaddr mcastaddr broadcast ttl member.memberaddr", NETWORK],
   ["nodelist.node", "ring\\d_addr", NETWORK],
   [
     "nodelist.node",
     "name nodeid quorum_votes",
-    reasonNotConverted("the CIB lacks this node; add a [[node]]"),
+    omittedAsUnconverted("the CIB lacks this node; add a [[node]]"),
   ],
-  ["quorum", "provider", reasonNotNeeded("hb has built-in quorum")],
+  ["quorum", "provider", omittedAsUnnecessary("hb has built-in quorum")],
   [
     "quorum",
     "two_node votes=1 last_man_standing_window auto_tie_breaker_node " +
@@ -89,21 +95,21 @@ const RULES: readonly Rule[] = [
   [
     "quorum",
     "auto_tie_breaker",
-    reasonNotConverted(
+    omittedAsUnconverted(
       "hb has no automatic tie breaker; set votes = 2 in the [[node]] that must win a tie",
     ),
   ],
   [
     "quorum",
     "votes expected_votes expected_votes_tracking last_man_standing allow_downscale",
-    reasonNotConverted(
+    omittedAsUnconverted(
       "hb always counts the votes of all configured nodes; review votes in each [[node]]",
     ),
   ],
   [
     "quorum.device",
     ".*",
-    reasonNotConverted(
+    omittedAsUnconverted(
       "hb does not support a corosync quorum device; add a [[node]] with witness = true, or an " +
         "[arbiter]",
     ),
@@ -111,28 +117,28 @@ const RULES: readonly Rule[] = [
   [
     "logging",
     ".*",
-    reasonNotNeeded("this setting applies to Corosync's log; see [log] for hb's log"),
+    omittedAsUnnecessary("this setting applies to Corosync's log; see [log] for hb's log"),
   ],
   ["resources", "watchdog_device=(off)?", INACTIVE],
   [
     "resources",
     "watchdog_.*",
-    reasonNotConverted("add a [watchdog] table to reset a node on which hb hangs"),
+    omittedAsUnconverted("add a [watchdog] table to reset a node on which hb hangs"),
   ],
   [
     "resources",
     ".*",
-    reasonNotConverted("hb does not monitor memory or load itself; see [cluster.node_health]"),
+    omittedAsUnconverted("hb does not monitor memory or load itself; see [cluster.node_health]"),
   ],
   [
     "nozzle",
     ".*",
-    reasonNotConverted("hb provides no tunnel interface; move its traffic to another network"),
+    omittedAsUnconverted("hb provides no tunnel interface; move its traffic to another network"),
   ],
   [
     "uidgid",
     ".*",
-    reasonNotConverted("only root and members of the haclient group can control hb"),
+    omittedAsUnconverted("only root and members of the haclient group can control hb"),
   ],
   ["system", "qb_ipc_type sched_rr priority move_to_root_cgroup state_dir allow_knet_.*", INTERNAL],
   ["qb", "ipc_type", INTERNAL],

@@ -8,16 +8,16 @@ import {
   normalizeCrmScore,
   parseCrmAttributeSet,
   parseCrmAttributeSets,
-  parseCrmOptions,
+  parseCrmNameValuePairs,
   parseCrmResourceSets,
   parseCrmRules,
 } from "./crm_parts.ts";
 import {
+  createXmlElementWithPosition,
   type CrmCommand,
   CrmSyntaxError,
   type CrmWord,
   CrmWordCursor,
-  xmlElementAt,
 } from "./crm_tokens.ts";
 
 const SETTINGS = { params: "instance_attributes", meta: "meta_attributes" };
@@ -63,7 +63,7 @@ const WHOLE: Readonly<Record<string, Reader>> = {
 };
 
 const defaults: Reader = (words, name) =>
-  xmlElementAt(name, words.at, {}, [globalSet(words, "meta_attributes")]);
+  createXmlElementWithPosition(name, words.at, {}, [globalSet(words, "meta_attributes")]);
 
 const OTHERS: Readonly<Record<string, Reader>> = {
   colocation,
@@ -89,7 +89,12 @@ function node(words: CrmWordCursor): XmlElement {
   const description = describe(words);
   const names = { attributes: "instance_attributes", utilization: "utilization" };
   const sets = parseCrmAttributeSets(words, names, "instance_attributes");
-  return xmlElementAt("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
+  return createXmlElementWithPosition("node", at, {
+    id: id?.[1] ?? id?.[2],
+    uname,
+    type,
+    description,
+  }, sets);
 }
 
 /**
@@ -100,7 +105,7 @@ function globalSet(words: CrmWordCursor, name: string): XmlElement {
   const { at } = words;
   const id = words.match(/^([^:=]+):$/)?.[1];
   const set = parseCrmAttributeSet(words, name, at, []);
-  return xmlElementAt(
+  return createXmlElementWithPosition(
     name,
     at,
     { ...set.attributes, id: id ?? set.attributes["id"] },
@@ -122,7 +127,9 @@ function primitive(words: CrmWordCursor, kind: string): XmlElement {
     if (words.match(/^operations$/)) {
       const { at } = words;
       const [, key = "id", value] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
-      if (key === "id-ref") children.push(xmlElementAt("operations", at, { "id-ref": value }));
+      if (key === "id-ref") {
+        children.push(createXmlElementWithPosition("operations", at, { "id-ref": value }));
+      }
     } else if (words.peek() === "op") operations.push(operation(words));
     else {
       const first = children.length + operations.length === 0 ? "instance_attributes" : null;
@@ -131,8 +138,10 @@ function primitive(words: CrmWordCursor, kind: string): XmlElement {
       children.push(...sets);
     }
   }
-  if (operations.length > 0) children.push(xmlElementAt("operations", at, {}, operations));
-  return xmlElementAt(kind, at, { id, ...agent, template, description }, children);
+  if (operations.length > 0) {
+    children.push(createXmlElementWithPosition("operations", at, {}, operations));
+  }
+  return createXmlElementWithPosition(kind, at, { id, ...agent, template, description }, children);
 }
 
 /** Splits an agent name into class, provider and type. The default is `ocf:heartbeat`. */
@@ -158,10 +167,17 @@ function operation(words: CrmWordCursor): XmlElement {
   const isOwn = ({ attributes: { name = "" } }: XmlElement) => OP_ATTRIBUTES.includes(name);
   const own = children.filter(isOwn).map(({ attributes: { name = "", value } }) => [name, value]);
   const params = children.filter((pair) => !isOwn(pair));
-  return xmlElementAt("op", at, { ...attributes, ...Object.fromEntries(own), name }, [
-    ...(params.length > 0 ? [xmlElementAt("instance_attributes", at, {}, params)] : []),
-    ...parseCrmAttributeSets(words, names, null, ends),
-  ]);
+  return createXmlElementWithPosition(
+    "op",
+    at,
+    { ...attributes, ...Object.fromEntries(own), name },
+    [
+      ...(params.length > 0
+        ? [createXmlElementWithPosition("instance_attributes", at, {}, params)]
+        : []),
+      ...parseCrmAttributeSets(words, names, null, ends),
+    ],
+  );
 }
 
 /**
@@ -172,13 +188,13 @@ function monitor(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const [rsc, role] = words.take("a resource").split(":");
   const [interval, timeout] = words.take("an interval").split(":");
-  return xmlElementAt("monitor", at, { rsc }, [
-    xmlElementAt("op", at, { name: "monitor", role, interval, timeout }),
+  return createXmlElementWithPosition("monitor", at, { rsc }, [
+    createXmlElementWithPosition("op", at, { name: "monitor", role, interval, timeout }),
   ]);
 }
 
 /** The name of the placeholder element for a member that a separate crm command defines. */
-export const CRM_MEMBER_REF = "crm-member";
+export const CRM_CHILD_PLACEHOLDER_TAG = "crm-member";
 
 function collective(words: CrmWordCursor, kind: string): XmlElement {
   const { at } = words;
@@ -186,12 +202,14 @@ function collective(words: CrmWordCursor, kind: string): XmlElement {
   const members: XmlElement[] = [];
   while (!words.isEnd && !/=|^(params|meta)$/.test(words.peek())) {
     const { at } = words;
-    members.push(xmlElementAt(CRM_MEMBER_REF, at, { id: words.take("a resource") }));
+    members.push(
+      createXmlElementWithPosition(CRM_CHILD_PLACEHOLDER_TAG, at, { id: words.take("a resource") }),
+    );
     if (kind !== "group") break;
   }
   const description = describe(words);
   const sets = parseCrmAttributeSets(words, SETTINGS, "instance_attributes");
-  return xmlElementAt(kind, at, { id, description }, [...sets, ...members]);
+  return createXmlElementWithPosition(kind, at, { id, description }, [...sets, ...members]);
 }
 
 function location(words: CrmWordCursor): XmlElement {
@@ -207,12 +225,12 @@ function location(words: CrmWordCursor): XmlElement {
     sets.push(...parseCrmResourceSets(rest.slice(0, end), "role"));
     for (let count = 0; count <= end; count++) words.take("}");
   } else if (pattern === undefined) rsc = words.take("a resource");
-  const before = parseCrmOptions(words);
+  const before = parseCrmNameValuePairs(words);
   const score = normalizeCrmScore(words.match(/^([^\s:]+):$/)?.[1]);
   const node = score === undefined ? undefined : words.take("a node");
-  const given = { ...before, ...parseCrmOptions(words) };
+  const given = { ...before, ...parseCrmNameValuePairs(words) };
   const rules = parseCrmRules(words);
-  return xmlElementAt("rsc_location", at, {
+  return createXmlElementWithPosition("rsc_location", at, {
     id,
     rsc,
     "rsc-pattern": pattern,
@@ -233,10 +251,15 @@ function colocation(before: CrmWordCursor): XmlElement {
   const { rest } = words;
   const attributes = { id, score, "node-attribute": found?.[1] };
   if (areSets(rest)) {
-    return xmlElementAt("rsc_colocation", at, attributes, parseCrmResourceSets(rest, "role"));
+    return createXmlElementWithPosition(
+      "rsc_colocation",
+      at,
+      attributes,
+      parseCrmResourceSets(rest, "role"),
+    );
   }
   const [[rsc, role], [other, otherRole]] = [namesAt(words), namesAt(words)];
-  return xmlElementAt("rsc_colocation", at, {
+  return createXmlElementWithPosition("rsc_colocation", at, {
     ...attributes,
     rsc,
     "rsc-role": role,
@@ -268,10 +291,15 @@ function order(before: CrmWordCursor): XmlElement {
     symmetrical: found?.[1],
   };
   if (areSets(rest)) {
-    return xmlElementAt("rsc_order", at, attributes, parseCrmResourceSets(rest, "action"));
+    return createXmlElementWithPosition(
+      "rsc_order",
+      at,
+      attributes,
+      parseCrmResourceSets(rest, "action"),
+    );
   }
   const [[first, action], [then, thenAction]] = [namesAt(words), namesAt(words)];
-  return xmlElementAt("rsc_order", at, {
+  return createXmlElementWithPosition("rsc_order", at, {
     ...attributes,
     first,
     "first-action": action,
@@ -283,18 +311,20 @@ function order(before: CrmWordCursor): XmlElement {
 function ticket(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const [id, of] = [words.take("a name"), words.take("a ticket").replace(/:$/, "")];
-  const members = words.rest.map(({ text, at }) => xmlElementAt("resource_ref", at, { id: text }));
-  return xmlElementAt("rsc_ticket", at, { id, ticket: of }, members);
+  const members = words.rest.map(({ text, at }) =>
+    createXmlElementWithPosition("resource_ref", at, { id: text })
+  );
+  return createXmlElementWithPosition("rsc_ticket", at, { id, ticket: of }, members);
 }
 
 function tag(words: CrmWordCursor): XmlElement {
   const { at } = words;
   const id = words.take("a name").replace(/:$/, "");
-  return xmlElementAt(
+  return createXmlElementWithPosition(
     "tag",
     at,
     { id },
-    words.rest.map(({ text, at }) => xmlElementAt("obj_ref", at, { id: text })),
+    words.rest.map(({ text, at }) => createXmlElementWithPosition("obj_ref", at, { id: text })),
   );
 }
 
@@ -317,7 +347,11 @@ function levels(words: CrmWordCursor): readonly XmlElement[] {
     else {
       const devices = words.take("a device");
       found.push(
-        xmlElementAt("fencing-level", at, { ...target, index: String(++index), devices }),
+        createXmlElementWithPosition("fencing-level", at, {
+          ...target,
+          index: String(++index),
+          devices,
+        }),
       );
       continue;
     }
@@ -344,12 +378,12 @@ function other(words: CrmWordCursor, name: string): XmlElement {
     // In a `bundle` command, the word after `primitive` only refers to a resource that another
     // command defines.
     if (name === "bundle" && all[index - 1]?.text === "primitive") {
-      return xmlElementAt(CRM_MEMBER_REF, at, { id: text });
+      return createXmlElementWithPosition(CRM_CHILD_PLACEHOLDER_TAG, at, { id: text });
     }
     const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
     return key === undefined
-      ? xmlElementAt("word", at, { word: text })
-      : xmlElementAt("nvpair", at, { name: key, value });
+      ? createXmlElementWithPosition("word", at, { word: text })
+      : createXmlElementWithPosition("nvpair", at, { name: key, value });
   });
-  return xmlElementAt(name, at, { id }, parts);
+  return createXmlElementWithPosition(name, at, { id }, parts);
 }

@@ -1,6 +1,11 @@
 /** Parses the parts that crmsh commands share: attribute sets, rules and resource sets. */
 import type { XmlElement, XmlPosition } from "../../cib/mod.ts";
-import { CrmSyntaxError, type CrmWord, CrmWordCursor, xmlElementAt } from "./crm_tokens.ts";
+import {
+  createXmlElementWithPosition,
+  CrmSyntaxError,
+  type CrmWord,
+  CrmWordCursor,
+} from "./crm_tokens.ts";
 
 /** Maps the keyword that starts an attribute set, such as `params`, to its CIB element name. */
 export type CrmAttributeSetKeywords = Readonly<Record<string, string>>;
@@ -46,7 +51,7 @@ export function parseCrmAttributeSet(
     ...(key === undefined ? {} : { [key]: id }),
     score: normalizeCrmScore(score),
   };
-  return xmlElementAt(name, at, attributes, [...rules, ...pairs]);
+  return createXmlElementWithPosition(name, at, attributes, [...rules, ...pairs]);
 }
 
 /**
@@ -58,17 +63,17 @@ function pair(words: CrmWordCursor): XmlElement {
   const text = words.take("NAME=VALUE");
   const [, reference, as] = /^@([^:=]+)(?::(.+))?$/.exec(text) ?? [];
   if (reference !== undefined) {
-    return xmlElementAt("nvpair", at, { "id-ref": reference, name: as });
+    return createXmlElementWithPosition("nvpair", at, { "id-ref": reference, name: as });
   }
   const [, id, name = text, value] = /^(?:\$([^:=]+):)?([^=]+)=(.*)$/s.exec(text) ?? [];
-  return xmlElementAt("nvpair", at, { id, name, value });
+  return createXmlElementWithPosition("nvpair", at, { id, name, value });
 }
 
 export const normalizeCrmScore = (score: string | undefined): string | undefined =>
   score?.replace(/^([+-]?)inf(inity)?$/i, "$1INFINITY");
 
 /** Parses consecutive `name=value` words. A name may start with `$`. */
-export function parseCrmOptions(words: CrmWordCursor): Readonly<Record<string, string>> {
+export function parseCrmNameValuePairs(words: CrmWordCursor): Readonly<Record<string, string>> {
   const found: (readonly [string, string])[] = [];
   for (let one = words.match(SETTING); one; one = words.match(SETTING)) {
     found.push([one[1] ?? "", one[2] ?? ""]);
@@ -89,7 +94,7 @@ export function parseCrmRules(words: CrmWordCursor): readonly XmlElement[] {
     const [, key, id] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
     const role = words.match(/^\$?role=(.*)$/)?.[1];
     if (key === "id-ref") {
-      rules.push(xmlElementAt("rule", at, { "id-ref": id, role }));
+      rules.push(createXmlElementWithPosition("rule", at, { "id-ref": id, role }));
       continue;
     }
     const score = normalizeCrmScore(words.match(/^([^\s:]+):$/)?.[1]) ?? "INFINITY";
@@ -104,7 +109,9 @@ export function parseCrmRules(words: CrmWordCursor): readonly XmlElement[] {
       parts.push(expression(words));
     }
     const scored = isScore ? { score } : { "score-attribute": score };
-    rules.push(xmlElementAt("rule", at, { id, role, "boolean-op": joint, ...scored }, parts));
+    rules.push(
+      createXmlElementWithPosition("rule", at, { id, role, "boolean-op": joint, ...scored }, parts),
+    );
   }
   return rules;
 }
@@ -114,7 +121,10 @@ function expression(words: CrmWordCursor): XmlElement {
   const first = words.take("an expression");
   if (/^(not_)?defined$/i.test(first)) {
     const attribute = words.take("an attribute name");
-    return xmlElementAt("expression", at, { operation: first.toLowerCase(), attribute });
+    return createXmlElementWithPosition("expression", at, {
+      operation: first.toLowerCase(),
+      attribute,
+    });
   }
   if (first === "date") return dateExpression(words, at);
   const [, type, operation] = words.match(COMPARISON) ?? [];
@@ -122,27 +132,39 @@ function expression(words: CrmWordCursor): XmlElement {
     throw new CrmSyntaxError(`syntax error: expected a comparison operator after ${first}`);
   }
   const value = words.take("a value");
-  return xmlElementAt("expression", at, { attribute: first, type, operation, value });
+  return createXmlElementWithPosition("expression", at, {
+    attribute: first,
+    type,
+    operation,
+    value,
+  });
 }
 
 function dateExpression(words: CrmWordCursor, at: XmlPosition): XmlElement {
   const operation = words.take("lt, gt, in or spec").toLowerCase();
   if (operation === "lt" || operation === "gt") {
     const end = words.take("a date");
-    return xmlElementAt("date_expression", at, {
+    return createXmlElementWithPosition("date_expression", at, {
       operation,
       [operation === "lt" ? "end" : "start"]: end,
     });
   }
-  const given = parseCrmOptions(words);
+  const given = parseCrmNameValuePairs(words);
   if (operation.endsWith("spec")) {
-    return xmlElementAt("date_expression", at, { operation: "date_spec" }, [
-      xmlElementAt("date_spec", at, given),
+    return createXmlElementWithPosition("date_expression", at, { operation: "date_spec" }, [
+      createXmlElementWithPosition("date_spec", at, given),
     ]);
   }
   const { start, end, ...duration } = given;
-  const children = Object.keys(duration).length > 0 ? [xmlElementAt("duration", at, duration)] : [];
-  return xmlElementAt("date_expression", at, { operation: "in_range", start, end }, children);
+  const children = Object.keys(duration).length > 0
+    ? [createXmlElementWithPosition("duration", at, duration)]
+    : [];
+  return createXmlElementWithPosition(
+    "date_expression",
+    at,
+    { operation: "in_range", start, end },
+    children,
+  );
 }
 
 /**
@@ -160,7 +182,12 @@ export function parseCrmResourceSets(
   const close = () => {
     if (members.length > 0) {
       sets.push(
-        xmlElementAt("resource_set", at, { ...given, [kind]: word || undefined }, members),
+        createXmlElementWithPosition(
+          "resource_set",
+          at,
+          { ...given, [kind]: word || undefined },
+          members,
+        ),
       );
     }
     members = [];
@@ -184,7 +211,7 @@ export function parseCrmResourceSets(
       if (of !== word) close();
       if (members.length === 0) at = part.at;
       word = of;
-      members.push(xmlElementAt("resource_ref", part.at, { id }));
+      members.push(createXmlElementWithPosition("resource_ref", part.at, { id }));
     }
   }
   close();

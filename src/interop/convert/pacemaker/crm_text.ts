@@ -2,7 +2,7 @@
 import type { XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
-import { CRM_MEMBER_REF, parseCrmCommand } from "./crm_commands.ts";
+import { CRM_CHILD_PLACEHOLDER_TAG, parseCrmCommand } from "./crm_commands.ts";
 import { redactParamValue } from "./configuration.ts";
 import {
   type CrmCommand,
@@ -19,10 +19,10 @@ const CRM_COMMAND =
   /^(?:primitive|rsc_defaults|op_defaults|property|rsc_template|location|colocation|fencing_topology|clone|ms)\s+\S/;
 
 /** True if the file contains crm commands. */
-export const isCrmText = ({ text }: InputFile): boolean =>
+export const containsCrmShellCommands = ({ text }: InputFile): boolean =>
   text.split("\n").some((line) => CRM_COMMAND.test(line.slice(crmCommandOffsetIn(line))));
 
-export function readCrmText(
+export function parseCrmShellCommandsToCib(
   { account }: ConversionTask,
   { name: file, text }: InputFile,
 ): XmlElement {
@@ -51,7 +51,7 @@ const MAX_QUOTE_LENGTH = 120;
  * Returns a function that quotes an element: `name=value` for a pair, otherwise the rest of its
  * source line.
  */
-export function crmSourceQuoter({ text }: InputFile): (element: XmlElement) => string {
+export function createCrmSourceExcerpter({ text }: InputFile): (element: XmlElement) => string {
   const lines = text.split(/\r?\n/);
   return ({ name, attributes, at }) => {
     const { name: key = "", value } = attributes;
@@ -121,7 +121,7 @@ function assembled(elements: readonly XmlElement[]): readonly XmlElement[] {
   const parents = new Map<XmlElement, XmlElement>();
   for (const parent of elements) {
     for (const { name, attributes } of parent.children) {
-      const meant = name === CRM_MEMBER_REF ? byId.get(attributes["id"]) : undefined;
+      const meant = name === CRM_CHILD_PLACEHOLDER_TAG ? byId.get(attributes["id"]) : undefined;
       if (meant !== undefined && canHold(parent, meant) && !parents.has(meant)) {
         parents.set(meant, parent);
       }
@@ -132,7 +132,9 @@ function assembled(elements: readonly XmlElement[]): readonly XmlElement[] {
     ...element,
     children: [
       ...element.children.map((child) => {
-        const meant = child.name === CRM_MEMBER_REF ? byId.get(child.attributes["id"]) : undefined;
+        const meant = child.name === CRM_CHILD_PLACEHOLDER_TAG
+          ? byId.get(child.attributes["id"])
+          : undefined;
         return meant !== undefined && parents.get(meant) === element ? whole(meant) : child;
       }),
       ...monitors.filter(({ attributes: { rsc } }) => rsc === element.attributes["id"])

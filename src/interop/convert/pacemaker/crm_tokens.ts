@@ -125,7 +125,7 @@ export class CrmWordCursor {
 export class CrmSyntaxError extends Error {}
 
 /** Creates an element with a source position, omitting undefined attributes. */
-export const xmlElementAt = (
+export const createXmlElementWithPosition = (
   name: string,
   at: XmlPosition,
   attributes: Readonly<Record<string, string | undefined>>,

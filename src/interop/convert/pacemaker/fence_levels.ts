@@ -20,7 +20,7 @@ export interface FenceDeviceTargets {
   readonly plugs: ReadonlyMap<string, string>;
 }
 
-export interface FencingLevelMap {
+export interface FencingLevelsByDevice {
   /** Returns the target nodes of a device, by level. */
   readonly of: (device: FenceDeviceTargets) => ReadonlyMap<number, readonly string[]>;
   /**
@@ -48,7 +48,7 @@ export function assignFencingLevels(
   configuration: CibConversionTracker,
   devices: readonly FenceDeviceTargets[],
   nodes: readonly PacemakerNode[],
-): FencingLevelMap {
+): FencingLevelsByDevice {
   const written = childElementsNamed(configuration.section("fencing-topology"), "fencing-level")
     .flatMap((element) => expandFencingLevel(element, nodes));
   const places = nodes.flatMap(({ name }): readonly LevelAssignment[] => {

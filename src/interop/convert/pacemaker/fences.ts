@@ -3,26 +3,31 @@ import {
   childElementsNamed,
   descendantsOf,
   expandTemplate,
+  parseCibDurationMillis,
   readCibInteger,
   readCibScore,
-  readDurationMillis,
   type XmlElement,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { findNodeMatchingPlugName, INFINITY, isSbdAgent, isTrueText } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import {
+  findNodeMatchingPlugName,
+  INFINITY,
+  isSbdAgent,
+  parsesAsBooleanTrue,
+} from "../../../model/mod.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
-import { writeResourceParams } from "./agent.ts";
+import { convertResourceParamsToToml } from "./agent.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import {
   assignFencingLevels,
   type FenceDeviceTargets,
-  type FencingLevelMap,
+  type FencingLevelsByDevice,
 } from "./fence_levels.ts";
 import { CibIdToNameMap } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
-import { isFenceDevice } from "./resources.ts";
+import { isStonithPrimitive } from "./resources.ts";
 import { convertLocationRule } from "./rules.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
@@ -95,7 +100,7 @@ export function convertFenceDevices(
 function reportFencingDisabled(configuration: CibConversionTracker): void {
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
-    if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrueText(value)) continue;
+    if (!/^(stonith|fencing)-enabled$/.test(name) || !parsesAsBooleanTrue(value)) continue;
     for (const statement of configuration.of(element)) {
       configuration.task.account.changed(
         statement,
@@ -113,7 +118,7 @@ function devicesIn(
   const all = resources === null ? [] : [...descendantsOf(resources)];
   return all.filter(({ name }) => name === "primitive").flatMap((element): readonly Device[] => {
     const whole = expandTemplate(configuration.reading, element, resources);
-    if (whole === null || !isFenceDevice(whole)) return [];
+    if (whole === null || !isStonithPrimitive(whole)) return [];
     const isMultipath = fenceAgentOf(whole) === "fence_mpath";
     // `key` is fence_mpath's old name for `plug`.
     const pairs = configuration.pairsIn(whole, "instance_attributes").map((pair) =>
@@ -201,7 +206,7 @@ export const nodesInHostList = (param: string, list: string): readonly string[] 
  * Returns the plug that a fence device's `port`, `plug` or `nodename` parameter sets, if any.
  * Pacemaker passes that plug for every node, even if `pcmk_host_map` names another.
  */
-export const plugSetByFenceParams = (
+export const fixedPlugInFenceParams = (
   agent: string,
   values: ReadonlyMap<string, string | null>,
 ): string | undefined =>
@@ -217,7 +222,7 @@ function plugsOf(
   values: ReadonlyMap<string, string>,
   nodes: readonly PacemakerNode[],
 ): ReadonlyMap<string, string> {
-  const plug = plugSetByFenceParams(agent, values);
+  const plug = fixedPlugInFenceParams(agent, values);
   const map = new Map(
     // A backslash escapes a separator in the plug's name.
     [...(values.get("pcmk_host_map") ?? "").matchAll(/([^;\s:=]+)[:=]((?:\\.|[^;\s:=])+)/gs)]
@@ -279,7 +284,7 @@ const NEEDLESS =
 
 function writeDevice(
   configuration: CibConversionTracker,
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   { element, pairs }: Device,
   { action, targets }: {
     readonly action: string;
@@ -326,7 +331,7 @@ function writeDevice(
       } else params.push({ name, value, element: pair });
     }
   }
-  writeResourceParams(configuration, table, params);
+  convertResourceParamsToToml(configuration, table, params);
 }
 
 /**
@@ -345,7 +350,7 @@ const targetParams = (
 
 function writeNodes(
   configuration: CibConversionTracker,
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   { element, plugs, pairs }: Device,
   targets: readonly string[],
   nodes: readonly PacemakerNode[],
@@ -398,14 +403,14 @@ function convertWatchdog(
   properties: readonly EffectiveNvPair[],
   { nodes, levels, hasSbd }: {
     readonly nodes: readonly PacemakerNode[];
-    readonly levels: FencingLevelMap;
+    readonly levels: FencingLevelsByDevice;
     readonly hasSbd: boolean;
   },
 ): void {
   for (const { name, value, element } of properties) {
     if (!name.endsWith("watchdog-timeout")) {
       configuration.report("needless", element, "no fence device is configured");
-    } else if ((readDurationMillis(value) ?? 0) === 0) {
+    } else if ((parseCibDurationMillis(value) ?? 0) === 0) {
       configuration.report(
         "needless",
         element,

@@ -1,5 +1,5 @@
 /** Creates [[link]] tables from corosync.conf. A CIB does not describe the cluster network. */
-import { parseNetwork } from "../../../config/mod.ts";
+import { parseIpNetwork } from "../../../config/mod.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 import { type CorosyncConf, findCorosyncSections, findNodelistEntry } from "./corosync.ts";
@@ -63,7 +63,7 @@ function writeRings(
     });
     const [first] = found;
     if (first === undefined || found.length < nodes.length) continue;
-    const hostNames = found.flatMap(({ value }) => parseNetwork(value) ? [] : [value]).join(", ");
+    const hostNames = found.flatMap(({ value }) => parseIpNetwork(value) ? [] : [value]).join(", ");
     if (hostNames !== "") {
       draft.table("[[link]]")
         .set("kind", "bcast", `(*) or ucast, with the IP addresses of ${hostNames}`)

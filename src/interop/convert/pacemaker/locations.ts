@@ -7,12 +7,16 @@ import {
 } from "../../cib/mod.ts";
 import { toTomlScore } from "./toml_values.ts";
 import type { ConvertedCibObject } from "./names.ts";
-import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
-import { convertLocationRule, type LocationCondition } from "./rules.ts";
 import {
-  type ConstraintContext,
+  omittedAsUnconverted,
+  omittedAsUnnecessary,
+  type SettingOmissionReason,
+} from "../reason.ts";
+import { convertLocationRule, type LocationNodeOrRule } from "./rules.ts";
+import {
+  addConstraintTomlTable,
+  type ConstraintConversionContext,
   isOmissionReason,
-  newConstraintTable,
   resolveConstraintTarget,
   resolveResourceSets,
 } from "./constraint_context.ts";
@@ -26,29 +30,31 @@ interface Target {
   readonly by: XmlElement;
 }
 
-export function convertLocation(
-  context: ConstraintContext,
+export function convertLocationConstraint(
+  context: ConstraintConversionContext,
   element: XmlElement,
-): OmissionReason | null {
+): SettingOmissionReason | null {
   const { configuration } = context;
   const targets = targetsOf(context, element);
   if ("fate" in targets) return targets;
   const { node, score } = element.attributes;
   if (node !== undefined && (score ?? targets[0]?.by.attributes["score"]) !== undefined) {
     const place = resolveNode(context, { kind: "node", node });
-    if (place === null) return reasonNotNeeded(`node ${node} does not exist`);
+    if (place === null) return omittedAsUnnecessary(`node ${node} does not exist`);
     for (const target of targets) write(context, element, target, place, null);
     return null;
   }
   const rules = childElementsNamed(element, "rule").flatMap((one) =>
     configuration.resolve(one) ?? []
   );
-  if (rules.length === 0) return reasonNotNeeded("this constraint has neither a score nor a rule");
+  if (rules.length === 0) {
+    return omittedAsUnnecessary("this constraint has neither a score nor a rule");
+  }
   const reasons = rules.map((rule) => {
     const where = convertLocationRule(configuration.reading, rule, context.nodes);
     const place = where === null ? null : resolveNode(context, where);
-    if (where === null) return reasonNotConverted(UNCONVERTIBLE_RULE);
-    if (place === null) return reasonNotNeeded("the node does not exist");
+    if (where === null) return omittedAsUnconverted(UNCONVERTIBLE_RULE);
+    if (place === null) return omittedAsUnnecessary("the node does not exist");
     for (const target of targets) write(context, element, target, place, rule);
     return null;
   });
@@ -68,9 +74,9 @@ const UNCONVERTIBLE_RULE =
 const MOVED = "a resource move created this constraint; remove it unless it should be permanent";
 
 function targetsOf(
-  context: ConstraintContext,
+  context: ConstraintConversionContext,
   element: XmlElement,
-): readonly Target[] | OmissionReason {
+): readonly Target[] | SettingOmissionReason {
   const { rsc, "rsc-pattern": pattern } = element.attributes;
   const sets = resolveResourceSets(context, element);
   if (sets !== null) {
@@ -88,32 +94,32 @@ function targetsOf(
     .flatMap((id) => context.names.find(id) ?? []);
   // Rules can refer to submatches of the pattern, which hb does not support.
   if (childElementsNamed(element, "rule").length > 0 && pattern.includes("(")) {
-    return reasonNotConverted(UNCONVERTIBLE_RULE);
+    return omittedAsUnconverted(UNCONVERTIBLE_RULE);
   }
   return found.length === 0
-    ? reasonNotNeeded("the pattern matches no resource")
+    ? omittedAsUnnecessary("the pattern matches no resource")
     : found.map((named) => ({ named, by: element }));
 }
 
 /** Resolves a node name, ignoring case. Null if the node does not exist. */
 function resolveNode(
-  { nodes }: ConstraintContext,
-  where: LocationCondition,
-): LocationCondition | null {
+  { nodes }: ConstraintConversionContext,
+  where: LocationNodeOrRule,
+): LocationNodeOrRule | null {
   if (where.kind === "rule") return where;
   const known = nodes.find(({ name }) => name.toLowerCase() === where.node.toLowerCase());
   return known === undefined ? null : { kind: "node", node: known.name };
 }
 
 function write(
-  context: ConstraintContext,
+  context: ConstraintConversionContext,
   element: XmlElement,
   { named, by }: Target,
-  place: LocationCondition,
+  place: LocationNodeOrRule,
   rule: XmlElement | null,
 ): void {
   const { configuration } = context;
-  const table = newConstraintTable(context, "[[location]]", element);
+  const table = addConstraintTomlTable(context, "[[location]]", element);
   const { id = "", "resource-discovery": discovery = "always" } = element.attributes;
   if (/^cli-(prefer|ban|standby)-/.test(id)) table.note(MOVED);
   configuration.set(table, "resource", named.name, element, "rsc", "rsc-pattern");

@@ -3,9 +3,13 @@ import { parseOnFailKeyword, readResourceMeta } from "../../cib/mod.ts";
 import { encodeMetaAttributes, hasCloneOnlyMetaAttribute } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import { INFINITY, type ResourceMetaAttributes } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
-import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
+import {
+  omittedAsUnconverted,
+  omittedAsUnnecessary,
+  type SettingOmissionReason,
+} from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
 export interface MetaAttributeOwner {
@@ -14,7 +18,7 @@ export interface MetaAttributeOwner {
 }
 
 /** Converts `rsc_defaults` and `op_defaults` to [defaults]. */
-export function convertDefaults(configuration: CibConversionTracker): void {
+export function convertRscAndOpDefaults(configuration: CibConversionTracker): void {
   const table = configuration.task.draft.table("[defaults]");
   const section = configuration.section("rsc_defaults");
   const pairs = configuration.pairsIn(section, "meta_attributes");
@@ -46,7 +50,7 @@ export function convertDefaults(configuration: CibConversionTracker): void {
 
 export function writeMetaAttributes(
   configuration: CibConversionTracker,
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   pairs: readonly EffectiveNvPair[],
   spec: MetaAttributeOwner,
 ): void {
@@ -106,58 +110,60 @@ function explain(
   name: string,
   meta: ResourceMetaAttributes,
   { kind, promotable }: MetaAttributeOwner,
-): OmissionReason | null {
+): SettingOmissionReason | null {
   const [field] = Object.keys(meta);
   if (field === undefined) {
     return getOwnProperty(KNOWN, name) ??
-      reasonNotNeeded("this attribute has no effect in Pacemaker");
+      omittedAsUnnecessary("this attribute has no effect in Pacemaker");
   }
   if (field === "restartType") {
     return meta.restartType === "restart"
-      ? reasonNotConverted(
+      ? omittedAsUnconverted(
         "hb does not support restart-type; the kind of an [[order]] " +
           "determines whether dependent resources restart",
       )
-      : reasonNotNeeded("this is the default");
+      : omittedAsUnnecessary("this is the default");
   }
   if (field === "colocated") {
     return meta.colocated
-      ? reasonNotNeeded("group members are always colocated")
-      : reasonNotConverted(
+      ? omittedAsUnnecessary("group members are always colocated")
+      : omittedAsUnconverted(
         "group members are always colocated; replace the group with an [[order]]",
       );
   }
   if (field === "ordered" && kind === "group") {
     return meta.ordered
-      ? reasonNotNeeded("group members always start in order")
-      : reasonNotConverted(
+      ? omittedAsUnnecessary("group members always start in order")
+      : omittedAsUnconverted(
         "group members always start in order; replace the group with a [[colocation]]",
       );
   }
   const role = meta.targetRole;
   if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
-    return reasonNotNeeded("the resource is not promotable, so this role means started");
+    return omittedAsUnnecessary("the resource is not promotable, so this role means started");
   }
   if (kind === "clone" || !hasCloneOnlyMetaAttribute(meta)) return null;
   return kind === "defaults"
-    ? reasonNotConverted("hb does not support this setting as a default; set it in each [[clone]]")
-    : reasonNotNeeded("this setting applies only to clones");
+    ? omittedAsUnconverted(
+      "hb does not support this setting as a default; set it in each [[clone]]",
+    )
+    : omittedAsUnnecessary("this setting applies only to clones");
 }
 
-const GUEST = reasonNotConverted(
+const GUEST = omittedAsUnconverted(
   "hb does not support guest nodes; manage the guest's services " +
     "from the host, or install hb in the guest",
 );
 
 /** Meta attributes that Pacemaker supports but `readResourceMeta` does not parse. */
-const KNOWN: Readonly<Record<string, OmissionReason>> = {
+const KNOWN: Readonly<Record<string, SettingOmissionReason>> = {
   "remote-node": GUEST,
   "remote-addr": GUEST,
   "remote-port": GUEST,
   "remote-connect-timeout": GUEST,
   "remote-allow-migrate": GUEST,
-  "container-attribute-target": reasonNotConverted("hb does not support bundles"),
-  container: reasonNotConverted(
+  "container-attribute-target": omittedAsUnconverted("hb does not support bundles"),
+  container: omittedAsUnconverted(
     "hb does not support the container attribute; add an [[order]] between the two resources",
   ),
 };

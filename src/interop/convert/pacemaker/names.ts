@@ -3,11 +3,11 @@ import { isPrototypeKey } from "../../../base/mod.ts";
 import { toValidConfigObjectName } from "../draft.ts";
 
 /** The kinds of object that a constraint can refer to. */
-export type ConvertedObjectKind = "resource" | "group" | "clone" | "template" | "tag";
+export type ConvertedCibObjectKind = "resource" | "group" | "clone" | "template" | "tag";
 
 export interface ConvertedCibObject {
   readonly name: string;
-  readonly kind: ConvertedObjectKind;
+  readonly kind: ConvertedCibObjectKind;
   /** True for a promotable clone, or a resource inside one. */
   readonly promotable: boolean;
   /** True for a template that no resource uses. */

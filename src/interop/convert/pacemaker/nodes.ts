@@ -1,9 +1,9 @@
 /** Converts nodes, with their attributes and utilization, to [[node]] tables. */
 import { childElementsNamed, type XmlElement } from "../../cib/mod.ts";
-import { explainInvalidAttributeName, tomlKey } from "../../../config/mod.ts";
+import { explainInvalidAttributeName, formatTomlKey } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import { compareNames, isTrueText } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import { compareNames, parsesAsBooleanTrue } from "../../../model/mod.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { CibConversionTracker } from "./configuration.ts";
 import { setUtilization } from "./resources.ts";
 
@@ -61,18 +61,18 @@ function convertNode(
   // Recognize a witness in a CIB that hb exported. hb writes it as a standby node with the
   // description "witness".
   const isWitness = element.attributes["description"] === "witness" &&
-    isTrueText(attributes.get("standby"));
+    parsesAsBooleanTrue(attributes.get("standby"));
   if (isWitness) configuration.set(table, "witness", true, element, "description");
   for (const pair of configuration.pairsIn(element, "instance_attributes")) {
     const state = getOwnProperty(STATES, pair.name);
     const reason = explainInvalidAttributeName(pair.name);
     if (state !== undefined) {
       const isImplied = isWitness && pair.name === "standby";
-      if (isTrueText(pair.value) && !isImplied) {
+      if (parsesAsBooleanTrue(pair.value) && !isImplied) {
         configuration.report("left", pair.element, state(name));
       } else configuration.carried(pair.element);
     } else if (reason === null) {
-      configuration.set(table, `attributes.${tomlKey(pair.name)}`, pair.value, pair.element);
+      configuration.set(table, `attributes.${formatTomlKey(pair.name)}`, pair.value, pair.element);
     } else configuration.report("left", pair.element, reason);
   }
   setUtilization(configuration, table, element);
@@ -91,7 +91,10 @@ const STATES: Readonly<Record<string, (name: string) => string>> = {
  * Returns the node's [[node]] table in the generated cluster.toml. The table is created unless the
  * conversion of ha.cf has already added it.
  */
-function tableOf({ task: { draft } }: CibConversionTracker, name: string): DraftTable {
+function tableOf(
+  { task: { draft } }: CibConversionTracker,
+  name: string,
+): ConvertedTomlTableBuilder {
   const there = draft.tables("[[node]]").find((table) => table.get("name") === name);
   return there ?? draft.table("[[node]]");
 }

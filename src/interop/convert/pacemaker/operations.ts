@@ -1,24 +1,28 @@
 /** Converts `op` elements to the `monitor` key and `[[resource.operation]]` tables. */
 import {
   childElementsNamed,
+  parseCibDurationMillis,
   parseOnFailKeyword,
   readCibInteger,
   readCibRole,
-  readDurationMillis,
   type XmlElement,
 } from "../../cib/mod.ts";
 import { isOnFailValidForAction, type TomlValue } from "../../../config/mod.ts";
 import {
-  ACTIONS_WITH_TIMEOUT,
-  type ActionWithTimeout,
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
+  type ActionWithConfigurableTimeout,
   formatMillis,
   type Millis,
-  readBoolean,
+  parsePacemakerBoolean,
 } from "../../../model/mod.ts";
-import type { DraftTable } from "../draft.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { CibConversionTracker } from "./configuration.ts";
-import { type OmissionReason, reasonNotConverted, reasonNotNeeded } from "../reason.ts";
+import {
+  omittedAsUnconverted,
+  omittedAsUnnecessary,
+  type SettingOmissionReason,
+} from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
 /**
@@ -43,7 +47,7 @@ export class OperationConverter {
 
   constructor(
     readonly configuration: CibConversionTracker,
-    readonly table: DraftTable,
+    readonly table: ConvertedTomlTableBuilder,
     readonly promotable: boolean,
   ) {}
 
@@ -73,35 +77,35 @@ export class OperationConverter {
     );
   }
 
-  #write(operation: Operation): OmissionReason | null {
+  #write(operation: Operation): SettingOmissionReason | null {
     const { name, interval, settings } = operation;
-    if (!ACTIONS_WITH_TIMEOUT.some((known) => known === name)) {
-      return reasonNotNeeded(`hb does not schedule the ${name} operation`);
+    if (!ACTIONS_WITH_CONFIGURABLE_TIMEOUT.some((known) => known === name)) {
+      return omittedAsUnnecessary(`hb does not schedule the ${name} operation`);
     }
     const isMonitor = name === "monitor";
     const role = readCibRole(settings.get("role")?.value);
     if (isMonitor && role === "stopped") {
-      return reasonNotConverted(
+      return omittedAsUnconverted(
         "hb does not monitor stopped resources; it probes them when a node joins",
       );
     }
     const ofRole = role === "promoted" || (role === "unpromoted" && this.promotable) ? role : null;
     if (!this.promotable && (role === "promoted" || name === "promote" || name === "demote")) {
-      return reasonNotNeeded("the resource is not promotable");
+      return omittedAsUnnecessary("the resource is not promotable");
     }
     const depth = depthOf(settings);
     const key = `${name} ${depth} ${ofRole ?? ""}`;
     if (this.#keys.has(key)) {
       return interval === 0
-        ? reasonNotNeeded("probes use the timeout of the monitor")
-        : reasonNotConverted("hb supports only one monitor for each depth and role");
+        ? omittedAsUnnecessary("probes use the timeout of the monitor")
+        : omittedAsUnconverted("hb supports only one monitor for each depth and role");
     }
     if (isMonitor && interval === 0 && (depth > 0 || ofRole !== null)) {
-      return reasonNotNeeded("probes use the basic monitor, without a depth or role");
+      return omittedAsUnnecessary("probes use the basic monitor, without a depth or role");
     }
     const keys = this.#keysOf(operation, { isMonitor, depth, role: ofRole });
     const [only] = keys;
-    if (only === undefined) return reasonNotNeeded("hb runs this operation by default");
+    if (only === undefined) return omittedAsUnnecessary("hb runs this operation by default");
     this.#keys.add(key);
     this.#fill(name, keys, operation);
     return null;
@@ -169,11 +173,13 @@ export class OperationConverter {
     add("timeout", "timeout", toTomlDuration(settings.get("timeout")?.value));
     const onFail = parseOnFailKeyword(settings.get("on-fail")?.value);
     const isAllowed = onFail !== null && onFail !== "ban" && onFail !== "restart-container" &&
-      isOnFailValidForAction(action as ActionWithTimeout, role, onFail);
+      isOnFailValidForAction(action as ActionWithConfigurableTimeout, role, onFail);
     add("on-fail", "on_fail", isAllowed ? onFail : null);
     if (!isMonitor) return keys;
     add("start-delay", "start_delay", toTomlDuration(settings.get("start-delay")?.value));
-    if (readBoolean(settings.get("enabled")?.value) === false) add("enabled", "enabled", false);
+    if (parsePacemakerBoolean(settings.get("enabled")?.value) === false) {
+      add("enabled", "enabled", false);
+    }
     return keys;
   }
 
@@ -204,11 +210,11 @@ function isDefaultSetting(key: string, value: string): boolean {
     case "start-delay":
     case "depth":
     case "OCF_CHECK_LEVEL":
-      return (readDurationMillis(value) ?? 1) === 0;
+      return (parseCibDurationMillis(value) ?? 1) === 0;
     case "role":
       return readCibRole(value) !== "stopped";
     case "enabled":
-      return readBoolean(value) === true;
+      return parsePacemakerBoolean(value) === true;
     default:
       return key === "record-pending" || key === "description";
   }
@@ -229,7 +235,7 @@ function readOperation(configuration: CibConversionTracker, element: XmlElement)
   return {
     element,
     name: element.attributes["name"] ?? "",
-    interval: readDurationMillis(settings.get("interval")?.value) ?? 0,
+    interval: parseCibDurationMillis(settings.get("interval")?.value) ?? 0,
     settings,
   };
 }

@@ -2,7 +2,7 @@
  * Converts Pacemaker's cib.xml, the output of `crm configure show`, and corosync.conf.
  *
  *     cib.xml ─ parseXml ─────┐
- *     crm text ─ readCrmText ─┴─► elements, upgraded ─► CibConversionTracker ─► section rules
+ *     crm text ─ parseCrmShellCommandsToCib ─┴─► elements, upgraded ─► CibConversionTracker ─► section rules
  *
  * Both inputs produce the same elements, so they share one set of rules.
  */
@@ -16,7 +16,7 @@ import {
 import type { ConversionTask, InputFile } from "../task.ts";
 import { CibConversionTracker, type CibSourceFile, redactParamValue } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
-import { convertDefaults } from "./meta.ts";
+import { convertRscAndOpDefaults } from "./meta.ts";
 import { convertFenceDevices } from "./fences.ts";
 import {
   type CorosyncConf,
@@ -26,7 +26,11 @@ import {
 } from "./corosync.ts";
 import { reportCorosyncOmissions } from "./corosync_omissions.ts";
 import { convertCorosyncSettings } from "./corosync_settings.ts";
-import { crmSourceQuoter, isCrmText, readCrmText } from "./crm_text.ts";
+import {
+  containsCrmShellCommands,
+  createCrmSourceExcerpter,
+  parseCrmShellCommandsToCib,
+} from "./crm_text.ts";
 import { convertCorosyncLinks, convertCorosyncNodes } from "./links.ts";
 import { CibIdToNameMap } from "./names.ts";
 import { convertPacemakerNodes } from "./nodes.ts";
@@ -47,7 +51,7 @@ export function convertPacemaker(task: ConversionTask): void {
   const nodes = ofCib.length === 0 && corosync !== null
     ? convertCorosyncNodes(task, corosync)
     : ofCib;
-  convertDefaults(configuration);
+  convertRscAndOpDefaults(configuration);
   new ResourceConverter(configuration, names).convert();
   const fences = convertFenceDevices(configuration, nodes, ofDevices);
   const ids = new Set(
@@ -141,8 +145,12 @@ function readFile(task: ConversionTask, file: InputFile): CibSourceFile | null {
   const { name, text } = file;
   const { account } = task;
   if (OTHERS.test(name) || isCorosyncConf(file)) return null;
-  if (isCrmText(file)) {
-    return { file: name, cib: readCrmText(task, file), textOf: crmSourceQuoter(file) };
+  if (containsCrmShellCommands(file)) {
+    return {
+      file: name,
+      cib: parseCrmShellCommandsToCib(task, file),
+      textOf: createCrmSourceExcerpter(file),
+    };
   }
   if (!isCib(file)) return null;
   const read = parseXml(text);

@@ -2,9 +2,9 @@
  * Converts cluster properties to [cluster] and [fencing]. Names and defaults cover Pacemaker 1.0 to
  * 3.0.
  */
-import { isTrueText, readBoolean } from "../../../model/mod.ts";
+import { parsePacemakerBoolean, parsesAsBooleanTrue } from "../../../model/mod.ts";
 import { readCibInteger } from "../../cib/mod.ts";
-import { equivalentKeyOf, readTomlValue, type TomlValue } from "../../../config/mod.ts";
+import { readTomlValue, tomlKeyForForeignKeyword, type TomlValue } from "../../../config/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { toTomlDuration, toTomlScore } from "./toml_values.ts";
@@ -37,11 +37,11 @@ const CARRIED: Readonly<Record<string, Reader>> = {
     ...same("stop", "freeze", "ignore", "demote", "fence"),
     suicide: "fence",
   }),
-  "symmetric-cluster": readBoolean,
-  "stop-all-resources": readBoolean,
-  "maintenance-mode": readBoolean,
-  "enable-startup-probes": readBoolean,
-  "start-failure-is-fatal": readBoolean,
+  "symmetric-cluster": parsePacemakerBoolean,
+  "stop-all-resources": parsePacemakerBoolean,
+  "maintenance-mode": parsePacemakerBoolean,
+  "enable-startup-probes": parsePacemakerBoolean,
+  "start-failure-is-fatal": parsePacemakerBoolean,
   "placement-strategy": word(same("default", "utilization", "minimal", "balanced")),
   "batch-limit": count,
   "node-action-limit": count,
@@ -52,13 +52,13 @@ const CARRIED: Readonly<Record<string, Reader>> = {
   "node-health-red": score,
   "node-health-yellow": score,
   "node-health-green": score,
-  "stonith-enabled": readBoolean,
-  "fencing-enabled": readBoolean,
+  "stonith-enabled": parsePacemakerBoolean,
+  "fencing-enabled": parsePacemakerBoolean,
   "stonith-action": ACTION,
   "fencing-action": ACTION,
   "stonith-timeout": (value) => toTomlDuration(value),
   "fencing-timeout": (value) => toTomlDuration(value),
-  "startup-fencing": readBoolean,
+  "startup-fencing": parsePacemakerBoolean,
   "priority-fencing-delay": (value) => toTomlDuration(value, 0),
 };
 
@@ -66,7 +66,7 @@ function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: 
   const [, health] = /^node-health-(.+)$/.exec(name) ?? [];
   if (health !== undefined) return ["[cluster]", `node_health.${health}`];
   const former = name.replace(/^fencing-/, "stonith-");
-  const { key = former.replaceAll("-", "_"), table } = equivalentKeyOf(former) ?? {};
+  const { key = former.replaceAll("-", "_"), table } = tomlKeyForForeignKeyword(former) ?? {};
   return [table === "fencing" ? "[fencing]" : "[cluster]", key];
 }
 
@@ -169,7 +169,11 @@ export function convertClusterProperties(
       else configuration.set(draft.table(header), key, read, element);
     } else if (fixed !== undefined) {
       const [usual, text] = fixed;
-      configuration.report(isTrueText(value) === usual ? "needless" : "left", element, text);
+      configuration.report(
+        parsesAsBooleanTrue(value) === usual ? "needless" : "left",
+        element,
+        text,
+      );
     } else if (NEEDLESS.has(name)) {
       configuration.report(
         "needless",

@@ -1,5 +1,5 @@
 /** Converts primitives, groups, clones, templates and tags to the corresponding tables. */
-import { isTrueText } from "../../../model/mod.ts";
+import { parsesAsBooleanTrue } from "../../../model/mod.ts";
 import {
   childElementsNamed,
   descendantsOf,
@@ -7,12 +7,12 @@ import {
   readCibInteger,
   type XmlElement,
 } from "../../cib/mod.ts";
-import { explainInvalidCapacityName, tomlKey } from "../../../config/mod.ts";
-import type { DraftTable } from "../draft.ts";
-import { formatCibAgent, writeAgentAndParams, writeResourceParams } from "./agent.ts";
+import { explainInvalidCapacityName, formatTomlKey } from "../../../config/mod.ts";
+import type { ConvertedTomlTableBuilder } from "../draft.ts";
+import { convertResourceParamsToToml, formatCibAgent, writeAgentAndParams } from "./agent.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import { type MetaAttributeOwner, writeMetaAttributes } from "./meta.ts";
-import type { CibIdToNameMap, ConvertedObjectKind } from "./names.ts";
+import type { CibIdToNameMap, ConvertedCibObjectKind } from "./names.ts";
 import { OperationConverter } from "./operations.ts";
 
 export class ResourceConverter {
@@ -72,7 +72,7 @@ export class ResourceConverter {
   }
 
   #template(element: XmlElement): void {
-    if (isFenceDevice(element)) return;
+    if (isStonithPrimitive(element)) return;
     const { id = "" } = element.attributes;
     if (formatCibAgent(element) === null) return void this.#leave(element, noAgent(element));
     const users = [...descendantsOf(this.#all ?? element)].filter(({ attributes }) =>
@@ -90,7 +90,11 @@ export class ResourceConverter {
     if (!opened && this.#operations(table, element, true)) this.#monitoredTemplates.add(id);
   }
 
-  #table(kind: ConvertedObjectKind, element: XmlElement, promotable: boolean): DraftTable {
+  #table(
+    kind: ConvertedCibObjectKind,
+    element: XmlElement,
+    promotable: boolean,
+  ): ConvertedTomlTableBuilder {
     const { id = "" } = element.attributes;
     const name = this.names.make(id);
     this.names.add(id, { name, kind, promotable });
@@ -113,7 +117,7 @@ export class ResourceConverter {
     if (element === null) {
       return this.#leave(original, "the template of this resource does not exist");
     }
-    if (isFenceDevice(element)) return null;
+    if (isStonithPrimitive(element)) return null;
     const unsupported = unsupportedAgentReason(element);
     if (unsupported !== null) return this.#leave(original, unsupported);
     const promotable = around.some((one) => this.#isPromotable(one));
@@ -129,7 +133,7 @@ export class ResourceConverter {
       writeAgentAndParams(this.configuration, table, element, params, isPlain);
     } else {
       this.configuration.set(table, "template", template.name, original, "template");
-      writeResourceParams(this.configuration, table, params);
+      convertResourceParamsToToml(this.configuration, table, params);
     }
     this.#settings(table, original, { kind: "resource", promotable });
     const isOpened = this.#inlinedTemplates.has(original.attributes["template"] ?? "");
@@ -140,7 +144,7 @@ export class ResourceConverter {
     return this.names.find(original.attributes["id"])?.name ?? null;
   }
 
-  #settings(table: DraftTable, element: XmlElement, spec: MetaAttributeOwner): void {
+  #settings(table: ConvertedTomlTableBuilder, element: XmlElement, spec: MetaAttributeOwner): void {
     writeMetaAttributes(
       this.configuration,
       table,
@@ -150,7 +154,7 @@ export class ResourceConverter {
     setUtilization(this.configuration, table, element);
   }
 
-  #operations(table: DraftTable, element: XmlElement, promotable: boolean): boolean {
+  #operations(table: ConvertedTomlTableBuilder, element: XmlElement, promotable: boolean): boolean {
     return new OperationConverter(this.configuration, table, promotable)
       .convert(childElementsNamed(element, "operations"));
   }
@@ -194,7 +198,7 @@ export class ResourceConverter {
     return element.name === "master" ||
       (isClone(element) &&
         this.configuration.pairsIn(element, "meta_attributes")
-          .some(({ name, value }) => name === "promotable" && isTrueText(value)));
+          .some(({ name, value }) => name === "promotable" && parsesAsBooleanTrue(value)));
   }
 
   /**
@@ -203,7 +207,7 @@ export class ResourceConverter {
    * convertible.
    */
   #leaveEmpty(element: XmlElement): null {
-    const isOfFences = [...descendantsOf(element)].some(isFenceDevice);
+    const isOfFences = [...descendantsOf(element)].some(isStonithPrimitive);
     if (!isOfFences) {
       return this.#leave(element, "none of the contained resources could be converted");
     }
@@ -244,7 +248,7 @@ export function unsupportedAgentReason(element: XmlElement): string | null {
 }
 
 /** True for a primitive of class stonith, which becomes a fence device instead of a resource. */
-export const isFenceDevice = ({ attributes }: XmlElement): boolean =>
+export const isStonithPrimitive = ({ attributes }: XmlElement): boolean =>
   attributes["class"] === "stonith";
 
 const isClone = ({ name }: XmlElement): boolean => name === "clone" || name === "master";
@@ -258,7 +262,7 @@ export function dropInapplicableCloneLimits(
   promotable: boolean,
 ): readonly EffectiveNvPair[] {
   const values = new Map(pairs.map(({ name, value }) => [name, value]));
-  const unique = isTrueText(values.get("globally-unique"));
+  const unique = parsesAsBooleanTrue(values.get("globally-unique"));
   const cloneMax = readCibInteger(values.get("clone-max")) || Infinity;
   return pairs.filter(({ name, value, element }) => {
     const ofPromoted = /^(promoted|master)-(node-)?max$/.test(name);
@@ -293,7 +297,7 @@ function withInherited(
 /** Converts the utilization of a node or resource. */
 export function setUtilization(
   configuration: CibConversionTracker,
-  table: DraftTable,
+  table: ConvertedTomlTableBuilder,
   element: XmlElement,
 ): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "utilization")) {
@@ -302,7 +306,7 @@ export function setUtilization(
       ? explainInvalidCapacityName(name)
       : "the value must be a non-negative integer";
     if (reason === null) {
-      configuration.set(table, `utilization.${tomlKey(name)}`, amount, pair);
+      configuration.set(table, `utilization.${formatTomlKey(name)}`, amount, pair);
     } else configuration.report("left", pair, reason);
   }
 }

@@ -4,7 +4,7 @@ import { parseRule, printRule } from "../../../config/mod.ts";
 import type { Rule } from "../../../model/mod.ts";
 import type { PacemakerNode } from "./nodes.ts";
 
-export type LocationCondition =
+export type LocationNodeOrRule =
   | { readonly kind: "node"; readonly node: string }
   | { readonly kind: "rule"; readonly text: string };
 
@@ -16,7 +16,7 @@ export function convertLocationRule(
   reading: CibReadContext,
   element: XmlElement,
   nodes: readonly PacemakerNode[],
-): LocationCondition | null {
+): LocationNodeOrRule | null {
   const rule = simplify(readCibRule(reading, element, null), nodes);
   if (rule === null) return null;
   if (

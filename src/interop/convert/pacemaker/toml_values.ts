@@ -1,5 +1,5 @@
 /** Converts CIB values to their cluster.toml format. */
-import { readCibScore, readDurationMillis } from "../../cib/mod.ts";
+import { parseCibDurationMillis, readCibScore } from "../../cib/mod.ts";
 import { encodeScoreAsToml } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 
@@ -8,7 +8,7 @@ import { formatMillis, type Millis } from "../../../model/mod.ts";
  * than `min`.
  */
 export function toTomlDuration(text: string | undefined, min: Millis = 1): string | null {
-  const millis = readDurationMillis(text);
+  const millis = parseCibDurationMillis(text);
   return millis === null || millis < min ? null : formatMillis(millis);
 }
 

@@ -3,7 +3,7 @@ import type { AgentActionMetadata, AgentMetadata } from "../../../engine/executo
 import type { Result } from "../../../base/mod.ts";
 import { throwPcsError } from "./command_line.ts";
 
-export interface PcsAgent {
+export interface AgentNameAndMetadata {
   /** The full name, for example ocf:heartbeat:IPaddr2 or stonith:fence_ipmilan. */
   readonly name: string;
   /**
@@ -13,9 +13,13 @@ export interface PcsAgent {
 }
 
 /** Maps each agent name, as it was typed, to the matching agents on this host. */
-export type PcsAgentsByName = ReadonlyMap<string, readonly PcsAgent[]>;
+export type PcsAgentsByName = ReadonlyMap<string, readonly AgentNameAndMetadata[]>;
 
-export function findPcsAgent(typed: string, agents: PcsAgentsByName, force: boolean): PcsAgent {
+export function findPcsAgent(
+  typed: string,
+  agents: PcsAgentsByName,
+  force: boolean,
+): AgentNameAndMetadata {
   const matches = agents.get(typed) ?? [];
   const [agent] = matches;
   if (agent === undefined) {
@@ -43,7 +47,7 @@ export function findPcsAgent(typed: string, agents: PcsAgentsByName, force: bool
 const IMPLICIT = /^(?:pcmk_\w+|priority|provides|trace_ra|trace_file)$/;
 
 export function checkAgentParameterNames(
-  { name, metadata }: PcsAgent,
+  { name, metadata }: AgentNameAndMetadata,
   given: readonly string[],
 ): void {
   if (!metadata?.ok) return;
@@ -56,7 +60,7 @@ export function checkAgentParameterNames(
 }
 
 export function checkRequiredParameters(
-  { name, metadata }: PcsAgent,
+  { name, metadata }: AgentNameAndMetadata,
   given: readonly string[],
 ): void {
   if (!metadata?.ok) return;
@@ -68,7 +72,7 @@ export function checkRequiredParameters(
 }
 
 /** The attributes of an operation, including its name. */
-export type PcsOperation = Readonly<Record<string, string>>;
+export type PcsOperationAttributes = Readonly<Record<string, string>>;
 
 /**
  * The monitor interval and operation timeout that Pacemaker advises for agent classes that provide
@@ -85,9 +89,9 @@ const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> 
  * advises none.
  */
 export function defaultOperationsOfAgent(
-  { name, metadata }: PcsAgent,
+  { name, metadata }: AgentNameAndMetadata,
   isPromotable: boolean,
-): readonly PcsOperation[] {
+): readonly PcsOperationAttributes[] {
   const builtIn = BUILT_IN[name.split(":")[0] ?? ""];
   if (builtIn !== undefined) {
     const { timeout } = builtIn;
@@ -107,7 +111,7 @@ export function defaultOperationsOfAgent(
 
 const operationOf = (
   { name, timeout, interval, depth, role, startDelay }: AgentActionMetadata,
-): PcsOperation => ({
+): PcsOperationAttributes => ({
   name,
   ...timeout ? { timeout: `${timeout}ms` } : {},
   ...name === "monitor" && interval !== null ? { interval: `${interval}ms` } : {},

@@ -77,7 +77,7 @@ export function findPcsSubcommand<Entry>(
 }
 
 /** Checks options and the number of operands. Returns a warning for each harmless extra option. */
-export function checkPcsUsage(command: PcsSubcommand<PcsSyntax>): readonly string[] {
+export function validatePcsArguments(command: PcsSubcommand<PcsSyntax>): readonly string[] {
   const { name, entry: { usage }, words, options } = command;
   const operands = usage.replaceAll(/\[-[^\]]*\]/g, "");
   const count = (text: string): number => text.match(/[^\s…]+/g)?.length ?? 0;

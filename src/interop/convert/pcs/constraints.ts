@@ -21,7 +21,7 @@ import {
   buildCibElement,
   cibChangeToAdd,
   cibChangeToDelete,
-  type PcsCommandReader,
+  type PcsCommandToCibChanges,
   requireValidCibId,
   sanitizeCibId,
   uniqueCibId,
@@ -101,7 +101,7 @@ function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): rea
   }];
 }
 
-export const readLocationAddCommand: PcsCommandReader = (
+export const readLocationAddCommand: PcsCommandToCibChanges = (
   { words: [id = "", subject = "", node = "", ...rest] },
   { config },
 ) => {
@@ -115,7 +115,7 @@ export const readLocationAddCommand: PcsCommandReader = (
   }, config);
 };
 
-export const readLocationCommand: PcsCommandReader = (command, { config }) => {
+export const readLocationCommand: PcsCommandToCibChanges = (command, { config }) => {
   const [subject = "", verb, ...rest] = command.words;
   if (verb === "rule") return [ruleLocation(subject, rest, config)];
   if (verb !== "prefers" && verb !== "avoids") throwPcsError(formatPcsUsage(command));
@@ -167,7 +167,7 @@ function rejectDuplicate(
   throwPcsError(`duplicate constraint: ${duplicate.id} already exists; use --force to add another`);
 }
 
-export const readColocationAddCommand: PcsCommandReader = (command, { config }) => {
+export const readColocationAddCommand: PcsCommandToCibChanges = (command, { config }) => {
   const rest = [...command.words];
   const roles = rest[1] === "with" ? [] : [`rsc-role=${rest.shift()}`];
   const [rsc = "", keyword] = rest.splice(0, 2);
@@ -199,7 +199,7 @@ export const readColocationAddCommand: PcsCommandReader = (command, { config }) 
 const SYMMETRY = { symmetrical: "symmetrical=true", nonsymmetrical: "symmetrical=false" };
 const ORDER_OPTIONS = "id kind score symmetrical require-all";
 
-export const readOrderAddCommand: PcsCommandReader = (command, { config }) => {
+export const readOrderAddCommand: PcsCommandToCibChanges = (command, { config }) => {
   const rest = [...command.words];
   const action = (): string => ACTIONS.includes(rest[0] ?? "") && rest.shift() || "start";
   const firstAction = action();
@@ -229,7 +229,7 @@ export const readOrderAddCommand: PcsCommandReader = (command, { config }) => {
 };
 
 export const resourceSetConstraintReader =
-  (type: "order" | "colocation"): PcsCommandReader => ({ words }, { config }) => {
+  (type: "order" | "colocation"): PcsCommandToCibChanges => ({ words }, { config }) => {
     const clauses = splitPcsClauses(words, (word) => word === "set" || word === "setoptions");
     const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
       const ids = words.filter((word) => !word.includes("="));
@@ -261,7 +261,7 @@ export const resourceSetConstraintReader =
     ];
   };
 
-export const readConstraintRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
+export const readConstraintRemoveCommand: PcsCommandToCibChanges = ({ words }, { config }) =>
   words.map((id) =>
     allConstraintIdsOf(config).includes(id)
       ? cibChangeToDelete(id)
@@ -273,12 +273,12 @@ const removeMatches = (matches: readonly { readonly id: string }[]): readonly Ci
     ? matches.map(({ id }) => cibChangeToDelete(id))
     : throwPcsError("no constraint matches; see pcs constraint");
 
-export const readColocationRemoveCommand: PcsCommandReader = ({ words }, { config }) =>
+export const readColocationRemoveCommand: PcsCommandToCibChanges = ({ words }, { config }) =>
   removeMatches(
     config.colocations.filter((old) => words.includes(old.resource) && words.includes(old.with)),
   );
 
-export const readOrderRemoveCommand: PcsCommandReader = ({ words }, { config }) => {
+export const readOrderRemoveCommand: PcsCommandToCibChanges = ({ words }, { config }) => {
   const set = config.orderSets.find(({ sets }) =>
     sets.some(({ resources }) => resources.some((id) => words.includes(id)))
   );
@@ -296,7 +296,7 @@ export const readOrderRemoveCommand: PcsCommandReader = ({ words }, { config }) 
  * Parses `pcs resource ban` or `pcs resource move-with-constraint` for use without a running
  * cluster. The result is the location constraint that crm_resource would create.
  */
-export const readBanOrMoveCommand: PcsCommandReader = (
+export const readBanOrMoveCommand: PcsCommandToCibChanges = (
   { name, words: [rsc = "", node = ""], options },
 ) => {
   const [id, score] = name === "resource ban"
@@ -312,7 +312,7 @@ export const readBanOrMoveCommand: PcsCommandReader = (
   return [{ kind: "add", element: buildCibElement("rsc_location", attributes), replace: true }];
 };
 
-export const readResourceClearCommand: PcsCommandReader = (
+export const readResourceClearCommand: PcsCommandToCibChanges = (
   { words: [rsc = "", node], options },
   { config },
 ) =>

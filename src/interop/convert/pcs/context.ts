@@ -10,7 +10,7 @@ export interface PcsParseContext {
   readonly agents: PcsAgentsByName;
 }
 
-export type PcsCommandReader = (
+export type PcsCommandToCibChanges = (
   command: PcsSubcommand<PcsSyntax>,
   context: PcsParseContext,
 ) => readonly CibChange[];

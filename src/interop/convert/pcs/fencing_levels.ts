@@ -3,7 +3,7 @@ import { splitPcsClauses, throwPcsError, wordsOfPcsClause } from "./command_line
 import {
   buildCibElement,
   cibChangeToAdd,
-  type PcsCommandReader,
+  type PcsCommandToCibChanges,
   type PcsParseContext,
   sanitizeCibId,
 } from "./context.ts";
@@ -19,7 +19,7 @@ function targetAttributes(target: string): Readonly<Record<string, string>> {
   return name ? { "target-attribute": name, "target-value": value } : { target: nodeOf(target) };
 }
 
-export const readFencingLevelAddCommand: PcsCommandReader = (
+export const readFencingLevelAddCommand: PcsCommandToCibChanges = (
   { words: [level = "", target = "", ...devices] },
 ) => [
   cibChangeToAdd(buildCibElement("fencing-level", {
@@ -51,13 +51,13 @@ function readSelection(
   };
 }
 
-export const readFencingLevelRemoveCommand: PcsCommandReader = (
+export const readFencingLevelRemoveCommand: PcsCommandToCibChanges = (
   { words: [level = "", ...rest] },
   context,
 ) => [
   { kind: "level-remove", index: readIndex(level), ...readSelection(rest, context) },
 ];
 
-export const readFencingLevelClearCommand: PcsCommandReader = ({ words }, context) => [
+export const readFencingLevelClearCommand: PcsCommandToCibChanges = ({ words }, context) => [
   { kind: "level-remove", ...readSelection(words, context) },
 ];

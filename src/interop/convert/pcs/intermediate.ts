@@ -6,14 +6,14 @@
 import {
   addConfigObject,
   composeTomlEdits,
-  formatProblem,
+  formatConfigProblem,
   parseConfig,
   unsetTomlValue,
 } from "../../../config/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { throwPcsError } from "./command_line.ts";
 
-export interface UnfinishedConfig {
+export interface IncompleteClusterConfig {
   /**
    * The parsed configuration, for looking up and listing objects only. It must never become active.
    */
@@ -37,11 +37,13 @@ const complete = composeTomlEdits([
  *
  * @param file the file's name. If given, error messages include this name and the position.
  */
-export function parseIncompleteClusterConfig(text: string, file?: string): UnfinishedConfig {
+export function parseIncompleteClusterConfig(text: string, file?: string): IncompleteClusterConfig {
   const parsed = parseConfig(text, file ?? "");
   if (parsed.config !== null) return { config: parsed.config, incomplete: null };
   const errors = parsed.problems.filter(({ severity }) => severity === "error")
-    .map((problem) => file === undefined ? problem.message : formatProblem(problem)).join("; ");
+    .map((problem) => file === undefined ? problem.message : formatConfigProblem(problem)).join(
+      "; ",
+    );
   const completed = complete(text);
   const config = (completed.ok ? parseConfig(completed.value, "").config : null) ??
     throwPcsError(errors);

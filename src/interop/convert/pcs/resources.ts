@@ -1,14 +1,18 @@
 /** Reads the `pcs resource` and `pcs stonith` commands that change the configuration. */
-import { readDurationMillis, type XmlElement } from "../../cib/mod.ts";
-import { ACTIONS_WITH_TIMEOUT, type ClusterConfig, formatAgentRef } from "../../../model/mod.ts";
+import { parseCibDurationMillis, type XmlElement } from "../../cib/mod.ts";
+import {
+  ACTIONS_WITH_CONFIGURABLE_TIMEOUT,
+  type ClusterConfig,
+  formatAgentRef,
+} from "../../../model/mod.ts";
 import type { CibChange, NameValuePairUpdates } from "../edit/cib_change.ts";
 import {
+  type AgentNameAndMetadata,
   checkAgentParameterNames,
   checkRequiredParameters,
   defaultOperationsOfAgent,
   findPcsAgent,
-  type PcsAgent,
-  type PcsOperation,
+  type PcsOperationAttributes,
 } from "./agents.ts";
 import {
   parseNameValueWords,
@@ -25,7 +29,7 @@ import {
   buildCibElement,
   cibChangeToAdd,
   cibChangeToDelete,
-  type PcsCommandReader,
+  type PcsCommandToCibChanges,
   type PcsParseContext,
   requireValidCibId,
   uniqueCibId,
@@ -45,7 +49,7 @@ function attributeSet(name: string, values: NameValuePairUpdates): readonly XmlE
 const OPERATION_OPTIONS = ("id interval timeout on-fail role enabled start-delay interval-origin " +
   "record-pending description OCF_CHECK_LEVEL").split(" ");
 
-function readOperation(name: string, words: readonly string[]): PcsOperation {
+function readOperation(name: string, words: readonly string[]): PcsOperationAttributes {
   if (!/^[\w-]+$/.test(name)) {
     throwPcsError("an operation must begin with its name, such as monitor");
   }
@@ -53,7 +57,7 @@ function readOperation(name: string, words: readonly string[]): PcsOperation {
 }
 
 /** Parses the `op` clauses. One `op` keyword may introduce several operations. */
-const readOperations = (clauses: readonly PcsClause[]): readonly PcsOperation[] =>
+const readOperations = (clauses: readonly PcsClause[]): readonly PcsOperationAttributes[] =>
   clauses.filter(({ keyword }) => keyword === "op")
     .flatMap(({ words }) => splitPcsClauses(words, (word) => !word.includes("=")))
     .filter(({ keyword, words }) => keyword !== "" || words.length > 0)
@@ -64,7 +68,7 @@ const readOperations = (clauses: readonly PcsClause[]): readonly PcsOperation[] 
     );
 
 const operationElement = (
-  { OCF_CHECK_LEVEL = "", role, ...attributes }: PcsOperation,
+  { OCF_CHECK_LEVEL = "", role, ...attributes }: PcsOperationAttributes,
 ): XmlElement =>
   buildCibElement(
     "op",
@@ -72,7 +76,7 @@ const operationElement = (
     attributeSet("instance_attributes", new Map([["OCF_CHECK_LEVEL", OCF_CHECK_LEVEL || null]])),
   );
 
-const newOperation = (operation: PcsOperation): XmlElement =>
+const newOperation = (operation: PcsOperationAttributes): XmlElement =>
   operationElement({ interval: operation["name"] === "monitor" ? "60s" : "0s", ...operation });
 
 /** The agent that a `create` command names, or the agent of the resource that is changed. */
@@ -96,7 +100,7 @@ export function agentOfPcsCommand(
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
-export const readResourceCreateCommand: PcsCommandReader = (command, { config, agents }) => {
+export const readResourceCreateCommand: PcsCommandToCibChanges = (command, { config, agents }) => {
   const { words: [id = "", , ...rest], options } = command;
   if (rest.includes("bundle")) {
     throwPcsError("hb does not support bundles; use ocf:heartbeat:podman");
@@ -124,7 +128,7 @@ export const readResourceCreateCommand: PcsCommandReader = (command, { config, a
   }
   const given = readOperations(clauses);
   const onlyMonitors = options.has("--no-default-ops") || agent.name.startsWith("stonith:");
-  const wanted: readonly string[] = onlyMonitors ? ["monitor"] : ACTIONS_WITH_TIMEOUT;
+  const wanted: readonly string[] = onlyMonitors ? ["monitor"] : ACTIONS_WITH_CONFIGURABLE_TIMEOUT;
   const isPromotable = parent?.keyword === "promotable" || rest.includes("promotable=true");
   const defaults = defaultOperationsOfAgent(agent, isPromotable).filter(({ name = "" }) =>
     wanted.includes(name) && (name !== "notify" || notifies(rest)) &&
@@ -208,12 +212,12 @@ function cloneElement(
 function currentAgent(
   command: PcsSubcommand<unknown>,
   { config, agents }: PcsParseContext,
-): PcsAgent | undefined {
+): AgentNameAndMetadata | undefined {
   const name = agentOfPcsCommand(command, config);
   return [...agents.values()].flat().find((agent) => agent.name === name);
 }
 
-export const readResourceCloneCommand: PcsCommandReader = (command, context) => {
+export const readResourceCloneCommand: PcsCommandToCibChanges = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
   const group = config.groups.find(({ members }) => members.some((member) => member === id));
@@ -239,7 +243,7 @@ export const readResourceCloneCommand: PcsCommandReader = (command, context) => 
   ];
 };
 
-export const readResourceUpdateCommand: PcsCommandReader = (command, context) => {
+export const readResourceUpdateCommand: PcsCommandToCibChanges = (command, context) => {
   const [id = "", ...rest] = command.words;
   const clauses = splitPcsClauses(rest, (word) => word === "op" || word === "meta");
   const params = parseNameValueUpdates(wordsOfPcsClause(clauses, ""));
@@ -261,7 +265,7 @@ export const readResourceUpdateCommand: PcsCommandReader = (command, context) =>
   ];
 };
 
-export const readResourceDeleteCommand: PcsCommandReader = ({ name, words }, { config }) => {
+export const readResourceDeleteCommand: PcsCommandToCibChanges = ({ name, words }, { config }) => {
   const isDevice = name.startsWith("stonith");
   const known = isDevice
     ? config.fencing.devices.map(({ name }): string => name)
@@ -273,22 +277,24 @@ export const readResourceDeleteCommand: PcsCommandReader = ({ name, words }, { c
   );
 };
 
-export const readOperationAddCommand: PcsCommandReader = (
+export const readOperationAddCommand: PcsCommandToCibChanges = (
   { words: [id = "", name = "", ...rest] },
 ) => [
   { kind: "op-add", id, op: newOperation(readOperation(name, rest)) },
 ];
 
-const OPERATION_ID = new RegExp(`^(.+)-(${ACTIONS_WITH_TIMEOUT.join("|")})-interval-(\\w+)$`);
+const OPERATION_ID = new RegExp(
+  `^(.+)-(${ACTIONS_WITH_CONFIGURABLE_TIMEOUT.join("|")})-interval-(\\w+)$`,
+);
 
-export const readPcsOpRemoveCommand: PcsCommandReader = (
+export const readPcsOpRemoveCommand: PcsCommandToCibChanges = (
   { words: [first = "", action, ...rest] },
 ) => {
   if (action !== undefined) {
     return [{ kind: "op-remove", id: first, op: operationElement(readOperation(action, rest)) }];
   }
   const [, id = "", name = "", interval = ""] = OPERATION_ID.exec(first) ?? [];
-  if (readDurationMillis(interval) === null) {
+  if (parseCibDurationMillis(interval) === null) {
     throwPcsError(`operation '${first}' does not exist; see pcs resource config`);
   }
   return [{ kind: "op-remove", id, op: buildCibElement("op", { name, interval }) }];
@@ -298,8 +304,8 @@ export const readPcsOpRemoveCommand: PcsCommandReader = (
  * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
  * removed from group members.
  */
-export const pcsReaderClearingMetaAttribute =
-  (attribute: string): PcsCommandReader => ({ words }, { config }) =>
+export const createPcsUnsetMetaCommandReader =
+  (attribute: string): PcsCommandToCibChanges => ({ words }, { config }) =>
     words.flatMap((id) => {
       const clone = config.clones.find(({ name, of }) => name === id || of === id);
       const ids = clone === undefined ? [id] : [clone.name, clone.of];

@@ -1,21 +1,21 @@
 /** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
 import { ok } from "../../../base/mod.ts";
-import { baseNameOf, type ConversionOutcomes, type SourceStatement } from "../statement.ts";
+import { baseNameOf, type SourceStatement, type StatementConversionTracker } from "../statement.ts";
 import type { ConversionTask, InputFile } from "../task.ts";
 import type { PcsAgentsByName } from "./agents.ts";
 import {
   catchPcsError,
-  checkPcsUsage,
   findPcsSubcommand,
   parseNameValueWords,
   parsePcsCommandLine,
   type PcsCommandLine,
   type PcsSubcommand,
   throwPcsError,
+  validatePcsArguments,
 } from "./command_line.ts";
 import { agentOfPcsCommand } from "./resources.ts";
 import { convertClusterSetup, guessNodeNamesFromPcsCommands } from "./setup.ts";
-import { containsPcsCommands, parseShellCommands, ShellError } from "./shell.ts";
+import { containsPcsCommands, parseShellCommands, ShellScriptParseError } from "./shell.ts";
 import {
   applyPcsCommand,
   findPcsListingSubcommand,
@@ -60,7 +60,7 @@ function readSteps({ name: file, text }: InputFile, report: Report): readonly St
       else report(statement, line.problem);
     }
   } catch (error) {
-    if (!(error instanceof ShellError)) throw error;
+    if (!(error instanceof ShellScriptParseError)) throw error;
     report(
       { file, ...error.at, text: "shell syntax" },
       `${error.message}. The conversion ends before this command`,
@@ -130,7 +130,11 @@ export function convertPcsScripts(
   return [...run.finish().trimEnd().split("\n"), ""];
 }
 
-function reporting(account: ConversionOutcomes, statement: SourceStatement, act: () => void): void {
+function reporting(
+  account: StatementConversionTracker,
+  statement: SourceStatement,
+  act: () => void,
+): void {
   const result = catchPcsError(act);
   if (!result.ok) account.refused(statement, result.problem);
 }
@@ -154,7 +158,7 @@ class ScriptRun {
 
   constructor(
     private text: string,
-    private readonly account: ConversionOutcomes,
+    private readonly account: StatementConversionTracker,
     private readonly agents: PcsAgentsByName,
   ) {}
 
@@ -176,7 +180,7 @@ class ScriptRun {
         "this command cannot be converted; if pcs help lists it, run it after starting hb",
       );
     }
-    checkPcsUsage(command).forEach((warning) => this.account.needless(statement, warning));
+    validatePcsArguments(command).forEach((warning) => this.account.needless(statement, warning));
     // The host that runs hb convert may lack the agent. Add --force so that the resource is still
     // converted.
     const [agent] = this.agents.get(agentOfPcsCommand(command, null) ?? "") ?? [];

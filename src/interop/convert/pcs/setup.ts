@@ -7,12 +7,12 @@ import { CibIdToNameMap } from "../pacemaker/names.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { ConversionTask } from "../task.ts";
 import {
-  checkPcsUsage,
   parseNameValueWords,
   type PcsClause,
   type PcsCommandLine,
   splitPcsClauses,
   throwPcsError,
+  validatePcsArguments,
   wordsOfPcsClause,
 } from "./command_line.ts";
 
@@ -49,7 +49,7 @@ interface Setup {
 /** @param line the command line after "cluster setup". */
 export function parsePcsClusterSetup(line: PcsCommandLine): Setup {
   const words = [line.options.get("--name") ?? [], line.words].flat();
-  checkPcsUsage({
+  validatePcsArguments({
     ...line,
     words,
     name: "cluster setup",

@@ -5,14 +5,14 @@
  */
 import type { XmlPosition } from "../../cib/mod.ts";
 
-export interface ShellCommand {
+export interface ParsedShellCommand {
   readonly at: XmlPosition;
   readonly words: readonly string[];
   /** The target of `> FILE`. */
   readonly output: string | null;
 }
 
-export class ShellError extends Error {
+export class ShellScriptParseError extends Error {
   constructor(readonly at: XmlPosition, message: string) {
     super(message);
   }
@@ -45,9 +45,9 @@ const KEYWORDS = /^(?:if|for|while|until|case|select|function|eval|source|alias|
 /**
  * Yields the commands of a shell script or terminal transcript in order.
  *
- * @throws ShellError at unsupported syntax, after yielding the commands before it.
+ * @throws ShellScriptParseError at unsupported syntax, after yielding the commands before it.
  */
-export function* parseShellCommands(text: string): Generator<ShellCommand> {
+export function* parseShellCommands(text: string): Generator<ParsedShellCommand> {
   const scanner = new Scanner(text.replace(/^\uFEFF/, "").replaceAll(/\r\n?/g, "\n"));
   while (!scanner.isEnd) {
     const command = scanner.command();
@@ -69,7 +69,7 @@ class Scanner {
     return this.#offset >= this.text.length;
   }
 
-  command(): ShellCommand {
+  command(): ParsedShellCommand {
     // In a transcript, a line without a prompt is the output of a command.
     if (this.#prompt !== null && this.#place.column === 1 && this.#take(this.#prompt) === null) {
       this.#take(/[^\n]*/y);
@@ -121,9 +121,9 @@ class Scanner {
           if (index > 0) words.push(null);
           if (part !== "") append(part);
         });
-      } else if (next === "'") throw new ShellError(at, "the quote is not closed");
+      } else if (next === "'") throw new ShellScriptParseError(at, "the quote is not closed");
       else if (next === "\u00A0") {
-        throw new ShellError(at, "replace the no-break space with a space");
+        throw new ShellScriptParseError(at, "replace the no-break space with a space");
       } else if (next === ">" && this.#offset > start) break;
       else throw unsupported(at, `the shell operator "${next}"`);
     }
@@ -135,7 +135,7 @@ class Scanner {
     let value = "";
     this.#take(/"/y);
     while (this.#take(/"/y) === null) {
-      if (this.isEnd) throw new ShellError(at, "the quote is not closed");
+      if (this.isEnd) throw new ShellScriptParseError(at, "the quote is not closed");
       if (this.#continues()) continue;
       const literal = this.#take(/\\([$`"\\])|\\|[^$`"\\]+/y);
       value += literal === null ? this.#variable(/\$(?=[\s"'])/y) : literal[1] ?? literal[0];
@@ -172,5 +172,8 @@ class Scanner {
   }
 }
 
-const unsupported = (at: XmlPosition, what: string): ShellError =>
-  new ShellError(at, `hb convert cannot evaluate ${what}; write out the resulting pcs commands`);
+const unsupported = (at: XmlPosition, what: string): ShellScriptParseError =>
+  new ShellScriptParseError(
+    at,
+    `hb convert cannot evaluate ${what}; write out the resulting pcs commands`,
+  );

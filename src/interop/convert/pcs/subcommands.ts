@@ -22,17 +22,17 @@ import {
   readResourceClearCommand,
   resourceSetConstraintReader,
 } from "./constraints.ts";
-import type { PcsCommandReader } from "./context.ts";
+import type { PcsCommandToCibChanges } from "./context.ts";
 import {
   readFencingLevelAddCommand,
   readFencingLevelClearCommand,
   readFencingLevelRemoveCommand,
 } from "./fencing_levels.ts";
-import { parseIncompleteClusterConfig, type UnfinishedConfig } from "./intermediate.ts";
+import { type IncompleteClusterConfig, parseIncompleteClusterConfig } from "./intermediate.ts";
 import {
   cibChangeToAddGroupMembers,
+  createPcsUnsetMetaCommandReader,
   parseNameValueUpdates,
-  pcsReaderClearingMetaAttribute,
   readOperationAddCommand,
   readPcsOpRemoveCommand,
   readResourceCloneCommand,
@@ -42,10 +42,10 @@ import {
 } from "./resources.ts";
 
 export interface PcsEditSubcommand extends PcsSyntax {
-  readonly read: PcsCommandReader;
+  readonly read: PcsCommandToCibChanges;
 }
 
-const edit = (usage: string, read: PcsCommandReader): PcsEditSubcommand => ({
+const edit = (usage: string, read: PcsCommandToCibChanges): PcsEditSubcommand => ({
   usage: `${usage} [--wait]`,
   read,
 });
@@ -103,9 +103,9 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   "resource ungroup": groupRemove,
   "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", readResourceCloneCommand),
   "resource unclone": edit("RESOURCE", ({ words: [id = ""] }) => [{ kind: "unclone", id }]),
-  "resource enable": edit("RESOURCE…", pcsReaderClearingMetaAttribute("target-role")),
+  "resource enable": edit("RESOURCE…", createPcsUnsetMetaCommandReader("target-role")),
   "resource disable": setMeta("target-role", "Stopped"),
-  "resource manage": edit("RESOURCE…", pcsReaderClearingMetaAttribute("is-managed")),
+  "resource manage": edit("RESOURCE…", createPcsUnsetMetaCommandReader("is-managed")),
   "resource unmanage": setMeta("is-managed", "false"),
   "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", readBanOrMoveCommand),
   "resource clear": edit("RESOURCE [NODE] [--promoted]", readResourceClearCommand),
@@ -154,13 +154,15 @@ export const PCS_LISTING_SUBCOMMANDS = [
   "constraint order",
 ] as const;
 
-export type PcsListing = typeof PCS_LISTING_SUBCOMMANDS[number];
+export type PcsListingSubcommandName = typeof PCS_LISTING_SUBCOMMANDS[number];
 
 /**
  * Finds a subcommand that prints part of the configuration. The `words` of the result select
  * objects by name.
  */
-export function findPcsListingSubcommand(line: PcsCommandLine): PcsSubcommand<PcsListing> | null {
+export function findPcsListingSubcommand(
+  line: PcsCommandLine,
+): PcsSubcommand<PcsListingSubcommandName> | null {
   const found = findPcsSubcommand(
     Object.fromEntries(
       PCS_LISTING_SUBCOMMANDS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
@@ -172,7 +174,7 @@ export function findPcsListingSubcommand(line: PcsCommandLine): PcsSubcommand<Pc
     : null;
 }
 
-interface Applied extends Pick<UnfinishedConfig, "incomplete"> {
+interface Applied extends Pick<IncompleteClusterConfig, "incomplete"> {
   readonly text: string;
   /**
    * Messages for the administrator about settings that behave differently in hb than in Pacemaker.

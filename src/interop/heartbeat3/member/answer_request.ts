@@ -4,13 +4,13 @@
  */
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { ALL_GROUPS } from "./group_ownership.ts";
+import { LOCAL_AND_FOREIGN_GROUPS } from "./group_ownership.ts";
 import type { HeartbeatMemberState } from "./member_view.ts";
 
 /**
  * Executes an operator's request. Returns null if it was accepted, or the reason for the refusal.
  */
-export function executeOperatorRequest(
+export function executeHeartbeat3AdminRequest(
   request: Request,
   sources: HeartbeatMemberState,
   now: Instant,
@@ -20,9 +20,9 @@ export function executeOperatorRequest(
     case "standby":
       if (!request.on) return NOTHING_LASTS;
       if (request.lasts !== undefined) return NOTHING_ENDS;
-      if (request.node === self) return takeover.give(ALL_GROUPS, now);
+      if (request.node === self) return takeover.give(LOCAL_AND_FOREIGN_GROUPS, now);
       return request.node === partner
-        ? takeover.take(ALL_GROUPS)
+        ? takeover.take(LOCAL_AND_FOREIGN_GROUPS)
         : `there is no node ${request.node}`;
     case "move":
       return move(request.unit, request.to, sources, now);

@@ -8,7 +8,7 @@ export type GroupOwnership = number;
 export const NO_GROUPS: GroupOwnership = 0;
 export const LOCAL_GROUPS: GroupOwnership = 1;
 export const FOREIGN_GROUPS: GroupOwnership = 2;
-export const ALL_GROUPS: GroupOwnership = LOCAL_GROUPS | FOREIGN_GROUPS;
+export const LOCAL_AND_FOREIGN_GROUPS: GroupOwnership = LOCAL_GROUPS | FOREIGN_GROUPS;
 
 const RSC_HOLD_VALUES = ["none", "local", "foreign", "all"];
 
@@ -25,5 +25,5 @@ export function parseGroupOwnership(value: string | null): GroupOwnership | null
  * Converts an ownership mask to the other node's point of view: one node's local groups are its
  * peer's foreign groups.
  */
-export const ownershipFromPeerView = (held: GroupOwnership): GroupOwnership =>
+export const swapLocalAndForeignGroups = (held: GroupOwnership): GroupOwnership =>
   ((held & LOCAL_GROUPS) << 1) | ((held & FOREIGN_GROUPS) >> 1);

@@ -6,11 +6,11 @@
 import type { Executor } from "../../../engine/executor/mod.ts";
 import {
   type DispatchedActionName,
-  earliest,
+  earliestInstant,
   type Event,
   type Instant,
+  instantAfter,
   isVirtualIp,
-  later,
   type Millis,
   NEVER,
   type NodeName,
@@ -34,7 +34,7 @@ const GRATUITOUS_ARP_INTERVAL: Millis = 1000;
 
 type Reports = Readonly<Record<ResourceId, ResourceReport>>;
 
-export class GroupRunner {
+export class HaresourcesGroupReconciler {
   #wanted: ReadonlySet<UnitName> = new Set();
   /** Groups that failed to start on this node. */
   readonly #givenUp = new Set<UnitName>();
@@ -106,7 +106,7 @@ export class GroupRunner {
    */
   announce(length: Millis, now: Instant): void {
     this.#announceAt = now;
-    this.#announceUntil = later(now, length);
+    this.#announceUntil = instantAfter(now, length);
   }
 
   settle(now: Instant): readonly Event[] {
@@ -121,7 +121,7 @@ export class GroupRunner {
   }
 
   deadline(): Instant {
-    return earliest(this.executor.deadline(), this.#stopRetryAt, this.#announceAt);
+    return earliestInstant(this.executor.deadline(), this.#stopRetryAt, this.#announceAt);
   }
 
   /** Retries the groups that failed to start. */
@@ -163,7 +163,7 @@ export class GroupRunner {
 
   #stop(id: ResourceId | undefined, report: ResourceReport | undefined, now: Instant): void {
     if (report?.state === "stopFailed") {
-      if (this.#stopRetryAt === NEVER) this.#stopRetryAt = later(now, STOP_RETRY_INTERVAL);
+      if (this.#stopRetryAt === NEVER) this.#stopRetryAt = instantAfter(now, STOP_RETRY_INTERVAL);
       if (this.#stopRetryAt > now) return;
     }
     this.#order(id, "stop");
@@ -179,7 +179,7 @@ export class GroupRunner {
   }
 
   #announceAll(now: Instant): void {
-    const next = later(now, GRATUITOUS_ARP_INTERVAL);
+    const next = instantAfter(now, GRATUITOUS_ARP_INTERVAL);
     this.#announceAt = next <= this.#announceUntil ? next : NEVER;
     for (const { agent, id } of this.lines.flatMap(({ unit }) => unit.members)) {
       const { state, busy } = this.#reports[id] ?? {};

@@ -11,21 +11,27 @@
  *     giver ◄─ taker   ask_resources done    the groups have started
  *     giver ◄─ taker   resource              advertises what the taker now owns
  */
-import { messageFieldValue, type ReceivedHeartbeatMessage } from "../protocol/mod.ts";
-import { earliest, type Instant, later, type Millis, NEVER } from "../../../model/mod.ts";
-import type { GroupRunner } from "./group_runner.ts";
+import { heartbeatMessageFieldValue, type ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import {
-  ALL_GROUPS,
+  earliestInstant,
+  type Instant,
+  instantAfter,
+  type Millis,
+  NEVER,
+} from "../../../model/mod.ts";
+import type { HaresourcesGroupReconciler } from "./group_runner.ts";
+import {
   FOREIGN_GROUPS,
   formatGroupOwnership,
   type GroupOwnership,
+  LOCAL_AND_FOREIGN_GROUPS,
   LOCAL_GROUPS,
   NO_GROUPS,
-  ownershipFromPeerView,
   parseGroupOwnership,
+  swapLocalAndForeignGroups,
 } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
-import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
+import type { GroupOwnershipProtocol, TakeoverContext } from "./takeover.ts";
 
 /**
  * Two timeouts with the same values as in Heartbeat. `START_DELAY` is the wait before groups are
@@ -65,7 +71,7 @@ type Handover =
   }
   | { readonly role: "taker"; step: "waits" | "starts"; what: GroupOwnership; until: Instant };
 
-export class HandshakeTakeoverProtocol implements TakeoverProtocol {
+export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
   #stage: Stage = "waiting";
   #held: GroupOwnership = NO_GROUPS;
   #theirs: GroupOwnership = NO_GROUPS;
@@ -95,7 +101,7 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
 
   constructor(
     private readonly host: TakeoverContext,
-    private readonly groups: GroupRunner,
+    private readonly groups: HaresourcesGroupReconciler,
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}
 
@@ -131,9 +137,10 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
       case "ask_resources":
         return this.#receiveHandoverMessage(received, now);
       case "hb_takeover": {
-        const wanted = parseGroupOwnership(messageFieldValue(received.message, "rsc_hold")) ??
-          ALL_GROUPS;
-        this.give(ownershipFromPeerView(wanted), now);
+        const wanted =
+          parseGroupOwnership(heartbeatMessageFieldValue(received.message, "rsc_hold")) ??
+            LOCAL_AND_FOREIGN_GROUPS;
+        this.give(swapLocalAndForeignGroups(wanted), now);
       }
     }
   }
@@ -143,15 +150,15 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
     this.#isPartnerSettled = true;
     this.#theirs = NO_GROUPS;
     if (this.#stage === "leaving" || this.#stage === "left") return;
-    this.#taken = how === "silent" ? ALL_GROUPS & ~this.#held : NO_GROUPS;
+    this.#taken = how === "silent" ? LOCAL_AND_FOREIGN_GROUPS & ~this.#held : NO_GROUPS;
     this.#owesFailback = true;
     this.#stage = "settled";
-    this.#takeMore(ALL_GROUPS);
+    this.#takeMore(LOCAL_AND_FOREIGN_GROUPS);
   }
 
   partnerReturned(): void {
     if (this.#stage !== "settled") return;
-    this.#theirs = ownershipFromPeerView(ALL_GROUPS & ~this.#held | this.#taken);
+    this.#theirs = swapLocalAndForeignGroups(LOCAL_AND_FOREIGN_GROUPS & ~this.#held | this.#taken);
     this.#isPartnerSettled = true;
     this.#isTakingOver = false;
     this.#hold(this.#held & ~this.#taken);
@@ -172,7 +179,7 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
     const why = this.#handoverRefusal();
     if (why !== null) return why;
     this.#isPartnerSettled = false;
-    this.#handover = { role: "giver", step: "asks", what, until: later(now, REPLY_TIMEOUT) };
+    this.#handover = { role: "giver", step: "asks", what, until: instantAfter(now, REPLY_TIMEOUT) };
     this.#sendHandoverMessage("me", what);
     return null;
   }
@@ -198,7 +205,7 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
       return this.host.say({ t: "shutdone", st: "dead" });
     }
     if (this.#stage === "undecided") {
-      if (this.#claimAt === NEVER) this.#claimAt = later(now, START_DELAY);
+      if (this.#claimAt === NEVER) this.#claimAt = instantAfter(now, START_DELAY);
       if (this.#claimAt <= now) this.#decide();
     }
     this.#advanceHandover(now);
@@ -219,11 +226,11 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
   }
 
   deadline(): Instant {
-    return earliest(
+    return earliestInstant(
       this.#stage === "undecided" ? this.#claimAt : NEVER,
       this.#handover?.until ?? NEVER,
-      this.#conflictSince === null ? NEVER : later(this.#conflictSince, UNOWNED_GROUP_DELAY),
-      this.#givenUpAt === null ? NEVER : later(this.#givenUpAt, FAILED_START_HANDOVER_DELAY),
+      this.#conflictSince === null ? NEVER : instantAfter(this.#conflictSince, UNOWNED_GROUP_DELAY),
+      this.#givenUpAt === null ? NEVER : instantAfter(this.#givenUpAt, FAILED_START_HANDOVER_DELAY),
     );
   }
 
@@ -235,13 +242,13 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
   }
 
   #receiveHoldings({ message, generation, seq }: ReceivedHeartbeatMessage, now: Instant): void {
-    const held = parseGroupOwnership(messageFieldValue(message, "rsc_hold"));
+    const held = parseGroupOwnership(heartbeatMessageFieldValue(message, "rsc_hold"));
     const { generation: lastGeneration, seq: last } = this.#latest;
     if (held === null || (generation === lastGeneration && seq < last)) return;
     this.#latest = { generation, seq };
-    const isWhole = messageFieldValue(message, "rtype") === "full" || held === NO_GROUPS;
+    const isWhole = heartbeatMessageFieldValue(message, "rtype") === "full" || held === NO_GROUPS;
     this.#theirs = isWhole ? held : this.#theirs | held;
-    const isSettled = messageFieldValue(message, "isstable");
+    const isSettled = heartbeatMessageFieldValue(message, "isstable");
     if (isSettled === "0") {
       this.#isPartnerSettled = false;
       if (this.#stage === "starting") this.#stage = "undecided";
@@ -254,7 +261,7 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
     this.#isPartnerSettled = true;
     if (this.#stage === "starting" || this.#stage === "undecided") {
       // Drop the groups that the peer has taken over in the meantime.
-      this.#hold(this.#held & ~ownershipFromPeerView(this.#theirs));
+      this.#hold(this.#held & ~swapLocalAndForeignGroups(this.#theirs));
       return this.#decide();
     }
     if (!wasSettled) this.#sendHoldings();
@@ -271,13 +278,19 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
   }
 
   #receiveHandoverMessage({ message }: ReceivedHeartbeatMessage, now: Instant): void {
-    const what = parseGroupOwnership(messageFieldValue(message, "rsc_hold")) ?? ALL_GROUPS;
-    const info = messageFieldValue(message, "info");
+    const what = parseGroupOwnership(heartbeatMessageFieldValue(message, "rsc_hold")) ??
+      LOCAL_AND_FOREIGN_GROUPS;
+    const info = heartbeatMessageFieldValue(message, "info");
     const handover = this.#handover;
     if (info === "me") {
       if (this.#handoverRefusal() !== null) return;
       this.#isPartnerSettled = false;
-      this.#handover = { role: "taker", step: "waits", what, until: later(now, REPLY_TIMEOUT) };
+      this.#handover = {
+        role: "taker",
+        step: "waits",
+        what,
+        until: instantAfter(now, REPLY_TIMEOUT),
+      };
       return this.#sendHandoverMessage("other", what);
     }
     if (info === "other" && handover?.role === "giver" && handover.step === "asks") {
@@ -291,7 +304,7 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
     if (handover.role === "taker" && handover.step === "waits") {
       handover.step = "starts";
       handover.what = what;
-      this.#hold(this.#held | ownershipFromPeerView(what));
+      this.#hold(this.#held | swapLocalAndForeignGroups(what));
     } else if (handover.role === "giver" && handover.step === "waits") {
       this.#handover = null;
       this.#sendHoldings();
@@ -324,14 +337,18 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
    * this node, this node starts them. If both nodes own a group, this node stops it.
    */
   #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
-    const both = this.#held & ownershipFromPeerView(this.#theirs);
-    const isOrphaned = ((this.#held | ownershipFromPeerView(this.#theirs)) & LOCAL_GROUPS) === 0;
+    const both = this.#held & swapLocalAndForeignGroups(this.#theirs);
+    const isOrphaned =
+      ((this.#held | swapLocalAndForeignGroups(this.#theirs)) & LOCAL_GROUPS) === 0;
     if (!isCalm || (both === NO_GROUPS && !isOrphaned)) {
       this.#conflictSince = null;
       return;
     }
     this.#conflictSince ??= now;
-    if (later(this.#conflictSince, isOrphaned ? UNOWNED_GROUP_DELAY : SPLIT_BRAIN_TIMEOUT) > now) {
+    if (
+      instantAfter(this.#conflictSince, isOrphaned ? UNOWNED_GROUP_DELAY : SPLIT_BRAIN_TIMEOUT) >
+        now
+    ) {
       return;
     }
     this.#conflictSince = null;
@@ -346,7 +363,7 @@ export class HandshakeTakeoverProtocol implements TakeoverProtocol {
     else this.#givenUpAt ??= now;
     if (
       this.#givenUpAt === null || !isCalm ||
-      later(this.#givenUpAt, FAILED_START_HANDOVER_DELAY) > now
+      instantAfter(this.#givenUpAt, FAILED_START_HANDOVER_DELAY) > now
     ) return;
     this.#givenUpAt = null;
     this.give(given.reduce((all, { side }) => all | side, NO_GROUPS), now);

@@ -9,10 +9,10 @@ import {
   Executor,
 } from "../../../engine/executor/mod.ts";
 import {
-  type AuthKeys,
   buildHeartbeatMessage,
   type HeartbeatMessage,
   HeartbeatReliableChannel,
+  type ParsedAuthkeysFile,
   type ReceivedHeartbeatMessage,
 } from "../protocol/mod.ts";
 import { assert } from "../../../base/mod.ts";
@@ -21,38 +21,38 @@ import {
   type ClusterKeys,
   EffectQueue,
   type Event,
+  type HbReleaseInfo,
   type HeartbeatConfig,
   type Instant,
-  later,
+  instantAfter,
   type LinkName,
   type Millis,
   NEVER,
   type NodeName,
-  type Release,
   type ResourceId,
   WallClock,
   type WallTime,
 } from "../../../model/mod.ts";
 import {
+  type ClusterStatusSnapshot,
   ComponentDeadlines,
   type Effect,
   type EngineInput,
-  handleHostEvent,
+  handleProcessExitOrInterfaceEvent,
   LocalLinkStates,
-  RejectedDatagramLog,
-  type Snapshot,
+  RejectedDatagramCounter,
 } from "../../../engine/node/mod.ts";
-import { executeOperatorRequest } from "./answer_request.ts";
-import { GroupRunner } from "./group_runner.ts";
+import { executeHeartbeat3AdminRequest } from "./answer_request.ts";
+import { HaresourcesGroupReconciler } from "./group_runner.ts";
 import { HandshakeTakeoverProtocol } from "./handshake.ts";
-import { LegacyTakeover } from "./legacy.ts";
+import { LegacyAutoFailbackProtocol } from "./legacy.ts";
 import { type HaresourcesLine, haresourcesLinesOf } from "./haresources_lines.ts";
 import { heartbeatMemberSnapshot, type HeartbeatMemberState } from "./member_view.ts";
-import { HeartbeatPeer, UPGRADE_FLAG_FIELD } from "./partner.ts";
-import type { TakeoverProtocol } from "./takeover.ts";
-import { effectToActivateConfig, ProtocolUpgrade } from "./upgrade.ts";
+import { Heartbeat3PeerLivenessTracker, PROTOCOL_SWITCH_FIELD_NAME } from "./partner.ts";
+import type { GroupOwnershipProtocol } from "./takeover.ts";
+import { effectToActivateConfig, SwitchToNativeProtocol } from "./upgrade.ts";
 
-export interface HeartbeatMemberOptions {
+export interface Heartbeat3MemberEngineOptions {
   readonly config: ClusterConfig;
   readonly self: NodeName;
   /**
@@ -65,13 +65,13 @@ export interface HeartbeatMemberOptions {
    * this node has sent before.
    */
   readonly heartbeatGeneration: number;
-  readonly authkeys: AuthKeys;
+  readonly authkeys: ParsedAuthkeysFile;
   /**
    * The signing keys of hb's own protocol. They let this node recognize that the peer has already
    * switched from Heartbeat 3 to that protocol.
    */
   readonly keys: ClusterKeys;
-  readonly release: Release;
+  readonly release: HbReleaseInfo;
   readonly wall: WallTime;
   readonly now: Instant;
 }
@@ -89,19 +89,19 @@ const RETRANSMISSION_WAIT: Millis = 1000;
  */
 const SPLIT_BRAIN_DURATION: Millis = 10_000;
 
-export class HeartbeatMember {
-  readonly #init: HeartbeatMemberOptions;
+export class Heartbeat3MemberEngine {
+  readonly #init: Heartbeat3MemberEngineOptions;
   #config: ClusterConfig;
   #lines: readonly HaresourcesLine[];
   #agents: AgentTraitsMap | null = null;
   readonly #exchange: HeartbeatReliableChannel;
-  readonly #partner: HeartbeatPeer;
+  readonly #partner: Heartbeat3PeerLivenessTracker;
   readonly #executor: Executor;
-  readonly #groups: GroupRunner;
-  readonly #takeover: TakeoverProtocol;
-  readonly #upgrade: ProtocolUpgrade;
+  readonly #groups: HaresourcesGroupReconciler;
+  readonly #takeover: GroupOwnershipProtocol;
+  readonly #upgrade: SwitchToNativeProtocol;
   readonly #links: LocalLinkStates;
-  readonly #rejected = new RejectedDatagramLog();
+  readonly #rejected = new RejectedDatagramCounter();
   readonly #wall = new WallClock();
   readonly #counts = { sent: 0, received: 0 };
   #phase: "starting" | "joined" | "leaving" = "starting";
@@ -116,7 +116,7 @@ export class HeartbeatMember {
   readonly #out = new EffectQueue<Effect>();
   readonly #deadlines: ComponentDeadlines;
 
-  constructor(init: HeartbeatMemberOptions) {
+  constructor(init: Heartbeat3MemberEngineOptions) {
     const { config, self, now } = init;
     this.#init = init;
     this.#config = config;
@@ -131,14 +131,19 @@ export class HeartbeatMember {
       init.heartbeatGeneration,
       init.authkeys,
     );
-    this.#partner = new HeartbeatPeer(partner, config, now);
+    this.#partner = new Heartbeat3PeerLivenessTracker(partner, config, now);
     this.#executor = new Executor(deriveExecutorSettings(config, null, self), {}, () => "");
-    this.#groups = new GroupRunner(self, init.generation, this.#executor, this.#lines);
+    this.#groups = new HaresourcesGroupReconciler(
+      self,
+      init.generation,
+      this.#executor,
+      this.#lines,
+    );
     this.#links = new LocalLinkStates(self, config.links);
-    this.#upgrade = new ProtocolUpgrade(this.#partner, config, init.keys);
+    this.#upgrade = new SwitchToNativeProtocol(this.#partner, config, init.keys);
     this.#askNodesAt = this.#nextHeartbeatAt = now;
     const TakeoverClass = heartbeatOf(config).legacyFailback
-      ? LegacyTakeover
+      ? LegacyAutoFailbackProtocol
       : HandshakeTakeoverProtocol;
     const host = {
       partner,
@@ -205,7 +210,7 @@ export class HeartbeatMember {
     return null;
   }
 
-  snapshot(now: Instant): Snapshot {
+  snapshot(now: Instant): ClusterStatusSnapshot {
     return heartbeatMemberSnapshot(this.#sources, now);
   }
 
@@ -238,7 +243,7 @@ export class HeartbeatMember {
         return this.#executor.finished(input, now);
       case "processEnded":
       case "addressInterface":
-        return handleHostEvent(input, this.#executor, now);
+        return handleProcessExitOrInterfaceEvent(input, this.#executor, now);
       case "linkState":
         return this.#emit(...this.#links.set(input.link, input.state === "up", input.why, now));
       case "agents":
@@ -247,7 +252,7 @@ export class HeartbeatMember {
       case "reconfigure":
         return this.#reconfigure(input, now);
       case "request": {
-        const problem = executeOperatorRequest(input.request, this.#sources, now);
+        const problem = executeHeartbeat3AdminRequest(input.request, this.#sources, now);
         this.#out.push({ kind: "reply", id: input.id, problem });
         return;
       }
@@ -394,7 +399,7 @@ export class HeartbeatMember {
   #join(now: Instant): void {
     const { state, name } = this.#partner;
     if (this.#asksNodes && this.#askNodesAt <= now) {
-      this.#askNodesAt = later(now, RETRANSMISSION_WAIT);
+      this.#askNodesAt = instantAfter(now, RETRANSMISSION_WAIT);
       this.#sendMessage(buildHeartbeatMessage({ t: "reqnodes", dest: name }));
     }
     const isAlone = state === "silent" || state === "left";
@@ -411,7 +416,7 @@ export class HeartbeatMember {
     if (this.#endsAt === NEVER) {
       assert(this.#groups.running.length === 0, "a node that has left runs nothing");
       this.#emit({ kind: "left" });
-      this.#endsAt = this.#partner.state === "alive" ? later(now, RETRANSMISSION_WAIT) : now;
+      this.#endsAt = this.#partner.state === "alive" ? instantAfter(now, RETRANSMISSION_WAIT) : now;
     }
     if (this.#endsAt > now) return;
     this.#isOver = true;
@@ -428,13 +433,13 @@ export class HeartbeatMember {
   }
 
   #sendHeartbeat(now: Instant): void {
-    this.#nextHeartbeatAt = later(now, this.#config.keepalive);
+    this.#nextHeartbeatAt = instantAfter(now, this.#config.keepalive);
     this.#sendMessage(buildHeartbeatMessage({
       t: "status",
       st: this.#phase === "starting" ? "up" : "active",
       dt: Math.round(this.#config.deadtime).toString(16),
       protocol: "1",
-      [UPGRADE_FLAG_FIELD]: this.#upgrade.flag(this.#takeover.isAtRest),
+      [PROTOCOL_SWITCH_FIELD_NAME]: this.#upgrade.flag(this.#takeover.isAtRest),
     }));
   }
 

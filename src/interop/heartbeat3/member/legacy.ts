@@ -5,18 +5,24 @@
  *     starting node ─► peer   ip-request        names the group by its first resource
  *     starting node ◄─ peer   ip-request-resp   the group has stopped
  */
-import { messageFieldValue, type ReceivedHeartbeatMessage } from "../protocol/mod.ts";
-import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
-import type { GroupRunner } from "./group_runner.ts";
+import { heartbeatMessageFieldValue, type ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import {
-  ALL_GROUPS,
+  type Instant,
+  instantAfter,
+  type Millis,
+  NEVER,
+  type UnitName,
+} from "../../../model/mod.ts";
+import type { HaresourcesGroupReconciler } from "./group_runner.ts";
+import {
   type GroupOwnership,
+  LOCAL_AND_FOREIGN_GROUPS,
   LOCAL_GROUPS,
   NO_GROUPS,
-  ownershipFromPeerView,
+  swapLocalAndForeignGroups,
 } from "./group_ownership.ts";
 import { findGroupByFirstResource, type HaresourcesLine } from "./haresources_lines.ts";
-import type { TakeoverContext, TakeoverProtocol } from "./takeover.ts";
+import type { GroupOwnershipProtocol, TakeoverContext } from "./takeover.ts";
 
 const REQUEST_RETRY_INTERVAL: Millis = 30_000;
 
@@ -24,7 +30,7 @@ const NO_HANDOVER =
   "with auto_failback legacy, groups move only when their preferred node starts or " +
   "their active node stops";
 
-export class LegacyTakeover implements TakeoverProtocol {
+export class LegacyAutoFailbackProtocol implements GroupOwnershipProtocol {
   #stage: "waiting" | "member" | "leaving" | "left" = "waiting";
   /**
    * Groups that this node is stopping because the peer requested them. The value is the request's
@@ -39,7 +45,7 @@ export class LegacyTakeover implements TakeoverProtocol {
 
   constructor(
     private readonly host: TakeoverContext,
-    private readonly groups: GroupRunner,
+    private readonly groups: HaresourcesGroupReconciler,
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}
 
@@ -59,8 +65,8 @@ export class LegacyTakeover implements TakeoverProtocol {
   get theirs(): GroupOwnership {
     if (!this.host.isPartnerActive()) return NO_GROUPS;
     const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));
-    return ownershipFromPeerView(
-      missing.reduce((all, { side }) => all | side, NO_GROUPS) & ALL_GROUPS,
+    return swapLocalAndForeignGroups(
+      missing.reduce((all, { side }) => all | side, NO_GROUPS) & LOCAL_AND_FOREIGN_GROUPS,
     );
   }
 
@@ -75,7 +81,7 @@ export class LegacyTakeover implements TakeoverProtocol {
 
   hear({ type, message }: ReceivedHeartbeatMessage): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
-    const key = messageFieldValue(message, "ipaddr");
+    const key = heartbeatMessageFieldValue(message, "ipaddr");
     const unit = key === null ? null : findGroupByFirstResource(this.lines(), key);
     if (key === null) return;
     if (type === "ip-request") {
@@ -84,7 +90,10 @@ export class LegacyTakeover implements TakeoverProtocol {
         this.#want([], [unit]);
       } else this.#answer(key, "no");
     }
-    if (type !== "ip-request-resp" || unit === null || messageFieldValue(message, "ok") !== "OK") {
+    if (
+      type !== "ip-request-resp" || unit === null ||
+      heartbeatMessageFieldValue(message, "ok") !== "OK"
+    ) {
       return;
     }
     this.#asked.delete(unit);
@@ -136,7 +145,7 @@ export class LegacyTakeover implements TakeoverProtocol {
       this.#answer(key, "yes");
     }
     if (this.#asked.size === 0 || this.#askAt > now) return;
-    this.#askAt = later(now, REQUEST_RETRY_INTERVAL);
+    this.#askAt = instantAfter(now, REQUEST_RETRY_INTERVAL);
     for (const { unit, key } of this.lines()) {
       if (this.#asked.has(unit.name)) this.host.say({ t: "ip-request", ipaddr: key });
     }

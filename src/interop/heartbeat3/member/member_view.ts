@@ -1,44 +1,44 @@
 /** The status of a member of a Heartbeat 3 cluster, in the form of hb's own snapshot. */
 import {
   type ClusterConfig,
+  type HbReleaseInfo,
   type Instant,
+  millisBetween,
   NO_RUNTIME_RESOURCE_OVERRIDES,
   type NodeName,
-  type Release,
   type ResourceReport,
-  since,
   STOPPED_RESOURCE_REPORT,
 } from "../../../model/mod.ts";
 import {
   buildUnitViews,
+  type ClusterStatusSnapshot,
   type LocalLinkStates,
   type NodeLifecyclePhase,
   type NodeView,
-  type Snapshot,
 } from "../../../engine/node/mod.ts";
 import type { Executor } from "../../../engine/executor/mod.ts";
-import type { AuthKeys } from "../protocol/mod.ts";
-import type { GroupRunner } from "./group_runner.ts";
-import { ownershipFromPeerView } from "./group_ownership.ts";
+import type { ParsedAuthkeysFile } from "../protocol/mod.ts";
+import type { HaresourcesGroupReconciler } from "./group_runner.ts";
+import { swapLocalAndForeignGroups } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
-import type { HeartbeatPeer } from "./partner.ts";
-import type { TakeoverProtocol } from "./takeover.ts";
+import type { Heartbeat3PeerLivenessTracker } from "./partner.ts";
+import type { GroupOwnershipProtocol } from "./takeover.ts";
 
 /**
- * The parts of `HeartbeatMember` that are needed to build a status snapshot and to execute operator
- * requests.
+ * The parts of `Heartbeat3MemberEngine` that are needed to build a status snapshot and to execute
+ * operator requests.
  */
 export interface HeartbeatMemberState {
   readonly config: ClusterConfig;
   readonly self: NodeName;
   readonly heartbeatGeneration: number;
-  readonly release: Release;
-  readonly authkeys: AuthKeys;
-  readonly partner: HeartbeatPeer;
+  readonly release: HbReleaseInfo;
+  readonly authkeys: ParsedAuthkeysFile;
+  readonly partner: Heartbeat3PeerLivenessTracker;
   readonly lines: readonly HaresourcesLine[];
-  readonly groups: GroupRunner;
+  readonly groups: HaresourcesGroupReconciler;
   readonly executor: Executor;
-  readonly takeover: TakeoverProtocol;
+  readonly takeover: GroupOwnershipProtocol;
   readonly links: LocalLinkStates;
   readonly phase: NodeLifecyclePhase;
   /**
@@ -49,12 +49,15 @@ export interface HeartbeatMemberState {
   readonly counters: Readonly<Record<string, number>>;
 }
 
-export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Instant): Snapshot {
+export function heartbeatMemberSnapshot(
+  sources: HeartbeatMemberState,
+  now: Instant,
+): ClusterStatusSnapshot {
   const { config, self, partner, groups, lines, release } = sources;
   const isPeerAlive = partner.state === "alive";
   const theirs = Object.fromEntries(
     lines.filter(({ side }) =>
-      isPeerAlive && (ownershipFromPeerView(sources.takeover.theirs) & side) !== 0
+      isPeerAlive && (swapLocalAndForeignGroups(sources.takeover.theirs) & side) !== 0
     )
       .flatMap(({ unit }) => unit.members.map(({ id }) => [id, STARTED_REPORT] as const)),
   );
@@ -163,7 +166,7 @@ function viewPartner({ partner }: HeartbeatMemberState, now: Instant): NodeView 
     because: isPeerAlive ? "heard" : state,
     generation: generation === 0 ? null : generation,
     heardAgo: generation === 0 ? null : partner.silentFor(now),
-    heardFor: isPeerAlive && aliveSince !== null ? since(aliveSince, now) : null,
+    heardFor: isPeerAlive && aliveSince !== null ? millisBetween(aliveSince, now) : null,
     late: isPeerAlive && partner.isLate,
     hearsUs: null,
     hb: null,

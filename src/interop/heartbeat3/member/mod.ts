@@ -1,12 +1,12 @@
 /**
  * Runs this node as a member of a Heartbeat 3 cluster that uses haresources.
  *
- *     datagram ─► HeartbeatReliableChannel ─┬─► HeartbeatPeer (alive, dead, left)
- *                                           └─► takeover protocol ─► GroupRunner ─► Executor
+ *     datagram ─► HeartbeatReliableChannel ─┬─► Heartbeat3PeerLivenessTracker (alive, dead, left)
+ *                                           └─► takeover protocol ─► HaresourcesGroupReconciler ─► Executor
  *
- * `HeartbeatMember` replaces hb's native engine. It has the same inputs, effects and snapshot, so
- * the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only Heartbeat's
- * weaker guarantees. See `docs/internals/protocol-versions.md`.
+ * `Heartbeat3MemberEngine` replaces hb's native engine. It has the same inputs, effects and
+ * snapshot, so the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only
+ * Heartbeat's weaker guarantees. See `docs/internals/protocol-versions.md`.
  *
  * Invariants
  * - The module is pure: no clock, no I/O.
@@ -15,4 +15,4 @@
  * - A failed stop is retried until it succeeds. Only then is the peer notified.
  * - A node announces its shutdown only after its resources have stopped.
  */
-export { HeartbeatMember, type HeartbeatMemberOptions } from "./heartbeat_member.ts";
+export { Heartbeat3MemberEngine, type Heartbeat3MemberEngineOptions } from "./heartbeat_member.ts";

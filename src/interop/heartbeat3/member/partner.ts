@@ -1,16 +1,22 @@
 /** Tracks the liveness of the other node in a two-node Heartbeat 3 cluster. */
 import {
-  messageFieldValue,
+  heartbeatMessageFieldValue,
   parseHexField,
   type ReceivedHeartbeatMessage,
 } from "../protocol/mod.ts";
-import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
+import {
+  type Instant,
+  instantAfter,
+  type Millis,
+  millisBetween,
+  type NodeName,
+} from "../../../model/mod.ts";
 
 /**
  * The peer's liveness. `unseen`: no message since this node started. `silent`: declared dead.
  * `left`: shut down cleanly; further messages of that generation are ignored.
  */
-export type HeartbeatPeerState = "unseen" | "alive" | "silent" | "left";
+export type Heartbeat3PeerState = "unseen" | "alive" | "silent" | "left";
 
 /**
  * What a message reveals about the peer:
@@ -20,7 +26,7 @@ export type HeartbeatPeerState = "unseen" | "alive" | "silent" | "left";
  */
 export type PeerLivenessChange = "none" | "newLife" | "returned";
 
-export interface HeartbeatPeerTimeouts {
+export interface Heartbeat3PeerTimeouts {
   readonly deadtime: Millis;
   readonly initdead: Millis;
 }
@@ -29,14 +35,14 @@ export interface HeartbeatPeerTimeouts {
  * The name of an extra field in `status` messages, by which nodes that run hb recognise each other.
  * Heartbeat ignores the field.
  */
-export const UPGRADE_FLAG_FIELD = "hb";
+export const PROTOCOL_SWITCH_FIELD_NAME = "hb";
 
 /**
  * The value of the field that hb adds to Heartbeat's `status` messages:
  * - `member`: the node stays in Heartbeat 3 mode.
  * - `leaves`: the node is ready to switch to hb's own protocol.
  */
-export type ProtocolUpgradeFlag = "member" | "leaves";
+export type NativeProtocolSwitchIntent = "member" | "leaves";
 
 /**
  * The upper limit for the deadtime that the peer advertises. A restarting Heartbeat node advertises
@@ -44,26 +50,26 @@ export type ProtocolUpgradeFlag = "member" | "leaves";
  */
 const MAX_DEADTIME: Millis = 3_600_000;
 
-export class HeartbeatPeer {
-  #state: HeartbeatPeerState = "unseen";
+export class Heartbeat3PeerLivenessTracker {
+  #state: Heartbeat3PeerState = "unseen";
   #lastMessageAt: Instant;
   #aliveSince: Instant | null = null;
   #generation = 0;
   /** The deadtime that the peer advertises. Heartbeat also honours this value. */
   #advertisedDeadtime: Millis = 0;
-  #hb: ProtocolUpgradeFlag | null = null;
+  #hb: NativeProtocolSwitchIntent | null = null;
   #isActive = false;
   #isLate = false;
 
-  constructor(readonly name: NodeName, private times: HeartbeatPeerTimeouts, now: Instant) {
+  constructor(readonly name: NodeName, private times: Heartbeat3PeerTimeouts, now: Instant) {
     this.#lastMessageAt = now;
   }
 
-  configure(times: HeartbeatPeerTimeouts): void {
+  configure(times: Heartbeat3PeerTimeouts): void {
     this.times = times;
   }
 
-  get state(): HeartbeatPeerState {
+  get state(): Heartbeat3PeerState {
     return this.#state;
   }
 
@@ -76,7 +82,7 @@ export class HeartbeatPeer {
    * to its latest `status` message. Null if the peer runs Heartbeat instead of hb, or has sent no
    * status yet.
    */
-  get hb(): ProtocolUpgradeFlag | null {
+  get hb(): NativeProtocolSwitchIntent | null {
     return this.#hb;
   }
 
@@ -90,7 +96,7 @@ export class HeartbeatPeer {
   }
 
   silentFor(now: Instant): Millis {
-    return since(this.#lastMessageAt, now);
+    return millisBetween(this.#lastMessageAt, now);
   }
 
   /** Whether the peer has sent no message for longer than `warntime`. */
@@ -113,8 +119,8 @@ export class HeartbeatPeer {
     if (isNew) this.#isActive = false;
     if (type === "status") {
       this.#advertisedDeadtime = Math.min(parseHexField(message, "dt") ?? 0, MAX_DEADTIME);
-      this.#isActive = messageFieldValue(message, "st") === "active";
-      const flag = messageFieldValue(message, UPGRADE_FLAG_FIELD);
+      this.#isActive = heartbeatMessageFieldValue(message, "st") === "active";
+      const flag = heartbeatMessageFieldValue(message, PROTOCOL_SWITCH_FIELD_NAME);
       this.#hb = flag === "member" || flag === "leaves" ? flag : null;
     }
     return isNew ? "newLife" : wasDead ? "returned" : "none";
@@ -143,12 +149,15 @@ export class HeartbeatPeer {
   deadAt(): Instant {
     switch (this.#state) {
       case "unseen":
-        return later(this.#lastMessageAt, this.times.initdead);
+        return instantAfter(this.#lastMessageAt, this.times.initdead);
       case "alive":
-        return later(this.#lastMessageAt, Math.max(this.times.deadtime, this.#advertisedDeadtime));
+        return instantAfter(
+          this.#lastMessageAt,
+          Math.max(this.times.deadtime, this.#advertisedDeadtime),
+        );
       case "silent":
       case "left":
-        return later(this.#lastMessageAt, Infinity);
+        return instantAfter(this.#lastMessageAt, Infinity);
     }
   }
 }

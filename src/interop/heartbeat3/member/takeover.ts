@@ -6,7 +6,7 @@ import type { ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { GroupOwnership } from "./group_ownership.ts";
 
-export interface TakeoverProtocol {
+export interface GroupOwnershipProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */
   begin(now: Instant): void;
   hear(heard: ReceivedHeartbeatMessage, now: Instant): void;
@@ -40,8 +40,8 @@ export interface TakeoverProtocol {
 }
 
 /**
- * The services that `HeartbeatMember` provides to a `TakeoverProtocol`: sending messages, and
- * querying the peer's state and the configuration.
+ * The services that `Heartbeat3MemberEngine` provides to a `GroupOwnershipProtocol`: sending
+ * messages, and querying the peer's state and the configuration.
  */
 export interface TakeoverContext {
   readonly partner: NodeName;

@@ -15,12 +15,12 @@ import {
   type ClusterKeys,
   type InheritedLease,
   type Instant,
-  later,
+  instantAfter,
   NEVER,
 } from "../../../model/mod.ts";
 import type { Effect } from "../../../engine/node/mod.ts";
-import { openEnvelope } from "../../../engine/wire/mod.ts";
-import type { HeartbeatPeer, ProtocolUpgradeFlag } from "./partner.ts";
+import { verifyAndParseDatagram } from "../../../engine/wire/mod.ts";
+import type { Heartbeat3PeerLivenessTracker, NativeProtocolSwitchIntent } from "./partner.ts";
 
 /**
  * The length of a node's lease after it switches to hb's native protocol, as a fraction of
@@ -35,7 +35,7 @@ const LEASE_FRACTION = 0.75;
  */
 const REPEATS = 2;
 
-export class ProtocolUpgrade {
+export class SwitchToNativeProtocol {
   #next: ClusterConfig | null = null;
   /**
    * When both nodes became ready to switch to hb's native protocol, or null if they are not ready.
@@ -45,7 +45,7 @@ export class ProtocolUpgrade {
   #hasPartnerSwitched = false;
 
   constructor(
-    private readonly partner: HeartbeatPeer,
+    private readonly partner: Heartbeat3PeerLivenessTracker,
     private config: ClusterConfig,
     private keys: ClusterKeys,
   ) {}
@@ -65,7 +65,7 @@ export class ProtocolUpgrade {
    * @returns true if the peer sent it in hb's native protocol.
    */
   detectNativeDatagram(bytes: Uint8Array): boolean {
-    const opened = openEnvelope(bytes, this.config.name, this.keys);
+    const opened = verifyAndParseDatagram(bytes, this.config.name, this.keys);
     if (!opened.ok || opened.value.from !== this.partner.name) return false;
     return this.#hasPartnerSwitched = true;
   }
@@ -74,7 +74,7 @@ export class ProtocolUpgrade {
    * Returns the flag for this node's Heartbeat `status` messages, which tells the peer whether this
    * node is ready to switch to hb's native protocol. `isAtRest` is true if no group is moving.
    */
-  flag(isAtRest: boolean): ProtocolUpgradeFlag {
+  flag(isAtRest: boolean): NativeProtocolSwitchIntent {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
@@ -97,7 +97,9 @@ export class ProtocolUpgrade {
   }
 
   deadline(): Instant {
-    return this.#agreedAt === null ? NEVER : later(this.#agreedAt, REPEATS * this.config.keepalive);
+    return this.#agreedAt === null
+      ? NEVER
+      : instantAfter(this.#agreedAt, REPEATS * this.config.keepalive);
   }
 
   /**
@@ -124,7 +126,7 @@ export class ProtocolUpgrade {
   handOver(generation: number, now: Instant): readonly Effect[] {
     const next = this.#next;
     if (next === null) return [];
-    const until = later(now, next.initdead * LEASE_FRACTION);
+    const until = instantAfter(now, next.initdead * LEASE_FRACTION);
     const left: InheritedLease = {
       generation,
       peers: { [this.partner.name]: until },

@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
 
-export type AuthKey =
+export type HeartbeatAuthkeysEntry =
   | { readonly method: "crc" }
   | { readonly method: "md5" | "sha1"; readonly secret: string };
 
@@ -14,13 +14,13 @@ export type AuthKey =
  * The parsed authkeys file: its keys by key number, and in `signs` the number of the key that signs
  * outgoing messages.
  */
-export interface AuthKeys {
+export interface ParsedAuthkeysFile {
   readonly signs: number;
-  readonly keys: ReadonlyMap<number, AuthKey>;
+  readonly keys: ReadonlyMap<number, HeartbeatAuthkeysEntry>;
 }
 
 /** Signs the text. Returns the key number and the MAC, such as `1 1ae1a3e4`. */
-export function signWithAuthkeys(text: string, { signs, keys }: AuthKeys): string {
+export function signWithAuthkeys(text: string, { signs, keys }: ParsedAuthkeysFile): string {
   const key = keys.get(signs);
   return `${signs} ${key === undefined ? "" : macOf(text, key)}`;
 }
@@ -31,7 +31,7 @@ export type SignatureCheckResult = "good" | "unknownKey" | "badSignature";
 export function verifyWithAuthkeys(
   text: string,
   signature: string,
-  { keys }: AuthKeys,
+  { keys }: ParsedAuthkeysFile,
 ): SignatureCheckResult {
   const [, number, mac = ""] = /^(\d{1,3}) ([0-9a-f]{1,40})$/.exec(signature) ?? [];
   if (number === undefined) return "badSignature";
@@ -43,7 +43,7 @@ export function verifyWithAuthkeys(
     : "badSignature";
 }
 
-function macOf(text: string, key: AuthKey): string {
+function macOf(text: string, key: HeartbeatAuthkeysEntry): string {
   const bytes = Buffer.from(text, "latin1");
   if (key.method === "crc") return checksum(bytes).toString(16);
   return createHmac(key.method, Buffer.from(key.secret)).update(bytes).digest("hex");

@@ -1,6 +1,6 @@
 /** Reads the file authkeys (authkeys(5)): `auth 1`, and a line `1 sha1 SECRET` for each key. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import type { AuthKey, AuthKeys } from "./authentication.ts";
+import type { HeartbeatAuthkeysEntry, ParsedAuthkeysFile } from "./authentication.ts";
 
 const METHODS = ["crc", "md5", "sha1"];
 
@@ -8,8 +8,8 @@ const METHODS = ["crc", "md5", "sha1"];
 const MAX_NUMBER = 15;
 
 /** Parses an authkeys file. An error names the faulty line, if any, and never contains a secret. */
-export function parseAuthkeys(text: string): Result<AuthKeys, string> {
-  const keys = new Map<number, AuthKey>();
+export function parseAuthkeys(text: string): Result<ParsedAuthkeysFile, string> {
+  const keys = new Map<number, HeartbeatAuthkeysEntry>();
   let signs: number | null = null;
   for (const [index, line] of text.split("\n").entries()) {
     const words = line.replace(/#.*/, "").trim().split(/\s+/);
@@ -25,7 +25,7 @@ export function parseAuthkeys(text: string): Result<AuthKeys, string> {
       continue;
     }
     if (!METHODS.includes(second)) return wrong(`the method must be one of ${METHODS.join(", ")}`);
-    const method = second as AuthKey["method"];
+    const method = second as HeartbeatAuthkeysEntry["method"];
     const [secret] = rest;
     if (method === "crc") {
       if (secret !== undefined) return wrong("crc does not use a secret");

@@ -11,7 +11,7 @@
 import { Buffer } from "node:buffer";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
-  type AuthKeys,
+  type ParsedAuthkeysFile,
   type SignatureCheckResult,
   signWithAuthkeys,
   verifyWithAuthkeys,
@@ -26,7 +26,7 @@ import { MAX_HEARTBEAT_MESSAGE_FIELDS } from "./message.ts";
 
 export type Heartbeat3DatagramFormat = "netstring" | "classic" | "text";
 
-export interface DecodedMessage {
+export interface DecodedHeartbeat3Datagram {
   readonly message: HeartbeatMessage;
   readonly form: Heartbeat3DatagramFormat;
 }
@@ -39,7 +39,7 @@ const AUTH = "auth";
 export function writeDatagram(
   message: HeartbeatMessage,
   form: Heartbeat3DatagramFormat,
-  keys: AuthKeys,
+  keys: ParsedAuthkeysFile,
 ): Uint8Array {
   const lines = message.map(lineOf).join("");
   const auth: HeartbeatMessageField = {
@@ -56,16 +56,16 @@ export function writeDatagram(
 /** Decodes a datagram, and rejects it unless its signature is valid. */
 export function readDatagram(
   bytes: Uint8Array,
-  keys: AuthKeys,
-): Result<DecodedMessage, DatagramRejectReason> {
+  keys: ParsedAuthkeysFile,
+): Result<DecodedHeartbeat3Datagram, DatagramRejectReason> {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   return text.startsWith(">>>\n") ? readText(text, keys) : readNetstrings(text, keys);
 }
 
 function readNetstrings(
   text: string,
-  keys: AuthKeys,
-): Result<DecodedMessage, DatagramRejectReason> {
+  keys: ParsedAuthkeysFile,
+): Result<DecodedHeartbeat3Datagram, DatagramRejectReason> {
   if (!text.startsWith("###\n")) return refuse("malformed");
   const fields: HeartbeatMessageField[] = [];
   let at = 4;
@@ -93,7 +93,10 @@ function readNetstrings(
   });
 }
 
-function readText(text: string, keys: AuthKeys): Result<DecodedMessage, DatagramRejectReason> {
+function readText(
+  text: string,
+  keys: ParsedAuthkeysFile,
+): Result<DecodedHeartbeat3Datagram, DatagramRejectReason> {
   const [, lines, signature] = /^>>>\n(.*\n)auth=([^\n]*)\n<<<\n\0?$/s.exec(text) ?? [];
   if (lines === undefined || signature === undefined) return refuse("malformed");
   const authenticity = verifyWithAuthkeys(lines, signature, keys);

@@ -29,15 +29,17 @@ export type HeartbeatMessage = readonly HeartbeatMessageField[];
 export const MAX_HEARTBEAT_MESSAGE_FIELDS = 100;
 
 /** Returns the value of a field, or null if the message has no such field. */
-export const messageFieldValue = (message: HeartbeatMessage, name: string): string | null =>
-  message.find((field) => field.name === name)?.value ?? null;
+export const heartbeatMessageFieldValue = (
+  message: HeartbeatMessage,
+  name: string,
+): string | null => message.find((field) => field.name === name)?.value ?? null;
 
 /**
  * Parses a hexadecimal field; Heartbeat sends most numbers in hexadecimal. Returns null if the
  * field is missing or invalid.
  */
 export function parseHexField(message: HeartbeatMessage, name: string): number | null {
-  const text = messageFieldValue(message, name);
+  const text = heartbeatMessageFieldValue(message, name);
   return text !== null && /^[0-9a-f]{1,12}$/i.test(text) ? parseInt(text, 16) : null;
 }
 
@@ -46,7 +48,7 @@ export function parseHexField(message: HeartbeatMessage, name: string): number |
  * invalid.
  */
 export function parseDecimalField(message: HeartbeatMessage, name: string): number | null {
-  const text = messageFieldValue(message, name);
+  const text = heartbeatMessageFieldValue(message, name);
   return text !== null && /^[0-9]{1,12}$/.test(text) ? Number(text) : null;
 }
 

@@ -17,7 +17,7 @@ export * from "./authentication.ts";
 export { parseAuthkeys } from "./authkeys_file.ts";
 export * from "./datagram.ts";
 export {
-  type DatagramReceiveResult,
+  type HeartbeatDatagramReceiveResult,
   HeartbeatReliableChannel,
   type ReceivedHeartbeatMessage,
 } from "./reliable_channel.ts";

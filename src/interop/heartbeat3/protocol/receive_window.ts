@@ -2,7 +2,7 @@
  * Tracks one sender's generation and sequence numbers, to detect duplicates and lost messages and
  * to decide when to acknowledge.
  */
-import { type Instant, later, type Millis } from "../../../model/mod.ts";
+import { type Instant, instantAfter, type Millis } from "../../../model/mod.ts";
 
 /**
  * The delays for retransmission requests. The first request waits briefly, because the missing
@@ -58,7 +58,7 @@ export class ReceiveWindow {
     }
     if (seq <= this.#last) return this.#missing.delete(seq) ? "new" : "again";
     for (let lost = this.#last + 1; lost < seq; lost++) {
-      this.#missing.set(lost, later(now, FIRST_REQUEST));
+      this.#missing.set(lost, instantAfter(now, FIRST_REQUEST));
     }
     this.#last = seq;
     return "new";
@@ -72,7 +72,7 @@ export class ReceiveWindow {
   /** Returns the missing sequence numbers to request now, and schedules their next request. */
   requests(now: Instant): readonly number[] {
     const due = [...this.#missing].filter(([, at]) => at <= now).map(([seq]) => seq);
-    for (const seq of due) this.#missing.set(seq, later(now, NEXT_REQUEST));
+    for (const seq of due) this.#missing.set(seq, instantAfter(now, NEXT_REQUEST));
     return due;
   }
 

@@ -3,13 +3,13 @@
  * acknowledgements.
  */
 import {
-  earliest,
+  asNodeName,
+  earliestInstant,
   type Instant,
   type NodeName,
-  nodeName,
   type WallTime,
 } from "../../../model/mod.ts";
-import type { AuthKeys } from "./authentication.ts";
+import type { ParsedAuthkeysFile } from "./authentication.ts";
 import {
   type DatagramRejectReason,
   type Heartbeat3DatagramFormat,
@@ -19,7 +19,7 @@ import { ReceiveWindow } from "./receive_window.ts";
 import {
   buildHeartbeatMessage,
   type HeartbeatMessage,
-  messageFieldValue,
+  heartbeatMessageFieldValue,
   parseDecimalField,
   parseHexField,
 } from "./message.ts";
@@ -40,7 +40,7 @@ export interface ReceivedHeartbeatMessage {
   readonly message: HeartbeatMessage;
 }
 
-export interface DatagramReceiveResult {
+export interface HeartbeatDatagramReceiveResult {
   readonly heard: ReceivedHeartbeatMessage | null;
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
@@ -51,7 +51,7 @@ export interface DatagramReceiveResult {
   readonly junk: DatagramRejectReason | "unknownNode" | "replay" | null;
 }
 
-const NOTHING: DatagramReceiveResult = { heard: null, answers: [], junk: null };
+const NOTHING: HeartbeatDatagramReceiveResult = { heard: null, answers: [], junk: null };
 
 /** The maximum number of messages retransmitted for one request. */
 const MAX_RETRANSMISSIONS = 50;
@@ -64,7 +64,7 @@ export class HeartbeatReliableChannel {
     private readonly self: NodeName,
     others: readonly NodeName[],
     generation: number,
-    private readonly keys: AuthKeys,
+    private readonly keys: ParsedAuthkeysFile,
     form: Heartbeat3DatagramFormat = "classic",
   ) {
     this.#outgoing = new RetransmissionBuffer(self, generation, keys, form);
@@ -75,17 +75,17 @@ export class HeartbeatReliableChannel {
     return this.#outgoing.write(message, wall);
   }
 
-  read(bytes: Uint8Array, now: Instant, wall: WallTime): DatagramReceiveResult {
+  read(bytes: Uint8Array, now: Instant, wall: WallTime): HeartbeatDatagramReceiveResult {
     const read = readDatagram(bytes, this.keys);
     if (!read.ok) return { ...NOTHING, junk: read.problem };
     const { message } = read.value;
-    const from = nodeName(messageFieldValue(message, "src") ?? "");
+    const from = asNodeName(heartbeatMessageFieldValue(message, "src") ?? "");
     // On a broadcast link, a node receives its own datagrams.
     if (from === this.self) return NOTHING;
     const incoming = this.#incoming.get(from);
     if (incoming === undefined) return { ...NOTHING, junk: "unknownNode" };
-    const type = messageFieldValue(message, "t") ?? "";
-    const to = messageFieldValue(message, "dest");
+    const type = heartbeatMessageFieldValue(message, "t") ?? "";
+    const to = heartbeatMessageFieldValue(message, "dest");
     const isForUs = to === null || to === this.self;
     if (type.startsWith("NS_")) {
       const answers = isForUs ? this.#serve(type, message, incoming, now, wall) : [];
@@ -113,7 +113,7 @@ export class HeartbeatReliableChannel {
   }
 
   deadline(): Instant {
-    return earliest(...[...this.#incoming.values()].flatMap((one) => one.deadline() ?? []));
+    return earliestInstant(...[...this.#incoming.values()].flatMap((one) => one.deadline() ?? []));
   }
 
   #acknowledge(from: NodeName, incoming: ReceiveWindow, wall: WallTime): readonly Uint8Array[] {
@@ -145,7 +145,10 @@ export class HeartbeatReliableChannel {
     );
     return wanted.flatMap((seq) =>
       this.#outgoing.retransmit(seq, now) ??
-        [this.#outgoing.writeUnsequenced(refusal(seq, messageFieldValue(message, "src")), wall)]
+        [this.#outgoing.writeUnsequenced(
+          refusal(seq, heartbeatMessageFieldValue(message, "src")),
+          wall,
+        )]
     );
   }
 }

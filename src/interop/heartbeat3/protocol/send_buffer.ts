@@ -1,12 +1,12 @@
 /** Numbers and signs outgoing messages, and keeps them for retransmission. */
 import {
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
   type WallTime,
 } from "../../../model/mod.ts";
-import type { AuthKeys } from "./authentication.ts";
+import type { ParsedAuthkeysFile } from "./authentication.ts";
 import { type Heartbeat3DatagramFormat, writeDatagram } from "./datagram.ts";
 import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 
@@ -32,7 +32,7 @@ export class RetransmissionBuffer {
   constructor(
     private readonly self: NodeName,
     private readonly generation: number,
-    private readonly keys: AuthKeys,
+    private readonly keys: ParsedAuthkeysFile,
     private readonly form: Heartbeat3DatagramFormat,
   ) {}
 
@@ -61,7 +61,7 @@ export class RetransmissionBuffer {
     const kept = this.#kept.get(seq);
     if (kept === undefined) return null;
     if (kept.nextAt !== null && now < kept.nextAt) return [];
-    kept.nextAt = later(now, MIN_RETRANSMIT_INTERVAL);
+    kept.nextAt = instantAfter(now, MIN_RETRANSMIT_INTERVAL);
     return [kept.datagram];
   }
 

@@ -4,13 +4,13 @@ import type { XmlElement } from "../../../base/xml/mod.ts";
 import { bansInCib } from "../ban_xml.ts";
 import { hasToolOption, type Options, toolOptionValue } from "../options.ts";
 import {
-  failTool,
   failWithNoSuchObject,
   failWithUnsupportedFeature,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   rerunOutsideDaemon,
-  type ToolCall,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "../tool.ts";
@@ -20,11 +20,11 @@ import {
   elementIdOf,
   replaceCibConstraints,
   withParsedXml,
-  type XmlSource,
+  type XmlFileOrText,
 } from "./cib_file.ts";
 import { readConstraintPatch } from "./patch.ts";
 import { readBanConstraint } from "./read_ban.ts";
-import { removeBanForCibadmin, storeBan } from "./store_ban.ts";
+import { removeBanForCibadmin, storeBanForCibadmin } from "./store_ban.ts";
 
 type Command = "create" | "modify" | "replace" | "delete" | "patch";
 
@@ -39,8 +39,8 @@ interface Change {
 export async function changeCibLocationConstraint(
   command: Command,
   options: Options,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const unsupported = (): number =>
     failWithUnsupportedFeature(
       call,
@@ -75,7 +75,7 @@ export async function changeCibLocationConstraint(
   });
 }
 
-function sourceOf(options: Options): XmlSource | null {
+function sourceOf(options: Options): XmlFileOrText | null {
   const text = toolOptionValue(options, "text");
   const file = hasToolOption(options, "pipe") ? "/dev/stdin" : toolOptionValue(options, "file");
   return text !== undefined ? { text } : file !== undefined ? { file } : null;
@@ -88,11 +88,11 @@ function sourceOf(options: Options): XmlSource | null {
 function checkExistence(
   exists: boolean,
   { command, options }: Change,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): number | null {
   if (exists) {
     return command === "create"
-      ? failTool(call, ToolExitStatus.exists, "Call failed: File exists")
+      ? printErrorAndReturnExitStatus(call, ToolExitStatus.exists, "Call failed: File exists")
       : null;
   }
   const mustExist = command === "replace" ||
@@ -104,8 +104,8 @@ async function changeFile(
   file: string,
   cib: XmlElement,
   change: Change,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const { command, constraint } = change;
   if (call.host === undefined) return rerunOutsideDaemon(call);
   if (command === "patch") {
@@ -113,30 +113,36 @@ async function changeFile(
   }
   const all = constraintsSectionOf(cib)?.children;
   if (all === undefined) {
-    return failTool(call, ToolExitStatus.badInput, `${file} has no <constraints> section`);
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.badInput,
+      `${file} has no <constraints> section`,
+    );
   }
   const others = all.filter((one) => elementIdOf(one) !== elementIdOf(constraint));
   const refused = checkExistence(others.length < all.length, change, call);
   if (refused !== null) return refused;
   const ban = command === "delete" ? null : readBanConstraint(constraint);
-  if (ban?.ok === false) return failTool(call, ToolExitStatus.unimplemented, ban.problem);
+  if (ban?.ok === false) {
+    return printErrorAndReturnExitStatus(call, ToolExitStatus.unimplemented, ban.problem);
+  }
   const changed = replaceCibConstraints(cib, ban === null ? others : [...others, constraint]);
   const problem = await call.host.writeFile(file, `${printXml(changed).join("\n")}\n`);
   return problem === null
     ? ToolExitStatus.ok
-    : failTool(call, ToolExitStatus.error, `Cannot write ${file}: ${problem}`);
+    : printErrorAndReturnExitStatus(call, ToolExitStatus.error, `Cannot write ${file}: ${problem}`);
 }
 
-function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
+function changeCluster(change: Change, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const { command, options, constraint, original } = change;
-  return withClusterStatus(call, async ({ snapshot }): Promise<ToolOutcome> => {
+  return withClusterStatus(call, async ({ snapshot }): Promise<ImitatedToolOutcome> => {
     const bans = command === "delete" ? snapshot.bans : bansInCib(snapshot);
     const current = bans?.find(({ id }) => id === elementIdOf(constraint)) ?? null;
     const refused = checkExistence(current !== null, change, call);
     if (refused !== null) return refused;
     const { rsc = current?.resource } = constraint.attributes;
     if (current !== null && current.resource !== rsc) {
-      return failTool(
+      return printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.exists,
         `The constraint ${current.id} belongs to ${current.resource}`,
@@ -148,12 +154,20 @@ function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
         : await removeBanForCibadmin(current, options, call);
     }
     const ban = readBanConstraint(constraint);
-    if (!ban.ok) return failTool(call, ToolExitStatus.unimplemented, ban.problem);
+    if (!ban.ok) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.unimplemented, ban.problem);
+    }
     const before = original === null
       ? ok(command === "patch" ? null : current)
       : readBanConstraint(original);
-    if (!before.ok) return failTool(call, ToolExitStatus.unimplemented, before.problem);
+    if (!before.ok) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.unimplemented, before.problem);
+    }
     const conflict = command === "create" ? ToolExitStatus.exists : ToolExitStatus.outdated;
-    return await storeBan({ ban: ban.value, before: before.value, conflict }, options, call);
+    return await storeBanForCibadmin(
+      { ban: ban.value, before: before.value, conflict },
+      options,
+      call,
+    );
   });
 }

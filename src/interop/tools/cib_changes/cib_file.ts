@@ -2,33 +2,35 @@
 import { ok, type Result } from "../../../base/mod.ts";
 import { firstChildElementNamed, parseXml, type XmlElement } from "../../../base/xml/mod.ts";
 import {
-  failTool,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   rerunOutsideDaemon,
-  type ToolCall,
   ToolExitStatus,
-  type ToolOutcome,
 } from "../tool.ts";
 
-export type XmlSource = { readonly file: string } | { readonly text: string };
+export type XmlFileOrText = { readonly file: string } | { readonly text: string };
 
 /**
  * Parses an XML file or string and calls `next` with the root element, or reports why the XML
  * cannot be read.
  */
 export async function withParsedXml(
-  source: XmlSource,
-  call: ToolCall,
-  next: (root: XmlElement) => ToolOutcome | Promise<ToolOutcome>,
-): Promise<ToolOutcome> {
+  source: XmlFileOrText,
+  call: ImitatedToolInvocation,
+  next: (root: XmlElement) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>,
+): Promise<ImitatedToolOutcome> {
   if (call.host === undefined) return rerunOutsideDaemon(call);
   const name = "file" in source ? source.file : "the XML text";
   const text: Result<string, string> = "file" in source
     ? await call.host.readFile(source.file)
     : ok(source.text);
   const root = text.ok ? parseXml(text.value) : text;
-  return root.ok
-    ? await next(root.value)
-    : failTool(call, ToolExitStatus.badInput, `Cannot read ${name}: ${root.problem}`);
+  return root.ok ? await next(root.value) : printErrorAndReturnExitStatus(
+    call,
+    ToolExitStatus.badInput,
+    `Cannot read ${name}: ${root.problem}`,
+  );
 }
 
 export const constraintsSectionOf = (cib: XmlElement): XmlElement | null =>

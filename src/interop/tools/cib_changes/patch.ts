@@ -6,9 +6,14 @@
  * the current constraint still matches the copy.
  */
 import { childElementsNamed, type XmlElement } from "../../../base/xml/mod.ts";
-import { defineToolWithOptions, type OptionSpellings, toolOptionValue } from "../options.ts";
-import { failTool, failWithUnsupportedFeature, type ToolCall, ToolExitStatus } from "../tool.ts";
-import { element, printXml } from "../xml.ts";
+import { defineToolWithOptions, type ToolOptionAliases, toolOptionValue } from "../options.ts";
+import {
+  failWithUnsupportedFeature,
+  type ImitatedToolInvocation,
+  printErrorAndReturnExitStatus,
+  ToolExitStatus,
+} from "../tool.ts";
+import { buildXmlElement, printXml } from "../xml.ts";
 import {
   constraintsSectionOf,
   elementIdOf,
@@ -16,14 +21,22 @@ import {
   withParsedXml,
 } from "./cib_file.ts";
 
-const SPELLINGS: OptionSpellings = { "old=": "o original", "new=": "n new", verbose: "V verbose" };
+const SPELLINGS: ToolOptionAliases = {
+  "old=": "o original",
+  "new=": "n new",
+  verbose: "V verbose",
+};
 const SECTION = "/cib/configuration/constraints";
 const DIFFERENT = 1;
 
 export const crmDiffTool = defineToolWithOptions(SPELLINGS, (options, call) => {
   const [from, to] = [toolOptionValue(options, "old"), toolOptionValue(options, "new")];
   if (from === undefined || to === undefined) {
-    return failTool(call, ToolExitStatus.usage, "Specify --original FILE and --new FILE");
+    return printErrorAndReturnExitStatus(
+      call,
+      ToolExitStatus.usage,
+      "Specify --original FILE and --new FILE",
+    );
   }
   return withParsedXml(
     { file: from },
@@ -39,7 +52,7 @@ function constraintsOnlyIn(cib: XmlElement, other: XmlElement): readonly XmlElem
   return constraintsSectionOf(cib)?.children.filter((one) => !common.has(textOf(one))) ?? [];
 }
 
-function printPatch(before: XmlElement, after: XmlElement, call: ToolCall): number {
+function printPatch(before: XmlElement, after: XmlElement, call: ImitatedToolInvocation): number {
   if (textOf(replaceCibConstraints(before, [])) !== textOf(replaceCibConstraints(after, []))) {
     return failWithUnsupportedFeature(
       call,
@@ -50,14 +63,14 @@ function printPatch(before: XmlElement, after: XmlElement, call: ToolCall): numb
   const changes = [
     ...constraintsOnlyIn(before, after).map((one) => {
       const path = `${SECTION}/${one.name}[@id='${elementIdOf(one)}']`;
-      return element("change", { operation: "delete", path }, [one]);
+      return buildXmlElement("change", { operation: "delete", path }, [one]);
     }),
     ...constraintsOnlyIn(after, before).map((one) =>
-      element("change", { operation: "create", path: SECTION }, [one])
+      buildXmlElement("change", { operation: "create", path: SECTION }, [one])
     ),
   ];
   if (changes.length === 0) return ToolExitStatus.ok;
-  call.print(printXml(element("diff", { format: 2 }, changes)));
+  call.print(printXml(buildXmlElement("diff", { format: 2 }, changes)));
   return DIFFERENT;
 }
 

@@ -1,6 +1,6 @@
 /** Converts a CIB `<rsc_location>` element with the score -INFINITY to an hb resource ban. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { nodeName, type ResourceBan } from "../../../model/mod.ts";
+import { asNodeName, type ResourceBan } from "../../../model/mod.ts";
 import type { XmlElement } from "../../../base/xml/mod.ts";
 
 const ROLES: readonly string[] = ["Started", "Promoted", "Master"];
@@ -45,7 +45,7 @@ function selectionOf(location: XmlElement): Selection | null {
     return others.length === 0 && hasOnly(location, ATTRIBUTES.location) ? readRule(rule) : null;
   }
   return node !== undefined && hasOnly(location, ATTRIBUTES.nodeLocation)
-    ? { nodes: [nodeName(node)], except: false }
+    ? { nodes: [asNodeName(node)], except: false }
     : null;
 }
 
@@ -62,7 +62,7 @@ function readRule(rule: XmlElement): Selection | null {
     const { attribute, operation, value } = child.attributes;
     const comparesName = child.name === "expression" && hasOnly(child, ATTRIBUTES.expression) &&
       attribute === "#uname" && operation === (except ? "ne" : "eq");
-    return comparesName && value ? [nodeName(value)] : [];
+    return comparesName && value ? [asNodeName(value)] : [];
   });
   return nodes.length === children.length ? { nodes, except } : null;
 }

@@ -11,9 +11,14 @@ import {
 } from "../../../model/mod.ts";
 import type { Options } from "../options.ts";
 import { retryUntilTimeout } from "../retry.ts";
-import { failTool, type ToolCall, ToolExitStatus, type ToolOutcome } from "../tool.ts";
+import {
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
+  ToolExitStatus,
+} from "../tool.ts";
 
-export interface BanChangeRequest {
+export interface BanCompareAndSwapRequest {
   readonly ban: ResourceBan;
   /** The existing ban that this change replaces. Null if no ban with this ID may exist yet. */
   readonly before: BanScope | null;
@@ -21,13 +26,13 @@ export interface BanChangeRequest {
   readonly conflict: number;
 }
 
-export async function storeBan(
-  { ban, before, conflict }: BanChangeRequest,
+export async function storeBanForCibadmin(
+  { ban, before, conflict }: BanCompareAndSwapRequest,
   options: Options,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const invalid = await call.ask("/control/ban", { ...ban, validateOnly: true });
-  if (invalid !== null) return failTool(call, ToolExitStatus.error, invalid);
+  if (invalid !== null) return printErrorAndReturnExitStatus(call, ToolExitStatus.error, invalid);
   return await retryUntilTimeout(options, call, async () => {
     const problem = await call.ask("/control/ban", { ...ban, replaces: before });
     if (problem === null) return ToolExitStatus.ok;
@@ -35,7 +40,11 @@ export async function storeBan(
     return current === undefined || haveSameBanScope(current, before) ||
         haveSameBanScope(current, ban)
       ? problem
-      : failTool(call, conflict, `Another request has created or changed the constraint ${ban.id}`);
+      : printErrorAndReturnExitStatus(
+        call,
+        conflict,
+        `Another request has created or changed the constraint ${ban.id}`,
+      );
   });
 }
 
@@ -49,12 +58,12 @@ const LIFT_TIMEOUT: Millis = 5000;
 export function removeBanForCibadmin(
   ban: ResourceBan,
   options: Options,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const { resource, id } = ban;
   const clear = (stage?: "announce" | "commit"): Promise<string | null> =>
     call.ask("/control/clear", { resource, id, stage });
-  const confirm = async (): Promise<ToolOutcome | string> =>
+  const confirm = async (): Promise<ImitatedToolOutcome | string> =>
     await call.ask("/control/check-quorum", {}) ?? ToolExitStatus.ok;
   let isAnnounced = false;
   let problem: string | null = null;
@@ -65,7 +74,7 @@ export function removeBanForCibadmin(
     // wait for a quorum of nodes to confirm the removal.
     if (current === null) return await confirm();
     if (!haveSameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
-      return failTool(
+      return printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.outdated,
         `Another request has changed the constraint ${id}`,
@@ -74,7 +83,7 @@ export function removeBanForCibadmin(
     if (!ban.promoted || !ban.except) return await clear() ?? ToolExitStatus.ok;
     if (elapsed > LIFT_TIMEOUT) {
       const remedy = `If all replicas are up to date, run: ${formatClearBanCommand(ban)}`;
-      return failTool(
+      return printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.timeout,
         `Timed out: ${problem ?? "the daemon did not respond"}. ${remedy}`,
@@ -93,7 +102,7 @@ export function removeBanForCibadmin(
  */
 async function currentScope(
   { id }: ResourceBan,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<BanScope | null | undefined> {
   const status = await call.status();
   return status.ok ? status.value.snapshot.bans?.find((one) => one.id === id) ?? null : undefined;

@@ -12,17 +12,17 @@ import {
   type Rule,
 } from "../../../model/mod.ts";
 import { capitalizeFirst } from "../pacemaker_format.ts";
-import { element, type XmlAttributeValues } from "../xml.ts";
+import { buildXmlElement, type XmlAttributeValues } from "../xml.ts";
 import { nullIfDefault, xmlAttributesOmittingUnset } from "./elements.ts";
 
 export const constraintElements = (config: ClusterConfig): readonly XmlElement[] => [
   ...preferredNodeScoresOf(config).map(({ owner, resource: rsc, node, score }) =>
-    element("rsc_location", { id: `prefer-${owner}-${node}`, rsc, node, score })
+    buildXmlElement("rsc_location", { id: `prefer-${owner}-${node}`, rsc, node, score })
   ),
   ...config.locations.map(locationElement),
   ...config.colocations.map(colocation),
   ...config.colocationSets.map(({ id, score, influence, sets }) =>
-    element(
+    buildXmlElement(
       "rsc_colocation",
       xmlAttributesOmittingUnset({ id, score: formatScore(score), influence }),
       sets.map(set),
@@ -30,7 +30,7 @@ export const constraintElements = (config: ClusterConfig): readonly XmlElement[]
   ),
   ...config.orders.map(order),
   ...config.orderSets.map(({ id, sets, ...options }) =>
-    element("rsc_order", { id, ...orderOptions(options) }, sets.map(set))
+    buildXmlElement("rsc_order", { id, ...orderOptions(options) }, sets.map(set))
   ),
 ];
 
@@ -44,18 +44,18 @@ export function locationElement(constraint: LocationConstraint): XmlElement {
     ? { score: formatScore(where.score) }
     : { "score-attribute": where.score.attribute };
   return where.kind === "node"
-    ? element(
+    ? buildXmlElement(
       "rsc_location",
       xmlAttributesOmittingUnset({ ...common, role, node: where.node, ...score }),
     )
-    : element("rsc_location", xmlAttributesOmittingUnset(common), [
+    : buildXmlElement("rsc_location", xmlAttributesOmittingUnset(common), [
       rule(`${id}-rule`, where.rule, xmlAttributesOmittingUnset({ role, ...score })),
     ]);
 }
 
 function rule(id: string, condition: Rule, attributes: XmlAttributeValues): XmlElement {
   const parts = "of" in condition ? condition.of : [condition];
-  return element(
+  return buildXmlElement(
     "rule",
     { id, ...attributes, ...condition.kind === "any" ? { "boolean-op": "or" } : {} },
     parts.map((part, index) => expression(`${id}-expr${index === 0 ? "" : `-${index}`}`, part)),
@@ -66,15 +66,15 @@ function expression(id: string, condition: Rule): XmlElement {
   if (condition.kind === "attribute") {
     const { attribute, operation, value, type, valueSource: source } = condition;
     const attributes = { id, attribute, operation, value, type, "value-source": source };
-    return element("expression", xmlAttributesOmittingUnset(attributes));
+    return buildXmlElement("expression", xmlAttributesOmittingUnset(attributes));
   }
   // The CIB schema requires a score on a nested rule, although Pacemaker ignores that score.
   if (condition.kind !== "date") return rule(id, condition, { score: 0 });
   const { operation, start, end, spec } = condition;
-  return element(
+  return buildXmlElement(
     "date_expression",
     xmlAttributesOmittingUnset({ id, operation, start: isoTime(start), end: isoTime(end) }),
-    spec === undefined ? [] : [element("date_spec", { id: `${id}-datespec`, ...spec })],
+    spec === undefined ? [] : [buildXmlElement("date_spec", { id: `${id}-datespec`, ...spec })],
   );
 }
 
@@ -82,7 +82,7 @@ const isoTime = (seconds: number | undefined): string | null =>
   seconds === undefined ? null : new Date(seconds * 1000).toISOString().replace(".000", "");
 
 const colocation = (constraint: ColocationConstraint): XmlElement =>
-  element(
+  buildXmlElement(
     "rsc_colocation",
     xmlAttributesOmittingUnset({
       id: constraint.id,
@@ -97,7 +97,7 @@ const colocation = (constraint: ColocationConstraint): XmlElement =>
   );
 
 const order = (constraint: OrderConstraint): XmlElement =>
-  element(
+  buildXmlElement(
     "rsc_order",
     xmlAttributesOmittingUnset({
       id: constraint.id,
@@ -119,7 +119,7 @@ const orderOptions = (
   });
 
 const set = (members: ResourceSet): XmlElement =>
-  element(
+  buildXmlElement(
     "resource_set",
     xmlAttributesOmittingUnset({
       id: members.id,
@@ -129,5 +129,5 @@ const set = (members: ResourceSet): XmlElement =>
       role: roleName(members.role),
       score: members.score === null ? null : formatScore(members.score),
     }),
-    members.resources.map((id) => element("resource_ref", { id })),
+    members.resources.map((id) => buildXmlElement("resource_ref", { id })),
   );

@@ -5,7 +5,7 @@
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, fenceDeviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
 import { formatPacemakerTime } from "../pacemaker_format.ts";
-import { element, elementIfHasChildren } from "../xml.ts";
+import { buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import { locationElement } from "./constraints.ts";
 import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
 
@@ -85,8 +85,12 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
     "target-role": defaults.targetRole === "stopped" ? "Started" : null,
   });
   const interval = formatPacemakerTime(monitor);
-  const op = element("op", { id: `${id}-monitor-interval-${interval}`, name: "monitor", interval });
-  return element("primitive", { id, class: "stonith", type }, [
+  const op = buildXmlElement("op", {
+    id: `${id}-monitor-interval-${interval}`,
+    name: "monitor",
+    interval,
+  });
+  return buildXmlElement("primitive", { id, class: "stonith", type }, [
     ...buildNvpairSetElement("instance_attributes", id, params),
     ...buildNvpairSetElement("meta_attributes", id, meta),
     ...elementIfHasChildren("operations", {}, monitor === 0 ? [] : [op]),
@@ -105,7 +109,12 @@ export function stonithLocationElements(config: ClusterConfig): readonly XmlElem
     ...config.options.symmetric ? [] : devices.flatMap(({ name, from }) =>
       from.map((node) => {
         const rsc = deviceId(name, config);
-        return element("rsc_location", { id: `location-${rsc}-${node}-0`, rsc, node, score: 0 });
+        return buildXmlElement("rsc_location", {
+          id: `location-${rsc}-${node}-0`,
+          rsc,
+          node,
+          score: 0,
+        });
       })
     ),
   ];
@@ -119,6 +128,11 @@ export const fencingLevelElements = (config: ClusterConfig): readonly XmlElement
       const devices = members.map((device) =>
         device.agent.kind === "watchdog" ? "watchdog" : deviceId(deviceName(device), config)
       ).join(",");
-      return element("fencing-level", { id: `fl-${target}-${index}`, index, target, devices });
+      return buildXmlElement("fencing-level", {
+        id: `fl-${target}-${index}`,
+        index,
+        target,
+        devices,
+      });
     });
   });

@@ -2,7 +2,7 @@
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { isPartitionMember } from "../../../views/status/mod.ts";
-import { buildNvpairElements, element } from "../xml.ts";
+import { buildNvpairElements, buildXmlElement } from "../xml.ts";
 
 /**
  * Returns true if the node is known to have stopped, which the CIB shows as `expected="down"`.
@@ -23,9 +23,9 @@ export function nodeStateElement(node: NodeView, index: number): XmlElement {
     join: here ? "member" : "down",
     expected: isCleanlyDown(node) ? "down" : "member",
   };
-  return element("node_state", attributes, [
-    element("transient_attributes", { id: index + 1 }, [
-      element(
+  return buildXmlElement("node_state", attributes, [
+    buildXmlElement("transient_attributes", { id: index + 1 }, [
+      buildXmlElement(
         "instance_attributes",
         { id: `status-${node.name}` },
         transientAttributeElements(node),

@@ -11,7 +11,7 @@ import {
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import { isCalledByAgentOrDrbdHandler } from "../shown_config.ts";
-import type { ToolCall } from "../tool.ts";
+import type { ImitatedToolInvocation } from "../tool.ts";
 import { PLACEHOLDER_FENCE_AGENT } from "./fencing.ts";
 import { toValidXmlName } from "./unique_ids.ts";
 import { VIP_PARAMS_SUPPORTED_BY_IPADDR2 } from "./virtual_ips.ts";
@@ -24,7 +24,7 @@ const when = (condition: unknown, text: string): Lines => condition ? [text] : [
  * Prints a warning for each setting that the exported CIB cannot represent exactly. Calls from
  * agents get no warnings, because DRBD's handlers poll the CIB and would log them each time.
  */
-export function warnOfCibOmissions(config: ClusterConfig, call: ToolCall): void {
+export function warnOfCibOmissions(config: ClusterConfig, call: ImitatedToolInvocation): void {
   if (isCalledByAgentOrDrbdHandler(call)) return;
   call.printError(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
 }

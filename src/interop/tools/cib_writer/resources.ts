@@ -1,7 +1,7 @@
 /** Converts resources, groups and clones to CIB elements. */
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import {
-  applyOverrides,
+  applyRuntimeMetaOverrides,
   type ClusterConfig,
   INFINITY,
   NO_RUNTIME_RESOURCE_OVERRIDES,
@@ -18,7 +18,7 @@ import {
   type TopLevelResourceTree,
   utilizationAttributePairs,
 } from "../pacemaker_format.ts";
-import { element, elementIfHasChildren } from "../xml.ts";
+import { buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import { buildNvpairSetElement, nullIfDefault } from "./elements.ts";
 import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 
@@ -113,7 +113,7 @@ function elementOf(tree: TopLevelResourceTree, context: Context): XmlElement {
     : tree.of === null
     ? []
     : [elementOf(tree.of, inner)];
-  return element(tree.kind, { id }, [...metaSet(id, meta, context), ...children]);
+  return buildXmlElement(tree.kind, { id }, [...metaSet(id, meta, context), ...children]);
 }
 
 const metaSet = (
@@ -125,7 +125,7 @@ const metaSet = (
     "meta_attributes",
     id,
     pacemakerMetaAttributePairs(
-      applyOverrides(meta, [id, ...context.ancestors], context.overrides),
+      applyRuntimeMetaOverrides(meta, [id, ...context.ancestors], context.overrides),
     ),
   );
 
@@ -140,7 +140,7 @@ function primitive(resource: ResourceConfig, context: Context): XmlElement {
     ...stickiness === inherited.stickiness ? {} : { stickiness },
   };
   const args = agent.class === "heartbeat" ? agent.args : [];
-  return element("primitive", { id, ...pacemakerAgentXmlAttributes(agent) }, [
+  return buildXmlElement("primitive", { id, ...pacemakerAgentXmlAttributes(agent) }, [
     ...buildNvpairSetElement("instance_attributes", id, [
       ...args.map((value, index) => [String(index + 1), value] as const),
       ...Object.entries(params),
@@ -165,7 +165,11 @@ function operations(resource: ResourceConfig): readonly XmlElement[] {
     ({ name, interval, options, params }) => {
       const id = `${owner}-${name}-interval-${interval}`;
       const attributes = { id, name, interval, ...Object.fromEntries(options) };
-      return element("op", attributes, buildNvpairSetElement("instance_attributes", id, params));
+      return buildXmlElement(
+        "op",
+        attributes,
+        buildNvpairSetElement("instance_attributes", id, params),
+      );
     },
   );
 }

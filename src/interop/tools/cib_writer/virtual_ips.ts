@@ -1,12 +1,12 @@
 /** Replaces the built-in hb:vip with IPaddr2, which needs one resource for each address. */
 import { splitListParam } from "../../../config/mod.ts";
 import {
+  asResourceId,
   type ClusterConfig,
   type ColocationConstraint,
   INFINITY,
   isVirtualIp,
   type ResourceConfig,
-  resourceId,
 } from "../../../model/mod.ts";
 import { toNameValuePairs } from "./elements.ts";
 
@@ -58,7 +58,7 @@ function split(resource: ResourceConfig): readonly ResourceConfig[] {
       ...resource,
       ...index === 0
         ? {}
-        : { id: resourceId(`${resource.id}.address${index + 1}`), utilization: {} },
+        : { id: asResourceId(`${resource.id}.address${index + 1}`), utilization: {} },
       agent: { class: "ocf", provider: "heartbeat", type: "IPaddr2" },
       params: Object.fromEntries(toNameValuePairs(params)),
     };

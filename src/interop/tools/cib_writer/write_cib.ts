@@ -11,7 +11,7 @@ import {
   type NodeConfig,
   PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
 } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { banConstraintElement, bansInCib } from "../ban_xml.ts";
 import {
   formatPacemakerTime,
@@ -19,7 +19,7 @@ import {
   type PacemakerNameValuePairs,
   utilizationAttributePairs,
 } from "../pacemaker_format.ts";
-import { buildNvpairElements, element, elementIfHasChildren } from "../xml.ts";
+import { buildNvpairElements, buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
 import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
 import { fencingLevelElements, stonithElements, stonithLocationElements } from "./fencing.ts";
@@ -37,25 +37,27 @@ const SCHEMA = "pacemaker-3.7";
  */
 export function buildCibFromConfig(
   configured: ClusterConfig,
-  snapshot: Snapshot | null,
+  snapshot: ClusterStatusSnapshot | null,
 ): XmlElement {
   const config = replaceVipsWithIpaddr2(configured);
   const options = "cib-bootstrap-options";
   const properties = buildNvpairElements(options, propertiesOf(config, snapshot));
-  const configuration = element("configuration", {}, [
-    element("crm_config", {}, [element("cluster_property_set", { id: options }, properties)]),
-    element("nodes", {}, config.nodes.map((one, index) => node(one, index + 1, snapshot))),
-    element("resources", {}, [
+  const configuration = buildXmlElement("configuration", {}, [
+    buildXmlElement("crm_config", {}, [
+      buildXmlElement("cluster_property_set", { id: options }, properties),
+    ]),
+    buildXmlElement("nodes", {}, config.nodes.map((one, index) => node(one, index + 1, snapshot))),
+    buildXmlElement("resources", {}, [
       ...resourceElements(config, snapshot?.wishes),
       ...stonithElements(config),
     ]),
-    element("constraints", {}, [
+    buildXmlElement("constraints", {}, [
       ...constraintElements({ ...configured, colocations: config.colocations }),
       ...stonithLocationElements(config),
       ...snapshot === null ? [] : bansInCib(snapshot).map(banConstraintElement),
     ]),
     ...elementIfHasChildren("fencing-topology", {}, fencingLevelElements(config)),
-    element(
+    buildXmlElement(
       "rsc_defaults",
       {},
       buildNvpairSetElement(
@@ -73,9 +75,9 @@ export function buildCibFromConfig(
     num_updates: 0,
     ...snapshot === null ? {} : { "have-quorum": snapshot.quorum.held ? 1 : 0 },
   };
-  return element("cib", attributes, [
+  return buildXmlElement("cib", attributes, [
     withUniqueIds(configuration),
-    element("status", {}, snapshot?.nodes.map(nodeStateElement)),
+    buildXmlElement("status", {}, snapshot?.nodes.map(nodeStateElement)),
   ]);
 }
 
@@ -84,7 +86,10 @@ export const cibSectionOf = (cib: XmlElement, name: string): XmlElement | null =
   [cib, ...cib.children].flatMap((part) => [part, ...part.children])
     .find((section) => section.name === name) ?? null;
 
-function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): PacemakerNameValuePairs {
+function propertiesOf(
+  config: ClusterConfig,
+  snapshot: ClusterStatusSnapshot | null,
+): PacemakerNameValuePairs {
   const { options, fencing, watchdog, noQuorum } = config;
   const { nodeHealth: health } = options;
   const isFencing = isFencingEnabled(fencing);
@@ -121,7 +126,7 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): Pacemak
   return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
 }
 
-function node(config: NodeConfig, id: number, snapshot: Snapshot | null): XmlElement {
+function node(config: NodeConfig, id: number, snapshot: ClusterStatusSnapshot | null): XmlElement {
   const view = snapshot?.nodes.find(({ name }) => name === config.name);
   const attributes = {
     ...view?.attributes.permanent ?? config.attributes,
@@ -132,12 +137,12 @@ function node(config: NodeConfig, id: number, snapshot: Snapshot | null): XmlEle
     ? Object.entries(view.attributes.utilization)
     : utilizationAttributePairs(config.utilization);
   const set = `nodes-${config.name}`;
-  return element("node", {
+  return buildXmlElement("node", {
     id,
     uname: config.name,
     ...config.witness ? { description: "witness" } : {},
   }, [
-    element(
+    buildXmlElement(
       "instance_attributes",
       { id: set },
       buildNvpairElements(set, Object.entries(attributes)),
@@ -156,9 +161,13 @@ const alert = (
   { name: id, command, recipients, on, timeout }: AlertConfig,
 ): readonly XmlElement[] =>
   command === null ? [] : [
-    element("alert", { id, path: command }, [
+    buildXmlElement("alert", { id, path: command }, [
       ...buildNvpairSetElement("meta_attributes", id, [["timeout", formatPacemakerTime(timeout)]]),
-      element("select", {}, [...new Set(on)].map((kind) => element(ALERT_SELECTORS[kind]))),
-      ...recipients.map((value) => element("recipient", { id: `${id}-recipient`, value })),
+      buildXmlElement(
+        "select",
+        {},
+        [...new Set(on)].map((kind) => buildXmlElement(ALERT_SELECTORS[kind])),
+      ),
+      ...recipients.map((value) => buildXmlElement("recipient", { id: `${id}-recipient`, value })),
     ]),
   ];

@@ -13,7 +13,12 @@ import {
   resourceRowsIn,
 } from "../../../views/crm_mon/mod.ts";
 import { getOwnProperty, withoutColour } from "../../../base/mod.ts";
-import { type FenceAttempt, type HistoryEntry, INFINITY, type Millis } from "../../../model/mod.ts";
+import {
+  type FenceAttempt,
+  type FinishedOperationReport,
+  INFINITY,
+  type Millis,
+} from "../../../model/mod.ts";
 import {
   bansByNode,
   countWithNoun,
@@ -24,6 +29,7 @@ import {
 import { formatPacemakerOperationKey } from "../operation_lines.ts";
 import type { MonSection } from "./sections.ts";
 import {
+  cloneInstancesIncludingStopped,
   type CrmMonNode,
   type CrmMonView,
   FENCING_CLIENT_NAME,
@@ -35,7 +41,6 @@ import {
   pacemakerNodeIdOf,
   pacemakerResultOf,
   PLACEHOLDER_OPERATION_CALL_ID,
-  withStoppedInstances,
 } from "./view.ts";
 
 export interface MonTextOptions {
@@ -174,7 +179,7 @@ export const unitsWithInactiveMembers = (
   { units, snapshot }: CrmMonView,
 ): readonly CrmMonUnitRow[] =>
   units.filter((unit) =>
-    (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
+    (unit.kind === "clone" ? cloneInstancesIncludingStopped(unit, snapshot) : [unit])
       .flatMap(resourceRowsIn).some(({ active }) => !active)
   );
 
@@ -185,7 +190,7 @@ export const formatCrmMonResources = (
   units.flatMap((unit) => {
     if (unit.kind !== "clone" || !detail) return formatResourceLines([unit], layout(1, inactive));
     if (!inactive && unit.instances.length === 0) return [];
-    const lines = formatResourceLines(withStoppedInstances(unit, snapshot), layout(2));
+    const lines = formatResourceLines(cloneInstancesIncludingStopped(unit, snapshot), layout(2));
     return titled(formatBulletLine(1, formatGroupOrCloneTitle(unit)), lines);
   });
 
@@ -255,7 +260,7 @@ const failureLines = (nodes: readonly CrmMonNode[], { detail }: MonTextOptions):
       : formatBulletLine(1, (detail ? detailedFailure : failure)(resource.id, node, lastFailure))
   );
 
-function failure(id: string, node: string, entry: HistoryEntry): string {
+function failure(id: string, node: string, entry: FinishedOperationReport): string {
   const { action, interval, status, reason, wall } = entry;
   const { text, execution } = pacemakerResultOf(entry);
   const task = interval > 0 ? `${duration(interval)}-interval ${action}` : action;
@@ -266,7 +271,7 @@ function failure(id: string, node: string, entry: HistoryEntry): string {
   return `${id} ${task} on ${node} ${result} at ${formatCtime(wall)}${took && ` after ${took}`}`;
 }
 
-function detailedFailure(id: string, node: string, entry: HistoryEntry): string {
+function detailedFailure(id: string, node: string, entry: FinishedOperationReport): string {
   const { code, text, execution } = pacemakerResultOf(entry);
   return `${
     formatPacemakerOperationKey(id, entry)

@@ -13,14 +13,14 @@ import {
 } from "../../../views/crm_mon/mod.ts";
 import {
   type FenceAttempt,
-  type HistoryEntry,
+  type FinishedOperationReport,
   stripInstanceSuffix,
   type WallTime,
 } from "../../../model/mod.ts";
-import type { FenceDeviceView, NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, FenceDeviceView, NodeView } from "../../../engine/node/mod.ts";
 import {
-  clusterRowsOf,
   countResourceInstances,
+  crmMonNodeAndUnitRowsOf,
   formatWallTime,
   isPartitionMember,
   type ReportedResource,
@@ -53,11 +53,11 @@ export interface CrmMonNode extends NodeRow {
 export interface CrmMonView {
   readonly madeAt: WallTime;
   /** The complete cluster status, not filtered by --node and --resource. */
-  readonly snapshot: Snapshot;
+  readonly snapshot: ClusterStatusSnapshot;
   readonly nodes: readonly CrmMonNode[];
   /**
    * The resources, groups and clones to show. Anonymous clones contain only their active instances;
-   * `withStoppedInstances` adds the rest.
+   * `cloneInstancesIncludingStopped` adds the rest.
    */
   readonly units: readonly CrmMonUnitRow[];
   readonly counts: ResourceInstanceCounts;
@@ -74,7 +74,7 @@ export function buildCrmMonView(
   const snapshot = whole.coordinator !== null
     ? whole
     : { ...whole, units: whole.units.map((unit) => ({ ...unit, blocked: null })) };
-  const rows = clusterRowsOf(snapshot);
+  const rows = crmMonNodeAndUnitRowsOf(snapshot);
   const devices = snapshot.fencing.devices.map((device) => deviceRow(device, snapshot));
   const units = [...devices, ...rows.units].flatMap((unit) => selected(translated(unit), filter));
   const ids = new Set(units.flatMap(resourceRowsIn).map(({ id }) => id));
@@ -118,7 +118,7 @@ export function buildCrmMonView(
 }
 
 /** Returns the node's ID: its position in the configuration, counting from 1. */
-export const pacemakerNodeIdOf = (name: string, { nodes }: Snapshot): number =>
+export const pacemakerNodeIdOf = (name: string, { nodes }: ClusterStatusSnapshot): number =>
   nodes.findIndex((node) => node.name === name) + 1;
 
 const isSelectedNode = (name: string, { node = name }: CrmMonFilter): boolean => name === node;
@@ -133,7 +133,10 @@ const attributesOf = (node: NodeView): CrmMonNode["attributes"] =>
  * Presents a fence device as a stonith resource. hb monitors a device on every node that may use
  * it, but Pacemaker on only one, so the first node whose monitor has not failed is shown.
  */
-function deviceRow({ name, agent, on }: FenceDeviceView, snapshot: Snapshot): ResourceRow {
+function deviceRow(
+  { name, agent, on }: FenceDeviceView,
+  snapshot: ClusterStatusSnapshot,
+): ResourceRow {
   const hasAgent = agent.kind !== "manual" && agent.kind !== "watchdog";
   const candidates = snapshot.nodes.filter((node) => isPartitionMember(node) && !node.standby)
     .flatMap((
@@ -198,16 +201,22 @@ const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): rea
  * Returns the clone's instances, plus stopped ones up to `clone-max`. crm_mon's XML and detailed
  * text output list stopped instances too.
  */
-export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): readonly Instance[] {
+export function cloneInstancesIncludingStopped(
+  clone: CloneRow,
+  snapshot: ClusterStatusSnapshot,
+): readonly Instance[] {
   const unit = snapshot.units.find(({ name }) => name === clone.id);
   if (unit === undefined || clone.unique) return clone.instances;
   // Build the row for a stopped instance. To do so, render the resource as if the nodes that run
   // the clone did not exist. The row then shows "stopped", or "unknown" if another node might run
   // the resource.
-  const active = clusterRowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourceRowsIn)
+  const active = crmMonNodeAndUnitRowsOf({ ...snapshot, units: [unit] }).units.flatMap(
+    resourceRowsIn,
+  )
     .flatMap(({ nodes }) => nodes);
   const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));
-  const [stopped] = clusterRowsOf({ ...snapshot, nodes, units: [{ ...unit, clone: null }] }).units;
+  const [stopped] =
+    crmMonNodeAndUnitRowsOf({ ...snapshot, nodes, units: [{ ...unit, clone: null }] }).units;
   if (stopped === undefined || stopped.kind === "clone") return clone.instances;
   const length = Math.max(0, clone.max - clone.instances.length);
   const more = Array.from({ length }, () => translatedInstance(stopped));
@@ -244,7 +253,7 @@ function selected<Unit extends CrmMonUnitRow>(unit: Unit, filter: CrmMonFilter):
  * Heartbeat 3 mode, which has no revisions.
  */
 export function lastConfigChangeOf(
-  { revisions }: Snapshot,
+  { revisions }: ClusterStatusSnapshot,
 ): Readonly<Record<"time" | "user" | "client" | "origin", string>> {
   if (revisions === undefined) return { time: "", user: "", client: "", origin: "" };
   const { when, who, node } = revisions.loaded;
@@ -263,14 +272,14 @@ export const formatUtcTimestamp = (wall: WallTime): string =>
  * result is the generic error 1.
  */
 export const pacemakerResultOf = (
-  { status, meaning }: HistoryEntry,
+  { status, meaning }: FinishedOperationReport,
 ): { readonly code: number; readonly text: string; readonly execution: string } =>
   status === null
     ? { code: 1, text: "error", execution: meaning.replace(/\b\w/g, (one) => one.toUpperCase()) }
     : { code: status, text: meaning, execution: "complete" };
 
 /** Returns Pacemaker's name for the operation. Pacemaker reports a probe as a monitor. */
-export const pacemakerTaskNameOf = ({ action }: HistoryEntry): string =>
+export const pacemakerTaskNameOf = ({ action }: FinishedOperationReport): string =>
   action === "probe" ? "monitor" : action;
 
 /** The call ID printed for every operation, because hb does not number operations. */

@@ -6,14 +6,15 @@ import type { XmlElement } from "../../../base/xml/mod.ts";
 import { type CrmMonUnitRow, pendingTaskLabel, ROLE_LABELS } from "../../../views/crm_mon/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { hasMixedVersions, type ReportedResource } from "../../../views/status/mod.ts";
 import { crmMonBanElements } from "../ban_xml.ts";
 import { formatPacemakerOperationKey } from "../operation_lines.ts";
-import { element, elementIfHasChildren } from "../xml.ts";
+import { buildXmlElement, elementIfHasChildren } from "../xml.ts";
 import type { MonSection } from "./sections.ts";
 import { unitsWithInactiveMembers } from "./text.ts";
 import {
+  cloneInstancesIncludingStopped,
   type CrmMonNode,
   type CrmMonView,
   FENCING_CLIENT_NAME,
@@ -26,7 +27,6 @@ import {
   pacemakerResultOf,
   pacemakerTaskNameOf,
   PLACEHOLDER_OPERATION_CALL_ID,
-  withStoppedInstances,
 } from "./view.ts";
 
 /**
@@ -49,7 +49,7 @@ export function buildCrmMonXml(
     unitXml(unit, snapshot)
   );
   const attributes = perNode((node) =>
-    node.attributes.map(([name, value]) => element("attribute", { name, value }))
+    node.attributes.map(([name, value]) => buildXmlElement("attribute", { name, value }))
   );
   const history = perNode(({ places }) => places.map(resourceHistory));
   const failures = nodes.flatMap(({ places }) => places).flatMap(failure);
@@ -58,26 +58,29 @@ export function buildCrmMonXml(
   );
   const { instances: number, disabled, blocked } = view.counts;
   return [
-    element("pacemakerd", {
+    buildXmlElement("pacemakerd", {
       sys_from: "pacemakerd",
       state: "running",
       last_updated: formatUtcTimestamp(madeAt),
     }),
     ...elementIfHasChildren("summary", {}, [
-      ...when("stack", element("stack", { type: "corosync" })),
+      ...when("stack", buildXmlElement("stack", { type: "corosync" })),
       ...when("dc", currentDc(snapshot)),
-      ...when("times", element("last_update", { time: formatCtime(madeAt) })),
-      ...when("times", element("last_change", lastConfigChangeOf(snapshot))),
-      ...when("counts", element("nodes_configured", { number: snapshot.nodes.length })),
-      ...when("counts", element("resources_configured", { number, disabled, blocked })),
+      ...when("times", buildXmlElement("last_update", { time: formatCtime(madeAt) })),
+      ...when("times", buildXmlElement("last_change", lastConfigChangeOf(snapshot))),
+      ...when("counts", buildXmlElement("nodes_configured", { number: snapshot.nodes.length })),
+      ...when("counts", buildXmlElement("resources_configured", { number, disabled, blocked })),
       ...when("options", clusterOptions(snapshot)),
     ]),
-    ...when("nodes", element("nodes", {}, nodes.map((node) => nodeXml(node, snapshot, byNode)))),
-    ...when("resources", element("resources", {}, units)),
+    ...when(
+      "nodes",
+      buildXmlElement("nodes", {}, nodes.map((node) => nodeXml(node, snapshot, byNode))),
+    ),
+    ...when("resources", buildXmlElement("resources", {}, units)),
     ...when("attributes", ...elementIfHasChildren("node_attributes", {}, attributes)),
     ...when(
       sections.has("operations") ? "operations" : "failcounts",
-      element("node_history", {}, history),
+      buildXmlElement("node_history", {}, history),
     ),
     ...when("failures", ...elementIfHasChildren("failures", {}, failures)),
     ...elementIfHasChildren("fence_history", {}, fenceEvents),
@@ -85,9 +88,9 @@ export function buildCrmMonXml(
   ];
 }
 
-function currentDc(snapshot: Snapshot): XmlElement {
+function currentDc(snapshot: ClusterStatusSnapshot): XmlElement {
   const { coordinator: name, quorum } = snapshot;
-  return element(
+  return buildXmlElement(
     "current_dc",
     name === null ? { present: false } : {
       present: true,
@@ -104,8 +107,8 @@ function currentDc(snapshot: Snapshot): XmlElement {
  * Builds `<cluster_options>`. Its fencing times are fixed at Pacemaker's defaults, because hb sets
  * the fencing timeout for each device.
  */
-const clusterOptions = ({ properties }: Snapshot): XmlElement =>
-  element("cluster_options", {
+const clusterOptions = ({ properties }: ClusterStatusSnapshot): XmlElement =>
+  buildXmlElement("cluster_options", {
     ...Object.fromEntries(
       OPTIONS.map((name) => [name, getOwnProperty(properties, name) ?? "false"]),
     ),
@@ -121,8 +124,8 @@ const OPTIONS = [
   "stop-all-resources",
 ] as const;
 
-const nodeXml = (node: CrmMonNode, snapshot: Snapshot, byNode: boolean): XmlElement =>
-  element("node", {
+const nodeXml = (node: CrmMonNode, snapshot: ClusterStatusSnapshot, byNode: boolean): XmlElement =>
+  buildXmlElement("node", {
     name: node.name,
     id: node.id,
     online: node.online,
@@ -140,7 +143,7 @@ const nodeXml = (node: CrmMonNode, snapshot: Snapshot, byNode: boolean): XmlElem
     type: "member",
   }, byNode ? node.resources.map((row) => unitXml(row, snapshot)) : []);
 
-function unitXml(unit: CrmMonUnitRow, snapshot: Snapshot): XmlElement {
+function unitXml(unit: CrmMonUnitRow, snapshot: ClusterStatusSnapshot): XmlElement {
   const { id, kind } = unit;
   const managed = unit.unmanaged === null;
   switch (kind) {
@@ -148,13 +151,17 @@ function unitXml(unit: CrmMonUnitRow, snapshot: Snapshot): XmlElement {
       const { promotable: multi_state, unique, disabled } = unit;
       const failures = { failed: false, failure_ignored: false };
       const attributes = { id, multi_state, unique, managed, disabled, ...failures };
-      const instances = withStoppedInstances(unit, snapshot);
-      return element(kind, attributes, instances.map((instance) => unitXml(instance, snapshot)));
+      const instances = cloneInstancesIncludingStopped(unit, snapshot);
+      return buildXmlElement(
+        kind,
+        attributes,
+        instances.map((instance) => unitXml(instance, snapshot)),
+      );
     }
     case "group": {
       const { members, disabled } = unit;
       const attributes = { id, number_resources: members.length, managed, disabled };
-      return element(kind, attributes, members.map((member) => unitXml(member, snapshot)));
+      return buildXmlElement(kind, attributes, members.map((member) => unitXml(member, snapshot)));
     }
     case "resource": {
       const { agent, role, targetRole, active, blocked, failed } = unit;
@@ -177,9 +184,9 @@ function unitXml(unit: CrmMonUnitRow, snapshot: Snapshot): XmlElement {
         ...pending === undefined ? {} : { pending },
       };
       const places = nodes.map((name) =>
-        element("node", { name, id: pacemakerNodeIdOf(name, snapshot), cached: true })
+        buildXmlElement("node", { name, id: pacemakerNodeIdOf(name, snapshot), cached: true })
       );
-      return element(kind, attributes, places);
+      return buildXmlElement(kind, attributes, places);
     }
   }
 }
@@ -191,7 +198,7 @@ const FENCE_STATES = {
 } as const;
 
 const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt): XmlElement =>
-  element("fence_event", {
+  buildXmlElement("fence_event", {
     action,
     target,
     client: FENCING_CLIENT_NAME,
@@ -211,7 +218,7 @@ function resourceHistory({ resource, here }: ReportedResource): XmlElement {
     ...lastFailure === null ? {} : { "last-failure": formatCtime(lastFailure.wall) },
   };
   const operations = history.map((entry) =>
-    element("operation_history", {
+    buildXmlElement("operation_history", {
       call: PLACEHOLDER_OPERATION_CALL_ID,
       task: pacemakerTaskNameOf(entry),
       rc: pacemakerResultOf(entry).code,
@@ -222,7 +229,7 @@ function resourceHistory({ resource, here }: ReportedResource): XmlElement {
       "queue-time": "0ms",
     })
   );
-  return element("resource_history", attributes, operations);
+  return buildXmlElement("resource_history", attributes, operations);
 }
 
 function failure(
@@ -230,7 +237,7 @@ function failure(
 ): readonly XmlElement[] {
   if (entry === null) return [];
   const { code, text, execution } = pacemakerResultOf(entry);
-  return [element("failure", {
+  return [buildXmlElement("failure", {
     op_key: formatPacemakerOperationKey(resource.id, entry),
     node,
     exitstatus: text,

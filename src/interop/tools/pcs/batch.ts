@@ -6,14 +6,14 @@
  * reads only edited values from the XML, so a push keeps the real value of a redacted password.
  */
 import {
-  type BatchConfigDigests,
-  formatBatchFile,
+  type ExportedCibDigests,
   formatLegacyPcsBatchFile,
-  parseBatchFile,
+  formatPcsXmlBatchFile,
+  parsePcsBatchFile,
   type PcsBatchFile,
   type PcsBatchFileBaseline,
   pcsBatchTextDigest,
-  type XmlBatchFile,
+  type PcsXmlBatchFile,
 } from "../../cib/mod.ts";
 import {
   applyPcsBatchFileEdits,
@@ -28,9 +28,14 @@ import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
 import { buildCibFromConfig, cibSectionOf } from "../cib_writer/write_cib.ts";
 import { configForDisplay } from "../shown_config.ts";
-import { type ToolCall, ToolExitStatus, type ToolOutcome, withActiveConfig } from "../tool.ts";
+import {
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  ToolExitStatus,
+  withActiveConfig,
+} from "../tool.ts";
 import { printXml } from "../xml.ts";
-import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
+import { requirePcsHostAccess, unwrapOrThrowPcsError } from "./host.ts";
 
 const digestOfShown = (shown: ClusterConfig): string => pcsBatchTextDigest(JSON.stringify(shown));
 
@@ -38,11 +43,14 @@ const outdated = (file: string): string =>
   `the configuration has changed since ${file} was saved, and the push would undo that change ` +
   "(see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands";
 
-export async function readBatchFile(file: string, call: ToolCall): Promise<PcsBatchFile> {
-  const content = await requirePcsHost(call).readFile(file);
+export async function readBatchFile(
+  file: string,
+  call: ImitatedToolInvocation,
+): Promise<PcsBatchFile> {
+  const content = await requirePcsHostAccess(call).readFile(file);
   const remedy = `create it with: pcs cluster cib ${file}`;
   if (!content.ok) throwPcsError(`cannot read ${file}: ${content.problem}; ${remedy}`);
-  const batch = parseBatchFile(content.value) ?? throwPcsError(
+  const batch = parsePcsBatchFile(content.value) ?? throwPcsError(
     /^\s*</.test(content.value)
       ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${file}, then hb apply`
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
@@ -65,10 +73,10 @@ export async function readBatchFile(file: string, call: ToolCall): Promise<PcsBa
  * so that the edits can be identified.
  */
 async function withActiveSource(
-  { stamp, xml, source, appended }: XmlBatchFile<BatchConfigDigests>,
+  { stamp, xml, source, appended }: PcsXmlBatchFile<ExportedCibDigests>,
   file: string,
-  call: ToolCall,
-): Promise<XmlBatchFile<PcsBatchFileBaseline>> {
+  call: ImitatedToolInvocation,
+): Promise<PcsXmlBatchFile<PcsBatchFileBaseline>> {
   const active = await call.config?.();
   if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
   const shown = await configForDisplay(
@@ -92,22 +100,32 @@ async function withActiveSource(
   };
 }
 
-export const batchConfigOf = (batch: PcsBatchFile, file: string): ClusterConfig =>
+export const parseConfigInPcsBatchFile = (batch: PcsBatchFile, file: string): ClusterConfig =>
   parseIncompleteClusterConfig(batch.isToml ? formatLegacyPcsBatchFile(batch) : batch.text, file)
     .config;
 
 const contentOf = (batch: PcsBatchFile, file: string): string =>
-  batch.isToml
-    ? formatLegacyPcsBatchFile(batch)
-    : `${formatBatchFile(printXml(buildCibFromConfig(batchConfigOf(batch, file), null)), batch)}\n`;
+  batch.isToml ? formatLegacyPcsBatchFile(batch) : `${
+    formatPcsXmlBatchFile(
+      printXml(buildCibFromConfig(parseConfigInPcsBatchFile(batch, file), null)),
+      batch,
+    )
+  }\n`;
 
-export const writeBatchFile = (file: string, batch: PcsBatchFile, call: ToolCall): Promise<void> =>
-  writeFile(file, contentOf(batch, file), call);
+export const writeBatchFile = (
+  file: string,
+  batch: PcsBatchFile,
+  call: ImitatedToolInvocation,
+): Promise<void> => writeFile(file, contentOf(batch, file), call);
 
-async function writeFile(file: string, content: string, call: ToolCall): Promise<void> {
+async function writeFile(
+  file: string,
+  content: string,
+  call: ImitatedToolInvocation,
+): Promise<void> {
   // Reject device files such as /dev/null, because the atomic write would replace them by renaming.
   if (/^\/dev\/(?!shm\/)/.test(file)) throwPcsError(`cannot write ${file}: use a regular file`);
-  const problem = await requirePcsHost(call).writeFile(file, content);
+  const problem = await requirePcsHostAccess(call).writeFile(file, content);
   if (problem !== null) throwPcsError(`cannot write ${file}: ${problem}`);
 }
 
@@ -127,8 +145,8 @@ function readOperands(
  */
 export function runPcsClusterCib(
   { words, options }: PcsCommandLine,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const { file, scope = options.has("--config") ? "configuration" : "cib" } = readOperands(words, [
     "scope",
   ]);
@@ -150,7 +168,7 @@ export function runPcsClusterCib(
         hasSecrets,
       };
     const isWhole = ["cib", "configuration"].includes(scope);
-    const content = isWhole ? formatBatchFile(xml, batch) : xml.join("\n");
+    const content = isWhole ? formatPcsXmlBatchFile(xml, batch) : xml.join("\n");
     if (file === undefined) call.print(content.split("\n"));
     else await writeFile(file, `${content}\n`, call);
     warnOfCibOmissions(config, call);
@@ -158,7 +176,10 @@ export function runPcsClusterCib(
   });
 }
 
-export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): Promise<number> {
+export async function runPcsCibPush(
+  { words }: PcsCommandLine,
+  call: ImitatedToolInvocation,
+): Promise<number> {
   const { file = throwPcsError("specify the file to push"), scope = "configuration", original } =
     readOperands(words, ["scope", "diff-against"]);
   if (scope !== "configuration") throwPcsError("hb supports only scope=configuration");
@@ -167,7 +188,7 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
   const expected = original === undefined
     ? batch.base
     : pcsBatchTextDigest((await readBatchFile(original, call)).text);
-  const status = await requirePcsHost(call).run({
+  const status = await requirePcsHostAccess(call).run({
     what: `push ${file}`,
     edit: (active) =>
       [expected, digest].includes(pcsBatchTextDigest(active))
@@ -177,7 +198,7 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
   if (status !== ToolExitStatus.ok) return status;
   // Update the file's record of which configuration it is based on, so that it can be pushed again.
   // Many pcs tutorials edit and push the same file repeatedly.
-  const problem = await requirePcsHost(call).writeFile(
+  const problem = await requirePcsHostAccess(call).writeFile(
     file,
     contentOf({ ...batch, base: digest }, file),
   );
@@ -192,7 +213,7 @@ export async function runPcsCibPush({ words }: PcsCommandLine, call: ToolCall): 
  * Warns of runtime settings that take precedence over the pushed configuration. The file that pcs
  * edits does not contain these settings, so pushing it cannot remove them.
  */
-async function warnOfOverrides(call: ToolCall): Promise<void> {
+async function warnOfOverrides(call: ImitatedToolInvocation): Promise<void> {
   const status = await call.status();
   if (!status.ok) return;
   const { targetRoles, managed, maintenance } = status.value.snapshot.wishes;

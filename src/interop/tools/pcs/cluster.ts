@@ -7,9 +7,9 @@ import {
   readPcsNodes,
   throwPcsError,
 } from "../../convert/mod.ts";
-import type { ToolCall } from "../tool.ts";
-import type { ClusterSetupRequest, NodeAdminRequest } from "./cluster_request.ts";
-import { requirePcsHost } from "./host.ts";
+import type { ImitatedToolInvocation } from "../tool.ts";
+import type { ClusterSetupRequest, PcsNodeActionRequest } from "./cluster_request.ts";
+import { requirePcsHostAccess } from "./host.ts";
 import type { PcsRuntimeCommand } from "./runtime.ts";
 
 /** Corosync 3.1's default token timeout. */
@@ -19,12 +19,12 @@ const DEFAULT_TOKEN = "3000";
 const validHost = (name: string): string =>
   /^\w[\w.-]*$/.test(name) ? name : throwPcsError(`invalid node name '${name}'`);
 
-const onNodes = (action: NodeAdminRequest["action"], usage: string): PcsRuntimeCommand => ({
+const onNodes = (action: PcsNodeActionRequest["action"], usage: string): PcsRuntimeCommand => ({
   usage,
   waitsItself: true,
   run: ({ words, options }, call, timeout) => {
     if (options.has("--all") && words.length > 0) throwPcsError("specify either nodes or --all");
-    return requirePcsHost(call).administer({
+    return requirePcsHostAccess(call).administer({
       action,
       nodes: options.has("--all") ? "all" : words.map(validHost),
       force: options.has("--force"),
@@ -33,7 +33,10 @@ const onNodes = (action: NodeAdminRequest["action"], usage: string): PcsRuntimeC
   },
 });
 
-function authenticate({ words, options }: PcsCommandLine, call: ToolCall): Promise<number> {
+function authenticate(
+  { words, options }: PcsCommandLine,
+  call: ImitatedToolInvocation,
+): Promise<number> {
   const nodes = words.length === 0 ? null : readPcsNodes(words);
   if (options.has("-u") || options.has("-p")) {
     call.printError("Note: hb connects by SSH, so it ignores -u and -p");
@@ -43,7 +46,7 @@ function authenticate({ words, options }: PcsCommandLine, call: ToolCall): Promi
       "Note: hb does not save addr=. SSH uses the node name; repeat addr= in the setup",
     );
   }
-  return requirePcsHost(call).administer({
+  return requirePcsHostAccess(call).administer({
     action: "auth",
     nodes: nodes?.map(({ name }) => validHost(name)) ?? "all",
     force: false,
@@ -93,7 +96,7 @@ export const PCS_CLUSTER_SUBCOMMANDS: Readonly<Record<string, PcsRuntimeCommand>
     usage: PCS_CLUSTER_SETUP_USAGE,
     waitsItself: true,
     run: (line, call, timeout) =>
-      requirePcsHost(call).administer({ ...setupRequest(line), timeout }),
+      requirePcsHostAccess(call).administer({ ...setupRequest(line), timeout }),
   },
   "cluster start": onNodes("start", "[NODE…] [--all] [--wait]"),
   "cluster stop": onNodes("stop", "[NODE…] [--all] [--force]"),

@@ -5,7 +5,7 @@
 import type { PcsNode } from "../../convert/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 
-export interface NodeAdminRequest {
+export interface PcsNodeActionRequest {
   readonly action: "auth" | "start" | "stop" | "enable" | "disable" | "destroy";
   /** The nodes to act on. An empty list selects this host. */
   readonly nodes: readonly string[] | "all";
@@ -14,7 +14,7 @@ export interface NodeAdminRequest {
   readonly timeout: Millis | null;
 }
 
-export interface ClusterSetupRequest extends Pick<NodeAdminRequest, "timeout"> {
+export interface ClusterSetupRequest extends Pick<PcsNodeActionRequest, "timeout"> {
   readonly action: "setup";
   readonly name: string;
   readonly nodes: readonly PcsNode[];

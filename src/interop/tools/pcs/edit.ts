@@ -10,12 +10,12 @@ import {
   throwPcsError,
 } from "../../convert/mod.ts";
 import { ok, refuse } from "../../../base/mod.ts";
-import { type ClusterConfig, readBoolean } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import { type ClusterConfig, parsePacemakerBoolean } from "../../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { commandsToSyncRuntimeSettings } from "../request_changes.ts";
-import { type ToolCall, ToolExitStatus } from "../tool.ts";
-import { batchConfigOf, readBatchFile, writeBatchFile } from "./batch.ts";
-import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
+import { type ImitatedToolInvocation, ToolExitStatus } from "../tool.ts";
+import { parseConfigInPcsBatchFile, readBatchFile, writeBatchFile } from "./batch.ts";
+import { requirePcsHostAccess, unwrapOrThrowPcsError } from "./host.ts";
 
 type Command = PcsSubcommand<PcsEditSubcommand>;
 
@@ -25,17 +25,17 @@ const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, p
 const agentsFor = (
   command: Command,
   config: ClusterConfig,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<PcsAgentsByName> =>
-  requirePcsHost(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
+  requirePcsHostAccess(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
 
 export async function applyPcsEditToBatchFile(
   command: Command,
   file: string,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<number> {
   const batch = await readBatchFile(file, call);
-  const agents = await agentsFor(command, batchConfigOf(batch, file), call);
+  const agents = await agentsFor(command, parseConfigInPcsBatchFile(batch, file), call);
   const { text, notes, incomplete } = unwrapOrThrowPcsError(
     applyPcsCommand(command, agents, batch.text),
   );
@@ -48,13 +48,13 @@ export async function applyPcsEditToBatchFile(
 export async function applyPcsEditToCluster(
   command: Command,
   config: ClusterConfig,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): Promise<number> {
   const agents = await agentsFor(command, config, call);
   const changes = command.entry.read(command, { config, agents });
   const { snapshot } = unwrapOrThrowPcsError(await call.status());
   let notes: readonly string[] = [];
-  const status = await requirePcsHost(call).run({
+  const status = await requirePcsHostAccess(call).run({
     what: `run ${summarizePcsCommand([...command.name.split(" "), ...command.words])}`,
     afterwards: commandsToSyncRuntimeSettings(changes, command.words, snapshot.wishes),
     edit: (text) => {
@@ -81,7 +81,10 @@ interface Split {
  * Splits off the operands that set maintenance mode or remove bans, and returns hb commands for
  * them. Pacemaker stores both in the CIB, but in hb they are runtime settings.
  */
-export function splitOffRuntimeSettings({ name, words }: Command, snapshot: Snapshot): Split {
+export function splitOffRuntimeSettings(
+  { name, words }: Command,
+  snapshot: ClusterStatusSnapshot,
+): Split {
   if (name.startsWith("property")) {
     const [mode, second] = words.filter((word) => /^maintenance-mode(?:=|$)/.test(word));
     if (mode === undefined) return { words, hb: [] };
@@ -104,4 +107,4 @@ export function splitOffRuntimeSettings({ name, words }: Command, snapshot: Snap
 }
 
 const requireBoolean = (value: string): boolean =>
-  readBoolean(value) ?? throwPcsError(`invalid value '${value}'; use true or false`);
+  parsePacemakerBoolean(value) ?? throwPcsError(`invalid value '${value}'; use true or false`);

@@ -1,8 +1,12 @@
 /** Prints the configuration in the layout of pcs 0.10. */
 import { printRule, readTomlValue } from "../../../config/mod.ts";
-import { pacemakerPropertiesInToml, type PcsListing, throwPcsError } from "../../convert/mod.ts";
 import {
-  applyOverrides,
+  pacemakerPropertiesInToml,
+  type PcsListingSubcommandName,
+  throwPcsError,
+} from "../../convert/mod.ts";
+import {
+  applyRuntimeMetaOverrides,
   type ClusterConfig,
   fenceDeviceBans,
   formatScore,
@@ -10,7 +14,7 @@ import {
   type ResourceConfig,
   type ResourceSet,
 } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { bansByNode } from "../../../views/status/mod.ts";
 import {
   capitalizeFirst,
@@ -29,7 +33,7 @@ interface Source {
   readonly config: ClusterConfig;
   readonly text: string;
   /** The cluster status. Null if the listing shows a batch file (`pcs -f FILE`). */
-  readonly snapshot: Snapshot | null;
+  readonly snapshot: ClusterStatusSnapshot | null;
 }
 
 type Lines = readonly string[];
@@ -78,7 +82,7 @@ const withDescendants = (
   tree: TopLevelResourceTree,
 ): readonly TopLevelResourceTree[] => [tree, ...childrenOf(tree).flatMap(withDescendants)];
 
-function treeLines(tree: TopLevelResourceTree, snapshot: Snapshot | null): Lines {
+function treeLines(tree: TopLevelResourceTree, snapshot: ClusterStatusSnapshot | null): Lines {
   const { meta: configured } = tree.kind === "resource"
     ? tree.resource
     : tree.kind === "group"
@@ -86,7 +90,7 @@ function treeLines(tree: TopLevelResourceTree, snapshot: Snapshot | null): Lines
     : tree.clone;
   const meta = snapshot === null
     ? configured
-    : applyOverrides(configured, [idOf(tree)], snapshot.wishes);
+    : applyRuntimeMetaOverrides(configured, [idOf(tree)], snapshot.wishes);
   if (tree.kind === "resource") return resourceLines({ ...tree.resource, meta });
   const members = childrenOf(tree).flatMap((child) => treeLines(child, snapshot));
   return [
@@ -243,7 +247,7 @@ const properties: Listing = ({ text, snapshot }, names) =>
       .map((pair) => pair.join(": ")).toSorted(),
   );
 
-export const PCS_LISTING_FORMATTERS: Readonly<Record<PcsListing, Listing>> = {
+export const PCS_LISTING_FORMATTERS: Readonly<Record<PcsListingSubcommandName, Listing>> = {
   "config": (source, names) =>
     names.length > 0 ? resources(source, names) : [
       `Cluster Name: ${source.config.name}`,

@@ -1,7 +1,6 @@
 /** The `pcs` tool: chooses between a listing, a runtime command and a configuration change. */
 import { parseDurationMillis } from "../../../config/mod.ts";
 import {
-  checkPcsUsage,
   findPcsListingSubcommand,
   findPcsSubcommand,
   parsePcsCommandLine,
@@ -10,28 +9,29 @@ import {
   type PcsCommandLine,
   type PcsEditSubcommand,
   PcsError,
-  type PcsListing,
+  type PcsListingSubcommandName,
   type PcsSubcommand,
   type PcsSyntax,
   rejectUnsupportedPcsCommand,
   throwPcsError,
+  validatePcsArguments,
 } from "../../convert/mod.ts";
 import type { ClusterConfig, Millis } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { resourceGroupAndCloneNames } from "../../../views/status/mod.ts";
 import { configForDisplay } from "../shown_config.ts";
 import {
-  failTool,
-  type ToolCall,
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  printErrorAndReturnExitStatus,
   ToolExitStatus,
-  type ToolOutcome,
   withActiveConfig,
   withClusterStatus,
 } from "../tool.ts";
-import { batchConfigOf, readBatchFile } from "./batch.ts";
+import { parseConfigInPcsBatchFile, readBatchFile } from "./batch.ts";
 import { PCS_CLUSTER_SUBCOMMANDS } from "./cluster.ts";
 import { applyPcsEditToBatchFile, applyPcsEditToCluster, splitOffRuntimeSettings } from "./edit.ts";
-import { requirePcsHost, unwrapOrThrowPcsError } from "./host.ts";
+import { requirePcsHostAccess, unwrapOrThrowPcsError } from "./host.ts";
 import { PCS_LISTING_FORMATTERS } from "./listings.ts";
 import { PCS_QUERY_COMMANDS } from "./queries.ts";
 import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
@@ -39,13 +39,15 @@ import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
 const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...PCS_CLUSTER_SUBCOMMANDS, ...PCS_QUERY_COMMANDS };
 
 /** Runs a pcs command. As in the real pcs, the exit status of every failure is 1. */
-export async function pcs(call: ToolCall): Promise<ToolOutcome> {
+export async function pcs(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   try {
     const outcome = await dispatch(withDefaultVerb(parsePcsCommandLine(call.args)), call);
     if (typeof outcome !== "number") return { ...outcome, failed: ToolExitStatus.error };
     return outcome === ToolExitStatus.ok ? ToolExitStatus.ok : ToolExitStatus.error;
   } catch (error) {
-    if (error instanceof PcsError) return failTool(call, ToolExitStatus.error, error.message);
+    if (error instanceof PcsError) {
+      return printErrorAndReturnExitStatus(call, ToolExitStatus.error, error.message);
+    }
     throw error;
   }
 }
@@ -63,7 +65,10 @@ function withDefaultVerb({ words, options }: PcsCommandLine): PcsCommandLine {
   return { words: [noun, isConfig ? "config" : "status", ...rest], options };
 }
 
-async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutcome> {
+async function dispatch(
+  line: PcsCommandLine,
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const { words, options } = line;
   const asksHelp = options.has("-h") || options.has("--help") || words.slice(0, 2).includes("help");
   if (asksHelp || words.length === 0) {
@@ -104,9 +109,9 @@ async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutco
 
 function checked<Entry extends PcsSyntax>(
   command: PcsSubcommand<Entry>,
-  call: ToolCall,
+  call: ImitatedToolInvocation,
 ): PcsSubcommand<Entry> {
-  call.printError(checkPcsUsage(command).map((warning) => `Warning: ${warning}`));
+  call.printError(validatePcsArguments(command).map((warning) => `Warning: ${warning}`));
   return command;
 }
 
@@ -128,7 +133,10 @@ const usages = (noun: string | undefined): readonly string[] =>
   ].filter((usage) => noun === undefined || usage.split(" ")[0]?.split("|").includes(noun))
     .toSorted().map((usage) => `  pcs ${usage}`);
 
-async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise<ToolOutcome> {
+async function list(
+  listing: PcsSubcommand<PcsListingSubcommandName>,
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   // --full and --all are accepted but change nothing, because hb always lists ids and expired
   // constraints.
   checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all] [--show-secrets]" } }, call);
@@ -136,7 +144,11 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
   if (entry === "property" && options.has("--all")) {
     call.printError("Warning: hb lists default values in hb help config");
   }
-  const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
+  const print = async (
+    real: ClusterConfig,
+    text: string,
+    snapshot: ClusterStatusSnapshot | null,
+  ) => {
     // Only the `config` listings print resource parameters, so only they need their secrets
     // redacted. The other listings skip redaction, because it has to wait for the agents'
     // meta-data.
@@ -149,7 +161,7 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
   const file = options.get("-f");
   if (file !== undefined) {
     const batch = await readBatchFile(file, call);
-    return await print(batchConfigOf(batch, file), batch.text, null);
+    return await print(parseConfigInPcsBatchFile(batch, file), batch.text, null);
   }
   return await withActiveConfig(
     call,
@@ -159,8 +171,8 @@ async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise
 
 async function change(
   command: PcsSubcommand<PcsEditSubcommand>,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   const { words, hb } = splitOffRuntimeSettings(
     command,
     unwrapOrThrowPcsError(await call.status()).snapshot,
@@ -182,13 +194,13 @@ function waitTimeOf({ options }: PcsCommandLine): Millis | null {
 
 /** Implements `--wait`: completes the pcs command, then waits until the cluster is idle. */
 async function finish(
-  outcome: ToolOutcome,
+  outcome: ImitatedToolOutcome,
   command: PcsSubcommand<PcsSyntax>,
   timeout: Millis | null,
-  call: ToolCall,
-): Promise<ToolOutcome> {
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   if (timeout === null || !command.entry.usage.includes("--wait")) return outcome;
-  const host = requirePcsHost(call);
+  const host = requirePcsHostAccess(call);
   const status = typeof outcome === "number" ? outcome : await host.run(
     "hb" in outcome
       ? { hb: outcome.hb.map((words) => [...words, "--timeout", `${timeout}ms`]) }

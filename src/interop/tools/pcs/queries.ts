@@ -1,7 +1,7 @@
 /** The pcs commands that list agents, or show the membership in Corosync's format. */
 import type { PcsCommandLine } from "../../convert/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import {
   AGENT_STANDARDS,
   formatPcsAgentDescription,
@@ -9,7 +9,7 @@ import {
   listAgentTypes,
   listOcfProviders,
 } from "../agent_catalog.ts";
-import { type ToolCall, ToolExitStatus, withActiveConfig } from "../tool.ts";
+import { type ImitatedToolInvocation, ToolExitStatus, withActiveConfig } from "../tool.ts";
 import { unwrapOrThrowPcsError } from "./host.ts";
 import type { PcsRuntimeCommand } from "./runtime.ts";
 
@@ -17,7 +17,7 @@ type Lines = readonly string[];
 
 const query = (
   usage: string,
-  lines: (line: PcsCommandLine, call: ToolCall) => Lines | Promise<Lines>,
+  lines: (line: PcsCommandLine, call: ImitatedToolInvocation) => Lines | Promise<Lines>,
 ): PcsRuntimeCommand => ({
   usage,
   run: async (line, call) => {
@@ -40,7 +40,7 @@ const description = (prefix: string): PcsRuntimeCommand =>
       formatPcsAgentDescription(call, prefix + name, options.has("--full")),
   );
 
-const snapshotQuery = (lines: (snapshot: Snapshot) => Lines): PcsRuntimeCommand =>
+const snapshotQuery = (lines: (snapshot: ClusterStatusSnapshot) => Lines): PcsRuntimeCommand =>
   query("", async (_, call) => lines(unwrapOrThrowPcsError(await call.status()).snapshot));
 
 const configQuery = (lines: (config: ClusterConfig) => Lines): PcsRuntimeCommand => ({
@@ -64,7 +64,7 @@ const section = (title: string, ...lines: Lines): Lines => [
  * Formats the member list as corosync-quorumtool does. Node IDs are positions in cluster.toml, as
  * in crm_node.
  */
-const membership = ({ nodes, node: self }: Snapshot): Lines =>
+const membership = ({ nodes, node: self }: ClusterStatusSnapshot): Lines =>
   section(
     "Membership information",
     "    Nodeid      Votes Name",
@@ -76,7 +76,7 @@ const membership = ({ nodes, node: self }: Snapshot): Lines =>
     ),
   );
 
-function quorumStatus(snapshot: Snapshot): Lines {
+function quorumStatus(snapshot: ClusterStatusSnapshot): Lines {
   const { nodes, node, quorum: { held, votes, of } } = snapshot;
   const isPair = nodes.length === 2 && of === 2;
   const field = (name: string, value: string | number): string => `${name}:`.padEnd(18) + value;

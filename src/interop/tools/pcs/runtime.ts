@@ -7,11 +7,16 @@ import {
   throwPcsError,
 } from "../../convert/mod.ts";
 import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { clearMovesAndBans } from "../ban.ts";
-import { type ToolCall, ToolExitStatus, type ToolOutcome, withClusterStatus } from "../tool.ts";
+import {
+  type ImitatedToolInvocation,
+  type ImitatedToolOutcome,
+  ToolExitStatus,
+  withClusterStatus,
+} from "../tool.ts";
 import { runPcsCibPush, runPcsClusterCib } from "./batch.ts";
-import { STATUS_COMMANDS } from "./status.ts";
+import { PCS_STATUS_COMMANDS } from "./status.ts";
 
 export interface PcsRuntimeCommand extends PcsSyntax {
   /**
@@ -21,9 +26,9 @@ export interface PcsRuntimeCommand extends PcsSyntax {
   readonly waitsItself?: true;
   readonly run: (
     command: PcsSubcommand<PcsSyntax>,
-    call: ToolCall,
+    call: ImitatedToolInvocation,
     timeout: Millis | null,
-  ) => ToolOutcome | Promise<ToolOutcome>;
+  ) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>;
 }
 
 type Commands = readonly (readonly string[])[];
@@ -35,14 +40,14 @@ const byHb = (usage: string, commands: (line: PcsCommandLine) => Commands): PcsR
 
 const withSnapshot = (
   usage: string,
-  commands: (line: PcsCommandLine, snapshot: Snapshot) => Commands,
+  commands: (line: PcsCommandLine, snapshot: ClusterStatusSnapshot) => Commands,
 ): PcsRuntimeCommand => ({
   usage,
   run: (line, call) =>
     withClusterStatus(call, ({ snapshot }) => ({ hb: commands(line, snapshot) })),
 });
 
-const unitOf = (id: string | undefined, { units }: Snapshot) =>
+const unitOf = (id: string | undefined, { units }: ClusterStatusSnapshot) =>
   units.find(({ name, clone, resources }) =>
     [name, clone?.of, ...resources.flatMap(({ id }) => [id, stripInstanceSuffix(id)])].includes(id)
   ) ?? throwPcsError(`resource '${id}' does not exist`);
@@ -57,7 +62,7 @@ const forResources = (verb: string): PcsRuntimeCommand =>
     return words.map((id) => [verb, id]);
   });
 
-function checkNodes(names: readonly string[], { nodes }: Snapshot): void {
+function checkNodes(names: readonly string[], { nodes }: ClusterStatusSnapshot): void {
   const unknown = names.find((word) => nodes.every(({ name }) => name !== word));
   if (unknown !== undefined) throwPcsError(`node '${unknown}' does not exist`);
 }
@@ -150,7 +155,7 @@ const forwardedFlags = (
 ): readonly string[] => flags.filter((flag) => options.has(flag));
 
 export const PCS_RUNTIME_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
-  ...STATUS_COMMANDS,
+  ...PCS_STATUS_COMMANDS,
   "cluster verify": byHb("", () => [["check"]]),
   "cluster cib": {
     usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]",

@@ -6,7 +6,7 @@ import {
   throwPcsError,
 } from "../../convert/mod.ts";
 import { escapeUnprintableInData } from "../../../base/mod.ts";
-import { CLUSTER_NOT_RUNNING_MESSAGE, crmMonTool, formatConnectionErrors } from "../crm_mon.ts";
+import { CLUSTER_NOT_RUNNING_MESSAGE, crmMonConnectionErrorLines, crmMonTool } from "../crm_mon.ts";
 import { DEFAULT_MON_SECTIONS, type MonSection } from "../mon/sections.ts";
 import { formatCrmMonResources, formatCrmMonText } from "../mon/text.ts";
 import {
@@ -15,13 +15,13 @@ import {
   type CrmMonNode,
   type CrmMonView,
 } from "../mon/view.ts";
-import { type ToolCall, ToolExitStatus, type ToolOutcome } from "../tool.ts";
-import { requirePcsHost } from "./host.ts";
+import { type ImitatedToolInvocation, type ImitatedToolOutcome, ToolExitStatus } from "../tool.ts";
+import { requirePcsHostAccess } from "./host.ts";
 
 type Command = PcsSubcommand<PcsSyntax>;
 
 interface StatusCommand extends PcsSyntax {
-  readonly run: (command: Command, call: ToolCall) => Promise<ToolOutcome>;
+  readonly run: (command: Command, call: ImitatedToolInvocation) => Promise<ImitatedToolOutcome>;
 }
 
 const NOT_RUNNING = "Error: error running crm_mon, is pacemaker running?";
@@ -34,25 +34,25 @@ const indented = (lines: readonly string[], indent = "  "): readonly string[] =>
  * `failure` returns, and returns null.
  */
 async function viewOf(
-  call: ToolCall,
+  call: ImitatedToolInvocation,
   failure: (errors: readonly string[]) => readonly string[],
   filter: CrmMonFilter = {},
 ): Promise<CrmMonView | null> {
   const document = await call.status(CLUSTER_NOT_RUNNING_MESSAGE);
   if (document.ok) return buildCrmMonView(escapeUnprintableInData(document.value), filter);
-  call.printError(failure(formatConnectionErrors(document.problem)));
+  call.printError(failure(crmMonConnectionErrorLines(document.problem)));
   return null;
 }
 
 const FULL: readonly MonSection[] = ["attributes", "failcounts", "fencing-succeeded"];
 
-async function fullStatus({ options }: Command, call: ToolCall): Promise<number> {
+async function fullStatus({ options }: Command, call: ImitatedToolInvocation): Promise<number> {
   const view = await viewOf(call, (errors) => [NOT_RUNNING, ...indented(errors)]);
   if (view === null) return ToolExitStatus.error;
   const detail = options.has("--full");
   const sections = new Set([...DEFAULT_MON_SECTIONS, ...detail ? FULL : []]);
   // hb replaces corosync, pacemaker and pcsd, so all three are shown with the state of hb.service.
-  const link = await requirePcsHost(call).readFile(ENABLED_UNIT);
+  const link = await requirePcsHostAccess(call).readFile(ENABLED_UNIT);
   const state = `active/${link.ok ? "enabled" : "disabled"}`;
   call.tabulate([
     `Cluster name: ${view.snapshot.cluster}`,
@@ -90,7 +90,7 @@ const pcsdStatus = ({ nodes }: CrmMonView): readonly string[] => [
   ...nodes.map((node) => `  ${node.name}: ${isReachable(node) ? "Online" : "Offline"}`),
 ];
 
-async function clusterStatus(_: Command, call: ToolCall): Promise<number> {
+async function clusterStatus(_: Command, call: ImitatedToolInvocation): Promise<number> {
   const view = await viewOf(call, () => ["Error: cluster is not currently running on this node"]);
   if (view === null) return ToolExitStatus.error;
   const sections = new Set<MonSection>(["stack", "dc", "times", "counts", "nodes"]);
@@ -108,7 +108,10 @@ const NODE_LISTS: Readonly<Record<string, (node: CrmMonNode) => boolean>> = {
   "Offline": (node) => !node.online,
 };
 
-async function nodeStatus({ words: [kind] }: Command, call: ToolCall): Promise<number> {
+async function nodeStatus(
+  { words: [kind] }: Command,
+  call: ImitatedToolInvocation,
+): Promise<number> {
   const view = await viewOf(call, () => [NOT_RUNNING]);
   if (view === null) return ToolExitStatus.error;
   const lists = (tests: typeof NODE_LISTS, nodes: readonly CrmMonNode[]): readonly string[] =>
@@ -165,12 +168,12 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
  * Implements `pcs status xml` by running crm_mon. As in pcs, the XML goes to standard error if
  * crm_mon fails.
  */
-async function xmlStatus(_: Command, call: ToolCall): Promise<ToolOutcome> {
+async function xmlStatus(_: Command, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const args = ["--one-shot", "--inactive", "--output-as", "xml"];
   return await crmMonTool({ ...call, name: "/usr/sbin/crm_mon", args, print: call.printError });
 }
 
-export const STATUS_COMMANDS: Readonly<Record<string, StatusCommand>> = {
+export const PCS_STATUS_COMMANDS: Readonly<Record<string, StatusCommand>> = {
   "status": { usage: "[--full] [--hide-inactive]", run: fullStatus },
   "status xml": { usage: "", run: xmlStatus },
   "status nodes": { usage: "[corosync|both|config]", run: nodeStatus },

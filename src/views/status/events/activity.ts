@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
-import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, UnitView } from "../../../engine/node/mod.ts";
 import { explainUnknownResourceState } from "../text/rows.ts";
 import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 
@@ -49,7 +49,7 @@ export type ResourceActivitySpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
  */
 export const extendActivityHistory = (
   before: ResourceActivityHistory,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
   now: WallTime,
   maxGap: Millis,
 ): ResourceActivityHistory =>
@@ -72,7 +72,7 @@ const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.pr
  */
 export function activeOrPromotedNodes(
   unit: UnitView,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): ResourceActivitySpan["on"] {
   const activeNodes = unit.clone?.promotable
     ? promotedNodesOf(unit, snapshot)

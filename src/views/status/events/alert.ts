@@ -5,7 +5,7 @@
  */
 import { escapeUnprintable } from "../../../base/mod.ts";
 import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { describeEvent } from "./describe.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
 
@@ -23,7 +23,7 @@ type Facts = Pick<Alert, "kind" | "facts">;
  * Converts an event into an alert. Returns null if the event causes no alert, or if another node
  * sends the alert.
  */
-export function alertForEvent(event: Event, snapshot: Snapshot): Alert | null {
+export function alertForEvent(event: Event, snapshot: ClusterStatusSnapshot): Alert | null {
   const found = factsOf(event, snapshot);
   if (found === null) return null;
   const text = `[${snapshot.cluster}] ${snapshot.node}: ${describeEvent(event).text}`;
@@ -33,7 +33,7 @@ export function alertForEvent(event: Event, snapshot: Snapshot): Alert | null {
   return { kind: found.kind, facts, text: escapeUnprintable(text) };
 }
 
-function factsOf(event: Event, snapshot: Snapshot): Facts | null {
+function factsOf(event: Event, snapshot: ClusterStatusSnapshot): Facts | null {
   const self = localNodeOf(snapshot)?.name ?? "";
   switch (event.kind) {
     case "peerAlive":
@@ -120,7 +120,7 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
   }
 }
 
-const nodeAlert = (node: NodeName, desc: string, snapshot: Snapshot): Facts | null =>
+const nodeAlert = (node: NodeName, desc: string, snapshot: ClusterStatusSnapshot): Facts | null =>
   isAlertSender(node, snapshot) ? { kind: "node", facts: { node, desc } } : null;
 
 /**
@@ -140,7 +140,7 @@ const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => (
  * Whether this node sends the alert that node `subject` joined or was lost. All nodes see that
  * event, so to avoid duplicates only the first online node other than `subject` sends it.
  */
-function isAlertSender(subject: NodeName, snapshot: Snapshot): boolean {
+function isAlertSender(subject: NodeName, snapshot: ClusterStatusSnapshot): boolean {
   const first = snapshot.nodes.find((node) => isNodeUp(node) && node.name !== subject);
   return first !== undefined && first === localNodeOf(snapshot);
 }

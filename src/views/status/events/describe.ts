@@ -6,7 +6,7 @@ import { describeUnreachableService } from "../warnings/external_checks.ts";
 import { countWithNoun, formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { HEALTH_CHECK_STATE_PHRASES } from "../warnings/health_checks.ts";
 import { formatHbVersion, formatProtocolLevels } from "../warnings/versions.ts";
-import { describeDiscardedRevision } from "../warnings/revisions.ts";
+import { describeDiscardedConfigRevision } from "../warnings/revisions.ts";
 import { describeStrayCleared, describeStrayResource } from "../warnings/strays.ts";
 
 /** The log message and log level of an event. */
@@ -120,7 +120,7 @@ const SENTENCES: Sentences = {
     ),
   revisionNotInstalled: ({ number, why }) =>
     error(`Configuration revision ${number} not installed: ${why}`),
-  revisionDiscarded: ({ number, backup }) => error(describeDiscardedRevision(number, backup)),
+  revisionDiscarded: ({ number, backup }) => error(describeDiscardedConfigRevision(number, backup)),
   legacyFileInstalled: ({ backup }) =>
     warning(
       "Configuration replaced: an older hb applied a file while this node was offline. " +

@@ -10,7 +10,7 @@ export interface LatestIncidentSummary extends IncidentSummary {
   readonly missing: readonly NodeName[];
 }
 
-export function latestIncident(
+export function summarizeLatestIncident(
   { self, events, sources, missing }: ClusterEventTimeline,
 ): LatestIncidentSummary | null {
   const story = narrateIncidents(events, self).at(-1);

@@ -1,6 +1,6 @@
 /** Merges the event histories of several nodes into one timeline, by this node's clock. */
 import type { Result } from "../../../base/mod.ts";
-import { type Millis, type NodeName, nodeName, type WallTime } from "../../../model/mod.ts";
+import { asNodeName, type Millis, type NodeName, type WallTime } from "../../../model/mod.ts";
 import type { RecordedEvent } from "../document.ts";
 
 /** The most recent part of one node's event history. */
@@ -17,7 +17,7 @@ export interface PeerEventHistory extends EventHistoryTail {
 }
 
 /** An event parsed from one line of the history file, history.jsonl. */
-export interface StoredEvent extends RecordedEvent {
+export interface ParsedHistoryFileEvent extends RecordedEvent {
   /** The node that recorded the event. Null if an older version wrote the line. */
   readonly node: NodeName | null;
   readonly level: string;
@@ -29,14 +29,14 @@ export interface StoredEvent extends RecordedEvent {
 export interface ClusterEventTimeline {
   readonly self: NodeName;
   /** The events of all sources, oldest first. */
-  readonly events: readonly StoredEvent[];
+  readonly events: readonly ParsedHistoryFileEvent[];
   /** The nodes whose events the timeline contains, beginning with this node. */
-  readonly sources: readonly TimelineSource[];
+  readonly sources: readonly NodeTimelineCoverage[];
   /** The nodes whose histories could not be fetched, each with the reason. */
   readonly missing: readonly { readonly node: NodeName; readonly problem: string }[];
 }
 
-export interface TimelineSource {
+export interface NodeTimelineCoverage {
   readonly node: NodeName;
   /**
    * The timeline contains all of the node's events from this time onward. -Infinity if it contains
@@ -47,16 +47,17 @@ export interface TimelineSource {
 }
 
 /** Parses lines of history.jsonl, and skips those that a crash or a full disk has truncated. */
-export const parseEventHistoryLines = (lines: readonly string[]): readonly StoredEvent[] =>
-  lines.flatMap(parseLine);
+export const parseEventHistoryLines = (
+  lines: readonly string[],
+): readonly ParsedHistoryFileEvent[] => lines.flatMap(parseLine);
 
-function parseLine(line: string): readonly StoredEvent[] {
+function parseLine(line: string): readonly ParsedHistoryFileEvent[] {
   try {
     const { at, node, level, text, event, units } = JSON.parse(line);
     if (typeof at !== "number" || typeof event?.kind !== "string") return [];
     return [{
       wall: at,
-      node: typeof node === "string" ? nodeName(node) : null,
+      node: typeof node === "string" ? asNodeName(node) : null,
       level: String(level),
       text: String(text),
       event,
@@ -84,14 +85,14 @@ export function mergeRecentHistoryLines(
  * Merges this node's history with its peers'. It queries one peer at a time to limit the daemon's
  * load.
  */
-export async function buildTimeline(
+export async function buildClusterEventTimeline(
   self: NodeName,
   own: EventHistoryTail,
   peers: readonly NodeName[],
   fetch: (peer: NodeName) => Promise<Result<PeerEventHistory, string>>,
 ): Promise<ClusterEventTimeline> {
-  const events: StoredEvent[] = [];
-  const sources: TimelineSource[] = [];
+  const events: ParsedHistoryFileEvent[] = [];
+  const sources: NodeTimelineCoverage[] = [];
   const missing: ClusterEventTimeline["missing"][number][] = [];
   const add = (node: NodeName, { lines, truncated, clockOffset }: PeerEventHistory): void => {
     const added = parseEventHistoryLines(lines)

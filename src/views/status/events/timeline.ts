@@ -21,7 +21,7 @@ import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format
 import { type IncidentSummary, type ServiceOutage, summarizeIncident } from "./incident_summary.ts";
 
 /** An event with the node that recorded it. A missing `node` means the local node. */
-export interface NodeEvent extends RecordedEvent {
+export interface EventWithRecordingNode extends RecordedEvent {
   readonly node?: NodeName | null;
 }
 
@@ -96,7 +96,7 @@ const REJOIN: Millis = 120_000;
 
 /** Returns the incidents in which something failed or moved. Input and output are oldest first. */
 export function narrateIncidents(
-  events: readonly NodeEvent[],
+  events: readonly EventWithRecordingNode[],
   self: NodeName,
 ): readonly IncidentNarrative[] {
   const activeNodes = new Map<UnitName, NodeName>();

@@ -15,14 +15,14 @@ import { nagiosResultOf } from "../text/nagios.ts";
 import { CONTENT_SECURITY_POLICY, renderStatusPageHtml } from "../page/page.tsx";
 import { openApiDocument, STATUS_FORMAT_VERSION } from "./openapi.ts";
 import {
-  checkClusterActive,
-  checkLiveness,
-  checkNodeActive,
+  checkMainLoopLiveness,
+  checkNodeCanTakeOver,
   checkNodeHealth,
   checkNodeReady,
-  checkNodeStandby,
+  checkNodeRunsUnit,
+  checkQuorateAndRunningUnits,
   findUnitViewByName,
-  type HealthEndpointChecks,
+  type HealthEndpointCheckResults,
 } from "./health_endpoints.ts";
 import { renderStatusText } from "../text/screen.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
@@ -33,7 +33,7 @@ export type StatusDocumentProvider = () => StatusDocument;
  * The Hono app that serves the status. Each request uses one status document, so the response's
  * body and headers describe the same moment.
  */
-export type StatusApp = Hono<StatusEnv>;
+export type StatusHttpApp = Hono<StatusEnv>;
 type StatusEnv = {
   /** The calling user, such as `alice (uid 1001)`. Null or absent if unknown. */
   readonly Bindings: { readonly by?: string | null; readonly uid?: number | null };
@@ -51,13 +51,13 @@ export type StatusStreamFactory = () => ReadableStream<Uint8Array>;
  * @param openStream if absent, the page reloads itself instead of receiving live updates.
  * @param incident if absent, the page has no summary of the latest incident.
  */
-export function createStatusApp(
+export function createStatusHttpApp(
   source: StatusDocumentProvider,
   writable: readonly string[] = [],
   openStream?: StatusStreamFactory,
   incident?: () => Promise<LatestIncidentSummary | null>,
-): StatusApp {
-  const app: StatusApp = new Hono();
+): StatusHttpApp {
+  const app: StatusHttpApp = new Hono();
   app.use(async (context, next) => {
     const document = source();
     context.set("document", document);
@@ -99,7 +99,7 @@ export function createStatusApp(
 }
 
 function addViews(
-  app: StatusApp,
+  app: StatusHttpApp,
   isLive: boolean,
   incident?: () => Promise<LatestIncidentSummary | null>,
 ): void {
@@ -152,13 +152,19 @@ function addViews(
 const metricsBy = (names: string | undefined, document: StatusDocument): string =>
   names === "ha_cluster" ? renderHaClusterMetrics(document) : renderMetrics(document);
 
-function addProbes(app: StatusApp): void {
-  app.get("/livez", (context) => answer(context, checkLiveness(context.var.document)));
+function addProbes(app: StatusHttpApp): void {
+  app.get("/livez", (context) => answer(context, checkMainLoopLiveness(context.var.document)));
   app.get("/readyz", (context) => answer(context, checkNodeReady(context.var.document)));
   app.get("/health", (context) => answer(context, checkNodeHealth(context.var.document)));
-  app.get("/cluster", (context) => answer(context, checkClusterActive(context.var.document)));
+  app.get(
+    "/cluster",
+    (context) => answer(context, checkQuorateAndRunningUnits(context.var.document)),
+  );
   for (
-    const [path, probe] of [["active", checkNodeActive], ["standby", checkNodeStandby]] as const
+    const [path, probe] of [["active", checkNodeRunsUnit], [
+      "standby",
+      checkNodeCanTakeOver,
+    ]] as const
   ) {
     app.get(`/${path}`, (context) => answer(context, probe(context.var.document, null)));
     app.get(`/${path}/:group`, (context) => {
@@ -174,7 +180,7 @@ function addProbes(app: StatusApp): void {
 }
 
 /** Responds with 200 `ok`, or 503 and the problems. With `?verbose`, the body lists every check. */
-function answer(context: StatusContext, findings: HealthEndpointChecks): Response {
+function answer(context: StatusContext, findings: HealthEndpointCheckResults): Response {
   const wrong = findings.filter(({ problem }) => problem !== null);
   const shown = context.req.query("verbose") === undefined
     ? wrong.map(({ problem }) => `${problem}`)

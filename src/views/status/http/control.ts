@@ -4,29 +4,34 @@
  */
 import * as v from "valibot";
 import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
   BAN_SCOPE_SCHEMA,
   type ClusterState,
   FENCE_ACTION_SCHEMA,
   NAME_SCHEMA,
   type NodeName,
-  nodeName,
-  resourceId,
-  unitName,
 } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { answerJson, createStatusApp, type StatusApp, type StatusDocumentProvider } from "./app.ts";
+import {
+  answerJson,
+  createStatusHttpApp,
+  type StatusDocumentProvider,
+  type StatusHttpApp,
+} from "./app.ts";
 
 /**
  * The reply to an operator's request: null if it was accepted, an object if it was accepted with a
  * warning, or a string with the reason for a refusal.
  */
-export type ControlReply = string | null | { readonly warning: string };
+export type OperatorRequestReply = string | null | { readonly warning: string };
 
 /** Passes an operator's request to the cluster engine. `by` is the user who sent it, if known. */
 export type OperatorRequestSubmitter = (
   request: Request,
   by: string | null,
-) => Promise<ControlReply>;
+) => Promise<OperatorRequestReply>;
 
 export const CONFIG_URL_PATH = "/control/config";
 export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
@@ -34,11 +39,11 @@ export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
  * The URL path of the cluster status, with a parameter that makes the daemon recompute whether
  * resources could fail over before it replies. Commands that poll the status do not use this path.
  */
-export const FRESH_STATUS_URL_PATH = "/api/v1/status?failover=current";
+export const RECHECK_FAILOVER_STATUS_URL_PATH = "/api/v1/status?failover=current";
 export const CLUSTER_STATE_URL_PATH = "/control/picture";
 
 /** Daemon state that only the control socket exposes, because it contains secrets. */
-export interface PrivateDaemonState {
+export interface ControlSocketOnlyState {
   /** The text of the active configuration. */
   readonly config: () => string;
   /**
@@ -53,7 +58,7 @@ export interface PrivateDaemonState {
 }
 
 /** True for root and for the daemon's own user. An unknown caller is not privileged. */
-export const isPrivilegedCaller = (caller: number | null, owner: number | null): boolean =>
+export const isRootOrDaemonUser = (caller: number | null, owner: number | null): boolean =>
   caller !== null && (caller === 0 || caller === owner);
 
 /**
@@ -83,9 +88,9 @@ const controlRoute = <Entries extends v.ObjectEntries>(
   },
 });
 
-const Node = v.pipe(v.string(), v.transform(nodeName));
+const Node = v.pipe(v.string(), v.transform(asNodeName));
 const AnyNode = v.optional(v.nullable(Node), null);
-const AnyResource = v.optional(v.nullable(v.pipe(v.string(), v.transform(resourceId))), null);
+const AnyResource = v.optional(v.nullable(v.pipe(v.string(), v.transform(asResourceId))), null);
 const Value = v.nullable(v.string());
 const Flag = v.optional(v.boolean(), false);
 const BanId = v.optional(Value, null);
@@ -124,7 +129,7 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
   "/control/online": nodeRoute((node) => ({ kind: "standby", node, on: false })),
   "/control/move": controlRoute(
     '{"resource": "RESOURCE", "node": "NODE" or null}',
-    { resource: v.pipe(v.string(), v.transform(unitName)), node: AnyNode, force: Force },
+    { resource: v.pipe(v.string(), v.transform(asUnitName)), node: AnyNode, force: Force },
     ({ resource: unit, node: to, ...rest }) => ({ kind: "move", unit, to, ...rest }),
   ),
   "/control/ban": controlRoute(
@@ -229,7 +234,7 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
 };
 
 /**
- * Creates the control socket's routes, which include those of `createStatusApp`. `GET
+ * Creates the control socket's routes, which include those of `createStatusHttpApp`. `GET
  * /control/config` returns the active configuration and `GET /control/picture` the planner's input,
  * both with secrets.
  *
@@ -240,9 +245,9 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
 export function createControlApp(
   source: StatusDocumentProvider,
   submit: OperatorRequestSubmitter,
-  inside: PrivateDaemonState,
-): StatusApp {
-  const app = createStatusApp(source, Object.keys(CONTROL_ROUTES));
+  inside: ControlSocketOnlyState,
+): StatusHttpApp {
+  const app = createStatusHttpApp(source, Object.keys(CONTROL_ROUTES));
   app.get(
     CONFIG_URL_PATH,
     (context) => answerJson(context, { inForce: inside.config(), loaded: inside.loaded?.() }),
@@ -251,7 +256,7 @@ export function createControlApp(
   for (const [path, { form, isOwn = false, read }] of Object.entries(CONTROL_ROUTES)) {
     app.post(path, async (context) => {
       const { by = null, uid = null } = context.env ?? {};
-      if (isOwn && !isPrivilegedCaller(uid, inside.uid)) {
+      if (isOwn && !isRootOrDaemonUser(uid, inside.uid)) {
         const problem =
           "only root may change the configuration, because it specifies commands that run as root";
         return answerJson(context, { problem }, 403);

@@ -1,7 +1,7 @@
 /** The control socket's routes for the event histories of this node and its peers. */
 import type { Result } from "../../../base/mod.ts";
-import { type NodeName, nodeName } from "../../../model/mod.ts";
-import { answerJson, type StatusApp } from "./app.ts";
+import { asNodeName, type NodeName } from "../../../model/mod.ts";
+import { answerJson, type StatusHttpApp } from "./app.ts";
 import type { EventHistoryTail, PeerEventHistory } from "../events/merge_histories.ts";
 
 export const EVENTS_PATH = "/control/events";
@@ -22,10 +22,10 @@ export interface EventHistorySource {
   readonly ofPeer: (node: NodeName) => Promise<Result<PeerEventHistory, string>>;
 }
 
-export function addEventRoutes(app: StatusApp, source: EventHistorySource): void {
+export function addEventRoutes(app: StatusHttpApp, source: EventHistorySource): void {
   app.get(EVENTS_PATH, async (context) => answerJson(context, await source.own()));
   app.get(`${EVENTS_PATH}/:node`, async (context) => {
-    const history = await source.ofPeer(nodeName(context.req.param("node")));
+    const history = await source.ofPeer(asNodeName(context.req.param("node")));
     return history.ok
       ? answerJson(context, history.value)
       : answerJson(context, { problem: history.problem }, 409);

@@ -2,7 +2,11 @@
  * The checks behind the health endpoints, which load balancers, orchestrators and monitors poll.
  */
 import { isHealthCheckFailing, type UnitName } from "../../../model/mod.ts";
-import type { ResourceOnNode, Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import type {
+  ClusterStatusSnapshot,
+  ResourceStatusOnNode,
+  UnitView,
+} from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import {
   activeNodesOf,
@@ -15,17 +19,19 @@ import {
 import { uncleanReasonOf } from "../fence_state.ts";
 import { formatElapsedTime, formatQuorumVotes, joinWithAnd } from "../format.ts";
 
-export interface HealthEndpointCheck {
+export interface HealthEndpointCheckResult {
   readonly name: string;
   /** The reason why the check failed, or null if it passed. */
   readonly problem: string | null;
 }
 
 /** The checks of one endpoint. The endpoint returns 200 if all of them pass. */
-export type HealthEndpointChecks = readonly HealthEndpointCheck[];
+export type HealthEndpointCheckResults = readonly HealthEndpointCheckResult[];
 
 /** `/livez`: the main loop has run within deadtime. */
-export function checkLiveness({ loopTurnedAgo, deadtime }: StatusDocument): HealthEndpointChecks {
+export function checkMainLoopLiveness(
+  { loopTurnedAgo, deadtime }: StatusDocument,
+): HealthEndpointCheckResults {
   const stuck = loopTurnedAgo < deadtime
     ? null
     : `the main loop last ran ${formatElapsedTime(loopTurnedAgo)} ago (deadtime ${
@@ -35,7 +41,7 @@ export function checkLiveness({ loopTurnedAgo, deadtime }: StatusDocument): Heal
 }
 
 /** `/readyz`: the node has joined, has a link up, and is not in standby or maintenance. */
-export function checkNodeReady({ snapshot }: StatusDocument): HealthEndpointChecks {
+export function checkNodeReady({ snapshot }: StatusDocument): HealthEndpointCheckResults {
   const { links } = snapshot;
   const self = localNodeOf(snapshot);
   const cut = links.length > 0 && links.every(({ up }) => !up);
@@ -48,7 +54,7 @@ export function checkNodeReady({ snapshot }: StatusDocument): HealthEndpointChec
 }
 
 /** `/health`: the node is a member, is not unclean, and has no failed resource. */
-export function checkNodeHealth({ snapshot }: StatusDocument): HealthEndpointChecks {
+export function checkNodeHealth({ snapshot }: StatusDocument): HealthEndpointCheckResults {
   const failed = snapshot.units.flatMap((unit) => unit.resources)
     .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
     .map(({ id }) => id);
@@ -64,14 +70,14 @@ export function checkNodeHealth({ snapshot }: StatusDocument): HealthEndpointChe
   ];
 }
 
-const hasFailed = (here: ResourceOnNode): boolean =>
+const hasFailed = (here: ResourceStatusOnNode): boolean =>
   here.state === "failed" || here.state === "stopFailed" || isHealthCheckFailing(here);
 
 /** `/active`: the node runs the unit, or any unit if `unit` is null. */
-export function checkNodeActive(
+export function checkNodeRunsUnit(
   { snapshot }: StatusDocument,
   unit: UnitView | null,
-): HealthEndpointChecks {
+): HealthEndpointCheckResults {
   const { node } = snapshot;
   if (unit !== null) {
     const why = `${unit.name} is not active on ${node}${describeActiveNodes(unit, snapshot)}`;
@@ -82,10 +88,10 @@ export function checkNodeActive(
 }
 
 /** `/standby`: the node is healthy, does not run the unit, and could take it over. */
-export function checkNodeStandby(
+export function checkNodeCanTakeOver(
   document: StatusDocument,
   unit: UnitView | null,
-): HealthEndpointChecks {
+): HealthEndpointCheckResults {
   const { snapshot } = document;
   const { node } = snapshot;
   const held = (unit === null ? snapshot.units : [unit]).filter((one) =>
@@ -122,7 +128,7 @@ export function checkNodeStandby(
  * Returns the reason why this node would not take over the resource, group or clone if its active
  * node failed. Returns null if there is no such reason.
  */
-function takeoverObstacle(unit: UnitView | null, snapshot: Snapshot): string | null {
+function takeoverObstacle(unit: UnitView | null, snapshot: ClusterStatusSnapshot): string | null {
   if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
   if (localNodeOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
   if (localNodeOf(snapshot)?.maintenance === true) {
@@ -137,7 +143,9 @@ function takeoverObstacle(unit: UnitView | null, snapshot: Snapshot): string | n
 }
 
 /** `/cluster`: the partition has quorum and runs at least one unit. */
-export function checkClusterActive({ snapshot }: StatusDocument): HealthEndpointChecks {
+export function checkQuorateAndRunningUnits(
+  { snapshot }: StatusDocument,
+): HealthEndpointCheckResults {
   const { quorum, units } = snapshot;
   const up = [...upNodeNames(snapshot)];
   const served = units.some((unit) => up.some((node) => isFullyActiveOn(unit, node)));
@@ -150,15 +158,17 @@ export function checkClusterActive({ snapshot }: StatusDocument): HealthEndpoint
   ];
 }
 
-export const findUnitViewByName = (snapshot: Snapshot, name: string): UnitView | undefined =>
-  snapshot.units.find((unit) => unit.name === name as UnitName);
+export const findUnitViewByName = (
+  snapshot: ClusterStatusSnapshot,
+  name: string,
+): UnitView | undefined => snapshot.units.find((unit) => unit.name === name as UnitName);
 
-function joined({ phase, coordinator }: Snapshot): HealthEndpointCheck {
+function joined({ phase, coordinator }: ClusterStatusSnapshot): HealthEndpointCheckResult {
   const problem = phase === "joined" && coordinator !== null ? null : PHASES[phase];
   return { name: "membership", problem };
 }
 
-const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
+const PHASES: Readonly<Record<ClusterStatusSnapshot["phase"], string>> = {
   starting: "this node has just started and is waiting for its peers",
   joined: "no DC is known",
   apart: "this node is not a member: it has not joined a DC",
@@ -166,7 +176,7 @@ const PHASES: Readonly<Record<Snapshot["phase"], string>> = {
   leaving: "this node is leaving the cluster",
 };
 
-function describeActiveNodes(unit: UnitView, snapshot: Snapshot): string {
+function describeActiveNodes(unit: UnitView, snapshot: ClusterStatusSnapshot): string {
   const activeNodes = activeNodesOf(unit, snapshot);
   if (activeNodes.length === 0 && isTargetRoleStopped(unit)) return " because it is disabled";
   if (activeNodes.length === 0 && unit.lacks !== null) {

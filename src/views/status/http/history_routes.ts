@@ -1,8 +1,8 @@
 /** The control socket's routes for the configuration history. */
 import type { Result } from "../../../base/mod.ts";
 import type { ConfigRevision } from "../../../model/mod.ts";
-import { answerJson, type StatusApp } from "./app.ts";
-import { isPrivilegedCaller } from "./control.ts";
+import { answerJson, type StatusHttpApp } from "./app.ts";
+import { isRootOrDaemonUser } from "./control.ts";
 
 export const CONFIG_REVISIONS_URL_PATH = "/control/config/revisions";
 
@@ -24,7 +24,7 @@ export interface ConfigRevisionListing {
   readonly problems: readonly string[];
 }
 
-export interface ConfigRevisionSource {
+export interface ConfigRevisionReader {
   readonly list: () => Promise<ConfigRevisionListing>;
   readonly textOf: (id: number) => Promise<Result<string, string>>;
 }
@@ -34,13 +34,13 @@ export interface ConfigRevisionSource {
  * user, may read the text of a revision.
  */
 export function addConfigRevisionRoutes(
-  app: StatusApp,
-  history: ConfigRevisionSource,
+  app: StatusHttpApp,
+  history: ConfigRevisionReader,
   owner: number | null,
 ): void {
   app.get(CONFIG_REVISIONS_URL_PATH, async (context) => answerJson(context, await history.list()));
   app.get(`${CONFIG_REVISIONS_URL_PATH}/:id`, async (context) => {
-    if (!isPrivilegedCaller(context.env?.uid ?? null, owner)) {
+    if (!isRootOrDaemonUser(context.env?.uid ?? null, owner)) {
       const problem = "only root may read stored revisions, because they contain secrets";
       return answerJson(context, { problem }, 403);
     }

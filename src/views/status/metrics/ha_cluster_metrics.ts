@@ -5,7 +5,12 @@
  * SBD and DRBD.
  */
 import { formatAgentRef, INFINITY } from "../../../model/mod.ts";
-import type { NodeView, ResourceOnNode, ResourceView, UnitView } from "../../../engine/node/mod.ts";
+import type {
+  NodeView,
+  ResourceStatusOnNode,
+  ResourceView,
+  UnitView,
+} from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type MetricSample, type MetricValue, renderPrometheusText } from "./exposition.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
@@ -120,7 +125,7 @@ const idOf = ({ snapshot: { nodes, node } }: StatusDocument): string =>
 function resourceSamples(
   unit: UnitView,
   { id, agent }: ResourceView,
-  here: ResourceOnNode | null,
+  here: ResourceStatusOnNode | null,
   managed: boolean,
 ): readonly MetricSample[] {
   const failed = here !== null && (here.state === "failed" || here.state === "stopFailed");
@@ -144,7 +149,7 @@ function resourceSamples(
 }
 
 /** The role as crm_mon names it, in lower case. */
-function roleOf(unit: UnitView, here: ResourceOnNode | null): string {
+function roleOf(unit: UnitView, here: ResourceStatusOnNode | null): string {
   if (here === null) return "stopped";
   if (unit.clone?.promotable !== true) return "started";
   return here.promoted ? "promoted" : "unpromoted";

@@ -4,8 +4,8 @@
  */
 import type { NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { unreachableServices } from "../warnings/external_checks.ts";
-import { failoverMetricSamples, isReadyToTakeOver } from "../warnings/failover.ts";
+import { servicesUnreachableFromStandby } from "../warnings/external_checks.ts";
+import { failoverReadinessMetricSamples, isReadyToTakeOver } from "../warnings/failover.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
 import { currentHealthChecks } from "../warnings/health_checks.ts";
 import {
@@ -128,7 +128,7 @@ function figuresOf(
       const ready = isReadyToTakeOver(one, document);
       return ready === null ? [] : [[{ node: one.name }, ready]];
     }),
-    hb_failover_ready: failoverMetricSamples(document),
+    hb_failover_ready: failoverReadinessMetricSamples(document),
     hb_resource_unready: nodes.flatMap(({ name, readiness }) =>
       readiness?.failed.map(({ resource }): MetricSample => [{ resource, node: name }, 1]) ?? []
     ),
@@ -166,7 +166,7 @@ function figuresOf(
     ) =>
       certificate ? [[{ resource, node, check: name }, certificate.notAfter / 1000] as const] : []
     ),
-    hb_external_check_failed: unreachableServices(snapshot).map((
+    hb_external_check_failed: servicesUnreachableFromStandby(snapshot).map((
       { resource, node },
     ) => [{ resource, node }, 1]),
     hb_resource_stray: strayResourcesOf(snapshot).map((

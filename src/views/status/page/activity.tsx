@@ -4,7 +4,7 @@
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { RESOURCE_ACTIVITY_RETENTION, type ResourceActivitySpan } from "../events/activity.ts";
 import { formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput } from "../text/section.ts";
@@ -72,7 +72,7 @@ interface SpanBarProps {
   readonly next: ResourceActivitySpan | undefined;
   readonly end: WallTime;
   readonly unit: string;
-  readonly snapshot: Snapshot;
+  readonly snapshot: ClusterStatusSnapshot;
 }
 
 function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarProps) {
@@ -100,7 +100,7 @@ function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarP
   );
 }
 
-const maxActiveNodes = (name: string, { units }: Snapshot): number =>
+const maxActiveNodes = (name: string, { units }: ClusterStatusSnapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
 /** The text alternative for screen readers, with the latest span first. */

@@ -8,7 +8,7 @@ import { formatAbbreviatedList, formatShortDateTime, formatWallTime } from "../f
 import type { LatestIncidentSummary } from "../events/incident.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 
-export function LatestIncident(
+export function LatestIncidentSection(
   { screen: { document, zone }, incident }: {
     screen: StatusRenderInput;
     incident: LatestIncidentSummary | null;

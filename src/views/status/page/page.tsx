@@ -2,12 +2,12 @@
  * Renders the status as an HTML page that also works without JavaScript. JSX escapes every value.
  *
  *     StatusDocument ─► Main ─┬─► renderStatusPageHtml: the whole page, with style and script
- *                             └─► renderLiveUpdate: new content for an open page (live.js)
+ *                             └─► renderStatusPageUpdate: new content for an open page (live.js)
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { createHash } from "node:crypto";
 import { raw } from "hono/html";
-import { FAULT_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
+import { FAILURE_SCENARIO_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
 import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
 import { escapeUnprintable } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
@@ -26,14 +26,14 @@ import { describeRecentEvents, eventsSection } from "../text/screen_history.ts";
 import { renderLinksSection } from "../text/screen_links.ts";
 import {
   buildStatusRenderInput,
-  type SectionRenderer,
   type StatusRenderInput,
   type StatusSection,
+  type StatusSectionRenderer,
 } from "../text/section.ts";
 import { mixedVersionPrefix } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 import { ActivityHistorySection } from "./activity.tsx";
-import { LatestIncident } from "./incident.tsx";
+import { LatestIncidentSection } from "./incident.tsx";
 import { LinksSection } from "./links.tsx";
 import {
   faviconOf,
@@ -57,7 +57,7 @@ const RECENT = 15;
  * The sections of `hb status` that have their own HTML component on the page. All others are
  * rendered as lists of text lines.
  */
-const CUSTOM_SECTIONS: ReadonlySet<SectionRenderer> = new Set([
+const CUSTOM_SECTIONS: ReadonlySet<StatusSectionRenderer> = new Set([
   warningsSection,
   summarySection,
   maintenanceSection,
@@ -133,7 +133,7 @@ export interface StatusPageUpdate {
   readonly main: string;
 }
 
-export function renderLiveUpdate(
+export function renderStatusPageUpdate(
   whole: StatusDocument,
   incident: LatestIncidentSummary | null,
 ): StatusPageUpdate {
@@ -175,7 +175,7 @@ const Main = (
     <div class="columns">
       <div>
         <ResourcesSection screen={screen} />
-        <LatestIncident screen={screen} incident={incident} />
+        <LatestIncidentSection screen={screen} incident={incident} />
         <Events screen={screen} />
       </div>
       <div>
@@ -296,7 +296,7 @@ function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
       <dl>
         {promises.map((promise) => (
           <div>
-            <dt>{FAULT_DESCRIPTIONS[promise.fault]}</dt>
+            <dt>{FAILURE_SCENARIO_DESCRIPTIONS[promise.fault]}</dt>
             <dd>
               <b class={promise.atMostOne ? "good" : "moving"}>{summarizeGuarantee(promise)}</b>
               {" "}

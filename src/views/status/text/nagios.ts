@@ -1,6 +1,6 @@
 /** The output line and exit status for Nagios. Unlike `crm_mon -s`, it also checks resources. */
 import { escapeUnprintable } from "../../../base/mod.ts";
-import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument, StatusWarning } from "../document.ts";
 import {
   countResourceInstances,
@@ -33,7 +33,7 @@ export function nagiosResultOf(document: StatusDocument): NagiosResult {
 }
 
 /** The CRITICAL result for a status that could not be obtained. */
-export const nagiosUnavailableResult = (why: string): NagiosResult => ({
+export const nagiosResultForMissingStatus = (why: string): NagiosResult => ({
   code: 2,
   line: lineOf("CRIT", [why], ""),
 });
@@ -50,7 +50,7 @@ const lineOf = (label: string, texts: readonly string[], figures: string): strin
  * run. A member that is disabled or in maintenance is omitted. So are all later members of its
  * group, because they depend on it.
  */
-const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
+const wantedOf = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
   units.flatMap((unit) => {
     if (unit.lacks !== null) return [];
     const end = unit.resources.findIndex((one) => isTargetRoleStopped(one) || one.maintenance);
@@ -59,10 +59,12 @@ const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
   });
 
 /** Returns the units that are not fully active on any node. */
-const inactiveUnits = (snapshot: Snapshot, units: readonly UnitView[]): readonly UnitView[] =>
-  units.filter((unit) => firstActiveNodeOf(unit, snapshot) === null);
+const inactiveUnits = (
+  snapshot: ClusterStatusSnapshot,
+  units: readonly UnitView[],
+): readonly UnitView[] => units.filter((unit) => firstActiveNodeOf(unit, snapshot) === null);
 
-function okSummary({ nodes, units }: Snapshot): string {
+function okSummary({ nodes, units }: ClusterStatusSnapshot): string {
   const at = (standing: string) => nodes.filter((node) => node.standing === standing).length;
   const standby = at("standby");
   const maintenance = at("maintenance");
@@ -77,7 +79,7 @@ function okSummary({ nodes, units }: Snapshot): string {
 }
 
 /** Formats Nagios performance data: `label=value` pairs after a `|`. */
-function performanceData(snapshot: Snapshot): string {
+function performanceData(snapshot: ClusterStatusSnapshot): string {
   const up = snapshot.nodes.filter(isNodeUp).length;
   const held = snapshot.units.length - inactiveUnits(snapshot, snapshot.units).length;
   return ` | nodes_up=${up};;;0;${snapshot.nodes.length}` +

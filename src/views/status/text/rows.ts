@@ -12,12 +12,12 @@ import {
   type ResourceRow,
   resourceRowsIn,
 } from "../../crm_mon/mod.ts";
-import { formatAgentRef, instanceNumber, type NodeName } from "../../../model/mod.ts";
+import { cloneInstanceNumberOf, formatAgentRef, type NodeName } from "../../../model/mod.ts";
 import type {
+  ClusterStatusSnapshot,
   NodeView,
-  ResourceOnNode,
+  ResourceStatusOnNode,
   ResourceView,
-  Snapshot,
   UnitView,
 } from "../../../engine/node/mod.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
@@ -32,12 +32,12 @@ import {
 } from "../queries.ts";
 import { isKnownToRunNoResources } from "../unknown_state.ts";
 
-export interface ClusterRows {
+export interface CrmMonNodeAndUnitRows {
   readonly nodes: readonly NodeRow[];
   readonly units: readonly CrmMonUnitRow[];
 }
 
-export function clusterRowsOf(snapshot: Snapshot): ClusterRows {
+export function crmMonNodeAndUnitRowsOf(snapshot: ClusterStatusSnapshot): CrmMonNodeAndUnitRows {
   const units = snapshot.units.flatMap((unit) => unitRows(unit, snapshot));
   const busy = new Set(units.flatMap(resourceRowsIn).flatMap(({ nodes }) => nodes));
   const nodes = snapshot.nodes.map((node): NodeRow => ({
@@ -55,7 +55,10 @@ export function clusterRowsOf(snapshot: Snapshot): ClusterRows {
 }
 
 /** Resources that are active on a node, each in the state that this node itself reports. */
-export function resourceRowsOnNode(name: string, snapshot: Snapshot): readonly ResourceRow[] {
+export function resourceRowsOnNode(
+  name: string,
+  snapshot: ClusterStatusSnapshot,
+): readonly ResourceRow[] {
   const alone = { ...snapshot, nodes: snapshot.nodes.filter((node) => node.name === name) };
   return snapshot.units.flatMap((unit) => unitRows(unit, alone)).flatMap(resourceRowsIn)
     .filter(({ active }) => active);
@@ -66,7 +69,7 @@ function remarksOn({ because, late }: NodeView): readonly string[] {
   return late ? ["late"] : because === "unseen" ? ["never seen"] : [];
 }
 
-function unitRows(unit: UnitView, snapshot: Snapshot): readonly CrmMonUnitRow[] {
+function unitRows(unit: UnitView, snapshot: ClusterStatusSnapshot): readonly CrmMonUnitRow[] {
   if (unit.clone !== null) return [cloneRow(unit, unit.clone, snapshot)];
   const rows = unit.resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
   return unit.isGroup ? [groupRow(unit.name, rows, unit, snapshot)] : rows;
@@ -76,7 +79,7 @@ const groupRow = (
   id: string,
   members: readonly ResourceRow[],
   unit: UnitView,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): GroupRow => ({
   kind: "group",
   id,
@@ -93,7 +96,7 @@ const groupRow = (
 function rowsAnywhere(
   resource: ResourceView,
   unit: UnitView,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): readonly ResourceRow[] {
   const reporting = new Set(snapshot.nodes.filter(hasUsableReport).map(({ name }) => name));
   const places = resource.on.filter((here) => reporting.has(here.node) && isReportedActive(here));
@@ -117,7 +120,7 @@ const hasUsableReport = (node: NodeView): boolean => isNodeUp(node) || node.beca
  */
 export function explainUnknownResourceState(
   { on }: ResourceView,
-  { phase, nodes, quorum }: Snapshot,
+  { phase, nodes, quorum }: ClusterStatusSnapshot,
 ): string | null {
   // Find the nodes that may still run the resource. With quorum, only unclean nodes may, because
   // other unreachable nodes have stopped their resources. Without quorum, any unreachable node may.
@@ -137,18 +140,19 @@ export function explainUnknownResourceState(
  * True if the status need not wait for this node to report the resource's state. Either the node
  * has reported it, or the node is not up, or its cluster.toml differs and may lack the resource.
  */
-const hasReported = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
+const hasReported = (node: NodeView, on: readonly ResourceStatusOnNode[]): boolean =>
   !isNodeUp(node) || node.sameConfig === false ||
   on.some((here) => here.node === node.name && here.state !== "unknown");
 
 /** Builds a resource's row. `places` are the reports that show it as active. */
 function resourceRow(
   resource: ResourceView,
-  places: readonly ResourceOnNode[],
+  places: readonly ResourceStatusOnNode[],
   unit: UnitView,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): ResourceRow {
-  const hasFailed = ({ state }: ResourceOnNode) => state === "failed" || state === "stopFailed";
+  const hasFailed = ({ state }: ResourceStatusOnNode) =>
+    state === "failed" || state === "stopFailed";
   const place = places.find(hasFailed) ?? places[0];
   const promotable = unit.clone?.promotable === true;
   const started = !promotable ? "started" : place?.promoted ? "promoted" : "unpromoted";
@@ -174,7 +178,7 @@ function resourceRow(
 function cloneRow(
   unit: UnitView,
   { of, promotable, unique, max }: NonNullable<UnitView["clone"]>,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): CloneRow {
   return {
     kind: "clone",
@@ -193,19 +197,23 @@ function cloneRow(
 
 type Instances = Pick<CloneRow, "instances" | "without">;
 
-const uniqueInstances = (unit: UnitView, of: string, snapshot: Snapshot): Instances => ({
+const uniqueInstances = (
+  unit: UnitView,
+  of: string,
+  snapshot: ClusterStatusSnapshot,
+): Instances => ({
   without: [],
   instances: resourcesByCloneInstance(unit).flatMap(
     (resources): readonly (ResourceRow | GroupRow)[] => {
       const rows = resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
-      const number = instanceNumber(resources[0]?.id ?? "");
+      const number = cloneInstanceNumberOf(resources[0]?.id ?? "");
       const name = number === undefined ? of : `${of}:${number}`;
       return unit.isGroup ? [groupRow(name, rows, unit, snapshot)] : rows;
     },
   ),
 });
 
-function instancesByNode(unit: UnitView, of: string, snapshot: Snapshot): Instances {
+function instancesByNode(unit: UnitView, of: string, snapshot: ClusterStatusSnapshot): Instances {
   const unsure: NodeName[] = [];
   const idle: NodeName[] = [];
   const instances = snapshot.nodes.flatMap((node): readonly (ResourceRow | GroupRow)[] => {

@@ -28,13 +28,13 @@ import {
 import { renderLinksSection } from "./screen_links.ts";
 import { healthChecksSection } from "../warnings/health_checks.ts";
 import { renderSupervisedProgramsSection } from "../warnings/programs.ts";
-import { renderSafeguardsSection } from "./screen_safeguards.ts";
+import { renderSplitBrainProtectionSection } from "./screen_safeguards.ts";
 import {
   buildStatusRenderInput,
   renderStatusSections,
-  type SectionRenderer,
   type StatusDisplayFlags,
   type StatusFormatOptions,
+  type StatusSectionRenderer,
 } from "./section.ts";
 
 /** Renders the status as lines of text. Control characters are escaped, except for colour codes. */
@@ -52,30 +52,31 @@ export const renderStatusText = (
  * Returns the status sections that these options select, in display order. Both the text status and
  * the HTML page use this list.
  */
-export function selectStatusSections(flags: StatusDisplayFlags): readonly SectionRenderer[] {
+export function selectStatusSections(flags: StatusDisplayFlags): readonly StatusSectionRenderer[] {
   const { byNode, inactive, failcounts, fencing } = flags;
   const history = flags.operations || flags.timing;
-  const sections: readonly (readonly [shown: boolean | undefined, draw: SectionRenderer])[] = [
-    [true, warningsSection],
-    [true, summarySection],
-    [true, maintenanceSection],
-    [true, nodeListSection],
-    [true, renderLinksSection],
-    [true, renderSafeguardsSection],
-    [true, renderSupervisedProgramsSection],
-    [!byNode, resourceListSection],
-    [byNode && inactive, inactiveResourcesSection],
-    [true, healthChecksSection],
-    [flags.attributes, attributesSection],
-    [history, operationsSection],
-    [failcounts && !history, migrationSummarySection],
-    [true, failedActionsSection],
-    [fencing, fenceDevicesSection],
-    [!fencing, failedFencingSection],
-    [true, pendingFencingSection],
-    [fencing, fencingHistorySection],
-    [flags.bans, negativeLocationsSection],
-    [inactive, eventsSection],
-  ];
+  const sections: readonly (readonly [shown: boolean | undefined, draw: StatusSectionRenderer])[] =
+    [
+      [true, warningsSection],
+      [true, summarySection],
+      [true, maintenanceSection],
+      [true, nodeListSection],
+      [true, renderLinksSection],
+      [true, renderSplitBrainProtectionSection],
+      [true, renderSupervisedProgramsSection],
+      [!byNode, resourceListSection],
+      [byNode && inactive, inactiveResourcesSection],
+      [true, healthChecksSection],
+      [flags.attributes, attributesSection],
+      [history, operationsSection],
+      [failcounts && !history, migrationSummarySection],
+      [true, failedActionsSection],
+      [fencing, fenceDevicesSection],
+      [!fencing, failedFencingSection],
+      [true, pendingFencingSection],
+      [fencing, fencingHistorySection],
+      [flags.bans, negativeLocationsSection],
+      [inactive, eventsSection],
+    ];
   return sections.flatMap(([shown, draw]) => shown ? [draw] : []);
 }

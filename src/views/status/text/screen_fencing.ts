@@ -6,7 +6,7 @@ import type { Colourizer } from "../../../base/mod.ts";
 import type { FenceAgentRef, FenceAttempt, NodeName, PendingFencing } from "../../../model/mod.ts";
 import type { FenceDeviceView, FencingView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { deviceFailuresOf, unresolvedFenceFailures } from "../fence_state.ts";
+import { fenceDeviceMonitorFailuresOf, unresolvedFenceFailures } from "../fence_state.ts";
 import { formatElapsedTime, formatWallTime, joinWithAnd } from "../format.ts";
 import {
   buildStatusRenderInput,
@@ -17,7 +17,7 @@ import {
 } from "./section.ts";
 
 /** Renders all fencing sections for one node, or for all nodes if `node` is null. */
-export function renderFencing(
+export function renderFencingStatusSections(
   document: StatusDocument,
   node: NodeName | null,
   options: StatusFormatOptions = {},
@@ -88,7 +88,7 @@ function deviceLine(device: FenceDeviceView, paint: Colourizer): string {
     ...conflicts.map(({ target, victim }) =>
       `${paint(`REFUSED for ${target}`, "red")} (it may switch ${victim})`
     ),
-    ...deviceFailuresOf(device)
+    ...fenceDeviceMonitorFailuresOf(device)
       .map(({ node, why }) => `${paint(`FAILED on ${node}`, "red")} (${why})`),
   ];
   return details.length === 0 ? head : `${head}: ${details.join("; ")}`;

@@ -1,10 +1,10 @@
 /** The sections of `hb status` for node attributes, operations, failures and recent events. */
 import { formatMillis, formatScore } from "../../../model/mod.ts";
-import type { HistoryEntry } from "../../../model/mod.ts";
+import type { FinishedOperationReport } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { describeEvent } from "../events/describe.ts";
 import type { StatusDocument } from "../document.ts";
-import { pingReachabilityOf } from "./screen_safeguards.ts";
+import { countReachablePingNodes } from "./screen_safeguards.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
 import {
   allReportedResources,
@@ -63,7 +63,7 @@ function watchdogRow({ watchdog }: NodeView): readonly string[] {
 
 /** The number of ping nodes that the node reaches, with crm_mon's connectivity remarks. */
 function pingRow(node: NodeView): readonly string[] {
-  const { reached, of } = pingReachabilityOf(node);
+  const { reached, of } = countReachablePingNodes(node);
   if (of === 0) return [];
   const remark = reached === 0
     ? ": Connectivity is lost"
@@ -157,7 +157,7 @@ function migrationOf({ resource, here }: ReportedResource, { zone }: StatusRende
   return `${resource.id}: migration-threshold=${formatScore(resource.migrationThreshold)}${failed}`;
 }
 
-function operationLine(entry: HistoryEntry, { flags, zone }: StatusRenderInput): string {
+function operationLine(entry: FinishedOperationReport, { flags, zone }: StatusRenderInput): string {
   const interval = entry.interval > 0 ? ` interval="${formatMillis(entry.interval)}"` : "";
   const times = flags.timing === true
     ? ` last-rc-change="${formatWallTime(entry.wall, zone)}" exec-time="${

@@ -1,6 +1,6 @@
 /** The Links section, and advice on deadtime from the measured heartbeat gaps. */
 import type { Millis } from "../../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import { formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { isNodeUp, localNodeOf } from "../queries.ts";
@@ -19,7 +19,9 @@ export function renderLinksSection(screen: StatusRenderInput): StatusSection {
 /** The status shows the main loop's longest scheduling delay only if it is at least this long. */
 const LATE: Millis = 50;
 
-const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly string[] =>
+const lateness = (
+  { pace: { worstLateness, agentsAtOnce } }: ClusterStatusSnapshot,
+): readonly string[] =>
   worstLateness < LATE ? [] : [
     `  * This node: longest scheduling delay ${formatElapsedTime(worstLateness)}; runs up to ` +
     `${agentsAtOnce} agents concurrently`,

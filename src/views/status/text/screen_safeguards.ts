@@ -1,14 +1,14 @@
 /** The Safeguards section: one line for each configured protection against split brain. */
 import type { Colourizer } from "../../../base/mod.ts";
 import { formatMillis } from "../../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { deviceFailuresOf } from "../fence_state.ts";
+import { fenceDeviceMonitorFailuresOf } from "../fence_state.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { isNodeUp } from "../queries.ts";
 import { countWithNoun, joinWithAnd } from "../format.ts";
 
-export function renderSafeguardsSection(
+export function renderSplitBrainProtectionSection(
   { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection {
   const { snapshot, promises } = document;
@@ -30,11 +30,11 @@ export function renderSafeguardsSection(
 }
 
 /** Summarizes fencing, such as `Fencing: 2 devices, ipmi-n2 FAILED on n3`. */
-function fencingLine({ fencing }: Snapshot, paint: Colourizer): readonly string[] {
+function fencingLine({ fencing }: ClusterStatusSnapshot, paint: Colourizer): readonly string[] {
   const { devices, enabled } = fencing;
   if (devices.length === 0) return [];
   const failing = devices.flatMap((device) => {
-    const nodes = deviceFailuresOf(device).map(({ node }) => node);
+    const nodes = fenceDeviceMonitorFailuresOf(device).map(({ node }) => node);
     if (nodes.length === 0) return [];
     return [`${device.name} ${paint(`FAILED on ${joinWithAnd(nodes)}`, "red")}`];
   });
@@ -66,7 +66,7 @@ function arbiterLine(
  * Formats the watchdog state of the nodes that are up, such as `Watchdog: armed on n1 and n2 (10s),
  * NOT armed on n3`. The details of a failure are left to the warnings section.
  */
-function watchdogLine({ nodes }: Snapshot, paint: Colourizer): readonly string[] {
+function watchdogLine({ nodes }: ClusterStatusSnapshot, paint: Colourizer): readonly string[] {
   const up = nodes.filter(isNodeUp);
   const armed = Map.groupBy(
     up.flatMap(({ name, watchdog }) => watchdog?.armed ? [{ name, ...watchdog }] : []),
@@ -97,10 +97,10 @@ export function nodesWithUnarmedWatchdog(
  * Formats how many ping nodes each online node reaches, such as `Ping nodes: n1 and n3 reach 2/2,
  * n2 reaches 1/2 (not gateway)`.
  */
-function pingLine({ nodes }: Snapshot, paint: Colourizer): readonly string[] {
+function pingLine({ nodes }: ClusterStatusSnapshot, paint: Colourizer): readonly string[] {
   const alike = Map.groupBy(
-    nodes.filter((node) => isNodeUp(node) && pingReachabilityOf(node).of > 0),
-    (node) => formatReachability(pingReachabilityOf(node), paint),
+    nodes.filter((node) => isNodeUp(node) && countReachablePingNodes(node).of > 0),
+    (node) => formatReachability(countReachablePingNodes(node), paint),
   );
   const parts = [...alike].map(([reach, those]) =>
     `${joinWithAnd(those.map(({ name }) => name))} ${
@@ -123,7 +123,7 @@ interface ReachView {
 }
 
 /** Counts the ping nodes that a cluster node reaches, and lists those that it does not reach. */
-export function pingReachabilityOf({ pings }: NodeView): ReachView {
+export function countReachablePingNodes({ pings }: NodeView): ReachView {
   const known = Object.entries(pings);
   const missed = known.flatMap(([ping, reached]) => reached ? [] : ping);
   return { reached: known.length - missed.length, of: known.length, missed };

@@ -6,7 +6,7 @@ import {
   withoutColour,
 } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
-import { type ClusterRows, clusterRowsOf } from "./rows.ts";
+import { type CrmMonNodeAndUnitRows, crmMonNodeAndUnitRowsOf } from "./rows.ts";
 
 /**
  * The input from which every section of the status is rendered: the status data and the display
@@ -14,7 +14,7 @@ import { type ClusterRows, clusterRowsOf } from "./rows.ts";
  */
 export interface StatusRenderInput {
   readonly document: StatusDocument;
-  readonly rows: ClusterRows;
+  readonly rows: CrmMonNodeAndUnitRows;
   readonly flags: StatusDisplayFlags;
   readonly paint: Colourizer;
   readonly zone: string | undefined;
@@ -32,19 +32,19 @@ export function buildStatusRenderInput(
   { colour, zone }: StatusFormatOptions,
 ): StatusRenderInput {
   const document = escapeUnprintableInData(whole);
-  const rows = clusterRowsOf(document.snapshot);
+  const rows = crmMonNodeAndUnitRowsOf(document.snapshot);
   return { document, rows, flags, paint: colour === true ? withAnsiColour : withoutColour, zone };
 }
 
 /** A heading and its lines; a section without lines is not shown. */
 export type StatusSection = { readonly title: string; readonly lines: readonly string[] };
 
-export type SectionRenderer = (screen: StatusRenderInput) => StatusSection;
+export type StatusSectionRenderer = (screen: StatusRenderInput) => StatusSection;
 
 /** Renders the non-empty sections, separated by blank lines. */
 export const renderStatusSections = (
   screen: StatusRenderInput,
-  sections: readonly SectionRenderer[],
+  sections: readonly StatusSectionRenderer[],
 ): readonly string[] =>
   sections.map((draw) => draw(screen)).filter(({ lines }) => lines.length > 0)
     .flatMap(({ title, lines }, index) => [

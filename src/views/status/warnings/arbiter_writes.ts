@@ -1,5 +1,5 @@
 /** Formats the warning for an etcd arbiter that serves reads but refuses writes. */
-import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
 
 export const describeUnwritableArbiter = (problem: string): string =>
   `Arbiter not writable: ${problem}. A failover that needs its vote will fail. Check ` +
@@ -9,5 +9,5 @@ export function warnOfUnwritableArbiter(
   { arbiterWriteCheck }: StatusDocument,
 ): readonly StatusWarning[] {
   const problem = arbiterWriteCheck?.problem ?? null;
-  return problem === null ? [] : [ordinaryWarning(describeUnwritableArbiter(problem))];
+  return problem === null ? [] : [mediumSeverityWarning(describeUnwritableArbiter(problem))];
 }

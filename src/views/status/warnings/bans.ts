@@ -10,16 +10,20 @@ import {
   type NodeName,
   nodesLackingFeature,
 } from "../../../model/mod.ts";
-import type { ResourceBanView, Snapshot, UnitView } from "../../../engine/node/mod.ts";
-import { noticeWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot, ResourceBanView, UnitView } from "../../../engine/node/mod.ts";
+import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { formatTimeLeft, joinWithAnd } from "../format.ts";
-import type { SectionRenderer } from "../text/section.ts";
-import { partlyActiveNodesOf, promotedNodesOf, resourceGroupAndCloneNames } from "../queries.ts";
+import type { StatusSectionRenderer } from "../text/section.ts";
+import {
+  nodesWithAnyResourceActive,
+  promotedNodesOf,
+  resourceGroupAndCloneNames,
+} from "../queries.ts";
 
 /** The bans of a unit and of its members. */
-export const bansIncludingMembersOf = (
+export const bansOfUnitAndItsMembers = (
   unit: UnitView,
-  { bans = [] }: Snapshot,
+  { bans = [] }: ClusterStatusSnapshot,
 ): readonly ResourceBanView[] =>
   bans.filter(({ resource }) => resourceGroupAndCloneNames({ units: [unit] }).includes(resource));
 
@@ -29,7 +33,7 @@ export const describeBanWithClearCommand = (ban: ResourceBanView): string =>
 
 /** One entry for each ban and each node that it applies to. */
 export const bansByNode = (
-  { bans = [], nodes }: Snapshot,
+  { bans = [], nodes }: ClusterStatusSnapshot,
 ): readonly (ResourceBanView & { readonly node: NodeName })[] =>
   bans.flatMap((ban) =>
     nodes.flatMap(({ name: node }) => banAppliesToNode(ban, node) ? { ...ban, node } : [])
@@ -41,9 +45,9 @@ export const bansByNode = (
  */
 export function chooseDefaultNodeToBan(
   unit: UnitView,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): Result<NodeName, string> {
-  const active = partlyActiveNodesOf(unit, snapshot);
+  const active = nodesWithAnyResourceActive(unit, snapshot);
   const [node, ...others] = active.length > 1 ? promotedNodesOf(unit, snapshot) : active;
   if (node !== undefined && others.length === 0) return ok(node);
   const places = active.length === 0 ? "no reachable node" : joinWithAnd(active);
@@ -54,8 +58,11 @@ export function chooseDefaultNodeToBan(
  * Returns a warning if the resource, group or clone is banned from every available node, so that it
  * cannot run or be promoted.
  */
-export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): string | null {
-  const bans = bansIncludingMembersOf(unit, snapshot);
+export function describeAllNodesBanned(
+  unit: UnitView,
+  snapshot: ClusterStatusSnapshot,
+): string | null {
+  const bans = bansOfUnitAndItsMembers(unit, snapshot);
   const available = snapshot.nodes.filter(({ standing, witness }) =>
     !witness && (standing === "online" || standing === "maintenance")
   );
@@ -67,22 +74,26 @@ export function describeAllNodesBanned(unit: UnitView, snapshot: Snapshot): stri
     `Lift a ban: ${bans.map(formatClearBanCommand).join(", or ")}`;
 }
 
-export function warnOfBans(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfBans(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const { bans = [], nodes, units, coordinator } = snapshot;
   if (bans.length === 0) return [];
   return [
     ...nodesLackingFeature("bans", nodes).map((node) =>
-      ordinaryWarning(
+      mediumSeverityWarning(
         `Bans need all nodes upgraded: ${node} runs an older hb, which ignores bans ` +
           `${node === coordinator ? "and is the DC" : "if it becomes the DC"}. Upgrade ${node}`,
       )
     ),
-    ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(ordinaryWarning),
-    ...bans.map((ban) => noticeWarning(`Resource banned: ${describeBanWithClearCommand(ban)}`)),
+    ...units.flatMap((unit) => describeAllNodesBanned(unit, snapshot) ?? []).map(
+      mediumSeverityWarning,
+    ),
+    ...bans.map((ban) =>
+      lowSeverityWarning(`Resource banned: ${describeBanWithClearCommand(ban)}`)
+    ),
   ];
 }
 
-export const negativeLocationsSection: SectionRenderer = ({ document: { snapshot } }) => ({
+export const negativeLocationsSection: StatusSectionRenderer = ({ document: { snapshot } }) => ({
   title: "Negative Location Constraints",
   lines: bansByNode(snapshot).map(({ id, resource, promoted, node }) =>
     `  * ${id} prevents ${resource} from running ${promoted ? "as Promoted " : ""}on ${node}`

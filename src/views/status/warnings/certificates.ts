@@ -1,6 +1,6 @@
 /** Warns before the certificate of an HTTPS health check expires and fails the check. */
 import type { CertificateValidity, Millis, WallTime } from "../../../model/mod.ts";
-import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
 import { formatElapsedTime } from "../format.ts";
 import { currentHealthChecks } from "./health_checks.ts";
 
@@ -19,7 +19,7 @@ export const warnOfExpiringCertificates = (
 ): readonly StatusWarning[] =>
   currentHealthChecks(snapshot).flatMap(({ resource, node, name, certificate }) =>
     certificate !== undefined && expiresSoon(certificate, madeAt)
-      ? [ordinaryWarning(
+      ? [mediumSeverityWarning(
         `Certificate expires soon: ${name} of ${resource} on ${node} has ${
           formatElapsedTime(Math.max(0, certificate.notAfter - madeAt))
         } left, and then fails its health check. Renew it on every node and reload the service`,

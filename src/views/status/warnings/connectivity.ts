@@ -3,17 +3,19 @@
  * not count as a resource failure.
  */
 import { CONNECTIVITY_LOSS_TEXTS, virtualIpConnectivityOf } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { criticalWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { criticalWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { allReportedResources, isNodeUp } from "../queries.ts";
 
 const CONDITIONS = [
   ["none", criticalWarning, "Virtual IP unreachable"],
-  ["subnet", ordinaryWarning, "Virtual IP unreachable from other subnets"],
+  ["subnet", mediumSeverityWarning, "Virtual IP unreachable from other subnets"],
 ] as const;
 
-export function warnOfUnreachableVirtualIps(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfUnreachableVirtualIps(
+  snapshot: ClusterStatusSnapshot,
+): readonly StatusWarning[] {
   const started = allReportedResources(snapshot).filter(({ here }) => here.state === "started");
   return snapshot.nodes.filter(isNodeUp).flatMap(({ name, attributes }) =>
     CONDITIONS.flatMap(([connectivity, warn, condition]) => {

@@ -1,16 +1,18 @@
 /** Services that pass their health check on the active node but fail it from a standby node. */
-import type { NodeName, UnreachableService } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { NodeName, ServiceUnreachableFromStandby } from "../../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
-type ServiceOnNode = UnreachableService & { readonly node: NodeName };
+type ServiceOnNode = ServiceUnreachableFromStandby & { readonly node: NodeName };
 
 /**
  * Returns the services that pass their health check locally but fail it from a standby node. A
  * service that has stopped since that check is omitted.
  */
-export const unreachableServices = ({ nodes, units }: Snapshot): readonly ServiceOnNode[] =>
+export const servicesUnreachableFromStandby = (
+  { nodes, units }: ClusterStatusSnapshot,
+): readonly ServiceOnNode[] =>
   nodes.filter(isNodeUp)
     .flatMap(({ name, externalChecks }) =>
       externalChecks?.unreachable.map((service) => ({ ...service, node: name })) ?? []
@@ -26,7 +28,9 @@ export const describeUnreachableService = (
   `External health check failed: ${resource} (${check}) passes on ${node} but fails from ` +
   `${from} (${detail}), so clients may be unable to reach it. ${advice}`;
 
-export const warnOfFailedExternalChecks = (snapshot: Snapshot): readonly StatusWarning[] =>
-  unreachableServices(snapshot).map((service) =>
-    ordinaryWarning(describeUnreachableService(service))
+export const warnOfFailedExternalChecks = (
+  snapshot: ClusterStatusSnapshot,
+): readonly StatusWarning[] =>
+  servicesUnreachableFromStandby(snapshot).map((service) =>
+    mediumSeverityWarning(describeUnreachableService(service))
   );

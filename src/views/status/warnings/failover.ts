@@ -7,12 +7,12 @@ import {
   describeWhyFailoverIsBlocked,
   isUnitUnableToFailOver,
   type NodeView,
-  type UnitFailover,
+  type UnitFailoverPrediction,
 } from "../../../engine/node/mod.ts";
 import {
   criticalWarning,
-  noticeWarning,
-  ordinaryWarning,
+  lowSeverityWarning,
+  mediumSeverityWarning,
   type StatusDocument,
   type StatusWarning,
 } from "../document.ts";
@@ -32,7 +32,7 @@ const MAX_WARNINGS = 5;
  * to its node. The predictions can be older than the rest of the status. So one is dropped if its
  * resource no longer exists, or already runs on the predicted target node.
  */
-function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailover[] {
+function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailoverPrediction[] {
   const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));
   return (failover?.units ?? []).filter(({ unit, to, state }) => {
     const holders = units.get(unit)?.holders;
@@ -42,7 +42,9 @@ function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailove
 
 export function failoverReadinessWarnings(document: StatusDocument): readonly StatusWarning[] {
   if (document.failover === null && document.snapshot.coordinator !== null) {
-    return [noticeWarning("Failover readiness unknown: this node has not finished its assessment")];
+    return [
+      lowSeverityWarning("Failover readiness unknown: this node has not finished its assessment"),
+    ];
   }
   const groups = [
     ...Map.groupBy(
@@ -70,14 +72,14 @@ export function failoverReadinessWarnings(document: StatusDocument): readonly St
  * Builds a failover warning. It is critical if a configuration mismatch is the cause, because that
  * blocks the failover although all nodes look healthy.
  */
-function warnOf(entries: readonly UnitFailover[], text: string): StatusWarning {
+function warnOf(entries: readonly UnitFailoverPrediction[], text: string): StatusWarning {
   const isBlockedByConfig = entries.some(({ state, obstacles }) =>
     state === "impossible" && obstacles.some(({ isConfigMismatch }) => isConfigMismatch)
   );
-  return isBlockedByConfig ? criticalWarning(text) : ordinaryWarning(text);
+  return isBlockedByConfig ? criticalWarning(text) : mediumSeverityWarning(text);
 }
 
-const unitsOf = (entries: readonly UnitFailover[]): readonly string[] => [
+const unitsOf = (entries: readonly UnitFailoverPrediction[]): readonly string[] => [
   ...new Set(entries.map(({ unit }) => unit)),
 ];
 
@@ -128,6 +130,6 @@ export function isReadyToTakeOver(node: NodeView, document: StatusDocument): boo
  * Returns the samples of the `hb_failover_ready` metric. There is one for each group, clone or
  * standalone resource that is expected to fail over.
  */
-export const failoverMetricSamples = (document: StatusDocument): readonly MetricSample[] =>
+export const failoverReadinessMetricSamples = (document: StatusDocument): readonly MetricSample[] =>
   [...Map.groupBy(entriesOf(document), ({ unit }) => unit)]
     .map(([unit, entries]) => [{ unit }, !entries.some(isUnitUnableToFailOver)]);

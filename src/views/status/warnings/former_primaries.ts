@@ -4,20 +4,22 @@
  * that may have diverged.
  */
 import { formatAgentRef } from "../../../model/mod.ts";
-import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
+import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { allReportedResources, promotedNodesOf } from "../queries.ts";
 
 const LOCK_FILE = "PGSQL.lock";
 const GUIDE = "docs/operate/postgresql.md";
 
-export function warnOfFormerPrimaries(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfLockedFormerPgsqlPrimaries(
+  snapshot: ClusterStatusSnapshot,
+): readonly StatusWarning[] {
   return allReportedResources(snapshot).flatMap(({ unit, resource: { id, agent }, here }) => {
     if (formatAgentRef(agent) !== "ocf:heartbeat:pgsql" || !isLockedOut(here)) return [];
     const { node } = here;
     const [primary] = promotedNodesOf(unit, snapshot);
     const cleanup = `hb cleanup ${id} --node ${node}`;
-    return ordinaryWarning(
+    return mediumSeverityWarning(
       primary === undefined
         ? `Former primary locked: ${id} cannot start on ${node}, and no node is promoted. Delete ` +
           `${LOCK_FILE} only if hb status -A shows ${id}-data-status LATEST for ${node} and ` +
@@ -34,7 +36,7 @@ export function warnOfFormerPrimaries(snapshot: Snapshot): readonly StatusWarnin
  * demote is enough evidence, even if no start has failed yet. That is because the pgsql agent
  * demotes by stopping the server, and leaves the lock file behind.
  */
-function isLockedOut({ state, lastFailure, history }: ResourceOnNode): boolean {
+function isLockedOut({ state, lastFailure, history }: ResourceStatusOnNode): boolean {
   if (state === "started" || lastFailure === null) return false;
   const last = history.findLast(({ action }) => action === "start" || action === "demote");
   return last?.action === "demote" || lastFailure.reason.includes(LOCK_FILE);

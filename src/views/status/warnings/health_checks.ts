@@ -6,8 +6,8 @@ import {
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
-import type { ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
-import { criticalWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";
+import { criticalWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 import { allReportedResources, upNodeNames } from "../queries.ts";
 
@@ -20,7 +20,7 @@ interface ActiveCheck extends HealthCheckStatus {
  * Returns the health checks that online nodes report. Offline nodes are skipped, because their last
  * report is out of date.
  */
-export function currentHealthChecks(snapshot: Snapshot): readonly ActiveCheck[] {
+export function currentHealthChecks(snapshot: ClusterStatusSnapshot): readonly ActiveCheck[] {
   const online = upNodeNames(snapshot);
   return allReportedResources(snapshot).flatMap(({ resource, here: { node, check } }) =>
     check !== undefined && online.has(node) ? [{ ...check, resource: resource.id, node }] : []
@@ -44,7 +44,9 @@ export const healthChecksSection = (
   ),
 });
 
-export function warnOfFailingHealthChecks(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfFailingHealthChecks(
+  snapshot: ClusterStatusSnapshot,
+): readonly StatusWarning[] {
   const online = upNodeNames(snapshot);
   return snapshot.units.flatMap(({ resources }) =>
     resources.flatMap(({ id, on }) => {
@@ -61,8 +63,8 @@ export function warnOfFailingHealthChecks(snapshot: Snapshot): readonly StatusWa
  */
 function warnOfCheck(
   id: ResourceId,
-  here: ResourceOnNode,
-  all: readonly ResourceOnNode[],
+  here: ResourceStatusOnNode,
+  all: readonly ResourceStatusOnNode[],
 ): StatusWarning | null {
   const { node, check, promoted } = here;
   if (check?.state === "failing" || check?.state === "unknown") {
@@ -70,7 +72,7 @@ function warnOfCheck(
       HEALTH_CHECK_STATE_PHRASES[check.state]
     }: ${check.name} of ${id} on ${node}: ${check.detail}`;
     const isServed = all.some((one) => one.check?.state === "passing" && one.promoted === promoted);
-    if (!isHealthCheckFailing(here) || isServed) return ordinaryWarning(text);
+    if (!isHealthCheckFailing(here) || isServed) return mediumSeverityWarning(text);
     return criticalWarning(
       `${text}. It passes on no node, so ${id} keeps running.${nextAttempt(all)} ` +
         `To try the other nodes now, run: hb cleanup ${id}`,
@@ -79,7 +81,7 @@ function warnOfCheck(
   return null;
 }
 
-function nextAttempt(all: readonly ResourceOnNode[]): string {
+function nextAttempt(all: readonly ResourceStatusOnNode[]): string {
   const times = all.flatMap(({ retry }) =>
     retry?.cause === "check" && retry.stage === "waiting" ? retry.dueAt ?? [] : []
   );

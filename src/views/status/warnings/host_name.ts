@@ -1,5 +1,5 @@
 /** The warning for a node whose host has been renamed. */
-import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
 
 export const describeChangedHostName = (node: string, hostName: string): string =>
   `Host name changed: ${node} is now called ${hostName}, so hb will not start there after a stop ` +
@@ -8,4 +8,4 @@ export const describeChangedHostName = (node: string, hostName: string): string 
 export const warnOfChangedHostName = (
   { changedHostName, madeBy }: StatusDocument,
 ): readonly StatusWarning[] =>
-  changedHostName ? [ordinaryWarning(describeChangedHostName(madeBy, changedHostName))] : [];
+  changedHostName ? [mediumSeverityWarning(describeChangedHostName(madeBy, changedHostName))] : [];

@@ -3,18 +3,18 @@
  * because of maintenance mode.
  */
 import type { ResourceId } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MAX_NAMED = 5;
 
 export const warnOfResourcesRunningWithoutQuorum = (
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): readonly StatusWarning[] => [
   ...warnOfResourcesOnOfflineNodes(snapshot),
   ...[describeUnacknowledgedMaintenance(snapshot)].flatMap((text) =>
-    text === null ? [] : ordinaryWarning(text)
+    text === null ? [] : mediumSeverityWarning(text)
   ),
 ];
 
@@ -23,7 +23,7 @@ export const warnOfResourcesRunningWithoutQuorum = (
  * Until they have, this node still stops its resources when it loses quorum.
  */
 export const describeUnacknowledgedMaintenance = (
-  { unacknowledged = [], node }: Snapshot,
+  { unacknowledged = [], node }: ClusterStatusSnapshot,
 ): string | null =>
   unacknowledged.length === 0
     ? null
@@ -35,13 +35,13 @@ export const describeUnacknowledgedMaintenance = (
  * their failover. Unmanaged resources and nodes in maintenance are skipped.
  */
 export function warnOfResourcesOnOfflineNodes(
-  { nodes, units }: Snapshot,
+  { nodes, units }: ClusterStatusSnapshot,
 ): readonly StatusWarning[] {
   return nodes.flatMap(({ name, maintenance, mayRun = [] }) => {
     if (maintenance || mayRun.length === 0) return [];
     const managed = units.flatMap(({ resources }) => resources)
       .flatMap(({ id, managed }) => managed && mayRun.includes(id) ? id : []);
-    return managed.length === 0 ? [] : ordinaryWarning(
+    return managed.length === 0 ? [] : mediumSeverityWarning(
       `Unknown resource state on ${name}: ${named(managed)} may still run there, which can block ` +
         `a failover. Bring ${name} online or, if it is powered off, run: hb fence confirm ${name}`,
     );

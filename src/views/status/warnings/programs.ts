@@ -1,5 +1,5 @@
 /** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
-import { ordinaryWarning, type StatusDocument, type StatusWarning } from "../document.ts";
+import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
 import { countWithNoun, formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput, StatusSection } from "../text/section.ts";
 
@@ -25,7 +25,7 @@ export const warnOfCrashingPrograms = (
 ): readonly StatusWarning[] =>
   programs.filter(({ state, ends }) => state !== "over" && ends >= CRASH_LOOP_EXITS)
     .map(({ name, ends, why }) =>
-      ordinaryWarning(
+      mediumSeverityWarning(
         `Program keeps exiting: ${name} ([[run]]) exited ${
           countWithNoun(ends, "time")
         } in a row: ${why}`,

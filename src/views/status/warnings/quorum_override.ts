@@ -3,15 +3,15 @@
  * override is in effect.
  */
 import type { NodeName } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 import { isNodeUp } from "../queries.ts";
 
 export const quorumOverrideCommand = (nodes: readonly NodeName[]): string =>
   `hb fence confirm ${nodes.join(" ")} --override-quorum`;
 
-export const unreachableNodeNames = ({ nodes }: Snapshot): readonly NodeName[] =>
+export const unreachableNodeNames = ({ nodes }: ClusterStatusSnapshot): readonly NodeName[] =>
   nodes.filter((node) => !isNodeUp(node) || node.because === "unseen").map(({ name }) => name);
 
 /**
@@ -19,7 +19,7 @@ export const unreachableNodeNames = ({ nodes }: Snapshot): readonly NodeName[] =
  * --override-quorum`. Returns "" if that command cannot help, or if the other nodes are probably
  * running.
  */
-export function quorumOverrideSuggestion(snapshot: Snapshot): string {
+export function quorumOverrideSuggestion(snapshot: ClusterStatusSnapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;
   const missing = unreachableNodeNames(snapshot);
   const isPeerRunning = arbiter?.problem === null && missing.some((one) => one === arbiter.holder);
@@ -35,10 +35,12 @@ export function quorumOverrideSuggestion(snapshot: Snapshot): string {
 const areOff = (nodes: readonly NodeName[]): string =>
   `${joinWithAnd(nodes)} ${nodes.length === 1 ? "is" : "are"} powered off`;
 
-export function warnOfQuorumOverride({ quorum: { override } }: Snapshot): readonly StatusWarning[] {
+export function warnOfQuorumOverride(
+  { quorum: { override } }: ClusterStatusSnapshot,
+): readonly StatusWarning[] {
   if (override === undefined) return [];
   const { proxy, nodes } = override;
-  return [ordinaryWarning(
+  return [mediumSeverityWarning(
     `Quorum overridden: an administrator confirmed that ${areOff(nodes)}. Start such a node only ` +
       `if it can reach ${proxy}, or resources can run twice. The override ends when a majority ` +
       `is online, or when ${proxy} reboots`,

@@ -2,8 +2,12 @@
  * Reports the results of readiness verification, in which each node checks in advance that it could
  * start the resources.
  */
-import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mod.ts";
-import { noticeWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
+import type {
+  ClusterStatusSnapshot,
+  NodeView,
+  UnpassedReadinessCheck,
+} from "../../../engine/node/mod.ts";
+import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
 
 /** The maximum number of problems listed per node. The remainder is summarized by a count. */
@@ -19,20 +23,22 @@ export function hasPassedReadinessVerification({ readiness }: NodeView): boolean
   return readiness.verified && readiness.inconclusive.length === 0 ? true : null;
 }
 
-export const nodeReadinessWarnings = ({ nodes, units }: Snapshot): readonly StatusWarning[] =>
+export const nodeReadinessWarnings = (
+  { nodes, units }: ClusterStatusSnapshot,
+): readonly StatusWarning[] =>
   nodes.flatMap(({ name, readiness }) => {
     if (readiness === undefined) return [];
     const active = new Set(units.flatMap((unit) => unit.holders.includes(name) ? unit.name : []));
     const inconclusive = readiness.inconclusive.filter(({ unit }) => !active.has(unit));
     return [
       ...listed(`Node not ready: ${name} would fail to start`, readiness.failed).map(
-        ordinaryWarning,
+        mediumSeverityWarning,
       ),
-      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(noticeWarning),
+      ...listed(`Readiness unknown: ${name} cannot verify`, inconclusive).map(lowSeverityWarning),
     ];
   });
 
-const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly string[] => [
+const listed = (lead: string, entries: readonly UnpassedReadinessCheck[]): readonly string[] => [
   ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
   ...entries.length > LISTED
     ? [`${lead} ${countWithNoun(entries.length - LISTED, "more resource")}`]
@@ -43,7 +49,7 @@ const listed = (lead: string, entries: readonly ReadinessEntry[]): readonly stri
  * Whether the daemon supports readiness verification. An older daemon does not, and rejects
  * requests that refer to it.
  */
-export const supportsReadinessVerification = (snapshot: Snapshot): boolean =>
+export const supportsReadinessVerification = (snapshot: ClusterStatusSnapshot): boolean =>
   snapshot.nodes.some(({ readiness }) => readiness !== undefined);
 
 /**
@@ -52,6 +58,6 @@ export const supportsReadinessVerification = (snapshot: Snapshot): boolean =>
  */
 export const forceFieldIfDaemonSupportsIt = (
   isForced: boolean,
-  snapshot: Snapshot,
+  snapshot: ClusterStatusSnapshot,
 ): { readonly force?: true } =>
   isForced && supportsReadinessVerification(snapshot) ? { force: true } : {};

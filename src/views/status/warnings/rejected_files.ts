@@ -4,7 +4,7 @@
  * configuration.
  */
 import {
-  ordinaryWarning,
+  mediumSeverityWarning,
   type RejectedReloadFileKind,
   type StatusDocument,
   type StatusWarning,
@@ -23,10 +23,10 @@ const describeUnloaded = (node: string): string =>
   `Configuration file not loaded on ${node}: cluster.toml has changed since the last reload, and ` +
   "the next start of hb would use it. Review it with hb config diff, then run: systemctl reload hb";
 
-export const warnOfRejectedFiles = (
+export const warnOfUnloadedConfigOrBinary = (
   { rejected = [], hasUnloadedFile, madeBy }: StatusDocument,
 ): readonly StatusWarning[] =>
   [
     ...rejected.map((file) => TEXTS[file](madeBy)),
     ...hasUnloadedFile && !rejected.includes("configuration") ? [describeUnloaded(madeBy)] : [],
-  ].map(ordinaryWarning);
+  ].map(mediumSeverityWarning);

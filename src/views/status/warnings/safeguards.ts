@@ -1,18 +1,24 @@
 /** Warnings about fencing, the arbiter, watchdogs and ping nodes. */
 import { describeFenceConflict } from "../../../model/mod.ts";
-import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
-import { deviceFailuresOf, lastFenceProblem, uncleanReasonOf } from "../fence_state.ts";
-import { nodesWithUnarmedWatchdog, pingReachabilityOf } from "../text/screen_safeguards.ts";
+import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
+import {
+  describeLastFenceFailure,
+  fenceDeviceMonitorFailuresOf,
+  uncleanReasonOf,
+} from "../fence_state.ts";
+import { countReachablePingNodes, nodesWithUnarmedWatchdog } from "../text/screen_safeguards.ts";
 import { isNodeUp } from "../queries.ts";
 import {
   criticalWarning,
-  noticeWarning,
-  ordinaryWarning,
+  lowSeverityWarning,
+  mediumSeverityWarning,
   type StatusWarning,
 } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
-export function warnOfSafeguardProblems(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfSplitBrainProtectionFaults(
+  snapshot: ClusterStatusSnapshot,
+): readonly StatusWarning[] {
   const up = snapshot.nodes.filter(isNodeUp);
   return [
     ...snapshot.nodes.flatMap((node) => warnOfUnclean(node, snapshot)),
@@ -32,11 +38,11 @@ export function warnOfSafeguardProblems(snapshot: Snapshot): readonly StatusWarn
  * Warns of an unclean node. Its resources cannot start elsewhere until it is fenced, so the warning
  * includes the last fencing failure and the remedy.
  */
-function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly StatusWarning[] {
+function warnOfUnclean(node: NodeView, snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const because = uncleanReasonOf(node, snapshot);
   if (because === null) return [];
   const { name } = node;
-  const problem = lastFenceProblem(name, snapshot);
+  const problem = describeLastFenceFailure(name, snapshot);
   const trouble = problem === null ? "" : `. Fencing has FAILED so far (${problem})`;
   const remedy = isNodeUp(node)
     ? ""
@@ -46,7 +52,7 @@ function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly StatusWarni
   ];
 }
 
-const warnOfConflicts = ({ fencing }: Snapshot): readonly StatusWarning[] =>
+const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarning[] =>
   fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeFenceConflict)).map(
     criticalWarning,
   );
@@ -56,53 +62,55 @@ const warnOfConflicts = ({ fencing }: Snapshot): readonly StatusWarning[] =>
  * because its device was probably forgotten.
  */
 function warnOfManualFencing(
-  { fencing: { enabled, devices } }: Snapshot,
+  { fencing: { enabled, devices } }: ClusterStatusSnapshot,
 ): readonly StatusWarning[] {
   const automatic = devices.flatMap(({ agent, targets }) => agent.kind === "manual" ? [] : targets);
   const manual = devices.flatMap(({ targets }) => targets).filter((node) =>
     !automatic.includes(node)
   );
   return !enabled || automatic.length === 0 ? [] : manual.map((node) =>
-    noticeWarning(
+    lowSeverityWarning(
       `Manual fencing only: a failover from ${node} waits for hb fence confirm (hb fence add)`,
     )
   );
 }
 
 const warnOfUnfencing = (
-  { fencing }: Snapshot,
+  { fencing }: ClusterStatusSnapshot,
   up: readonly NodeView[],
 ): readonly StatusWarning[] =>
   (fencing.notUnfenced ?? []).filter(({ node }) => up.some(({ name }) => name === node))
     .map(({ node, why }) =>
-      ordinaryWarning(`Node not unfenced: ${node} cannot start resources because ${why}`)
+      mediumSeverityWarning(`Node not unfenced: ${node} cannot start resources because ${why}`)
     );
 
 /** Returns one warning per device and failure reason, which names all affected nodes. */
-const warnOfDevices = ({ fencing }: Snapshot): readonly StatusWarning[] =>
+const warnOfDevices = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarning[] =>
   fencing.devices.flatMap((device) =>
-    [...Map.groupBy(deviceFailuresOf(device), ({ why }) => why)].map(([why, failures]) => {
-      const nodes = joinWithAnd(failures.map(({ node }) => node));
-      return ordinaryWarning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
-    })
+    [...Map.groupBy(fenceDeviceMonitorFailuresOf(device), ({ why }) => why)].map(
+      ([why, failures]) => {
+        const nodes = joinWithAnd(failures.map(({ node }) => node));
+        return mediumSeverityWarning(`Fence device failed: ${device.name} on ${nodes}: ${why}`);
+      },
+    )
   );
 
 /**
  * An unreachable arbiter is not critical, because the nodes' votes may suffice. Lost quorum has its
  * own warning.
  */
-function warnOfArbiter({ arbiter }: Snapshot): readonly StatusWarning[] {
+function warnOfArbiter({ arbiter }: ClusterStatusSnapshot): readonly StatusWarning[] {
   if (arbiter === null || arbiter.problem === null) return [];
-  return [ordinaryWarning(`Arbiter unreachable: ${arbiter.problem}`)];
+  return [mediumSeverityWarning(`Arbiter unreachable: ${arbiter.problem}`)];
 }
 
 const warnOfWatchdogs = (up: readonly NodeView[]): readonly StatusWarning[] =>
   nodesWithUnarmedWatchdog(up).map(({ nodes, why }) =>
-    ordinaryWarning(`Watchdog not armed on ${nodes}${why}`)
+    mediumSeverityWarning(`Watchdog not armed on ${nodes}${why}`)
   );
 
 const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly StatusWarning[] =>
-  watchdog?.requested === undefined ? [] : [ordinaryWarning(
+  watchdog?.requested === undefined ? [] : [mediumSeverityWarning(
     `Watchdog timeout too long: the driver on ${name} set ${
       watchdog.timeout / 1000
     } s instead of ` +
@@ -111,7 +119,7 @@ const warnOfLongTimeout = ({ name, watchdog }: NodeView): readonly StatusWarning
 
 const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly StatusWarning[] =>
   sbdProblems.map(({ device, problem }) =>
-    ordinaryWarning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
+    mediumSeverityWarning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
   );
 
 /**
@@ -121,19 +129,21 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly StatusWarning
  */
 function warnOfPings(up: readonly NodeView[]): readonly StatusWarning[] {
   const lost = up.filter((node) =>
-    pingReachabilityOf(node).of > 0 && pingReachabilityOf(node).reached === 0
+    countReachablePingNodes(node).of > 0 && countReachablePingNodes(node).reached === 0
   );
   const partly = up.filter((node) => !lost.includes(node))
-    .flatMap((node) => pingReachabilityOf(node).missed.map((ping) => ({ ping, node: node.name })));
+    .flatMap((node) =>
+      countReachablePingNodes(node).missed.map((ping) => ({ ping, node: node.name }))
+    );
   return [
     ...lost.map((node) =>
-      ordinaryWarning(
+      mediumSeverityWarning(
         `Connectivity lost: ${node.name} cannot reach any ping node ` +
-          `(${joinWithAnd(pingReachabilityOf(node).missed)}). Check its network connection`,
+          `(${joinWithAnd(countReachablePingNodes(node).missed)}). Check its network connection`,
       )
     ),
     ...[...Map.groupBy(partly, ({ ping }) => ping)].map(([ping, all]) =>
-      ordinaryWarning(
+      mediumSeverityWarning(
         `Ping node unreachable: ${ping} from ${joinWithAnd(all.map(({ node }) => node))}`,
       )
     ),

@@ -1,6 +1,6 @@
 /** Warns of past split brains until an administrator acknowledges them. */
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { splitBrainUnits } from "../queries.ts";
 
@@ -8,7 +8,7 @@ import { splitBrainUnits } from "../queries.ts";
  * Warns of split brains that have ended but are not acknowledged. Ongoing ones are skipped, because
  * they have their own critical warning.
  */
-export function warnOfPastSplitBrains(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const { splitBrains = [] } = snapshot;
   if (splitBrains.length === 0) return [];
   const ongoing = new Set<string | null>(splitBrainUnits(snapshot).map(({ unit }) => unit.name));
@@ -18,7 +18,7 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly StatusWarnin
   return splitBrains.filter(({ unit }) => !ongoing.has(unit)).map((
     { unit, nodes, began, duration, count },
   ) =>
-    ordinaryWarning(
+    mediumSeverityWarning(
       `Split brain occurred: ${unit ?? "further resources"} ` +
         `${promotable.has(unit) ? "was promoted" : "ran"} on ${
           joinWithAnd(nodes)
@@ -34,7 +34,7 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly StatusWarnin
  * Returns the part of the status page's headline that mentions unacknowledged split brains, if
  * there are any.
  */
-export function pastSplitBrainHeadlineParts(snapshot: Snapshot): readonly string[] {
+export function pastSplitBrainHeadlineParts(snapshot: ClusterStatusSnapshot): readonly string[] {
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];
   const units = (snapshot.splitBrains ?? []).flatMap(({ unit }) => unit ?? []);
   return [

@@ -1,8 +1,8 @@
 /** Warnings of resources that run, or would start, outside of hb's control. */
 import { quoteShellArgument } from "../../../base/mod.ts";
 import type { NodeName, StrayResource } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ordinaryWarning, type StatusWarning } from "../document.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
+import { mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { isNodeUp } from "../queries.ts";
 
 interface StrayOnNode {
@@ -10,13 +10,13 @@ interface StrayOnNode {
   readonly stray: StrayResource;
 }
 
-export const strayResourcesOf = ({ nodes }: Snapshot): readonly StrayOnNode[] =>
+export const strayResourcesOf = ({ nodes }: ClusterStatusSnapshot): readonly StrayOnNode[] =>
   nodes.filter(isNodeUp).flatMap(({ name: node, strays = [] }) =>
     strays.map((stray) => ({ node, stray }))
   );
 
-export const warnOfStrayResources = (snapshot: Snapshot): readonly StatusWarning[] =>
-  strayResourcesOf(snapshot).map((found) => ordinaryWarning(describeStrayResource(found)));
+export const warnOfStrayResources = (snapshot: ClusterStatusSnapshot): readonly StatusWarning[] =>
+  strayResourcesOf(snapshot).map((found) => mediumSeverityWarning(describeStrayResource(found)));
 
 export function describeStrayResource({ node, stray }: StrayOnNode): string {
   const { resource, kind, name } = stray;

@@ -1,34 +1,39 @@
 /** Warnings about mixed and incompatible hb versions. */
-import type { NodeName, Release } from "../../../model/mod.ts";
-import type { Snapshot } from "../../../engine/node/mod.ts";
+import type { HbReleaseInfo, NodeName } from "../../../model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { isNodeUp } from "../queries.ts";
-import { criticalWarning, ordinaryWarning, type StatusWarning } from "../document.ts";
+import { criticalWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
 
 /** Groups the nodes that are up by version. An older daemon's status may not include versions. */
-const versionsIn = ({ nodes }: Snapshot): ReadonlyMap<string, readonly NodeName[]> => {
+const versionsIn = ({ nodes }: ClusterStatusSnapshot): ReadonlyMap<string, readonly NodeName[]> => {
   const known = nodes.filter(isNodeUp).flatMap(({ name, hb }) => hb ? { name, hb } : []);
   const groups = Map.groupBy(known, ({ hb }) => formatHbVersion(hb));
   return new Map([...groups].map(([version, group]) => [version, group.map(({ name }) => name)]));
 };
 
-export const hasMixedVersions = (snapshot: Snapshot): boolean => versionsIn(snapshot).size > 1;
+export const hasMixedVersions = (snapshot: ClusterStatusSnapshot): boolean =>
+  versionsIn(snapshot).size > 1;
 
 /**
  * Returns `MIXED-VERSION `, which crm_mon prints before `partition with quorum`. Empty if all nodes
  * run the same version.
  */
-export const mixedVersionPrefix = (snapshot: Snapshot): string =>
+export const mixedVersionPrefix = (snapshot: ClusterStatusSnapshot): string =>
   hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 
-export function warnOfVersionMismatch(snapshot: Snapshot): readonly StatusWarning[] {
+export function warnOfVersionMismatch(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const versions = [...versionsIn(snapshot)].map(([version, on]) =>
     `${version} on ${joinWithAnd(on)}`
   );
   const mixed = hasMixedVersions(snapshot)
-    ? [ordinaryWarning(`${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`)]
+    ? [
+      mediumSeverityWarning(
+        `${MIXED}: ${versions.join("; ")}. Upgrade all nodes to the same version`,
+      ),
+    ]
     : [];
   const apart = snapshot.nodes.flatMap(({ name, hb }) =>
     hb?.understood === false
@@ -44,9 +49,9 @@ export function warnOfVersionMismatch(snapshot: Snapshot): readonly StatusWarnin
 }
 
 /** Formats a version, such as `hb 1.2.0`. */
-export const formatHbVersion = ({ version }: Release): string =>
+export const formatHbVersion = ({ version }: HbReleaseInfo): string =>
   version === null ? "an unknown hb version" : `hb ${version}`;
 
 /** Formats the supported protocol levels: `level 1` or `levels 1 to 2`. */
-export const formatProtocolLevels = ({ lowest, highest }: Release): string =>
+export const formatProtocolLevels = ({ lowest, highest }: HbReleaseInfo): string =>
   lowest === highest ? `level ${lowest}` : `levels ${lowest} to ${highest}`;

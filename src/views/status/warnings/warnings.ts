@@ -1,14 +1,14 @@
 /**
  * Returns all warnings for the status, the most severe first. They are derived from the snapshot's
  * fields, so a view cannot look healthy while a field shows a problem. The cluster engine supplies
- * ready-made warnings (`Snapshot.warnings`) only for conditions that no field shows.
+ * ready-made warnings (`ClusterStatusSnapshot.warnings`) only for conditions that no field shows.
  */
 import type { NodeName } from "../../../model/mod.ts";
 import type {
-  ExpiringSettingView,
+  ClusterStatusSnapshot,
   NodeView,
-  ResourceOnNode,
-  Snapshot,
+  ResourceStatusOnNode,
+  TimedStandbyOrMaintenanceView,
 } from "../../../engine/node/mod.ts";
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
@@ -16,8 +16,8 @@ import { warnOfUnreachableVirtualIps } from "./connectivity.ts";
 import { QUORUM_MISMATCH_TEXT } from "../events/describe.ts";
 import { warnOfFailedExternalChecks } from "./external_checks.ts";
 import { failoverReadinessWarnings } from "./failover.ts";
-import { isNodeSilentAndUnfenced, uncleanReasonOf } from "../fence_state.ts";
-import { warnOfFormerPrimaries } from "./former_primaries.ts";
+import { isNodeSilentAndNotFenced, uncleanReasonOf } from "../fence_state.ts";
+import { warnOfLockedFormerPgsqlPrimaries } from "./former_primaries.ts";
 import { warnOfExpiringCertificates } from "./certificates.ts";
 import { warnOfFailingHealthChecks } from "./health_checks.ts";
 import { warnOfCrashingPrograms } from "./programs.ts";
@@ -29,7 +29,7 @@ import {
 } from "./quorum_override.ts";
 import { nodeReadinessWarnings } from "./readiness.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
-import { warnOfRejectedFiles } from "./rejected_files.ts";
+import { warnOfUnloadedConfigOrBinary } from "./rejected_files.ts";
 import { recommendDeadtime } from "../text/screen_links.ts";
 import { warnOfPastSplitBrains } from "./split_brains.ts";
 import {
@@ -42,12 +42,12 @@ import {
 import { warnOfStrayResources } from "./strays.ts";
 import { warnOfVersionMismatch } from "./versions.ts";
 import { warnOfResourcesRunningWithoutQuorum } from "./lease_exemptions.ts";
-import { warnOfRevisionProblems } from "./revisions.ts";
-import { warnOfSafeguardProblems } from "./safeguards.ts";
+import { configRevisionWarnings } from "./revisions.ts";
+import { warnOfSplitBrainProtectionFaults } from "./safeguards.ts";
 import {
   criticalWarning,
-  noticeWarning,
-  ordinaryWarning,
+  lowSeverityWarning,
+  mediumSeverityWarning,
   type StatusDocument,
   type StatusWarning,
 } from "../document.ts";
@@ -62,10 +62,10 @@ export function statusWarningsOf(document: StatusDocument): readonly StatusWarni
     ...warnOfPartition(snapshot),
     ...warnOfQuorumOverride(snapshot),
     ...warnOfConfig(snapshot),
-    ...warnOfRevisionProblems(snapshot),
-    ...warnOfRejectedFiles(document),
+    ...configRevisionWarnings(snapshot),
+    ...warnOfUnloadedConfigOrBinary(document),
     ...warnOfChangedHostName(document),
-    ...warnOfSafeguardProblems(snapshot),
+    ...warnOfSplitBrainProtectionFaults(snapshot),
     ...warnOfUnwritableArbiter(document),
     ...warnOfUnits(snapshot),
     ...warnOfUnreachableVirtualIps(snapshot),
@@ -74,12 +74,12 @@ export function statusWarningsOf(document: StatusDocument): readonly StatusWarni
     ...warnOfStrayResources(snapshot),
     ...warnOfFailedExternalChecks(snapshot),
     ...warnOfResourcesRunningWithoutQuorum(snapshot),
-    ...snapshot.warnings.map(ordinaryWarning),
+    ...snapshot.warnings.map(mediumSeverityWarning),
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersionMismatch(snapshot),
     ...warnOfLinks(snapshot),
     ...nodeReadinessWarnings(snapshot),
-    ...warnOfFormerPrimaries(snapshot),
+    ...warnOfLockedFormerPgsqlPrimaries(snapshot),
     ...failoverReadinessWarnings(document),
     ...warnOfCrashingPrograms(document),
     ...warnOfBans(snapshot),
@@ -96,7 +96,7 @@ function warnOfLoop({ loopTurnedAgo, deadtime }: StatusDocument): readonly Statu
   )];
 }
 
-function warnOfSplitBrain(snapshot: Snapshot): readonly StatusWarning[] {
+function warnOfSplitBrain(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   return splitBrainUnits(snapshot).map(({ unit, holders }) =>
     criticalWarning(
       `Split brain detected: ${unit.name} ` +
@@ -106,7 +106,7 @@ function warnOfSplitBrain(snapshot: Snapshot): readonly StatusWarning[] {
   );
 }
 
-function warnOfPartition(snapshot: Snapshot): readonly StatusWarning[] {
+function warnOfPartition(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const { phase, quorum, coordinator, apart, nodes } = snapshot;
   switch (phase) {
     case "starting":
@@ -114,7 +114,7 @@ function warnOfPartition(snapshot: Snapshot): readonly StatusWarning[] {
     case "releasing":
       return [criticalWarning("Stopping resources: this node is stopping all its resources")];
     case "leaving":
-      return [ordinaryWarning("hb is stopping: moving resources off this node")];
+      return [mediumSeverityWarning("hb is stopping: moving resources off this node")];
     case "apart":
     case "joined": {
       const without = quorum.held ? [] : [
@@ -126,7 +126,7 @@ function warnOfPartition(snapshot: Snapshot): readonly StatusWarning[] {
       const because = apart === null ? "" : ` (${apart})`;
       const leaderless = coordinator === null && nodes.length > 1
         ? [
-          ordinaryWarning(
+          mediumSeverityWarning(
             `No DC${because}: resources cannot start or move until a DC is elected`,
           ),
         ]
@@ -140,7 +140,7 @@ function warnOfPartition(snapshot: Snapshot): readonly StatusWarning[] {
  * Explains why this partition lacks the arbiter's vote, as a suffix for the no-quorum warning.
  * Returns an empty string if no reason is known.
  */
-function missedVote({ arbiter }: Snapshot): string {
+function missedVote({ arbiter }: ClusterStatusSnapshot): string {
   if (arbiter === null || arbiter.held) return "";
   if (arbiter.problem !== null) return "; the arbiter is unreachable";
   return arbiter.holder === null ? "" : `; ${arbiter.holder} has the arbiter's vote`;
@@ -151,11 +151,13 @@ function missedVote({ arbiter }: Snapshot): string {
  * critical if wait_for_all is waiting for an absent node, because no resource starts until an
  * administrator acts.
  */
-function warnOfWait(snapshot: Snapshot): StatusWarning {
+function warnOfWait(snapshot: ClusterStatusSnapshot): StatusWarning {
   const { quorum: { waitsFor, of }, nodes } = snapshot;
   const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isNodeUp(node))
     .filter(({ standing }) => standing !== "pending").map(({ name }) => name);
-  if (missing.length === 0) return ordinaryWarning("Waiting for peers: this node has just started");
+  if (missing.length === 0) {
+    return mediumSeverityWarning("Waiting for peers: this node has just started");
+  }
   const absentVotes = nodes.reduce((sum, node) => sum + (isNodeUp(node) ? 0 : node.votes), 0);
   const remedy = of > 2 && absentVotes * 2 >= of
     ? quorumOverrideCommand(unreachableNodeNames(snapshot))
@@ -168,7 +170,7 @@ function warnOfWait(snapshot: Snapshot): StatusWarning {
 }
 
 /** Warnings about a configuration that differs between nodes or is not active yet. */
-function warnOfConfig(snapshot: Snapshot): readonly StatusWarning[] {
+function warnOfConfig(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const { config: { outdated, keyless }, nodes } = snapshot;
   return [
     ...outdated
@@ -179,7 +181,7 @@ function warnOfConfig(snapshot: Snapshot): readonly StatusWarning[] {
       : [],
     ...warnOfPendingConfig(snapshot),
     ...keyless.map((node) =>
-      ordinaryWarning(
+      mediumSeverityWarning(
         `Key rotation pending: ${node} does not accept the new key yet, so messages are ` +
           `still signed with the old key. Copy the keys file to ${node} and run there: ` +
           "systemctl reload hb",
@@ -190,16 +192,16 @@ function warnOfConfig(snapshot: Snapshot): readonly StatusWarning[] {
 }
 
 function warnOfPendingConfig(
-  { node, coordinator, config: { next } }: Snapshot,
+  { node, coordinator, config: { next } }: ClusterStatusSnapshot,
 ): readonly StatusWarning[] {
   if (next === null) return [];
   const what = `Configuration change pending (${next.changes.join(", ")})`;
   if (next.awaited.length > 0) {
     return next.awaited.map((each) =>
-      ordinaryWarning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
+      mediumSeverityWarning(`${what}: ${each.node === null ? "" : `${each.node}: `}${each.why}`)
     );
   }
-  return [ordinaryWarning(
+  return [mediumSeverityWarning(
     coordinator === null || coordinator === node
       ? `${what}: it is about to take effect`
       : `${what}: this node has loaded it. To see which nodes have not, run hb status on the ` +
@@ -209,11 +211,13 @@ function warnOfPendingConfig(
 
 function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly StatusWarning[] {
   if (sameTerms === false) {
-    return [ordinaryWarning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`)];
+    return [
+      mediumSeverityWarning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`),
+    ];
   }
   return sameConfig === false
     ? [
-      ordinaryWarning(
+      mediumSeverityWarning(
         `Configuration mismatch: cluster.toml on ${name} differs from this node's. Make the ` +
           "files identical",
       ),
@@ -221,7 +225,7 @@ function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly 
     : [];
 }
 
-function warnOfUnits(snapshot: Snapshot): readonly StatusWarning[] {
+function warnOfUnits(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const failedStops = allReportedResources(snapshot).filter(({ here }) =>
     here.state === "stopFailed"
   )
@@ -237,7 +241,10 @@ function warnOfUnits(snapshot: Snapshot): readonly StatusWarning[] {
 }
 
 /** Describes a failed stop and its remedy. */
-export function failedStopWarningText(id: string, { node, lastFailure }: ResourceOnNode): string {
+export function failedStopWarningText(
+  id: string,
+  { node, lastFailure }: ResourceStatusOnNode,
+): string {
   const reason = lastFailure?.reason || lastFailure?.meaning || "no reason given";
   return `Stop failed: ${id} could not be stopped on ${node} (${reason}). Stop it manually on ` +
     `that node, then run: hb cleanup ${id}`;
@@ -248,7 +255,10 @@ export function failedStopWarningText(id: string, { node, lastFailure }: Resourc
  * @param unsureOf the node that blocks the resource because its state is unknown. Null if the
  * resource is blocked for another reason.
  */
-function remedyForUnknownState(unsureOf: NodeName | null, { nodes }: Snapshot): string {
+function remedyForUnknownState(
+  unsureOf: NodeName | null,
+  { nodes }: ClusterStatusSnapshot,
+): string {
   const node = nodes.find(({ name }) => name === unsureOf);
   if (node === undefined) return "";
   const { name } = node;
@@ -269,7 +279,7 @@ function warnOfNode(
   const texts: string[] = [];
   if (node.because === "silent" && !isNodeUp(node) && !isUnclean) {
     texts.push(
-      `${isNodeSilentAndUnfenced(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
+      `${isNodeSilentAndNotFenced(node) ? "Node unreachable" : "Node declared dead"}: ${name} ` +
         `(${heardAgo === null ? "no heartbeat received" : `no heartbeat for ${silence}`}). ` +
         "Check its power and network, and run there: systemctl status hb",
     );
@@ -300,22 +310,22 @@ function warnOfNode(
         `network and the firewall on ${name}`,
     );
   }
-  return texts.map(ordinaryWarning);
+  return texts.map(mediumSeverityWarning);
 }
 
 /**
  * Warns of links that are down, this node's own interfaces first. A link to a peer is reported only
  * if both the peer and the local interface are up.
  */
-function warnOfLinks(snapshot: Snapshot): readonly StatusWarning[] {
+function warnOfLinks(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const own = snapshot.links.filter(({ up }) => !up);
   const ownDown = own.map(({ link, why }) =>
-    ordinaryWarning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
+    mediumSeverityWarning(`Link down: ${link} on this node${why === "" ? "" : `: ${why}`}`)
   );
   const silent = snapshot.nodes.filter((node) => isNodeUp(node) && node !== localNodeOf(snapshot))
     .flatMap((node) =>
       node.links.filter(({ link, up }) => !up && !own.some((down) => down.link === link))
-        .map(({ link }) => ordinaryWarning(`Link down: ${link} to ${node.name}`))
+        .map(({ link }) => mediumSeverityWarning(`Link down: ${link} to ${node.name}`))
     );
   return [...ownDown, ...silent];
 }
@@ -324,12 +334,15 @@ function warnOfLinks(snapshot: Snapshot): readonly StatusWarning[] {
  * Returns a notice for each runtime setting, such as maintenance or a stopped resource, with the
  * command that undoes it if there is one.
  */
-function overrideNotices(snapshot: Snapshot): readonly StatusWarning[] {
+function overrideNotices(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const { nodes, units, maintenance, wishes } = snapshot;
   const { targetRoles, managed, restarting } = wishes;
   // An older daemon does not send the list of time-limited settings.
   const limited = snapshot.limited ?? [];
-  const stillFor = (setting: ExpiringSettingView["wish"], node: NodeName | null): string => {
+  const stillFor = (
+    setting: TimedStandbyOrMaintenanceView["wish"],
+    node: NodeName | null,
+  ): string => {
     const one = limited.find((each) => each.wish === setting && each.node === node);
     return formatTimeLeft(one?.left ?? null);
   };
@@ -363,7 +376,7 @@ function overrideNotices(snapshot: Snapshot): readonly StatusWarning[] {
       `Resource restarting: an administrator requested a restart of ${name}`
     ),
   ];
-  return texts.map(noticeWarning);
+  return texts.map(lowSeverityWarning);
 }
 
 const namesOf = <Value>(all: Readonly<Record<string, Value>>, wanted: Value): readonly string[] =>

@@ -1,7 +1,7 @@
 /** One QEMU guest. Guest N has eth0 192.168.1.N, eth1 192.168.2.N and a BMC at 192.168.9.N. */
 import {
+  DemoLabError,
   type LabCommandResult,
-  LabProblem,
   runLabCommand,
   runOrThrow,
 } from "../../../../src/cli/demo/lab/command.ts";
@@ -71,7 +71,9 @@ export class Guest {
   /** Like `try`, but returns the trimmed output, and throws if the script fails. */
   async sh(script: string, input = ""): Promise<string> {
     const { code, output } = await this.try(script, input);
-    if (code !== 0) throw new LabProblem(`${this.name}: status ${code} from ${script}\n${output}`);
+    if (code !== 0) {
+      throw new DemoLabError(`${this.name}: status ${code} from ${script}\n${output}`);
+    }
     return output.trim();
   }
 

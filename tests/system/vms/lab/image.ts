@@ -1,5 +1,5 @@
 /** The cached disk image, and saved copies of booted guests that resume in seconds. */
-import { LabProblem, runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
+import { DemoLabError, runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { type Guest, VM_EVENTUAL_TIMEOUT_MS } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
@@ -50,7 +50,7 @@ async function saveGuests(): Promise<void> {
       const problem = await withGuest(index + 1, resume).catch((error: Error) => error.message);
       if (problem === undefined) break;
       const message = `The saved guest ${name} does not answer after a resume: ${problem}`;
-      if (attempt === SAVE_ATTEMPTS) throw new LabProblem(message);
+      if (attempt === SAVE_ATTEMPTS) throw new DemoLabError(message);
       console.log(`${message}\nSaving it again.`);
     }
   }

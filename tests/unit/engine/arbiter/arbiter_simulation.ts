@@ -10,10 +10,10 @@ import {
 import { Random } from "../../../../src/base/mod.ts";
 import {
   type ArbiterConfig,
+  asNodeName,
   type Instant,
   instant,
   type Millis,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import { SimulatedStore, type StoreFault } from "./simulated_store.ts";
 
@@ -124,7 +124,7 @@ export class ArbiterSimulation {
       holds: false,
     };
     const at = (node.offset + node.rate * this.time) as Instant;
-    return { ...node, lease: new ArbiterLease(CONFIG, nodeName(name), null, at) };
+    return { ...node, lease: new ArbiterLease(CONFIG, asNodeName(name), null, at) };
   }
 
   #drawRate(): number {
@@ -152,7 +152,7 @@ export class ArbiterSimulation {
   restart(node: Contestant): void {
     node.life += 1;
     node.pausedUntil = 0;
-    node.lease = new ArbiterLease(CONFIG, nodeName(node.name), null, this.clockOf(node));
+    node.lease = new ArbiterLease(CONFIG, asNodeName(node.name), null, this.clockOf(node));
     node.answeredHeldAt = null;
     node.countedAt = null;
     this.want(node, node.wanted);

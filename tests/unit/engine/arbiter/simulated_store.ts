@@ -3,9 +3,9 @@
  * reproduce etcd's known faults.
  */
 import type {
-  ArbiterRecord,
   ArbiterRequest,
   ArbiterResponse,
+  ArbiterVoteState,
 } from "../../../../src/engine/arbiter/mod.ts";
 import type { Millis } from "../../../../src/model/mod.ts";
 
@@ -100,7 +100,7 @@ export class SimulatedStore {
     return { kind: "found", record: this.#record };
   }
 
-  get #record(): ArbiterRecord {
+  get #record(): ArbiterVoteState {
     const revision = String(this.#revision);
     if (this.#held !== null) return { kind: "held", ...this.#held, revision };
     if (this.#given || this.fault === "endsAreReleases") return { kind: "free", revision };

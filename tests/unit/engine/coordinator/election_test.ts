@@ -3,7 +3,12 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { electCoordinator, type ElectionInput } from "../../../../src/engine/coordinator/mod.ts";
-import { type Epoch, type NodeName, nodeName, reasonText } from "../../../../src/model/mod.ts";
+import {
+  asNodeName,
+  type Epoch,
+  formatReasonClause,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
 import type { Heartbeat } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { keepalive } from "../membership/membership_cluster.ts";
@@ -64,7 +69,7 @@ const decided = (changes: Partial<ElectionInput>) => {
     case "follow":
       return `follow ${result.node} in ${result.epoch.counter}`;
     case "apart":
-      return `apart: ${reasonText(result.because)}`;
+      return `apart: ${formatReasonClause(result.because)}`;
   }
 };
 
@@ -151,7 +156,7 @@ Deno.test("the node that reaches more peers becomes DC in preference to the firs
 });
 
 Deno.test("a node that is still being added is not a candidate, however many peers it reaches", () => {
-  const added = peer(nodeName("n9"), { hears: [echoOf(N1), echoOf(N2)] });
+  const added = peer(asNodeName("n9"), { hears: [echoOf(N1), echoOf(N2)] });
   assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
 });
 

@@ -1,11 +1,11 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { DampenedPingCounts } from "../../../../src/engine/coordinator/mod.ts";
-import { instant, nodeName, type PingConfig, pingName } from "../../../../src/model/mod.ts";
+import { asNodeName, asPingNodeName, instant, type PingConfig } from "../../../../src/model/mod.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
-const [GATE, DNS] = [pingName("gate"), pingName("dns")];
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
+const [GATE, DNS] = [asPingNodeName("gate"), asPingNodeName("dns")];
 const ping = (name: typeof GATE): PingConfig => ({
   name,
   addresses: ["192.0.2.1"],

@@ -1,18 +1,18 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { PeerReports } from "../../../../src/engine/coordinator/mod.ts";
+import { PeerReportStore } from "../../../../src/engine/coordinator/mod.ts";
 import {
+  asFenceDeviceName,
+  asNodeName,
+  asResourceId,
   EMPTY_FENCING_REPORT,
-  fenceDeviceName,
-  nodeName,
-  resourceId,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
 import type { ReportMessage } from "../../../../src/engine/wire/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
-const N1 = nodeName("n1");
+const N1 = asNodeName("n1");
 
 /** A delta of n1's report from `base` to `version`. `resources` maps IDs to fail counts. */
 const message = (
@@ -44,20 +44,20 @@ const message = (
       ]),
     ),
   },
-  gone: gone.map(resourceId),
+  gone: gone.map(asResourceId),
   settings: {},
   blocked: [],
   pending: [],
 });
 type ReportResource = ResourceReport;
 
-const known = (reports: PeerReports) =>
+const known = (reports: PeerReportStore) =>
   Object.fromEntries(
     Object.entries(reports.of(N1)?.resources ?? {}).map(([id, { failcount }]) => [id, failcount]),
   );
 
 Deno.test("an incremental report updates, adds and removes resources in the stored report", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   assertEquals(reports.take(N1, 1, message(0, 3, { a: 0, b: 0 })), true);
   assertEquals(reports.take(N1, 1, message(3, 5, { b: 2, c: 0 }, ["a"])), true);
   assertEquals(known(reports), { b: 2, c: 0 });
@@ -65,7 +65,7 @@ Deno.test("an incremental report updates, adds and removes resources in the stor
 });
 
 Deno.test("a report delta is not applied if its base version is missing", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   assertEquals(reports.take(N1, 1, message(2, 3, { a: 0 })), false);
   assertEquals(reports.of(N1), null);
   reports.take(N1, 1, message(0, 3, { a: 0 }));
@@ -74,7 +74,7 @@ Deno.test("a report delta is not applied if its base version is missing", () => 
 });
 
 Deno.test("a report that is older than the stored one is ignored", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 4, { a: 4 })), true);
   assertEquals(reports.take(N1, 1, message(0, 4, { a: 4 })), true);
@@ -82,14 +82,14 @@ Deno.test("a report that is older than the stored one is ignored", () => {
 });
 
 Deno.test("an incremental report is applied even if it is based on an older version than the stored report", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);
   assertEquals(known(reports), { a: 6, b: 3 });
 });
 
 Deno.test("the first report after a peer's daemon restarts must be a full report", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 9, { a: 9 }));
   assertEquals(reports.take(N1, 2, message(1, 2, { b: 0 }, [], 2)), false);
   assertEquals(reports.take(N1, 2, message(0, 3, { b: 1 }, [], 2)), true);
@@ -97,14 +97,14 @@ Deno.test("the first report after a peer's daemon restarts must be a full report
 });
 
 Deno.test("a report is ignored if its node or generation differs from the sender's", () => {
-  const reports = new PeerReports();
-  assertEquals(reports.take(nodeName("n2"), 1, message(0, 1, { a: 0 })), true);
+  const reports = new PeerReportStore();
+  assertEquals(reports.take(asNodeName("n2"), 1, message(0, 1, { a: 0 })), true);
   assertEquals(reports.take(N1, 2, message(0, 1, { a: 0 })), true);
   assertEquals(reports.of(N1), null);
 });
 
 Deno.test("a stored report is not current if its generation differs from the requested one, or if its version is lower", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);
   assertEquals(reports.current(N1, 1, 6), null);
@@ -117,7 +117,7 @@ Deno.test("after incremental reports are lost or reordered, one full report brin
   const change = fc.tuple(fc.constantFrom("a", "b", "c"), fc.nat({ max: 3 }));
   const travels = fc.array(fc.record({ lost: fc.boolean(), delay: fc.nat({ max: 3 }) }));
   fc.assert(fc.property(fc.array(change, { maxLength: 20 }), travels, (changes, travels) => {
-    const reports = new PeerReports();
+    const reports = new PeerReportStore();
     const truth: Record<string, number> = {};
     const whole = (version: number) => message(0, version, truth);
     const underWay = changes.flatMap(([id, what], version) => {
@@ -138,10 +138,10 @@ Deno.test("after incremental reports are lost or reordered, one full report brin
 });
 
 Deno.test("the stored fencing report is kept if a report delta omits it", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   const fencing = {
     attempts: [],
-    devices: [{ device: fenceDeviceName("ipmi"), state: "works" as const, why: "" }],
+    devices: [{ device: asFenceDeviceName("ipmi"), state: "works" as const, why: "" }],
   };
   const first = message(0, 1);
   reports.take(N1, 1, { ...first, report: { ...first.report, fencing } });
@@ -151,7 +151,7 @@ Deno.test("the stored fencing report is kept if a report delta omits it", () => 
 });
 
 Deno.test("a report delta merges node attributes, and a null value deletes an attribute", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   const sendAttributes = (
     base: number,
     version: number,
@@ -171,7 +171,7 @@ Deno.test("a report delta merges node attributes, and a null value deletes an at
 });
 
 Deno.test("a report delta that arrives out of order is applied once the missing delta arrives", () => {
-  const reports = new PeerReports();
+  const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 1, { a: 1 }));
   assertEquals(reports.take(N1, 1, message(2, 3, { b: 3 })), false);
   assertEquals(reports.take(N1, 1, message(1, 2, { a: 2 })), true);

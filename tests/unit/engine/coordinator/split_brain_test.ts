@@ -7,11 +7,11 @@ import {
   chooseSplitBrainWinner,
   type SplitBrainCandidate,
 } from "../../../../src/engine/coordinator/mod.ts";
-import { nodeName, unitName } from "../../../../src/model/mod.ts";
+import { asNodeName, asUnitName } from "../../../../src/model/mod.ts";
 import { aResourceConfig, STOPPED } from "../scheduler/story.ts";
 
 const WEB = {
-  name: unitName("web"),
+  name: asUnitName("web"),
   isGroup: true,
   clone: null,
   prefer: [],
@@ -27,7 +27,7 @@ const copyOn = (
   runs: Readonly<Record<string, number>>,
   cutOffFor: number | null = null,
 ): SplitBrainCandidate => ({
-  node: nodeName(name),
+  node: asNodeName(name),
   inStandby: false,
   resources: Object.fromEntries(
     Object.entries(runs).map(([id, startedFor]) => [

@@ -1,16 +1,16 @@
 /** Test fixtures for agents: a host, resources and operations. */
 import {
   type AgentAction,
-  nodeName,
+  asNodeName,
+  asResourceId,
   parseAgentRef,
   type ResourceConfig,
-  resourceId,
 } from "../../../../src/model/mod.ts";
-import type { AgentHostSettings, Operation } from "../../../../src/engine/executor/mod.ts";
+import type { AgentExecutionEnvironment, Operation } from "../../../../src/engine/executor/mod.ts";
 
-export const HOST: AgentHostSettings = {
+export const HOST: AgentExecutionEnvironment = {
   cluster: "web",
-  node: nodeName("node1"),
+  node: asNodeName("node1"),
   stateDir: "/run/hb/agents",
   ocfRoot: "/usr/lib/ocf",
   initDir: "/etc/init.d",
@@ -27,7 +27,7 @@ export function resource(
   const parsed = parseAgentRef(agent);
   if (!parsed.ok) throw new Error(parsed.problem);
   return {
-    id: resourceId("r1"),
+    id: asResourceId("r1"),
     agent: parsed.value,
     params,
     prefer: [],

@@ -4,27 +4,27 @@
  */
 import {
   type AgentAction,
+  asNodeName,
+  asResourceId,
   type DispatchedActionName,
   type Epoch,
   type Event,
   instant,
-  nodeName,
   type ResourceConfig,
   type ResourceId,
-  resourceId,
 } from "../../../../src/model/mod.ts";
 import { reverseOrderStopSteps } from "../../../../src/engine/executor/stop_order.ts";
 import {
-  type AgentOutcome,
   type CloneSettings,
   Executor,
   type ExecutorSettings,
   type Operation,
-  type SavedResources,
+  type RawAgentRunResult,
+  type SavedResourceStates,
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
-export const exited = (status: number, output = ""): AgentOutcome => ({
+export const exited = (status: number, output = ""): RawAgentRunResult => ({
   kind: "exited",
   status,
   output,
@@ -41,12 +41,16 @@ export const dummyResource = (
   changes: Partial<ResourceConfig> = {},
 ): ResourceConfig => ({
   ...resource("ocf:heartbeat:Dummy"),
-  id: resourceId(name),
+  id: asResourceId(name),
   monitors: [{ interval: 10_000, depth: 0, role: null }],
   ...changes,
 });
 
-export const epoch = (counter: number): Epoch => ({ counter, node: nodeName("n1"), generation: 1 });
+export const epoch = (counter: number): Epoch => ({
+  counter,
+  node: asNodeName("n1"),
+  generation: 1,
+});
 
 /**
  * The agent meta-data for these tests: the Dummy agent can reload the parameter named `reloadable`,
@@ -72,7 +76,7 @@ export class ExecutorRig {
 
   constructor(
     resources: readonly ResourceConfig[],
-    saved: SavedResources = {},
+    saved: SavedResourceStates = {},
     private readonly clone: CloneSettings | null = null,
     private readonly startFailureIsFatal = true,
   ) {
@@ -146,7 +150,7 @@ export class ExecutorRig {
     counter = 1,
     meta: Readonly<Record<string, string>> = {},
   ): this {
-    this.executor.order(resourceId(id), action, { epoch: epoch(counter), serial }, meta);
+    this.executor.order(asResourceId(id), action, { epoch: epoch(counter), serial }, meta);
     return this.#drain();
   }
 
@@ -157,7 +161,7 @@ export class ExecutorRig {
   }
 
   /** Finishes the operation with this id, by default the most recent one. */
-  end(outcome: AgentOutcome, id = [...this.running.keys()].at(-1)): this {
+  end(outcome: RawAgentRunResult, id = [...this.running.keys()].at(-1)): this {
     if (id === undefined) throw new Error("nothing runs");
     this.running.delete(id);
     this.executor.finished({ operation: id, outcome, wall: 0, took: 1 }, instant(this.now));
@@ -166,7 +170,7 @@ export class ExecutorRig {
 
   of(id: string) {
     const { resources } = this.executor.changesSince(0, instant(this.now));
-    const report = resources[resourceId(id)];
+    const report = resources[asResourceId(id)];
     if (report === undefined) throw new Error(`no ${id}`);
     return report;
   }

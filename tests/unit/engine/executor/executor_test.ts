@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { instant, resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId, instant } from "../../../../src/model/mod.ts";
 import {
   dummyResource,
   ERROR,
@@ -169,7 +169,7 @@ Deno.test("a removed resource is reported as gone once it has stopped", () => {
   rig.tick(10_000).end(OK).end(OK);
   rig.order("a", "stop").end(OK);
   const { resources, gone } = rig.executor.changesSince(version, instant(0));
-  assertEquals([Object.keys(resources), gone], [["b"], [resourceId("a")]]);
+  assertEquals([Object.keys(resources), gone], [["b"], [asResourceId("a")]]);
 });
 
 Deno.test("a resource that is removed before its probe ends is still probed and can be stopped", () => {
@@ -264,8 +264,8 @@ Deno.test("for any input, a resource runs one operation at a time, operation ids
           rig.end(outcomes[outcome]!, [...rig.running.keys()][which % rig.running.size]);
         }
         if (kind === "tick") rig.tick(rig.now + millis);
-        if (kind === "release") rig.stopLocally([resourceId("a")], [resourceId("b")]);
-        if (kind === "cleanUp") rig.executor.cleanUp(resourceId("a"));
+        if (kind === "release") rig.stopLocally([asResourceId("a")], [asResourceId("b")]);
+        if (kind === "cleanUp") rig.executor.cleanUp(asResourceId("a"));
         if (kind === "remove") rig.configure(timed("b"));
         if (kind === "orphan") rig.configure();
         if (kind === "restore") {

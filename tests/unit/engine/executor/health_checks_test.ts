@@ -1,11 +1,11 @@
 /** Health checks in the executor. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import type { AgentOutcome } from "../../../../src/engine/executor/mod.ts";
+import type { RawAgentRunResult } from "../../../../src/engine/executor/mod.ts";
 import { type HealthCheck, type HealthCheckResult, INFINITY } from "../../../../src/model/mod.ts";
 import { dummyResource, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 
-const result = (checkResult: HealthCheckResult): AgentOutcome => ({
+const result = (checkResult: HealthCheckResult): RawAgentRunResult => ({
   kind: "exited",
   status: 0,
   output: "",
@@ -27,7 +27,7 @@ const check: HealthCheck = {
 const A = dummyResource("a", { check, timeouts: { start: 5000 } });
 
 /** Supplies the results of the next check attempts, advancing the clock until each is due. */
-function answer(rig: ExecutorRig, ...outcomes: readonly AgentOutcome[]): ExecutorRig {
+function answer(rig: ExecutorRig, ...outcomes: readonly RawAgentRunResult[]): ExecutorRig {
   for (const outcome of outcomes) {
     if (rig.tick().running.size === 0) rig.tick(rig.executor.deadline());
     const attempt = rig.running.values().find(({ attempt }) => attempt !== undefined);

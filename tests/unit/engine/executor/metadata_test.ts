@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   actionTimeoutOf,
+  agentTraitsFromInitScript,
   agentTraitsFromMetadata,
-  agentTraitsOfScript,
   parseAgentMetadataXml,
   pidFilesOf,
 } from "../../../../src/engine/executor/mod.ts";
@@ -163,9 +163,9 @@ Deno.test("parameters that an agent declares private are listed as secrets", () 
   assertEquals(agentTraitsFromMetadata(metadata.value).secrets, ["pin"]);
 });
 
-Deno.test("agentTraitsOfScript finds the PID file in an init script's comments and variables", () => {
+Deno.test("agentTraitsFromInitScript finds the PID file in an init script's comments and variables", () => {
   const pidFilesIn = (...lines: readonly string[]) =>
-    agentTraitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
+    agentTraitsFromInitScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
   assertEquals(pidFilesIn("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [
     "/var/run/nginx.pid",
   ]);

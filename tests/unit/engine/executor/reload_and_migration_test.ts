@@ -7,7 +7,7 @@ import {
   parseAgentMetadataXml,
   resourceInstancesOf,
 } from "../../../../src/engine/executor/mod.ts";
-import { nodeName, resourceId, unitName } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId, asUnitName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { resource } from "./agents.ts";
 import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
@@ -67,13 +67,13 @@ Deno.test("the source and the target both report a live migration until it compl
   const source = ExecutorRig.busy(VM);
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   source.order("vm", "migrate_to", undefined, 1, meta).end(OK).tick(99_999);
-  assertEquals(source.of("vm").migration, { kind: "to", node: nodeName("n2") });
+  assertEquals(source.of("vm").migration, { kind: "to", node: asNodeName("n2") });
   assertEquals([source.state("vm"), ...source.begun], ["stopped", "migrate_to vm"]);
   assertEquals(source.of("vm").startedFor, null);
   assertEquals(source.order("vm", "stop").end(OK).of("vm").migration, null);
 
   const target = ExecutorRig.idle(VM).order("vm", "migrate_from", undefined, 1, meta);
-  assertEquals(target.of("vm").migration, { kind: "from", node: nodeName("n1") });
+  assertEquals(target.of("vm").migration, { kind: "from", node: asNodeName("n1") });
   target.end(OK).tick(10_000);
   assertEquals([target.state("vm"), target.of("vm").migration], ["started", null]);
   assertEquals(target.begun, ["migrate_from vm", "monitor vm"]);
@@ -83,7 +83,7 @@ Deno.test("a failed migrate_from fails the resource on the target without increa
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   const rig = ExecutorRig.idle(VM).order("vm", "migrate_from", undefined, 1, meta).end(NOT_RUNNING);
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);
-  assertEquals(rig.of("vm").migration, { kind: "from", node: nodeName("n1") });
+  assertEquals(rig.of("vm").migration, { kind: "from", node: asNodeName("n1") });
   assertEquals(rig.order("vm", "stop").end(OK).of("vm").migration, null);
 });
 
@@ -100,8 +100,8 @@ Deno.test("a disabled monitor never runs, and a start delay postpones the first 
 Deno.test("instances of a unique clone get numbered ids, and those of an anonymous clone share one id", () => {
   const config = clusterConfig({ nodes: 3, groups: ["g: a b"], alone: ["c"] });
   const clone = (of: string, globallyUnique: boolean) => ({
-    name: unitName(`${of}-clone`),
-    of: resourceId(of),
+    name: asUnitName(`${of}-clone`),
+    of: asResourceId(of),
     prefer: [],
     meta: { globallyUnique, cloneNodeMax: 2, cloneMax: globallyUnique ? 2 : 9 },
   });

@@ -2,28 +2,28 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import {
   type FenceAgentOperation,
+  type FenceAgentResult,
   FenceExecutor,
-  type FenceOutcome,
 } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
+  asFenceDeviceName,
   DEFAULT_FENCING_CONFIG,
+  type DispatchedActionId,
   type Epoch,
   type Event,
   type FenceAttempt,
   type FenceDeviceConfig,
-  fenceDeviceName,
   type FenceOrder,
   instant,
-  type OrderId,
 } from "../../../../src/model/mod.ts";
 import { device, n1, n2, n3 } from "./fencing_simulation.ts";
 
-const DONE: FenceOutcome = { kind: "done" };
-const BROKEN: FenceOutcome = { kind: "failed", why: "login failed" };
+const DONE: FenceAgentResult = { kind: "done" };
+const BROKEN: FenceAgentResult = { kind: "failed", why: "login failed" };
 const WALL = 1_700_000_000_000;
 
-const id = (serial: number, counter = 1): OrderId => ({
+const id = (serial: number, counter = 1): DispatchedActionId => ({
   serial,
   epoch: { counter, node: n1, generation: 1 } satisfies Epoch,
 });
@@ -32,7 +32,7 @@ const order = (serial: number, changes: Partial<FenceOrder> = {}): FenceOrder =>
   serial,
   target: n2,
   targetGeneration: 3,
-  device: fenceDeviceName("ipmi"),
+  device: asFenceDeviceName("ipmi"),
   action: "off",
   because: "it has fallen silent",
   ...changes,
@@ -61,7 +61,7 @@ class ExecutorHarness {
   }
 
   /** Completes the latest fence agent call with `outcome`. */
-  end(outcome: FenceOutcome, took = 1000): void {
+  end(outcome: FenceAgentResult, took = 1000): void {
     this.now += took;
     const last = this.called.at(-1)?.id ?? 0;
     this.fenceExecutor.finished(last, outcome, WALL + this.now, took, this.at());
@@ -125,7 +125,7 @@ Deno.test("calls to one fence device run in sequence, and calls to different dev
   const harness = new ExecutorHarness([ipmi, device("pdu")]);
   harness.order(1);
   harness.order(2, { target: n3 });
-  harness.order(3, { device: fenceDeviceName("pdu") });
+  harness.order(3, { device: asFenceDeviceName("pdu") });
   assertEquals(harness.calls, ["ipmi off n2", "pdu off n2"]);
   harness.fenceExecutor.finished(1, DONE, WALL, 1, harness.at());
   harness.wake();
@@ -133,7 +133,7 @@ Deno.test("calls to one fence device run in sequence, and calls to different dev
 });
 
 Deno.test("a fence device's status action succeeds only if the node is off, while off and reboot succeed if the agent does", () => {
-  const judged = (action: FenceOrder["action"], outcome: FenceOutcome): string => {
+  const judged = (action: FenceOrder["action"], outcome: FenceAgentResult): string => {
     const harness = new ExecutorHarness([ipmi]);
     harness.order(1, { action });
     harness.end(outcome);
@@ -155,7 +155,7 @@ Deno.test("a fence order fails immediately with a reason if this node cannot use
     { ...ipmi, targets: { [n3]: "3" } },
   ]);
   for (const [at, name] of ["others", "hand", "dog", "ipmi"].entries()) {
-    harness.order(at, { device: fenceDeviceName(name) });
+    harness.order(at, { device: asFenceDeviceName(name) });
   }
   assertEquals(harness.calls, []);
   assertEquals(harness.states, [
@@ -307,7 +307,7 @@ Deno.test("a removed fence device finishes its running call, and a changed one l
   assertEquals(harness.states, ["1 done", "2 failed: n1 has no usable fence device ipmi"]);
   assertEquals(harness.fenceExecutor.deadline(), Infinity);
 
-  harness.order(3, { device: fenceDeviceName("pdu") });
+  harness.order(3, { device: asFenceDeviceName("pdu") });
   harness.end(DONE);
   harness.configure([device("pdu")]);
   assertEquals(harness.fenceExecutor.report.devices[0]?.state, "works");

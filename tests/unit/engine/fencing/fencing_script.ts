@@ -13,7 +13,7 @@ import {
   type Event,
   type FenceDeviceConfig,
   type Instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
 } from "../../../../src/model/mod.ts";
@@ -110,7 +110,7 @@ const LINES: readonly (readonly [RegExp, Act])[] = [
   }],
   [/^(\S+) is lost$/, (cluster, _, node = "") => cluster.lose(node as NodeName)],
   [/^\S+ is silent for (\S+)s$/, (cluster, _, time = "") => {
-    cluster.silentSince = later(cluster.now, -seconds(time));
+    cluster.silentSince = instantAfter(cluster.now, -seconds(time));
   }],
   [/^watchdog of \S+ (\S+)s$/, (cluster, _, time = "") => {
     cluster.watchdogOf = seconds(time);

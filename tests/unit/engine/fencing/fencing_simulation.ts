@@ -4,28 +4,28 @@
  */
 import {
   type FenceAgentOperation,
+  type FenceAgentResult,
   FenceExecutor,
-  type FenceOutcome,
   Fencer,
 } from "../../../../src/engine/fencing/mod.ts";
 import type { ConfirmedFenceResult, NodeToFence } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
+  asNodeName,
   DEFAULT_FENCING_CONFIG,
-  earliest,
+  earliestInstant,
   type Epoch,
   type Event,
   type FenceDeviceConfig,
   type Instant,
   instant,
-  later,
+  instantAfter,
   type Millis,
   type NodeName,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
 
-export const [n1, n2, n3] = ["n1", "n2", "n3"].map(nodeName) as [NodeName, NodeName, NodeName];
+export const [n1, n2, n3] = ["n1", "n2", "n3"].map(asNodeName) as [NodeName, NodeName, NodeName];
 export const NODES: readonly NodeName[] = [n1, n2, n3];
 
 export const device = (
@@ -43,7 +43,7 @@ export const need = (node: NodeName, changes: Partial<NodeToFence> = {}): NodeTo
 });
 
 /** The outcome of a call and its duration. Null if the call never returns. */
-export type ScriptedResult = { readonly outcome: FenceOutcome; readonly after: Millis } | null;
+export type ScriptedResult = { readonly outcome: FenceAgentResult; readonly after: Millis } | null;
 export type DeviceScript = (operation: FenceAgentOperation, by: NodeName) => ScriptedResult;
 
 export const done = (after: Millis = 1000): ScriptedResult => ({
@@ -66,7 +66,7 @@ interface Running {
   readonly operation: FenceAgentOperation;
   readonly begunAt: Instant;
   readonly endsAt: Instant;
-  readonly outcome: FenceOutcome;
+  readonly outcome: FenceAgentResult;
 }
 
 const EPOCH: Epoch = { counter: 1, node: n1, generation: 1 };
@@ -114,11 +114,11 @@ export class FencingSimulation {
 
   /** Advances the simulation by `length`. */
   run(length: Millis): this {
-    const end = later(this.now, length);
+    const end = instantAfter(this.now, length);
     for (let steps = 0;; steps += 1) {
       if (steps > 10_000) throw new Error(`no rest at ${this.now}`);
       this.#settle();
-      const next = earliest(
+      const next = earliestInstant(
         this.fencer.deadline(),
         ...[...this.executors.values()].map((fenceExecutor) => fenceExecutor.deadline()),
         ...[...this.#running].map(({ endsAt }) => endsAt),
@@ -192,7 +192,7 @@ export class FencingSimulation {
       this.#forever += 1;
       return;
     }
-    const endsAt = later(this.now, answer.after);
+    const endsAt = instantAfter(this.now, answer.after);
     this.#running.add({ by, operation, begunAt: this.now, endsAt, outcome: answer.outcome });
   }
 

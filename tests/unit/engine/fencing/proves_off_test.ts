@@ -2,16 +2,16 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { provesTargetFenced } from "../../../../src/engine/fencing/mod.ts";
 import {
+  asFenceDeviceName,
+  asNodeName,
   DEFAULT_FENCING_CONFIG,
   type FenceAttempt,
   type FenceDeviceConfig,
-  fenceDeviceName,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
 
 const device = (name: string, changes: Partial<FenceDeviceConfig> = {}): FenceDeviceConfig =>
   fenceDevice(name, [N1, N2], changes);
@@ -21,7 +21,7 @@ const attempt = (changes: Partial<FenceAttempt> = {}): FenceAttempt => ({
   target: N1,
   generation: 3,
   action: "off",
-  device: fenceDeviceName("power"),
+  device: asFenceDeviceName("power"),
   by: N2,
   because: "it has fallen silent",
   state: "done",

@@ -1,21 +1,23 @@
 /** Tests the replay check that decides which generations of a peer are trusted. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { instant, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, instant } from "../../../../src/model/mod.ts";
 import type { Heartbeat, PeerEcho } from "../../../../src/engine/wire/mod.ts";
-import { IdentityCheck } from "../../../../src/engine/membership/identity_check.ts";
+import { PeerGenerationVerifier } from "../../../../src/engine/membership/identity_check.ts";
 import { type AlivePeer, newAlivePeer, type Peer } from "../../../../src/engine/membership/peer.ts";
 import { keepalive, LEASE, received } from "./membership_cluster.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
-const N3 = nodeName("n3");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
+const N3 = asNodeName("n3");
 const OWN = 7;
 const UNSEEN: Peer = { kind: "unseen", dead: false };
 
-/** An `IdentityCheck` on n1 in generation 7, which sent sequence number 10 at time 1000. */
-function newCheck(): IdentityCheck {
-  const identity = new IdentityCheck(N1, OWN);
+/**
+ * An `PeerGenerationVerifier` on n1 in generation 7, which sent sequence number 10 at time 1000.
+ */
+function newCheck(): PeerGenerationVerifier {
+  const identity = new PeerGenerationVerifier(N1, OWN);
   identity.noteSent(10, instant(1000));
   return identity;
 }
@@ -39,7 +41,7 @@ interface Scenario {
 }
 
 function isVerified(
-  identity: IdentityCheck,
+  identity: PeerGenerationVerifier,
   { at = 1100, from = N2, generation = 3, known = UNSEEN, others = [], fields = {} }: Scenario = {},
 ): boolean {
   const message = { ...keepalive(echo(10)), ...fields };

@@ -1,5 +1,5 @@
 /** Simulates the `Membership` of several nodes, with separate clocks and links that can fail. */
-import { type Instant, instant, linkName, type NodeName } from "../../../../src/model/mod.ts";
+import { asLinkName, type Instant, instant, type NodeName } from "../../../../src/model/mod.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import type {
   Heartbeat,
@@ -11,7 +11,7 @@ import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 export const KEEPALIVE = 200;
 export const DEADTIME = 2000;
 export const LEASE = 1500;
-export const ETH0 = linkName("bcast:eth0");
+export const ETH0 = asLinkName("bcast:eth0");
 
 /**
  * A heartbeat with the given acknowledgements (`hears`), and defaults for the fields that

@@ -3,20 +3,20 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  asLinkName,
+  asNodeName,
   type InheritedLease,
   instant,
-  linkName,
   NEVER,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import type { Heartbeat, ReceivedDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
 
-const ETH1 = linkName("bcast:eth1");
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
-const N3 = nodeName("n3");
+const ETH1 = asLinkName("bcast:eth1");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
+const N3 = asNodeName("n3");
 const CONFIG = clusterConfig({ nodes: 3, interfaces: ["eth0", "eth1"] });
 const GENERATION = 7;
 
@@ -230,7 +230,7 @@ Deno.test("each link goes down after its own deadtime without heartbeats", () =>
 
 Deno.test("a node waits longer for a peer's report only if the peer is reachable over serial links alone", () => {
   const node = new MembershipHarness();
-  const line = linkName("serial:ttyS0");
+  const line = asLinkName("serial:ttyS0");
   const devices = { [N1]: "/dev/ttyS0", [N2]: "/dev/ttyS0" };
   const serial = { kind: "serial", name: line, devices, baud: 20_000 } as const;
   node.membership.configure({ ...CONFIG, links: [...CONFIG.links, serial] });

@@ -4,8 +4,8 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { type Instant, instant } from "../../../../src/model/mod.ts";
 import {
-  type ClockOffset,
   estimateMessageAge,
+  type MinObservedPeerClockOffset,
 } from "../../../../src/engine/membership/message_age.ts";
 
 const rate = fc.double({ min: 0.95, max: 1.05, noNaN: true });
@@ -22,7 +22,7 @@ function ages(
   delayOf: (index: number) => number,
 ): readonly number[] {
   let time = 0;
-  let apart: ClockOffset | null = null;
+  let apart: MinObservedPeerClockOffset | null = null;
   return gaps.map((gap, index) => {
     time += gap;
     const now = instant((time + delayOf(index)) * receiver);

@@ -2,9 +2,9 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { PingNodeReachabilityTracker } from "../../../../src/engine/membership/mod.ts";
-import { instant, type PingConfig, pingName } from "../../../../src/model/mod.ts";
+import { asPingNodeName, instant, type PingConfig } from "../../../../src/model/mod.ts";
 
-const GATE = pingName("gate");
+const GATE = asPingNodeName("gate");
 const CONFIG: readonly PingConfig[] = [
   { name: GATE, addresses: ["192.0.2.1"], interval: 1000, deadping: 10_000 },
 ];
@@ -78,7 +78,7 @@ Deno.test("a pause of this node does not count towards deadping", () => {
 Deno.test("a ping node keeps its state if it remains in a new configuration", () => {
   const gate = new Gate();
   gate.answers(1000);
-  const other = { ...CONFIG[0]!, name: pingName("other") };
+  const other = { ...CONFIG[0]!, name: asPingNodeName("other") };
   gate.pings.configure([...CONFIG, other], instant(2000));
   assertEquals(gate.pings.states, { [GATE]: true });
   gate.pings.configure([other], instant(3000));

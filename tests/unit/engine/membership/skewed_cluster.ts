@@ -12,13 +12,13 @@ import {
 import { Random } from "../../../../src/base/mod.ts";
 import {
   type ClusterConfig,
-  earliest,
+  earliestInstant,
   type InheritedLease,
   type Instant,
   instant,
-  later,
+  instantAfter,
+  millisBetween,
   type NodeName,
-  since,
 } from "../../../../src/model/mod.ts";
 import type { ReceivedDatagram, SenderLifecyclePhase } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, received } from "./membership_cluster.ts";
@@ -107,7 +107,7 @@ export class SkewedCluster {
         offset,
         seq: 0,
         lastKeepaliveAt: now,
-        nextAt: later(now, this.#random.between(1, config.keepalive)),
+        nextAt: instantAfter(now, this.#random.between(1, config.keepalive)),
         expected: now,
         sleepsUntil: 0,
         holds: false,
@@ -160,7 +160,7 @@ export class SkewedCluster {
     if (this.#config.arbiter === null || this.#sleeps(outbox)) return;
     if (this.#vote !== null && this.#vote.to !== to && this.time < this.#vote.endsAt) return;
     this.#vote = { to, endsAt: this.time + TTL };
-    const until = later(this.#now(outbox), TTL * 0.75);
+    const until = instantAfter(this.#now(outbox), TTL * 0.75);
     outbox.membership.setArbiter(until);
     outbox.lendsUntil = until;
   }
@@ -210,7 +210,7 @@ export class SkewedCluster {
     for (const deliver of one.inbox.splice(0)) deliver();
     this.#settle(one, now);
     if (now >= one.nextAt) this.#sendHeartbeat(name, one, now);
-    one.expected = earliest(one.nextAt, one.membership.deadline());
+    one.expected = earliestInstant(one.nextAt, one.membership.deadline());
   }
 
   #restart(name: NodeName, one: SimulatedNode, left: InheritedLease, now: Instant): void {
@@ -228,10 +228,10 @@ export class SkewedCluster {
   }
 
   #noticeSleep(one: SimulatedNode, now: Instant): void {
-    const overslept = since(one.expected, now);
+    const overslept = millisBetween(one.expected, now);
     if (overslept <= this.#config.keepalive / 2) return;
     one.membership.discountPause(overslept, now);
-    if (since(one.lastKeepaliveAt, now) <= one.membership.lease) return;
+    if (millisBetween(one.lastKeepaliveAt, now) <= one.membership.lease) return;
     one.membership.resetAfterPause(now);
     one.absences = new AbsentNodeTracker(one.membership);
     one.holds = false;
@@ -263,14 +263,14 @@ export class SkewedCluster {
     phase: SenderLifecyclePhase = "ready",
   ): void {
     one.seq += 1;
-    one.nextAt = later(now, this.#config.keepalive);
+    one.nextAt = instantAfter(now, this.#config.keepalive);
     one.lastKeepaliveAt = now;
     one.membership.noteSent(one.seq, now);
     const { membership, generation, seq } = one;
     const message = {
       ...keepalive(membership.echoes(now), phase, membership.listening(now)),
       lent: membership.hasArbiter(now)
-        ? Math.max(0, since(now, one.lendsUntil)) * ARBITER_VOTE_SHARING_FRACTION
+        ? Math.max(0, millisBetween(now, one.lendsUntil)) * ARBITER_VOTE_SHARING_FRACTION
         : null,
     };
     const datagram = received({ from, generation, seq, message }, now);

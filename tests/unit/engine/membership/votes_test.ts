@@ -3,18 +3,18 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hasQuorum, Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  asNodeName,
   type ClusterConfig,
   type InheritedLease,
   instant,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import type { DcPartitionStatus } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
 import { configWithVotes } from "./voters.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
-const N3 = nodeName("n3");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
+const N3 = asNodeName("n3");
 
 const HEARD = { node: N1, generation: 7, alive: true, direct: true, twins: false };
 
@@ -77,7 +77,7 @@ Deno.test("a node without a vote has a lease while peers with a majority of the 
 Deno.test("a node's lease ends when the peers with unexpired acknowledgements no longer give it a majority", () => {
   const one = new Voter(configWithVotes([1, 1, 1, 2]));
   one.echoFrom(N2, 1000);
-  one.echoFrom(nodeName("n4"), 1200);
+  one.echoFrom(asNodeName("n4"), 1200);
   one.echoFrom(N3, 1400);
   assertEquals(one.leaseEnd(5000), 1200 + LEASE);
 });

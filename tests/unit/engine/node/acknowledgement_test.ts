@@ -1,7 +1,7 @@
 /** A command is acknowledged when a quorum has saved it. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { later } from "../../../../src/model/mod.ts";
+import { instantAfter } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
@@ -87,7 +87,7 @@ Deno.test("an isolated node in maintenance mode stops its resources if no peer h
 
 Deno.test("a command waits for a slow disk on a node that the quorum needs", () => {
   const rig = RecordRig.of({ nodes: 2 });
-  const until = rig.host(n2).disk.busyUntil = later(rig.now, 3000);
+  const until = rig.host(n2).disk.busyUntil = instantAfter(rig.now, 3000);
   assertEquals([rig.command(n1, MAINTENANCE).problem, rig.now >= until], [null, true]);
 });
 

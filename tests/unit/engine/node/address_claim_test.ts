@@ -1,12 +1,15 @@
 import { assert, assertEquals } from "@std/assert";
-import { later, nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId, instantAfter } from "../../../../src/model/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
-const VIP = resourceId("vip");
+const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
+const VIP = asResourceId("vip");
 
 const mayClaim = (rig: Rig, node = n1, delay = 0): boolean =>
-  rig.daemons.get(node)!.node.mayClaimAddress(VIP, later(rig.host(node).clock.at(rig.now), delay));
+  rig.daemons.get(node)!.node.mayClaimAddress(
+    VIP,
+    instantAfter(rig.host(node).clock.at(rig.now), delay),
+  );
 
 Deno.test("only the active node may restore or announce a virtual IP, and it regains that right after a daemon restart", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });

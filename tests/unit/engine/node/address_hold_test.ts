@@ -4,7 +4,7 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId, type NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -157,8 +157,8 @@ Deno.test("a node that finds a group running without its virtual IP stops only t
     rig.crash(N1);
     takesOver(rig, LONG);
     rig.kill(N2);
-    rig.host(N2).running.delete(resourceId("vip"));
-    rig.host(N1).running.add(resourceId("vip"));
+    rig.host(N2).running.delete(asResourceId("vip"));
+    rig.host(N1).running.add(asResourceId("vip"));
     rig.start(N2);
     rig.run(LONG);
     const stops = rig.effects(N2, "runAgent").filter(({ operation }) =>

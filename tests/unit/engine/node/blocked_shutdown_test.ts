@@ -1,11 +1,11 @@
 /** A node's shutdown completes even if the DC cannot stop every resource. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId, type NodeName } from "../../../../src/model/mod.ts";
 import { describeEvent } from "../../../../src/views/status/mod.ts";
 import { Rig } from "./rig.ts";
 
-const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
 const ON_N1 = ['agent = "ocf:heartbeat:Dummy"', 'prefer = ["n1"]'];
 
@@ -84,7 +84,7 @@ Deno.test("the last node stops a resource at shutdown even if the DC cannot sati
     scope: "reboot",
   });
   rig.run(2000);
-  assert(rig.host(n1).running.has(resourceId("front")));
+  assert(rig.host(n1).running.has(asResourceId("front")));
   shutDown(rig, n2);
   shutDown(rig, n1);
   assertEquals(rig.runsOn(n1), []);
@@ -95,7 +95,7 @@ Deno.test("the last node stops a resource at shutdown even if the DC cannot sati
 Deno.test("a shutdown stops a failed resource that the DC leaves alone because of on_fail = block", () => {
   const blocks = 'operation = [{ name = "monitor", interval = "1s", on_fail = "block" }]';
   const rig = Rig.settled({ nodes: 2, alone: ["app"], resource: { app: [...ON_N1, blocks] } });
-  rig.host(n1).running.delete(resourceId("app"));
+  rig.host(n1).running.delete(asResourceId("app"));
   rig.run(3000);
   assertEquals(rig.runsOn(n2), []);
   shutDown(rig, n1);

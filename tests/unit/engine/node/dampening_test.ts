@@ -1,10 +1,10 @@
 /** `attrd_updater --delay`: the scheduler receives a changed attribute only after the delay. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Millis, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, type Millis, type NodeName } from "../../../../src/model/mod.ts";
 import { Rig } from "./rig.ts";
 
-const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")] as const;
+const [N1, N2, N3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")] as const;
 const DELAY: Millis = 5000;
 
 function set(rig: Rig, node: NodeName, value: string | null, delay?: Millis, via = node): void {

@@ -4,9 +4,9 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { instant, later, type NodeName } from "../../../../src/model/mod.ts";
+import { instant, instantAfter, type NodeName } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
-import { MessageCodec, openEnvelope } from "../../../../src/engine/wire/mod.ts";
+import { MessageCodec, verifyAndParseDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { randomForGeneration, TEST_KEYS, TEST_LINK } from "../../../sim/cluster/daemon.ts";
 import { CURRENT_RELEASE } from "../../../sim/cluster/cluster.ts";
@@ -14,7 +14,7 @@ import { CURRENT_RELEASE } from "../../../sim/cluster/cluster.ts";
 const CONFIG = clusterConfig({ nodes: 2, groups: ["web: vip"] });
 const [N1, N2] = CONFIG.nodes.map(({ name }) => name) as [NodeName, NodeName];
 const EARLY_HEARTBEAT_AT = instant(1000);
-const NOW = later(EARLY_HEARTBEAT_AT, 120);
+const NOW = instantAfter(EARLY_HEARTBEAT_AT, 120);
 const GENERATION = 8;
 
 /**
@@ -74,10 +74,10 @@ function afterEchoOf(seq: number) {
       },
     }) ?? [];
   assert(bytes !== undefined);
-  const then = node.step({ kind: "datagram", link: TEST_LINK, bytes }, later(NOW, 5));
+  const then = node.step({ kind: "datagram", link: TEST_LINK, bytes }, instantAfter(NOW, 5));
   const sent = [...first, ...then].flatMap((effect) => {
     const opened = effect.kind === "send"
-      ? openEnvelope(effect.datagram, CONFIG.name, TEST_KEYS)
+      ? verifyAndParseDatagram(effect.datagram, CONFIG.name, TEST_KEYS)
       : null;
     return opened?.ok ? [opened.value] : [];
   });
@@ -98,7 +98,7 @@ Deno.test("a peer counts as alive if it acknowledges the heartbeat that the daem
   const { node, events } = afterEchoOf(1);
   assert(events.includes("peerAlive"), events.join());
   assert(!events.includes("putBack"));
-  assertEquals(node.snapshot(later(NOW, 5)).generation, GENERATION);
+  assertEquals(node.snapshot(instantAfter(NOW, 5)).generation, GENERATION);
 });
 
 Deno.test("a peer does not count as alive if it acknowledges a datagram that this node never sent", () => {

@@ -1,11 +1,11 @@
 /** How the engine carries event log entries from one node to another. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { EVENT_CHUNK_LENGTH, type EventChunk } from "../../../../src/engine/wire/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
 Deno.test("an event log chunk is sent as one encrypted datagram, and the receiver passes it to its daemon without logging it", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });

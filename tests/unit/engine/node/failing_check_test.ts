@@ -3,10 +3,10 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import type { Operation } from "../../../../src/engine/executor/mod.ts";
 import {
+  asResourceId,
+  asUnitName,
   type HealthCheckResult,
   type NodeName,
-  resourceId,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
@@ -42,7 +42,7 @@ const SHAPE: ClusterShape = {
   defaults: [TIMEOUT],
   resource: { nginx: [AGENT, CHECK] },
 };
-const nginx = resourceId("nginx");
+const nginx = asResourceId("nginx");
 const move = (from: NodeName, to: NodeName) => [
   `stop nginx ${from}`,
   `stop vip ${from}`,
@@ -213,7 +213,7 @@ Deno.test("a slow service gets its full start timeout to become healthy, even on
     const rig = cluster();
     failOn(rig, [n1], result);
     rig.during(5000);
-    assertEquals(rig.sendRequest(n1, { kind: "move", unit: unitName("web"), to: n1 }), null);
+    assertEquals(rig.sendRequest(n1, { kind: "move", unit: asUnitName("web"), to: n1 }), null);
     assertEquals(rig.during(25_000), move(n2, n1));
     failOn(rig, []);
     assertEquals(rig.during(MINUTE), []);
@@ -228,7 +228,7 @@ Deno.test("a service that usually starts quickly moves to another node if it res
   assertEquals(restarted.during(5000), ["stop nginx n1", "start nginx n1", ...move(n1, n2)]);
   const moved = cluster();
   failOn(moved, [n2]);
-  moved.sendRequest(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  moved.sendRequest(n1, { kind: "move", unit: asUnitName("web"), to: n2 });
   assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
 });
 
@@ -237,7 +237,7 @@ Deno.test("a service that normally returns errors during startup gets time to be
   assertEquals(rig.during(15_000), []);
   failOn(rig, [n2]);
   rig.during(2000);
-  rig.sendRequest(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  rig.sendRequest(n1, { kind: "move", unit: asUnitName("web"), to: n2 });
   assertEquals(rig.during(25_000), move(n1, n2));
 });
 
@@ -251,8 +251,8 @@ function waitingOnN1(shape: Partial<ClusterShape> = {}): ServiceRig {
 Deno.test("a move, a standby, a ban or a shutdown interrupts a start that waits for its health check", () => {
   const ban = { name: "web", id: null, nodes: [n1], except: false, promoted: false };
   const requests: readonly (Request | null)[] = [
-    { kind: "move", unit: unitName("web"), to: n2 },
-    { kind: "move", unit: unitName("web"), to: null },
+    { kind: "move", unit: asUnitName("web"), to: n2 },
+    { kind: "move", unit: asUnitName("web"), to: null },
     { kind: "standby", node: n1, on: true },
     { kind: "ban", ...ban },
     null,

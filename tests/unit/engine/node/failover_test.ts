@@ -5,10 +5,10 @@
 import { assert, assertEquals, assertMatch, assertNotMatch, assertStrictEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
 import {
-  carrierAttributeName,
+  asResourceId,
+  asUnitName,
+  carrierLossAttributeName,
   type NodeName,
-  resourceId,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import { type Event, FailoverTracker, type Request } from "../../../../src/engine/node/mod.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
@@ -183,7 +183,7 @@ const CASES: readonly Case[] = [
     make: database,
     fault: (rig) => {
       rig.host(n2).agentFaults.set("start pg", "fails");
-      rig.host(n2).running.delete(resourceId("pg"));
+      rig.host(n2).running.delete(asResourceId("pg"));
     },
     warning:
       /WARN: [^;]* (db and vip|vip and db) would be down if n1 failed, because pg .* on n2.*hb cleanup pg --node n2/,
@@ -233,7 +233,7 @@ Deno.test("a standby node on which a resource failed to start is shown as not re
   const world = fakeWorld({ documents: [document] });
   assertEquals(await main(["status", "--nagios"], world), 1);
   assertEquals(await main(["tool", "crm_mon", "-s"], world), 0);
-  request(rig, { kind: "cleanup", resource: resourceId("nginx"), node: n2 });
+  request(rig, { kind: "cleanup", resource: asResourceId("nginx"), node: n2 });
   assertEquals(nagiosResultOf(status(rig, n1, tracker)).code, 0);
   assertMatch(renderMetrics(status(rig, n1, tracker)), /^hb_node_ready\{node="n2"\} 1$/m);
 });
@@ -254,7 +254,7 @@ Deno.test("a node whose readiness check has failed or whose interface has no car
   broken.readiness.enable();
   broken.run(1000);
   const unplugged = cluster();
-  setAttribute(unplugged, n2, carrierAttributeName(resourceId("vip")), "out");
+  setAttribute(unplugged, n2, carrierLossAttributeName(asResourceId("vip")), "out");
   for (const document of [status(broken), status(unplugged)]) {
     assertEquals(states(document), ["web unready n2"]);
     assertEquals(headline(document), "web runs on n1; n2 is NOT ready to take over");
@@ -374,7 +374,7 @@ for (const nodes of [2, 3]) {
     const dc = engineOf(rig, n1).snapshot(rig.now).coordinator!;
     const stale = rig.names.find((name) => name !== dc)!;
     if (!rig.runsOn(dc).includes("db")) {
-      request(rig, { kind: "move", unit: unitName("db"), to: dc });
+      request(rig, { kind: "move", unit: asUnitName("db"), to: dc });
     }
     const { config } = rig;
     rig.reload(stale, { ...config, resources: config.resources.filter(({ id }) => id !== "db") });

@@ -4,10 +4,10 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(nodeName) as [
+const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(asNodeName) as [
   NodeName,
   NodeName,
   NodeName,

@@ -3,15 +3,20 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type Event, fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import {
+  asFenceDeviceName,
+  asNodeName,
+  type Event,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import type { FenceBehaviour } from "../../../sim/cluster/fence_devices.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
-const N3 = nodeName("n3");
-const POWER = fenceDeviceName("power");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
+const N3 = asNodeName("n3");
+const POWER = asFenceDeviceName("power");
 const WEB_RESOURCES = ["vip", "nginx"];
 
 /** A cluster with the fencing action `off`, so a fenced node stays off until it is powered on. */

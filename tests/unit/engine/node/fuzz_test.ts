@@ -9,8 +9,8 @@ import fc from "fast-check";
 import { readSavedState, serializeSavedState } from "../../../../src/daemon/state/saved_state.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { SavedState } from "../../../../src/engine/node/mod.ts";
-import { createStatusApp } from "../../../../src/views/status/mod.ts";
-import { type Message, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
+import { createStatusHttpApp } from "../../../../src/views/status/mod.ts";
+import { encodeAndSignDatagram, type Message } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../../support/fuzz.ts";
 import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
@@ -79,7 +79,10 @@ const utf8 = new TextEncoder();
 function forged(rig: Rig, from: NodeName, seq: number, text: string): Uint8Array {
   const { generation } = rig.host(from).disk;
   const body = utf8.encode(text);
-  return sealEnvelope({ cluster: "test", from, generation, seq, part: 0, parts: 1, body }, key);
+  return encodeAndSignDatagram(
+    { cluster: "test", from, generation, seq, part: 0, parts: 1, body },
+    key,
+  );
 }
 
 /**
@@ -95,7 +98,7 @@ async function assertHealthy(rig: Rig, name: NodeName): Promise<void> {
   }
   const events = rig.reports(name).map((event) => ({ wall: FIXTURE_TIME, event }));
   const document = { ...statusDocumentOf(), snapshot: daemon.node.snapshot(rig.now), events };
-  const app = createStatusApp(() => document);
+  const app = createStatusHttpApp(() => document);
   for (const path of ["/", "/metrics", "/api/v1/status", "/api/v1/events", "/cluster"]) {
     const answer = await app.request(path, { headers: { accept: "text/html" } });
     assert(answer.status !== 500, `${path}: ${await answer.text()}`);

@@ -4,11 +4,11 @@
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId } from "../../../../src/model/mod.ts";
 import { Rig } from "./rig.ts";
 
 Deno.test("a cleanup of a unique clone's resource clears the failed stops of its instances", () => {
-  const n1 = nodeName("n1");
+  const n1 = asNodeName("n1");
   const clone = '[[clone]]\nname = "workers"\nof = "worker"\nunique = true\nmax = 2\nnode_max = 2';
   const rig = Rig.settled({ nodes: 1, alone: ["worker"], more: [clone] });
   rig.host(n1).agentFaults.set("stop worker", "fails");
@@ -16,7 +16,7 @@ Deno.test("a cleanup of a unique clone's resource clears the failed stops of its
   rig.run(3000);
   assertEquals(rig.runsOn(n1).length, 2);
   rig.host(n1).agentFaults.clear();
-  rig.sendRequest(n1, { kind: "cleanup", resource: resourceId("worker"), node: null });
+  rig.sendRequest(n1, { kind: "cleanup", resource: asResourceId("worker"), node: null });
   rig.run(3000);
   assertEquals(rig.runsOn(n1), []);
 });

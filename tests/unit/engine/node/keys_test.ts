@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type ClusterKeys, type NodeName } from "../../../../src/model/mod.ts";
-import { sealEnvelope } from "../../../../src/engine/wire/mod.ts";
+import { encodeAndSignDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -101,7 +101,7 @@ Deno.test("the status warns of a wrong key while an offline peer sends datagrams
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings.join();
   const sendSignedWith = (key: typeof OLD) => {
     const sign = { cluster: rig.config.name, from: n2, generation: 1, seq: 1, part: 0, parts: 1 };
-    const bytes = sealEnvelope({ ...sign, body: new Uint8Array(9) }, key);
+    const bytes = encodeAndSignDatagram({ ...sign, body: new Uint8Array(9) }, key);
     rig.sendInput(n1, { kind: "datagram", link: TEST_LINK, bytes });
     return warnings();
   };

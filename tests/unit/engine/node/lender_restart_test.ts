@@ -5,7 +5,7 @@
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
@@ -25,7 +25,7 @@ for (const role of ["lender", "borrower"]) {
         3000,
         downtime,
       );
-      rig.crashPermanently(nodeName("n3"));
+      rig.crashPermanently(asNodeName("n3"));
       rig.run(5000);
       const { holder } = rig.external.arbiter;
       const name = rig.names.find((name) => (name === holder) === (role === "lender"))!;

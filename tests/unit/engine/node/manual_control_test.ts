@@ -1,13 +1,13 @@
 /** Resources that hb must leave running, and resources that an administrator starts manually. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { instant, type NodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId, instant, type NodeName } from "../../../../src/model/mod.ts";
 import { LeftoverResourceStopper, type Request } from "../../../../src/engine/node/mod.ts";
 import { type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 const [n1, n2, n3] = nodes(3) as [NodeName, NodeName, NodeName];
-const DB = resourceId("db");
+const DB = asResourceId("db");
 const ON_N1 = ['agent = "ocf:heartbeat:Dummy"', 'prefer = ["n1"]'];
 const LONG = 12_000;
 

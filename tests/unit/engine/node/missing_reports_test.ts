@@ -1,11 +1,11 @@
 /** Tests a cluster whose network passes heartbeats but drops large packets, such as reports. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
-const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [N1, N2, N3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 const RESOURCES = [..."abcdef"];
 
 /** Starts three nodes with a limited MTU on the given paths. */

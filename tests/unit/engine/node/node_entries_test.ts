@@ -5,7 +5,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hashOfConfigText } from "../../../../src/config/mod.ts";
-import { later, type NodeName } from "../../../../src/model/mod.ts";
+import { instantAfter, type NodeName } from "../../../../src/model/mod.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { configOf, FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
@@ -119,8 +119,8 @@ Deno.test("even if its peers cannot save their state, a node that rejoins after 
 Deno.test("a rejoining node gets no resources until a peer has saved its return to disk", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
-  rig.host(n2).disk.busyUntil = later(rig.now, 60_000);
-  rig.host(n3).disk.busyUntil = later(rig.now, 20_000);
+  rig.host(n2).disk.busyUntil = instantAfter(rig.now, 60_000);
+  rig.host(n3).disk.busyUntil = instantAfter(rig.now, 20_000);
   rig.startAll(n1);
   for (const node of [n2, n3]) rig.sendRequest(node, { kind: "standby", node, on: true });
   rig.run(5000);

@@ -2,11 +2,11 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
   instant,
   type NodeName,
-  nodeName,
-  resourceId,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
@@ -15,7 +15,7 @@ import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
-const VIP = resourceId("vip");
+const VIP = asResourceId("vip");
 const DEADTIME = 2000;
 
 const reconfigure = (shape: Parameters<typeof clusterConfig>[0]) => ({
@@ -142,8 +142,8 @@ Deno.test("a request with an unknown node or resource is refused with the list o
   const move = (unit: string, to: string | null) =>
     rig.sendRequest(N1, {
       kind: "move",
-      unit: unitName(unit),
-      to: to === null ? null : nodeName(to),
+      unit: asUnitName(unit),
+      to: to === null ? null : asNodeName(to),
     });
   assertEquals(
     move("nope", "n2"),
@@ -152,11 +152,11 @@ Deno.test("a request with an unknown node or resource is refused with the list o
   assertEquals(move("web", "n9"), "Cannot move web: there is no node n9; the nodes are n1, n2");
   assertEquals(move("nginx", "n1"), "Cannot move web: it already runs on n1");
   assertEquals(
-    rig.sendRequest(N1, { kind: "standby", node: nodeName("n9"), on: true }),
+    rig.sendRequest(N1, { kind: "standby", node: asNodeName("n9"), on: true }),
     "There is no node n9; the nodes are n1, n2",
   );
   assertEquals(
-    rig.sendRequest(N1, { kind: "cleanup", resource: resourceId("nope"), node: null }),
+    rig.sendRequest(N1, { kind: "cleanup", resource: asResourceId("nope"), node: null }),
     "There is no resource, group or clone nope; the configured names are web, vip, nginx, db",
   );
   assertEquals(rig.sendRequest(N1, { kind: "standby", node: N2, on: true }), null);
@@ -171,7 +171,7 @@ Deno.test("a request with an unknown node or resource is refused with the list o
 Deno.test("with auto_failback, a move away from the preferred node is refused", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, cluster: ["auto_failback = true"] });
   assertEquals(
-    rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }),
+    rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to: N2 }),
     "Cannot move web: auto_failback = true would immediately move it back to its preferred " +
       "node, n1; set auto_failback = false, or run: hb standby n1",
   );
@@ -187,7 +187,7 @@ Deno.test("with auto_failback, a move overrides infinite stickiness and the reso
     });
     watch(rig);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
-    assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to }), null);
     rig.run(10_000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
   }
@@ -196,14 +196,14 @@ Deno.test("with auto_failback, a move overrides infinite stickiness and the reso
 Deno.test("a move to a node on which the resource has failed is refused with a cleanup hint", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const move = (to: typeof N1 | null) =>
-    rig.sendRequest(N2, { kind: "move", unit: unitName("web"), to });
-  rig.host(N1).running.delete(resourceId("nginx"));
+    rig.sendRequest(N2, { kind: "move", unit: asUnitName("web"), to });
+  rig.host(N1).running.delete(asResourceId("nginx"));
   rig.run(4000);
   assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
   const why = "Cannot move web: nginx has failed on n1 once; first run: hb cleanup nginx --node n1";
   assertEquals([move(N1), move(null)], [why, why]);
   assertEquals(
-    rig.sendRequest(N2, { kind: "cleanup", resource: resourceId("nginx"), node: N1 }),
+    rig.sendRequest(N2, { kind: "cleanup", resource: asResourceId("nginx"), node: N1 }),
     null,
   );
   rig.run(1000);

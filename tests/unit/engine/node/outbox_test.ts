@@ -7,12 +7,12 @@ import { assert, assertEquals } from "@std/assert";
 import type { Executor } from "../../../../src/engine/executor/mod.ts";
 import type { Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
   EMPTY_FENCING_REPORT,
   instant,
-  later,
-  nodeName,
-  resourceId,
-  unitName,
+  instantAfter,
 } from "../../../../src/model/mod.ts";
 import type {
   AddressedMessage,
@@ -26,8 +26,8 @@ import { clusterConfig } from "../../../support/cluster_config.ts";
 import { STOPPED } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
 const NOW = instant(0);
 const LONG = {
   action: "monitor",
@@ -51,7 +51,7 @@ function limitedOutbox(maxLength: number, delay = 0) {
     said.push(message);
     return [new Uint8Array()];
   };
-  const resources = { [resourceId("vip")]: { ...STOPPED, history: [LONG], lastFailure: LONG } };
+  const resources = { [asResourceId("vip")]: { ...STOPPED, history: [LONG], lastFailure: LONG } };
   const executor = { version: 1, changesSince: () => ({ resources, gone: [] }) };
   const made = new Outbox(
     { write, lastSeq: 1, lostFrom: () => [], receivedFrom: () => ({}) } as unknown as MessageCodec,
@@ -93,7 +93,7 @@ Deno.test("orders from the DC that exceed one message are split across several m
   const { said, made } = limitedOutbox(500);
   const order = (serial: number): DispatchedAction => ({
     serial,
-    resource: resourceId("vip"),
+    resource: asResourceId("vip"),
     action: "start",
     meta: {},
   });
@@ -112,7 +112,9 @@ Deno.test("an oversized report is sent without its history, and is logged if it 
   const short = limitedOutbox(1500);
   short.made.sendFullReport(OWN_STATE, null, NOW);
   const [message] = short.said;
-  const vip = message?.kind === "report" ? message.report.resources[resourceId("vip")] : undefined;
+  const vip = message?.kind === "report"
+    ? message.report.resources[asResourceId("vip")]
+    : undefined;
   assertEquals([vip?.history, vip?.lastFailure, vip?.state], [[], null, "stopped"]);
   const none = limitedOutbox(10);
   assertEquals(none.made.sendFullReport(OWN_STATE, null, NOW), []);
@@ -151,11 +153,11 @@ Deno.test("a fast operation is reported only when it ends, and a slow one also w
     // Start the move between two heartbeats. Delay n1's disk, so that saving the move request
     // finishes during the first stop.
     rig.run(3100);
-    rig.host(N1).disk.busyUntil = later(rig.now, 1.5);
+    rig.host(N1).disk.busyUntil = instantAfter(rig.now, 1.5);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
-    assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to: N2 }), null);
     // If n1 is the DC, it has already sent a report that shows the first stop as pending. Clear the
     // recorded messages, so that the count below excludes that report.
     if (dc === N1) rig.steps.length = 0;

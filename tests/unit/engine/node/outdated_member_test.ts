@@ -1,11 +1,11 @@
 /** A member that has missed a revision of cluster.toml starts no resource from its old file. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { TransactionRig } from "./transaction_rig.ts";
 
-const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 
 /**
  * Returns a cluster whose configuration changed while the preferred node n1 was offline. The other

@@ -1,10 +1,10 @@
 /** Saving the state on a disk that is temporarily full. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const n2 = nodeName("n2");
+const n2 = asNodeName("n2");
 
 function withFailedWrite() {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
@@ -41,7 +41,7 @@ Deno.test("a disk that stays full gets one write every five seconds, and one log
 
 Deno.test("the other nodes warn of a full disk until it has free space again", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
-  const n1 = nodeName("n1");
+  const n1 = asNodeName("n1");
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings;
   rig.host(n2).disk.writeError = "No space left on device";
   assertEquals(rig.sendRequest(n1, { kind: "standby", node: n1, on: true }), null);

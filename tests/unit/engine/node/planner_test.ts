@@ -5,14 +5,14 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
-import { instant, later, NEVER, nodeName, unitName } from "../../../../src/model/mod.ts";
+import { asNodeName, asUnitName, instant, instantAfter, NEVER } from "../../../../src/model/mod.ts";
 import type { Node } from "../../../../src/engine/node/mod.ts";
-import { computePlan, type Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { computePlan, type TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const NOW = instant(1000);
-const LONG_AFTER = later(NOW, 1000);
+const LONG_AFTER = instantAfter(NOW, 1000);
 const SMALL = parseScheduleScenario(["resource vip prefer n1", "n1:", "n2:"]);
 const MEDIUM = parseScheduleScenario([
   ...Array.from({ length: 50 }, (_, index) => `resource r${index}`),
@@ -25,7 +25,10 @@ const LARGE = parseScheduleScenario([
   "n2:",
 ]);
 
-function finish(planner: Planner, basis: readonly unknown[]): { plan: Transition; steps: number } {
+function finish(
+  planner: Planner,
+  basis: readonly unknown[],
+): { plan: TransitionPlan; steps: number } {
   for (let steps = 1; steps < 100; steps += 1) {
     const plan = planner.continuePlanning(LONG_AFTER)
       ? null
@@ -54,7 +57,7 @@ Deno.test("a large plan is computed in several parts, with the same result as in
 Deno.test("if the input changes while a large plan is being computed, the planner finishes that plan and then computes another", () => {
   const planner = new Planner();
   assertEquals(planner.plan([1], () => LARGE, NOW), null);
-  assertEquals(planner.deadline(NOW), later(NOW, 1));
+  assertEquals(planner.deadline(NOW), instantAfter(NOW, 1));
   while (planner.continuePlanning(NOW));
   assertEquals(planner.plan([2], () => LARGE, NOW), computePlan(LARGE));
   const due = planner.deadline(NOW);
@@ -77,19 +80,19 @@ Deno.test("a change of quorum restarts the computation of a large plan, but only
 Deno.test("the previous plan is reused if a change is reverted", () => {
   const planner = new Planner();
   const { plan } = finish(planner, [1]);
-  assertEquals(planner.plan([2], () => LARGE, later(LONG_AFTER, 1000)), null);
-  while (planner.continuePlanning(later(LONG_AFTER, 1000)));
-  assertStrictEquals(planner.plan([1], () => LARGE, later(LONG_AFTER, 1000)), plan);
+  assertEquals(planner.plan([2], () => LARGE, instantAfter(LONG_AFTER, 1000)), null);
+  while (planner.continuePlanning(instantAfter(LONG_AFTER, 1000)));
+  assertStrictEquals(planner.plan([1], () => LARGE, instantAfter(LONG_AFTER, 1000)), plan);
   assertEquals(planner.deadline(LONG_AFTER), NEVER);
 });
 
 Deno.test("changes within a few milliseconds of a plan are batched into one new plan", () => {
   const planner = new Planner();
   const plan = planner.plan([1], () => MEDIUM, NOW);
-  assertEquals(planner.plan([2], () => MEDIUM, later(NOW, 1)), null);
-  assertEquals(planner.plan([3], () => MEDIUM, later(NOW, 4)), null);
-  const due = planner.deadline(later(NOW, 4));
-  assertEquals(due, later(NOW, 5));
+  assertEquals(planner.plan([2], () => MEDIUM, instantAfter(NOW, 1)), null);
+  assertEquals(planner.plan([3], () => MEDIUM, instantAfter(NOW, 4)), null);
+  const due = planner.deadline(instantAfter(NOW, 4));
+  assertEquals(due, instantAfter(NOW, 5));
   assert(planner.plan([3], () => MEDIUM, due) !== plan);
   assertEquals(planner.deadline(due), NEVER);
 });
@@ -97,7 +100,7 @@ Deno.test("changes within a few milliseconds of a plan are batched into one new 
 Deno.test("a single change after a quiet period is planned immediately", () => {
   const planner = new Planner();
   planner.plan([1], () => MEDIUM, NOW);
-  assert(planner.plan([2], () => MEDIUM, later(NOW, 5)) !== null);
+  assert(planner.plan([2], () => MEDIUM, instantAfter(NOW, 5)) !== null);
 });
 
 Deno.test("a small cluster is planned immediately after every change", () => {
@@ -109,9 +112,9 @@ Deno.test("a small cluster is planned immediately after every change", () => {
 Deno.test("continuous changes are planned at a limited rate", () => {
   const planner = new Planner();
   let plans = 0;
-  let last: Transition | null = null;
+  let last: TransitionPlan | null = null;
   for (let time = 0; time < 2000; time += 1) {
-    const plan = planner.plan([time], () => MEDIUM, later(NOW, time));
+    const plan = planner.plan([time], () => MEDIUM, instantAfter(NOW, time));
     if (plan !== null && plan !== last) plans += 1;
     last = plan ?? last;
   }
@@ -123,12 +126,16 @@ Deno.test("the DC computes a new plan after each operation result, but not when 
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [coordinator] = [...rig.daemons.values()].filter(({ node }) => node.lastPlan !== null);
   const made = new Set<Node["lastPlan"]>();
-  rig.sendRequest(nodeName("n1"), { kind: "move", unit: unitName("web"), to: nodeName("n2") });
+  rig.sendRequest(asNodeName("n1"), {
+    kind: "move",
+    unit: asUnitName("web"),
+    to: asNodeName("n2"),
+  });
   rig.until(() => {
     made.add(coordinator?.node.lastPlan ?? null);
     return false;
   }, 1000);
-  assertEquals(rig.runsOn(nodeName("n2")), ["vip", "nginx"]);
+  assertEquals(rig.runsOn(asNodeName("n2")), ["vip", "nginx"]);
   // One plan each for the move request, two stops, two starts and the completed move.
   assertEquals(made.size, 6);
 });

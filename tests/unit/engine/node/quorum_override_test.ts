@@ -1,12 +1,12 @@
 /** The quorum override: a minority runs the resources after an administrator's confirmation. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
-const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
-const [N4, N5] = [nodeName("n4"), nodeName("n5")];
+const [N1, N2, N3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
+const [N4, N5] = [asNodeName("n4"), asNodeName("n5")];
 const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 const THREE: ClusterShape = { nodes: 3 };

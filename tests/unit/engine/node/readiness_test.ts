@@ -1,11 +1,11 @@
 /** Standby readiness in a simulated cluster: warnings, planned moves, failover and failback. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
-  carrierAttributeName,
+  asNodeName,
+  asResourceId,
+  asUnitName,
+  carrierLossAttributeName,
   type NodeName,
-  nodeName,
-  resourceId,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
@@ -18,7 +18,7 @@ import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const n3 = nodeName("n3");
+const n3 = asNodeName("n3");
 const ALL = ["vip", "nginx"];
 const FAILBACK = { cluster: ["auto_failback = true"] };
 const STANDBY = { kind: "standby", node: n1, on: true } as const;
@@ -128,7 +128,7 @@ const COLOCATED = {
 };
 
 Deno.test("readiness: a move is refused if a colocated resource is not ready", () => {
-  assertMatch(command(cluster(COLOCATED, n2), { ...MOVE, unit: unitName("front") }), REFUSAL);
+  assertMatch(command(cluster(COLOCATED, n2), { ...MOVE, unit: asUnitName("front") }), REFUSAL);
 });
 
 Deno.test("a failover chooses a node that failed its readiness check only if no ready node is left", () => {
@@ -186,7 +186,7 @@ Deno.test("a failback waits until the rebooted node passes its readiness check",
 });
 
 function unplug(rig: Rig, node: NodeName): Rig {
-  const name = carrierAttributeName(resourceId("vip"));
+  const name = carrierLossAttributeName(asResourceId("vip"));
   command(rig, { kind: "attribute", node, name, value: "out", scope: "reboot" }, node);
   return rig;
 }

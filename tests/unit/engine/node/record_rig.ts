@@ -3,12 +3,12 @@
  * how offline nodes went down.
  */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
-import { nodeName } from "../../../../src/model/mod.ts";
-import type { Effect, Request, Snapshot } from "../../../../src/engine/node/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
+import type { ClusterStatusSnapshot, Effect, Request } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
-export const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+export const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 export const FULL = "No space left on device";
 export const FENCING = [
   '[fencing]\naction = "off"',
@@ -58,7 +58,7 @@ export class RecordRig extends LossyRig {
     return reply()!;
   }
 
-  snapshot(name: NodeName): Snapshot {
+  snapshot(name: NodeName): ClusterStatusSnapshot {
     return this.daemons.get(name)!.node.snapshot(this.host(name).clock.at(this.now));
   }
 

@@ -4,16 +4,20 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { MAX_REQUEST_BYTES, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import {
+  asNodeName,
+  MAX_HTTP_REQUEST_BODY_BYTES,
+  type NodeName,
+} from "../../../../src/model/mod.ts";
 import { COMMITTED_REVISION_REGISTER } from "../../../../src/engine/reconfiguration/records.ts";
-import { warnOfRevisionProblems } from "../../../../src/views/status/warnings/revisions.ts";
+import { configRevisionWarnings } from "../../../../src/views/status/warnings/revisions.ts";
 import { TEST_KEYS } from "../../../sim/cluster/cluster.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { ReconfigurationRig } from "./reconfiguration_rig.ts";
 import { WEB } from "./rig.ts";
 import { TransactionRig } from "./transaction_rig.ts";
 
-const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 
 class Rollout extends TransactionRig {
   /**
@@ -59,7 +63,7 @@ class Rollout extends TransactionRig {
   }
 
   warnings(name = n1): string {
-    return warnOfRevisionProblems(this.snapshot(name)).map((one) => `${one.severity}: ${one.text}`)
+    return configRevisionWarnings(this.snapshot(name)).map((one) => `${one.severity}: ${one.text}`)
       .join();
   }
 
@@ -180,7 +184,9 @@ Deno.test("copies of cluster.toml that differ only in a comment are not overwrit
 
 Deno.test("a cluster.toml that is too large to distribute is still loaded, and the status reports it", () => {
   const story = new Rollout(2);
-  for (const name of [n1, n2]) story.reloadWithComment(name, "#\n".repeat(MAX_REQUEST_BYTES / 2));
+  for (const name of [n1, n2]) {
+    story.reloadWithComment(name, "#\n".repeat(MAX_HTTP_REQUEST_BODY_BYTES / 2));
+  }
   assertEquals([story.numbers, story.committed()], [[2, 2], undefined]);
   assertMatch(story.warnings(), /not committed.* too large/);
 });
@@ -204,7 +210,7 @@ Deno.test("adding a third vote while the peer is offline causes a warning until 
   );
   const { rig, config } = cluster;
   const warnings = (name: NodeName) =>
-    warnOfRevisionProblems(rig.daemons.get(name)!.node.snapshot(rig.now)).map(({ text }) => text)
+    configRevisionWarnings(rig.daemons.get(name)!.node.snapshot(rig.now)).map(({ text }) => text)
       .join();
   rig.sendInput(n2, { kind: "leave" });
   rig.run(3000);

@@ -1,7 +1,7 @@
 /** A resource that is renamed, with the same agent and parameters. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
@@ -19,7 +19,7 @@ Deno.test("a renamed resource keeps running, whichever node reloads cluster.toml
         const rig = new ServiceRig(shape("db", active)).boot();
         rig.sendRequest(n1, { kind: "maintenance", node: null, on: maintenance });
         rig.during(1000);
-        rig.host(active).running.add(resourceId("pg"));
+        rig.host(active).running.add(asResourceId("pg"));
         const actions = order.flatMap((name) => {
           rig.reload(name, clusterConfig(shape("pg", active)));
           return rig.during(5000);

@@ -4,12 +4,12 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 import { Rig } from "./rig.ts";
 
-const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [N1, N2, N3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 const alone = Array.from({ length: 20 }, (_, index) => `r${index}`);
 const config = (nodes: number) => clusterConfig({ nodes, alone, defaults: ['monitor = "off"'] });
 

@@ -4,7 +4,7 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import type { AgentOutcome } from "../../../../src/engine/executor/mod.ts";
+import type { RawAgentRunResult } from "../../../../src/engine/executor/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { exitOutcome } from "../../../sim/cluster/host.ts";
@@ -17,7 +17,7 @@ const WEB: ClusterShape = {
   resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }'] },
 };
 const LONE: ClusterShape = { nodes: 2, groups: ["web: nginx prefer n1"] };
-const MISSING: AgentOutcome = { kind: "notSpawned", why: "the agent does not exist" };
+const MISSING: RawAgentRunResult = { kind: "notSpawned", why: "the agent does not exist" };
 
 function failOn(
   rig: ServiceRig,

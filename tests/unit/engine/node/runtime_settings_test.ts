@@ -4,7 +4,7 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, nodeName, unitName } from "../../../../src/model/mod.ts";
+import { asNodeName, asUnitName, type NodeName } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { type Message, MessageCodec } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
@@ -32,7 +32,7 @@ const restart = (name: string): Request => ({ kind: "restart", name });
 const maintenance = (on: boolean, node: string | null = null): Request => ({
   kind: "maintenance",
   on,
-  node: node === null ? null : nodeName(node),
+  node: node === null ? null : asNodeName(node),
 });
 
 const overridesOn = (rig: Rig, name: NodeName) =>
@@ -135,7 +135,7 @@ Deno.test("maintenance mode cancels a restart in progress", () => {
 Deno.test("a move is refused for a clone, an unmanaged or disabled resource, or a target in maintenance", () => {
   const rig = settled();
   const move = (unit: string) =>
-    rig.sendRequest(N1, { kind: "move", unit: unitName(unit), to: null });
+    rig.sendRequest(N1, { kind: "move", unit: asUnitName(unit), to: null });
   assertEquals(
     move("pings"),
     "Cannot move pings: it is a clone and already runs on every eligible node. To stop it " +
@@ -147,7 +147,7 @@ Deno.test("a move is refused for a clone, an unmanaged or disabled resource, or 
   assertEquals(move("app"), "Cannot move app: it is disabled; first run: hb start app");
   rig.sendRequest(N1, maintenance(true, "n2"));
   assertEquals(
-    rig.sendRequest(N1, { kind: "move", unit: unitName("dbs"), to: N2 }),
+    rig.sendRequest(N1, { kind: "move", unit: asUnitName("dbs"), to: N2 }),
     "Cannot move dbs: n2 is in maintenance; first run: hb maintenance off n2",
   );
 });
@@ -156,7 +156,7 @@ Deno.test("a move is refused while the resource's node is in maintenance", () =>
   const rig = settled();
   rig.sendRequest(N1, maintenance(true, "n1"));
   assertEquals(
-    rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }),
+    rig.sendRequest(N1, { kind: "move", unit: asUnitName("web"), to: N2 }),
     "Cannot move web: it runs on n1, which is in maintenance; first run: hb maintenance off n1",
   );
 });
@@ -183,9 +183,9 @@ Deno.test("the status shows the effective target role and managed flag of every 
   ]);
   assertEquals(nodes.map(({ standing }) => standing), ["online", "maintenance"]);
   assertEquals(all, false);
-  const [pings] = units.filter(({ name }) => name === unitName("pings"));
+  const [pings] = units.filter(({ name }) => name === asUnitName("pings"));
   assertEquals(pings?.clone, {
-    of: unitName("ping"),
+    of: asUnitName("ping"),
     promotable: false,
     unique: false,
     max: 2,
@@ -249,7 +249,7 @@ Deno.test("every node logs each command once with its user, and does not repeat 
   rig.sendRequest(N1, stop("web"), "bob (uid 1002)");
   rig.run(100);
   rig.sendRequest(N2, maintenance(true, N2), "bob (uid 1002)");
-  rig.sendRequest(N1, { kind: "move", unit: unitName("app"), to: null });
+  rig.sendRequest(N1, { kind: "move", unit: asUnitName("app"), to: null });
   rig.run(1000);
   const logged = (name: NodeName) =>
     rig.reports(name).flatMap((event) => event.kind === "setting" ? [event] : [])

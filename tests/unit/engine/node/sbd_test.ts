@@ -1,18 +1,18 @@
 /** An SBD poison pill counts as fencing only if the target had reported a working sbd daemon. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { fenceDeviceName, nodeName, type SbdDaemonReport } from "../../../../src/model/mod.ts";
-import { warnOfSafeguardProblems } from "../../../../src/views/status/warnings/safeguards.ts";
+import { asFenceDeviceName, asNodeName, type SbdDaemonReport } from "../../../../src/model/mod.ts";
+import { warnOfSplitBrainProtectionFaults } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
 const SBD = [
   '[fencing]\naction = "off"',
   '[[fence]]\nname = "pill"\nagent = "fence_sbd"\nparams = { devices = "/dev/a" }',
 ];
-const READY = { device: fenceDeviceName("pill"), disks: ["/dev/a"], slot: "n1", problem: null };
+const READY = { device: asFenceDeviceName("pill"), disks: ["/dev/a"], slot: "n1", problem: null };
 const STOPPED = { ...READY, problem: "sbd is not running" };
 
 function pairAfter(
@@ -35,7 +35,9 @@ function takenOver(rig: Rig): readonly string[] {
 }
 
 const warnings = (rig: Rig): string =>
-  warnOfSafeguardProblems(rig.daemons.get(N2)!.node.snapshot(rig.now)).map(({ text }) => text).join(
+  warnOfSplitBrainProtectionFaults(rig.daemons.get(N2)!.node.snapshot(rig.now)).map(({ text }) =>
+    text
+  ).join(
     "\n",
   );
 

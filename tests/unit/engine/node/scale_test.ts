@@ -4,12 +4,12 @@ import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../../../src/engine/executor/mod.ts";
 import { ConfigDigests } from "../../../../src/config/mod.ts";
 import {
-  carrierAttributeName,
+  asNodeName,
+  asResourceId,
+  carrierLossAttributeName,
   instant,
   MAX_TRANSIENT_ATTRIBUTES,
   type NodeName,
-  nodeName,
-  resourceId,
 } from "../../../../src/model/mod.ts";
 import type { EngineInput } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
@@ -17,7 +17,7 @@ import { dummyResource, ExecutorRig } from "../executor/executor_rig.ts";
 import { type SimulatedDaemon, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 
 /**
  * A simulated cluster that delivers all agent results of a 100 ms period to the engine as one
@@ -55,7 +55,7 @@ Deno.test("after a carrier loss, more than MAX_ATTRIBUTES virtual IPs fail over 
     kind: "request",
     id: 0,
     wall: rig.now,
-    request: { ...attribute, name: carrierAttributeName(resourceId(id)) },
+    request: { ...attribute, name: carrierLossAttributeName(asResourceId(id)) },
   }));
   rig.sendInput(N1, { kind: "batch", inputs });
   const plans = new Set<unknown>();
@@ -111,7 +111,7 @@ Deno.test("an incremental report before the first probe contains no resources", 
 
 Deno.test("relaying a message fragment does not make the engine iterate over its resources", () => {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
-  const N3 = nodeName("n3");
+  const N3 = asNodeName("n3");
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
   rig.network.cut(N2, N3);

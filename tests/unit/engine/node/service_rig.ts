@@ -1,6 +1,6 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
-import type { AgentOutcome, Operation } from "../../../../src/engine/executor/mod.ts";
-import { type HealthCheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import type { Operation, RawAgentRunResult } from "../../../../src/engine/executor/mod.ts";
+import { asNodeName, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
 import { type EngineInput, FailoverTracker } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
@@ -8,14 +8,14 @@ import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
 import { Rig } from "./rig.ts";
 
-export const [n1, n2, n3] = ["n1", "n2", "n3"].map(nodeName) as [NodeName, NodeName, NodeName];
+export const [n1, n2, n3] = ["n1", "n2", "n3"].map(asNodeName) as [NodeName, NodeName, NodeName];
 export const MINUTE = 60_000;
 
 export class ServiceRig extends Rig {
   /** Returns a result that replaces a passing health check on this node, or null to let it pass. */
   check: (node: NodeName) => HealthCheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
-  agent: (node: NodeName, operation: Operation) => AgentOutcome | null = () => null;
+  agent: (node: NodeName, operation: Operation) => RawAgentRunResult | null = () => null;
   /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
   readonly actions: string[] = [];
 

@@ -4,7 +4,12 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { instant, type NodeName, nodeName, type Settings } from "../../../../src/model/mod.ts";
+import {
+  asNodeName,
+  instant,
+  type NodeName,
+  type RuntimeSettingsByKey,
+} from "../../../../src/model/mod.ts";
 import { RuntimeSettingExpirer } from "../../../../src/engine/node/requests/setting_expiry.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import {
@@ -105,7 +110,7 @@ Deno.test("a later command replaces the time limit of an earlier one", () => {
  * Creates the object that expires timed runtime settings on the DC, n2. The clock of n2 is `ahead`
  * milliseconds ahead of n1, where the setting was made.
  */
-function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
+function follower(settings: RuntimeSettingsByKey, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
   const wall = { at: () => 1_000_000 + ahead };
   return new RuntimeSettingExpirer(N2, { settings }, leadership, wall);
@@ -147,7 +152,7 @@ Deno.test("a runtime setting no longer expires after an older hb version has ove
   assertEquals(follower(rewritten, 0, [N2]).view(instant(0)), []);
   const other = setRuntimeOverride(
     timed,
-    { kind: "nodeMaintenance", node: nodeName("n3"), value: true },
+    { kind: "nodeMaintenance", node: asNodeName("n3"), value: true },
     N1,
     0,
   );

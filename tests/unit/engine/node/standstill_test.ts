@@ -1,12 +1,12 @@
 /** All members of a healthy group run again after a short network partition and after a cleanup. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
 const MEMBERS = ["fs", "server", "ip"];
-const NODES = ["n1", "n2", "n3"].map(nodeName);
+const NODES = ["n1", "n2", "n3"].map(asNodeName);
 
 /**
  * Starts a three-node cluster whose stops are slow, so that the DC sees each intermediate state.
@@ -83,8 +83,8 @@ Deno.test("a group starts completely on another node if its active node never le
 });
 
 Deno.test("a group starts completely if a cleanup arrives after the DC has already ordered a stop", () => {
-  const rig = failedEverywhere(nodeName("n1"));
-  rig.sendRequest(rig.leader, { ...CLEANUP, node: nodeName("n1") });
+  const rig = failedEverywhere(asNodeName("n1"));
+  rig.sendRequest(rig.leader, { ...CLEANUP, node: asNodeName("n1") });
   assert(rig.until(() => orderedStops(rig).length > 0, 1000) !== null);
   rig.sendRequest(rig.leader, CLEANUP);
   rig.run(4000);

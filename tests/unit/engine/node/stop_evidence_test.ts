@@ -4,13 +4,13 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId, type NodeName } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
-const DB = resourceId("db");
+const DB = asResourceId("db");
 const SHAPE = { nodes: 3, groups: ["data: db prefer n1"], defaults: ['monitor = "1s"'] };
 const POWER = ['[[fence]]\nname = "power"\nagent = "fence_first"\ntimeout = "1s"\nmonitor = "off"'];
 const WATCHDOG = ['[watchdog]\ntimeout = "1s"\n[[fence]]\nname = "dog"\nagent = "watchdog"'];

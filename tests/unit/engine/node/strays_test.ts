@@ -3,19 +3,19 @@
  * test supplies the list of services and addresses found on a host.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { type NodeName, resourceId, type StrayResource } from "../../../../src/model/mod.ts";
+import { asResourceId, type NodeName, type StrayResource } from "../../../../src/model/mod.ts";
 import { alertForEvent } from "../../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagiosResultOf } from "../../../../src/views/status/text/nagios.ts";
 import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const nginx = resourceId("nginx");
+const nginx = asResourceId("nginx");
 const UNIT: StrayResource = { resource: nginx, kind: "unit", name: "nginx.service" };
 const SOCKET: StrayResource = { resource: nginx, kind: "trigger", name: "nginx.socket" };
 const ENABLED: StrayResource = { ...UNIT, kind: "enabled" };
 const ADDRESS: StrayResource = {
-  resource: resourceId("vip"),
+  resource: asResourceId("vip"),
   kind: "address",
   name: "10.0.0.9/24",
   interface: "eth0",

@@ -1,11 +1,11 @@
 /** Tests daemon restarts on the only remaining node of a two-node cluster. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
-const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
 
 const SETUPS: Readonly<Record<string, Partial<ClusterShape>>> = {

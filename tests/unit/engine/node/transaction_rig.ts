@@ -1,7 +1,10 @@
 /** A test helper that changes a simulated cluster's configuration by command and by reload. */
 import { hashOfConfigText } from "../../../../src/config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
-import type { ConfigChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
+import type {
+  ClusterStatusSnapshot,
+  ConfigChangeRequest,
+} from "../../../../src/engine/node/mod.ts";
 import { ACCEPTED_REVISION_REGISTER } from "../../../../src/engine/reconfiguration/records.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -31,7 +34,7 @@ export class TransactionRig {
     return this.rig.host(name).file ?? this.rig.config;
   }
 
-  snapshot(name: NodeName): Snapshot {
+  snapshot(name: NodeName): ClusterStatusSnapshot {
     return this.rig.daemons.get(name)!.node.snapshot(this.rig.host(name).clock.at(this.rig.now));
   }
 

@@ -2,15 +2,15 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { decryptConfigText, hashOfConfigText } from "../../../../src/config/mod.ts";
-import { MAX_REQUEST_BYTES, nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName, MAX_HTTP_REQUEST_BODY_BYTES } from "../../../../src/model/mod.ts";
 import {
   COMMITTED_REVISION_REGISTER,
-  PROPOSAL_REGISTER,
+  CONFIG_PAXOS_PROPOSAL_REGISTER,
 } from "../../../../src/engine/reconfiguration/records.ts";
 import { configTextOf } from "../../../sim/cluster/config_distribution.ts";
 import { TransactionRig } from "./transaction_rig.ts";
 
-const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [n1, n2, n3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 
 Deno.test("every node shows a configuration revision's parent, user and originating node", () => {
   const cluster = new TransactionRig();
@@ -38,7 +38,10 @@ Deno.test("a refused configuration change is discarded, and a node that was offl
   assertEquals([cluster.change(n1, 1), cluster.change(n1, 2)], ["committed", "committed"]);
   cluster.rig.host(n2).disk.writeError = "no space left on device";
   assertEquals(cluster.change(n1, 3), "refused");
-  assertEquals(PROPOSAL_REGISTER.read(cluster.rig.host(n1).disk.saved!.settings), null);
+  assertEquals(
+    CONFIG_PAXOS_PROPOSAL_REGISTER.read(cluster.rig.host(n1).disk.saved!.settings),
+    null,
+  );
   assertEquals(cluster.rig.effects(n2, "file").at(-1)?.action, "discard");
   cluster.start(n3);
   assertEquals(cluster.versions, [2, 2, 2]);
@@ -156,7 +159,7 @@ Deno.test("a cluster.toml of the maximum request size can be committed twice in 
   const cluster = new TransactionRig(2);
   for (const version of [1, 2]) {
     const noise = Array.from(
-      { length: MAX_REQUEST_BYTES / 32 },
+      { length: MAX_HTTP_REQUEST_BODY_BYTES / 32 },
       (_, at) => `# ${hashOfConfigText(`${at}`)}\n`,
     );
     const text = configTextOf(cluster.file(version)) + noise.join("");

@@ -5,13 +5,13 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
-import { fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
-import { warnOfSafeguardProblems } from "../../../../src/views/status/warnings/safeguards.ts";
+import { asFenceDeviceName, asNodeName, type NodeName } from "../../../../src/model/mod.ts";
+import { warnOfSplitBrainProtectionFaults } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { IDEAL_HARDWARE } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
+const [N1, N2, N3] = [asNodeName("n1"), asNodeName("n2"), asNodeName("n3")];
 const ALL = ["vip", "nginx"];
 const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices = "/dev/sda" }\n' +
   'timeout = "2s"';
@@ -55,7 +55,7 @@ const writers = (rig: Rig) => keys(rig).filter((name) => rig.runsOn(name).includ
 const stops = (rig: Rig, name: NodeName) =>
   rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "stop").length;
 const warnings = (rig: Rig, name: NodeName): string =>
-  JSON.stringify(warnOfSafeguardProblems(rig.daemons.get(name)!.node.snapshot(rig.now)));
+  JSON.stringify(warnOfSplitBrainProtectionFaults(rig.daemons.get(name)!.node.snapshot(rig.now)));
 
 function isolate(rig: Rig, name: NodeName): void {
   for (const other of rig.names) {
@@ -248,7 +248,7 @@ const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = 
   (rig, name) => rig.resume(name),
   (rig, name) => (rig.kill(name), rig.start(name)),
   (rig, _, random) =>
-    rig.external.devices.behaviours.set(fenceDeviceName("disk"), random.pick(["fails", "mute"])),
+    rig.external.devices.behaviours.set(asFenceDeviceName("disk"), random.pick(["fails", "mute"])),
   (rig) => rig.external.repair(),
 ];
 

@@ -2,8 +2,8 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
+  asNodeName,
   NO_RUNTIME_RESOURCE_OVERRIDES,
-  nodeName,
   type ResourceId,
   type ResourceReport,
   unitsOf,
@@ -25,7 +25,7 @@ function activeNodesFor(
   const config = clusterConfig({ nodes: 3, groups: ["web: vip nginx"], more: clone });
   const reports = Object.entries(here).map(([node, resources]) =>
     [
-      nodeName(node),
+      asNodeName(node),
       Object.fromEntries(
         Object.entries(resources).map(([id, changes]) => [id, { ...STARTED, ...changes }]),
       ) as Readonly<Record<ResourceId, ResourceReport>>,

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Event, NodeName } from "../../../../src/model/mod.ts";
-import { PROTOCOL_LEVELS, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
+import { encodeAndSignDatagram, PROTOCOL_LEVELS } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -38,7 +38,7 @@ class FakePeer {
       seq: this.#seq,
     };
     const body = new TextEncoder().encode(text);
-    const bytes = sealEnvelope({ ...envelope, part: 0, parts: 1, body }, TEST_KEYS[0]);
+    const bytes = encodeAndSignDatagram({ ...envelope, part: 0, parts: 1, body }, TEST_KEYS[0]);
     this.rig.sendInput(N1, { kind: "datagram", link: TEST_LINK, bytes });
   }
 

@@ -2,8 +2,8 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  applyConfigChanges,
-  clearPastFailures,
+  clearObsoleteFailcounts,
+  scheduleActionsForConfigChanges,
   scheduleFencingAndShutdowns,
   scheduleProbes,
 } from "../../../../src/engine/scheduler/act/mod.ts";
@@ -26,8 +26,8 @@ const FENCING = { ...DEFAULT_CLUSTER_OPTIONS, fencingEnabled: true, watchdogFenc
  */
 function act(input: SchedulerInput, place: string | null): WorkingSet {
   const working = unpackWorkingSet(input);
-  clearPastFailures(working);
-  applyConfigChanges(working);
+  clearObsoleteFailcounts(working);
+  scheduleActionsForConfigChanges(working);
   const r = working.byId.get("r") as Primitive;
   r.assignedTo = place === null ? null : working.nodeByName.get(place) ?? null;
   scheduleProbes(working);

@@ -1,6 +1,7 @@
 /** Generators of clusters in arbitrary states, for property tests. */
 import fc from "fast-check";
 import {
+  asUnitName,
   type ClusterNodeState,
   DEFAULT_FENCING_CONFIG,
   INFINITY,
@@ -9,7 +10,6 @@ import {
   type ResourceMetaAttributes,
   type ResourceReport,
   type Unit,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import {
   activeNodesOf,
@@ -49,7 +49,7 @@ const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
         { minLength: size, maxLength: size },
       ).map((changes): Unit => ({
         // An ungrouped resource is its own unit.
-        name: unitName(size > 1 ? `u${index}` : `vip${index}`),
+        name: asUnitName(size > 1 ? `u${index}` : `vip${index}`),
         isGroup: size > 1,
         clone: null,
         prefer,

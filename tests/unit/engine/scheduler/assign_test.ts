@@ -6,7 +6,7 @@ import { assertEquals } from "@std/assert";
 import { INFINITY } from "../../../../src/model/mod.ts";
 import {
   allocationScoreLinesOf,
-  applyIndependentNodeScores,
+  applyNonColocationNodeScores,
   assignAllResources,
   unpackPlacementConstraints,
 } from "../../../../src/engine/scheduler/assign/mod.ts";
@@ -21,7 +21,7 @@ const THREE = [aNode("n1"), aNode("n2"), aNode("n3")];
 function assigned(input: SchedulerInput): WorkingSet {
   const working = unpackWorkingSet(input, true);
   unpackPlacementConstraints(working);
-  applyIndependentNodeScores(working);
+  applyNonColocationNodeScores(working);
   assignAllResources(working);
   return working;
 }

@@ -1,6 +1,6 @@
 /** Tests that a colocated unit does not start before its primary can. */
 import { assertEquals } from "@std/assert";
-import { INFINITY, reasonText } from "../../../../src/model/mod.ts";
+import { formatReasonClause, INFINITY } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
 import { parseScheduleScenario } from "./story.ts";
@@ -33,7 +33,7 @@ function planOf(input: ScheduleInput) {
   return {
     starts: actions.flatMap(({ kind, id }) => kind === "start" ? id : []),
     blocked: blocked.map(({ unit, reason, passing }) =>
-      `${unit}: ${reasonText(reason)}${passing ? " …" : ""}`
+      `${unit}: ${formatReasonClause(reason)}${passing ? " …" : ""}`
     ),
     unsureOf: blocked.flatMap(({ reason }) =>
       reason.kind === "unknown" ? reason.node as string : []

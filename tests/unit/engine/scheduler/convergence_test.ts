@@ -3,11 +3,11 @@ import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assertEquals } from "@std/assert";
 import {
+  asNodeName,
+  asUnitName,
   type CloneConfig,
-  nodeName,
+  formatReasonClause,
   type OrderConstraint,
-  reasonText,
-  unitName,
   unitsOf,
 } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
@@ -61,7 +61,7 @@ for (const [seed, what] of REGRESSION_SEEDS) {
 function chainOfPromotions(): ScheduleInput {
   const resources = ["a", "b", "c"].map((id) => aResourceConfig(id));
   const clones = resources.map(({ id }): CloneConfig => ({
-    name: unitName(`all-${id}`),
+    name: asUnitName(`all-${id}`),
     of: id,
     prefer: [],
     meta: { promotable: true, interleave: false, ordered: (id as string) === "b" },
@@ -90,7 +90,7 @@ function chainOfPromotions(): ScheduleInput {
     locations: [{
       id: "b-promoted",
       resource: "all-b",
-      where: { kind: "node" as const, node: nodeName("n1"), score: 100 },
+      where: { kind: "node" as const, node: asNodeName("n1"), score: 100 },
       role: "promoted" as const,
       discovery: "always" as const,
     }],
@@ -117,7 +117,7 @@ Deno.test("a resource is reported as blocked instead of being started if the nex
   assertEquals(
     blocked.filter(({ unit }) => unit as string === "all-c").map((
       { reason, passing },
-    ) => [reasonText(reason), passing]),
+    ) => [formatReasonClause(reason), passing]),
     [["c would have to be stopped again", false]],
   );
   executeUntilIdle(input, []);

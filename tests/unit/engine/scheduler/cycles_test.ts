@@ -5,12 +5,12 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
-import { instant, later, NEVER, reasonText } from "../../../../src/model/mod.ts";
+import { formatReasonClause, instant, instantAfter, NEVER } from "../../../../src/model/mod.ts";
 import {
   isPausedBySchedulingCycle,
   nextScheduleInput,
   type ScheduleInput,
-  type Transition,
+  type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
@@ -34,16 +34,19 @@ const planThrough = (
   states: readonly ScheduleInput[],
   planner = new Planner(),
   now = instant(0),
-): Transition =>
+): TransitionPlan =>
   states.map((state) => planner.plan([state], () => nextScheduleInput(planner.last, state), now))
-    .at(-1) as Transition;
+    .at(-1) as TransitionPlan;
 
 Deno.test("if plans repeat in a loop, planning pauses in the state with the most running resources and suggests hb cleanup", () => {
   assert(planThrough([HALF, WHOLE, HALF]).actions.length > 0);
   const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
   assertEquals(actions, []);
   assertEquals(blocked.map(({ unit, passing }) => [unit as string, passing]), [["web", false]]);
-  assertMatch(reasonText(blocked[0]!.reason), /^scheduling cycle: .* 30s\..*hb cleanup web$/);
+  assertMatch(
+    formatReasonClause(blocked[0]!.reason),
+    /^scheduling cycle: .* 30s\..*hb cleanup web$/,
+  );
 });
 
 Deno.test("a loop of repeating plans is detected even if a node's report is briefly missing", () => {
@@ -67,15 +70,17 @@ Deno.test("the pause after a planning loop doubles with each retry, and an exter
   for (const pause of [30_000, 60_000, 120_000]) {
     assert(isPausedBySchedulingCycle(planThrough([HALF, WHOLE], planner, now)));
     assert(
-      isPausedBySchedulingCycle(planThrough([{ ...WHOLE }, WHOLE], planner, later(now, pause - 1))),
+      isPausedBySchedulingCycle(
+        planThrough([{ ...WHOLE }, WHOLE], planner, instantAfter(now, pause - 1)),
+      ),
     );
-    assertEquals(planner.deadline(now), later(now, pause));
-    now = later(now, pause);
+    assertEquals(planner.deadline(now), instantAfter(now, pause));
+    now = instantAfter(now, pause);
     assertEquals(planThrough([WHOLE], planner, now).actions[0]?.id, "stop nginx on n1");
     assertEquals(planner.deadline(now), NEVER);
   }
   planThrough([stateOf("n1: vip", "n2 offline"), WHOLE, HALF, WHOLE], planner, now);
-  assertEquals(planner.deadline(now), later(now, 30_000));
+  assertEquals(planner.deadline(now), instantAfter(now, 30_000));
 });
 
 Deno.test("Planner.retryNow resumes planning that was paused because the plans kept repeating", () => {

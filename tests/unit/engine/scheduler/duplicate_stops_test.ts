@@ -1,14 +1,14 @@
 /** Tests that the stops of extra copies after a split brain follow the order constraints. */
 import { assertEquals } from "@std/assert";
-import { type OrderConstraint, resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId, type OrderConstraint } from "../../../../src/model/mod.ts";
 import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
 const order = (first: string, then: string): OrderConstraint => ({
   id: `${first}-${then}`,
-  first: resourceId(first),
+  first: asResourceId(first),
   firstAction: "start",
-  then: resourceId(then),
+  then: asResourceId(then),
   thenAction: "start",
   kind: "mandatory",
   symmetrical: true,

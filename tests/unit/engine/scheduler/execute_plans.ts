@@ -13,7 +13,7 @@ import {
   prerequisitesOf,
   type PreviousPlan,
   type ScheduleInput,
-  type Transition,
+  type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { formatPlan, STOPPED } from "./story.ts";
 import { planViolations } from "./verify.ts";
@@ -91,7 +91,7 @@ const ROUNDS = 80;
 export interface PlanHooks {
   /** Adjusts the input before each plan, for example to add requested moves. */
   readonly beforePlan: (input: ScheduleInput) => ScheduleInput;
-  readonly planned: (transition: Transition) => void;
+  readonly planned: (transition: TransitionPlan) => void;
 }
 
 const NO_HOOKS: PlanHooks = { beforePlan: (input) => input, planned: () => {} };
@@ -111,7 +111,7 @@ export function executeUntilIdle(
   let input = first;
   let last: PreviousPlan | null = null;
   const planTexts: string[] = [];
-  const planNext = (known: ScheduleInput): Transition => {
+  const planNext = (known: ScheduleInput): TransitionPlan => {
     const given = nextScheduleInput(last, {
       ...hooks.beforePlan(known),
       lastHolders: Object.fromEntries(lastActive.byResource),

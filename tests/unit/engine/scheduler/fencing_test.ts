@@ -2,10 +2,10 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
+  asNodeName,
+  asResourceId,
   type ClusterConfig,
   type ClusterNodeState,
-  nodeName,
-  resourceId,
   type ResourceReport,
   unitsOf,
 } from "../../../../src/model/mod.ts";
@@ -64,7 +64,7 @@ Deno.test("no instance is promoted until the node with the promoted instance is 
   const silent = cluster(DB, [["unclean", { db: PROMOTED }], ...others]);
   assertEquals(plan(silent), ["fence n1"]);
   const reason = computePlan(silent).blocked[0]?.reason;
-  assertEquals(reason?.kind === "unclean" ? reason.node : null, nodeName("n1"));
+  assertEquals(reason?.kind === "unclean" ? reason.node : null, asNodeName("n1"));
   assertEquals(plan(cluster(DB, [["offline", {}], ...others])), ["promote db on n3"]);
 });
 
@@ -121,7 +121,7 @@ Deno.test("a witness gets no clone instance, and the clone is not reported as bl
 
 Deno.test("hb simulate shows fencing in a running cluster in crm_simulate's format", () => {
   const config = clusterConfig({ nodes: 2, alone: ["vip"] });
-  const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
+  const input = cluster(config, [["unclean", { [asResourceId("vip")]: RUNS }], ["online", {}]]);
   const text = renderSimulationLines(simulateHbCluster(input)).join("\n");
   assertStringIncludes(text, "Node n1: UNCLEAN (offline)");
   assertStringIncludes(text, "Fence (reboot) n1 'it stopped sending heartbeats'");

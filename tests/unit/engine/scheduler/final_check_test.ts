@@ -4,7 +4,7 @@
  */
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { withholdUnsafeActions } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
 import { liveSchedulerInput } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
 import {
@@ -55,6 +55,6 @@ Deno.test("a start is removed from the plan if another node may be running the r
 
 Deno.test("if a plan starts one resource on two nodes, both starts are removed", () => {
   const { actions } = computePlan(IDLE);
-  const second = { ...actions[0]!, id: "start vip on n1", node: nodeName("n1") };
+  const second = { ...actions[0]!, id: "start vip on n1", node: asNodeName("n1") };
   assertEquals(remaining([...actions, second], IDLE), []);
 });

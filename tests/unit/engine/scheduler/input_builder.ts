@@ -6,10 +6,10 @@ import type {
   Score,
 } from "../../../../src/model/mod.ts";
 import type {
-  CloneInput,
-  GroupInput,
-  PrimitiveInput,
+  SchedulerCloneInput,
+  SchedulerGroupInput,
   SchedulerInput,
+  SchedulerPrimitiveInput,
 } from "../../../../src/engine/scheduler/input.ts";
 import { aPrimitive } from "./small_cluster.ts";
 
@@ -17,7 +17,7 @@ export const aGroup = (
   id: string,
   members: readonly string[],
   meta: ResourceMetaAttributes = {},
-): GroupInput => ({
+): SchedulerGroupInput => ({
   kind: "group",
   id,
   meta,
@@ -27,9 +27,9 @@ export const aGroup = (
 
 export const aClone = (
   id: string,
-  child: PrimitiveInput | GroupInput,
+  child: SchedulerPrimitiveInput | SchedulerGroupInput,
   meta: ResourceMetaAttributes = {},
-): CloneInput => ({ kind: "clone", id, meta, defaults: {}, child });
+): SchedulerCloneInput => ({ kind: "clone", id, meta, defaults: {}, child });
 
 export const aLocation = (
   resource: string,

@@ -1,20 +1,20 @@
 /** Tests the plan for each combination of source and target reports during a live migration. */
 import { assertEquals } from "@std/assert";
 import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
   type LiveMigrationReport,
-  nodeName,
   type ResourceConfig,
-  resourceId,
   type ResourceReport,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { planViolations } from "./verify.ts";
 import { parseScheduleScenario, STOPPED } from "./story.ts";
 
-const VM = resourceId("vm");
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
+const VM = asResourceId("vm");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
 
 const LEFT: ResourceReport = { ...STOPPED, migration: { kind: "to", node: N2 } };
 const RUNS: ResourceReport = { ...STOPPED, state: "started", startedFor: 1000 };
@@ -103,7 +103,7 @@ Deno.test("after a failed migrate_from, the resource stops on both nodes before 
 
 Deno.test("after a failed migration to a node that already runs the resource, each node gets one stop", () => {
   const input = moved({ ...LEFT, state: "failed" }, RUNS);
-  const kept = { ...input, kept: { [unitName("vm")]: N1 } };
+  const kept = { ...input, kept: { [asUnitName("vm")]: N1 } };
   assertEquals(planViolations(computePlan(kept), kept), []);
   assertEquals(plan(kept), ["stop n2", "stop n1", "start n1 after 2"]);
 });
@@ -153,7 +153,7 @@ Deno.test("a resource is restarted instead of live-migrated if a resource that m
     units: [...input.units, ...story.units.slice(1)],
     nodes: input.nodes.slice(0, 2).map((node) => ({
       ...node,
-      resources: { ...node.resources, [resourceId("web")]: STOPPED },
+      resources: { ...node.resources, [asResourceId("web")]: STOPPED },
     })),
   };
   const transition = computePlan(tight);

@@ -9,8 +9,13 @@ import {
   endImpossibleMoves,
   updatePendingMoves,
 } from "../../../../src/engine/coordinator/moves_and_restarts.ts";
-import type { ClusterNodeState, NodeName, Settings, Unit } from "../../../../src/model/mod.ts";
-import type { ScheduleInput, Transition } from "../../../../src/engine/scheduler/mod.ts";
+import type {
+  ClusterNodeState,
+  NodeName,
+  RuntimeSettingsByKey,
+  Unit,
+} from "../../../../src/model/mod.ts";
+import type { ScheduleInput, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { pendingMoves, requestMove } from "../../../../src/engine/settings/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { executeUntilIdle } from "./execute_plans.ts";
@@ -41,14 +46,14 @@ function afterMove(
 ): NodeName | null {
   const self = idleCluster.nodes[0]?.name as NodeName;
   let { nodes } = idleCluster;
-  let settings: Settings = requestMove({}, unit.name, to, self, 1);
+  let settings: RuntimeSettingsByKey = requestMove({}, unit.name, to, self, 1);
   const asked = (input: ScheduleInput): ScheduleInput => {
     nodes = input.nodes;
     settings = endImpossibleMoves(settings, { ...idleCluster, self }, nodes);
     const moves = pendingMoves(settings).map((move) => [move.unit, { to: move.to }]);
     return { ...input, moves: Object.fromEntries(moves) };
   };
-  const planned = (transition: Transition) => {
+  const planned = (transition: TransitionPlan) => {
     settings = updatePendingMoves(settings, transition, { ...idleCluster, self }, nodes);
   };
   // Run a second round, because more plans may follow the one that completes the move.

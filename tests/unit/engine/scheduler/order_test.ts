@@ -3,23 +3,23 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { OrderConstraint, ResourceMetaAttributes } from "../../../../src/model/mod.ts";
 import {
-  applyConfigChanges,
   createResourceActions,
+  scheduleActionsForConfigChanges,
 } from "../../../../src/engine/scheduler/act/mod.ts";
 import type {
-  CloneInput,
-  GroupInput,
-  PrimitiveInput,
+  SchedulerCloneInput,
+  SchedulerGroupInput,
+  SchedulerPrimitiveInput,
 } from "../../../../src/engine/scheduler/input.ts";
 import type {
-  ResourceInput,
   ResourceStateOnNode,
   SchedulerInput,
+  SchedulerResourceInput,
 } from "../../../../src/engine/scheduler/input.ts";
 import {
   addInternalConstraints,
   applyOrderings,
-  markActionsInPlan,
+  selectActionsForPlan,
   unpackOrderConstraints,
 } from "../../../../src/engine/scheduler/order/mod.ts";
 import { unpackWorkingSet } from "../../../../src/engine/scheduler/unpack/mod.ts";
@@ -40,7 +40,7 @@ const order = (first: string, then: string, changes: Partial<OrderConstraint> = 
   ...changes,
 });
 
-const group = (id: string, ...members: PrimitiveInput[]): GroupInput => ({
+const group = (id: string, ...members: SchedulerPrimitiveInput[]): SchedulerGroupInput => ({
   kind: "group",
   id,
   meta: {},
@@ -50,9 +50,9 @@ const group = (id: string, ...members: PrimitiveInput[]): GroupInput => ({
 
 const clone = (
   id: string,
-  child: PrimitiveInput | GroupInput,
+  child: SchedulerPrimitiveInput | SchedulerGroupInput,
   meta: ResourceMetaAttributes,
-): CloneInput => ({
+): SchedulerCloneInput => ({
   kind: "clone",
   id,
   meta,
@@ -61,7 +61,7 @@ const clone = (
 });
 
 const cluster = (
-  resources: readonly ResourceInput[],
+  resources: readonly SchedulerResourceInput[],
   orders: readonly OrderConstraint[],
   facts: readonly ResourceStateOnNode[],
 ): SchedulerInput => {
@@ -74,7 +74,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
   const working = unpackWorkingSet(input);
   unpackOrderConstraints(working);
   addInternalConstraints(working);
-  applyConfigChanges(working);
+  scheduleActionsForConfigChanges(working);
   for (const resource of working.byId.values()) {
     const node = working.nodeByName.get(places[resource.id] ?? "") ?? null;
     resource.unassigned = false;
@@ -84,7 +84,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
   }
   for (const resource of working.resources) createResourceActions(working, resource);
   applyOrderings(working);
-  markActionsInPlan(working);
+  selectActionsForPlan(working);
   return working;
 }
 

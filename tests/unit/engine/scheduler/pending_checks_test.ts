@@ -1,7 +1,7 @@
 /** Placement while `ocf:hb:check` has no result yet. */
 import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { nodeName, resourceId, STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId, STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";
 import {
   computePlan,
   forecastPlan,
@@ -52,19 +52,19 @@ function cluster(
   } as const;
   const nodes = checks.map((check, index) => ({
     ...DEFAULT_NODE,
-    name: nodeName(`n${index + 1}`),
+    name: asNodeName(`n${index + 1}`),
     standing: "online" as const,
     attributes: Object.fromEntries(reports[check] === started ? [["chk", check]] : []),
     resources: {
-      [resourceId("chk")]: reports[check],
-      [resourceId("vip")]: active === `n${index + 1}`
+      [asResourceId("chk")]: reports[check],
+      [asResourceId("vip")]: active === `n${index + 1}`
         ? started
         : check === "booting"
         ? reports.booting
         : STOPPED_RESOURCE_REPORT,
     },
   }));
-  const lastHolders = Object.fromEntries(active === null ? [] : [["vip", nodeName(active)]]);
+  const lastHolders = Object.fromEntries(active === null ? [] : [["vip", asNodeName(active)]]);
   return initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes, lastHolders });
 }
 
@@ -86,7 +86,7 @@ for (const rule of ["chk eq 0", "chk ne 1"]) {
 
   Deno.test(`a plan forecast treats a health check that has no result yet as passing (location rule "${rule}")`, () => {
     const { outcome } = forecastPlan(cluster(rule, ["stopped", "stopped"], null));
-    assertEquals(outcome.nodes[0]?.resources?.[resourceId("vip")]?.state, "started");
+    assertEquals(outcome.nodes[0]?.resources?.[asResourceId("vip")]?.state, "started");
   });
 }
 

@@ -14,11 +14,11 @@ import {
   type PlannedAction,
   type PlannedFencing,
   type ScheduleInput,
-  type Transition,
+  type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
 import {
-  overlapCopiesIn,
-  unitsWithOverlapMembers,
+  extraInstancesDuringMoves,
+  unitsAllowingMoveOverlap,
 } from "../../../../src/engine/scheduler/planner/rules/overlap.ts";
 import { planViolations } from "./verify.ts";
 import { arbitraryHealthyInput, arbitraryScheduleInput } from "./arbitrary_input.ts";
@@ -78,7 +78,7 @@ const sizeOf = (record: object): number => Object.keys(record).length;
  * Simulates a partial execution of the plan, and returns the executed actions in order. Each number
  * in `picks` chooses one of the actions whose predecessors have run.
  */
-function prefix({ actions }: Transition, picks: readonly number[]): readonly PlannedAction[] {
+function prefix({ actions }: TransitionPlan, picks: readonly number[]): readonly PlannedAction[] {
   const begun: PlannedAction[] = [];
   for (const pick of picks) {
     const ready = actions.filter((action) =>
@@ -160,7 +160,8 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
       // true`. The scheduler plans a start for such a copy. That start may wait for a node that
       // cannot be fenced, so one plan is not enough. The next test checks that repeated plans
       // converge.
-      const hasCopies = overlapCopiesIn(input, unitsWithOverlapMembers(input)).length > 0;
+      const hasCopies =
+        extraInstancesDuringMoves(input, unitsAllowingMoveOverlap(input)).length > 0;
       fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
       const plan = computePlan(input);
       const actions = prefix(plan, order);
@@ -232,7 +233,7 @@ Deno.test("in a healthy cluster, all members of a unit run on its target node an
 });
 
 Deno.test("the order of nodes and units does not affect the plan if there are no ties", () => {
-  const shortly = ({ actions, placements }: Transition) => ({
+  const shortly = ({ actions, placements }: TransitionPlan) => ({
     actions: actions.map(({ id, after }) => `${id} after ${[...after].sort()}`).sort(),
     places: placements.map(({ unit, node }) => `${unit} on ${node}`).sort(),
   });

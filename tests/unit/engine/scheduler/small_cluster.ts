@@ -2,11 +2,11 @@
 import type { OperationOptions, ResourceMetaAttributes } from "../../../../src/model/mod.ts";
 import type {
   ClusterOptions,
-  NodeInput,
-  PrimitiveInput,
-  ResourceInput,
   ResourceStateOnNode,
   SchedulerInput,
+  SchedulerNodeInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
 } from "../../../../src/engine/scheduler/input.ts";
 
 export const DEFAULT_CLUSTER_OPTIONS: ClusterOptions = {
@@ -31,7 +31,10 @@ export const DEFAULT_CLUSTER_OPTIONS: ClusterOptions = {
   unfencing: false,
 };
 
-export const aNode = (name: string, changes: Partial<NodeInput> = {}): NodeInput => ({
+export const aNode = (
+  name: string,
+  changes: Partial<SchedulerNodeInput> = {},
+): SchedulerNodeInput => ({
   id: name,
   name,
   kind: "member",
@@ -56,8 +59,8 @@ export const aPrimitive = (
   id: string,
   meta: ResourceMetaAttributes = {},
   operations: readonly OperationOptions[] = [],
-  changes: Partial<PrimitiveInput> = {},
-): PrimitiveInput => ({
+  changes: Partial<SchedulerPrimitiveInput> = {},
+): SchedulerPrimitiveInput => ({
   kind: "primitive",
   id,
   meta,
@@ -90,8 +93,8 @@ export const aFact = (
 });
 
 export const aCluster = (
-  nodes: readonly NodeInput[],
-  resources: readonly ResourceInput[],
+  nodes: readonly SchedulerNodeInput[],
+  resources: readonly SchedulerResourceInput[],
   facts: readonly ResourceStateOnNode[],
   changes: Partial<SchedulerInput> = {},
 ): SchedulerInput => ({

@@ -21,30 +21,30 @@
  *     coordinator n1                      last vip n1     the last active node of vip
  */
 import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
   type ClusterNodeState,
   DEFAULT_FENCING_CONFIG,
   type FencingConfig,
+  formatReasonClause,
   formatScore,
   INFINITY,
   type NodeName,
-  nodeName,
   type NodeState,
   type NoQuorumPolicy,
   PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   parseAgentRef,
   type PendingMove,
-  reasonText,
   type ResourceConfig,
   type ResourceId,
-  resourceId,
   type ResourceReport,
   type ResourceState,
   type Unit,
   type UnitName,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
-import { type ScheduleInput, type Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { type ScheduleInput, type TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { DEFAULT_CLUSTER_STATE } from "./default_cluster_state.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 
@@ -71,7 +71,7 @@ export function aResourceConfig(
   const agent = parseAgentRef(name.startsWith("vip") ? "hb:vip" : `ocf:heartbeat:${name}`);
   if (!agent.ok) throw new Error(agent.problem);
   return {
-    id: resourceId(name),
+    id: asResourceId(name),
     agent: agent.value,
     params: {},
     prefer: [],
@@ -111,7 +111,7 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
   let [autoFailback, quorum, noQuorum]: [boolean, boolean, NoQuorumPolicy] = [false, true, "stop"];
   for (const line of lines) {
     const [first = "", second = "", third = "", ...more] = line.split(/[\s:]+/);
-    const unit = unitName(second);
+    const unit = asUnitName(second);
     switch (first) {
       case "group":
         units.push(readUnit(line));
@@ -138,19 +138,19 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
         fenced = line.split(" ").slice(1);
         break;
       case "coordinator":
-        coordinator = nodeName(second);
+        coordinator = asNodeName(second);
         break;
       case "last":
-        lastHolders.set(resourceId(second), nodeName(third));
+        lastHolders.set(asResourceId(second), asNodeName(third));
         break;
       case "had":
         hadQuorum = true;
         break;
       case "move":
-        moves.set(unit, { to: third === "*" ? null : nodeName(third) });
+        moves.set(unit, { to: third === "*" ? null : asNodeName(third) });
         break;
       case "kept":
-        kept.set(unit, nodeName(third));
+        kept.set(unit, asNodeName(third));
         break;
       case "announce":
         announce.add(unit);
@@ -181,7 +181,7 @@ export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
       default: {
         const [head = "", runs = ""] = line.split(":");
         const [name = "", ...words] = head.split(" ");
-        told.push({ name: nodeName(name), words, runs });
+        told.push({ name: asNodeName(name), words, runs });
       }
     }
   }
@@ -235,7 +235,7 @@ export const fencingConfigFor = (names: readonly string[]): FencingConfig => ({
   ...DEFAULT_FENCING_CONFIG,
   priorityDelay: 5000,
   devices: [
-    fenceDevice("power", names.map(nodeName), { agent: { kind: "fence", name: "fence_dummy" } }),
+    fenceDevice("power", names.map(asNodeName), { agent: { kind: "fence", name: "fence_dummy" } }),
   ],
 });
 
@@ -285,10 +285,10 @@ function readUnit(line: string): Unit {
   const [members = "", prefer = ""] = rest.split(/\s*prefer\s*/);
   const words = (text: string) => text.split(/\s+/).filter((word) => word !== "");
   return {
-    name: unitName(name),
+    name: asUnitName(name),
     isGroup: kind === "group",
     clone: null,
-    prefer: words(prefer).map(nodeName),
+    prefer: words(prefer).map(asNodeName),
     members: words(members).map((each) => aResourceConfig(each)),
   };
 }
@@ -347,7 +347,7 @@ function readReport(text: string): readonly [ResourceId, ResourceReport] {
     wall: 0,
     took: 0,
   };
-  return [resourceId(name), {
+  return [asResourceId(name), {
     ...STOPPED,
     state: known,
     busy: busy ? more as "start" | "stop" : null,
@@ -357,12 +357,12 @@ function readReport(text: string): readonly [ResourceId, ResourceReport] {
   }];
 }
 
-export function formatPlan({ actions, fences, blocked, placements }: Transition): string {
+export function formatPlan({ actions, fences, blocked, placements }: TransitionPlan): string {
   const lines = placements.flatMap(({ unit, node, candidates }) => [
     `${unit} → ${node ?? "nowhere"}`,
     ...candidates.map(({ node, room, total, parts, against }) => {
       const score = parts.map(({ name, score }) => ` + ${name} ${formatScore(score)}`).join("");
-      const why = against === null ? "" : `; ${reasonText(against)}`;
+      const why = against === null ? "" : `; ${formatReasonClause(against)}`;
       return `    ${node}: room ${room}, score ${formatScore(total)}${
         score.replace(" +", " =")
       }${why}`;
@@ -370,16 +370,16 @@ export function formatPlan({ actions, fences, blocked, placements }: Transition)
   ]);
   const told = actions.flatMap(({ id, after, because }) => [
     `${id}${after.length === 0 ? "" : ` after ${after.join(", ")}`}`,
-    `    because ${reasonText(because)}`,
+    `    because ${formatReasonClause(because)}`,
   ]);
   const fenced = fences.flatMap(({ node, action, because, delay, waits }) => [
     `fence (${action}) ${node}${waits ? ", after others" : ""}${
       delay > 0 ? ` in ${delay} ms` : ""
     }`,
-    `    because ${reasonText(because)}`,
+    `    because ${formatReasonClause(because)}`,
   ]);
   const stuck = blocked.map(({ unit, reason, passing }) =>
-    `${passing ? "for now" : "blocked"}: ${unit}: ${reasonText(reason)}`
+    `${passing ? "for now" : "blocked"}: ${unit}: ${formatReasonClause(reason)}`
   );
   const begun = [...fenced, ...told];
   return [...lines, "", ...begun.length === 0 ? ["nothing to do"] : begun, ...stuck, ""].join("\n");

@@ -5,22 +5,22 @@
 import { resourceInstancesOf } from "../../../../src/engine/executor/mod.ts";
 import {
   type ClusterNodeState,
-  configPartsByName,
-  effectiveMeta,
+  effectiveMetaAttributes,
   INFINITY,
   isMember,
   membersAllowedToOverlapInMove,
   mustStopWithoutQuorum,
   type NodeName,
   type ResourceConfig,
+  resourceHierarchyByName,
   type ResourceId,
   type ResourceMetaAttributes,
   stripInstanceSuffix,
   type Unit,
 } from "../../../../src/model/mod.ts";
 import {
-  isActiveStatus,
-  onlyPossibleNodeOf,
+  isActiveFailedOrChanging,
+  onlyNodeThatMayBeRunning,
   resourceStatusOn,
 } from "../../../../src/engine/scheduler/planner/mod.ts";
 import {
@@ -30,11 +30,14 @@ import {
   type PlannedFencing,
   prerequisitesOf,
   type ScheduleInput,
-  type Transition,
+  type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
 
 /** Returns one message for each violated invariant. Empty for a valid plan. */
-export function planViolations(transition: Transition, input: ScheduleInput): readonly string[] {
+export function planViolations(
+  transition: TransitionPlan,
+  input: ScheduleInput,
+): readonly string[] {
   const plan = new Plan(transition.actions);
   return [
     ...transition.blocked.flatMap(({ reason }) =>
@@ -61,7 +64,7 @@ export function planViolations(transition: Transition, input: ScheduleInput): re
  * Finds resources that the plan wrongly blocks because of a dependency cycle. A cycle is impossible
  * if no resource depends on another.
  */
-function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readonly string[] {
+function falseCycles({ blocked }: TransitionPlan, { config }: ScheduleInput): readonly string[] {
   const { clones, colocations, colocationSets, orders, orderSets, options } = config;
   const ties = [clones, colocations, colocationSets, orders, orderSets];
   if (ties.some(({ length }) => length > 0) || options.placementStrategy !== "default") return [];
@@ -162,10 +165,12 @@ function duplicateStartViolations(
   const isOverlapping = overlaps(action.resource, unit, input);
   return input.nodes.flatMap((node) => {
     if (freed.has(node.name) || node.standing === "unclean") return [];
-    if (isOverlapping && isActiveStatus(resourceStatusOn(node, { id: action.resource }))) return [];
+    if (
+      isOverlapping && isActiveFailedOrChanging(resourceStatusOn(node, { id: action.resource }))
+    ) return [];
     const { state, busy } = resourceStatusOn(node, { id: action.resource });
     if (state === "off" && !busy) return [];
-    const elsewhere = (onlyPossibleNodeOf(action.resource, input) ?? node.name) !== node.name;
+    const elsewhere = (onlyNodeThatMayBeRunning(action.resource, input) ?? node.name) !== node.name;
     if (state === "unknown" && elsewhere) return [];
     return [`${action.id}: it is ${busy ? "busy" : state} on ${node.name}`];
   });
@@ -179,7 +184,7 @@ function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): r
   if (!ACTIVATIONS.has(action.kind) || isUnderWay(action, input)) return [];
   const { requires } = metaIn(action.resource, input);
   if (requires === "quorum" || requires === "nothing") return [];
-  const last = onlyPossibleNodeOf(action.resource, input);
+  const last = onlyNodeThatMayBeRunning(action.resource, input);
   const held = requires !== "fencing" && unitOf(action.resource, input)?.clone === null;
   return input.nodes.flatMap(({ name, standing }) => {
     if (standing !== "unclean" || (held && last !== undefined && last !== name)) return [];
@@ -264,8 +269,8 @@ const isUnmanaged = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
   metaIn(id, input).managed === false;
 
 function metaIn(id: string, { config, wishes }: ScheduleInput): ResourceMetaAttributes {
-  const part = configPartsByName(config).get(stripInstanceSuffix(id));
-  return part === undefined ? {} : effectiveMeta(part, config.defaults, wishes);
+  const part = resourceHierarchyByName(config).get(stripInstanceSuffix(id));
+  return part === undefined ? {} : effectiveMetaAttributes(part, config.defaults, wishes);
 }
 
 function runsOrStarts(
@@ -320,7 +325,9 @@ function endOf(id: ResourceId, actions: readonly PlannedAction[], input: Schedul
     const { name } = node;
     const fact = resourceStatusOn(node, { id });
     const starts = does(name, "start", "migrate_from");
-    if (starts || (isActiveStatus(fact) && !does(name, "stop", "migrate_to"))) active += 1;
+    if (starts || (isActiveFailedOrChanging(fact) && !does(name, "stop", "migrate_to"))) {
+      active += 1;
+    }
     const stays = fact.promoted && !does(name, "demote", "stop");
     if (does(name, "promote") || stays) promoted += 1;
   }
@@ -340,7 +347,7 @@ function isBegun({ resource, node }: PlannedAction, { units, nodes }: ScheduleIn
   const earlier = unit?.members[unit.members.findIndex(({ id }) => id === resource) - 1];
   const here = nodes.find(({ name }) => name === node);
   return earlier !== undefined && here !== undefined &&
-    isActiveStatus(resourceStatusOn(here, earlier));
+    isActiveFailedOrChanging(resourceStatusOn(here, earlier));
 }
 
 /** Checks that a start satisfies the mandatory colocations after the plan has run. */
@@ -377,5 +384,6 @@ function isThere(
   const does = (kind: PlannedAction["kind"]) =>
     actions.some((one) => one.kind === kind && one.resource === first.id && one.node === node.name);
   return does("start") || does("migrate_from") ||
-    (isActiveStatus(resourceStatusOn(node, first)) && !does("stop") && !does("migrate_to"));
+    (isActiveFailedOrChanging(resourceStatusOn(node, first)) && !does("stop") &&
+      !does("migrate_to"));
 }

@@ -2,11 +2,11 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import {
+  asNodeName,
+  asResourceId,
+  asUnitName,
   NO_RUNTIME_RESOURCE_OVERRIDES,
-  nodeName,
-  resourceId,
-  type Settings,
-  unitName,
+  type RuntimeSettingsByKey,
 } from "../../../../src/model/mod.ts";
 import {
   clearPendingMove,
@@ -23,18 +23,21 @@ import {
   type RuntimeOverride,
   runtimeOverridesIn,
   setClusterProperty,
+  setNodeAttributeOrUtilization,
   setNodeStandby,
-  setPermanentNodeValue,
   setRuntimeOverride,
   setSettingTimeLimit,
   standbySettingKey,
 } from "../../../../src/engine/settings/mod.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
-const WEB = unitName("web");
-const VIP = resourceId("vip");
-const withOverrides = (settings: Settings, ...overrides: readonly RuntimeOverride[]): Settings =>
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
+const WEB = asUnitName("web");
+const VIP = asResourceId("vip");
+const withOverrides = (
+  settings: RuntimeSettingsByKey,
+  ...overrides: readonly RuntimeOverride[]
+): RuntimeSettingsByKey =>
   overrides.reduce((all, override) => setRuntimeOverride(all, override, N1, 5), settings);
 
 Deno.test("standby can be set and cleared for one node", () => {
@@ -173,8 +176,8 @@ Deno.test("setting keys and values keep the format that every hb version reads",
   const n1 = { node: N1, generation: 7 };
   const described = { kind: "attribute", node: N2, name: "a/b", value: "x" } as const;
   const facts = [
-    setPermanentNodeValue({}, described, N1, 5),
-    setPermanentNodeValue(
+    setNodeAttributeOrUtilization({}, described, N1, 5),
+    setNodeAttributeOrUtilization(
       {},
       { ...described, kind: "utilization", name: "cpu", value: "4" },
       N1,

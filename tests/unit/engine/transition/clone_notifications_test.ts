@@ -5,18 +5,18 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
+  asNodeName,
+  asResourceId,
   type NodeName,
-  nodeName,
   type ResourceId,
-  resourceId,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
-import type { PlannedAction, Transition } from "../../../../src/engine/scheduler/mod.ts";
+import type { PlannedAction, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { CloneNotificationTracker } from "../../../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
-const [N1, N2] = [nodeName("n1"), nodeName("n2")] as const;
-const DB = resourceId("db");
+const [N1, N2] = [asNodeName("n1"), asNodeName("n2")] as const;
+const DB = asResourceId("db");
 
 function action(id: string, ...after: readonly string[]): PlannedAction {
   const [kind = "", ...rest] = id.split(" ");
@@ -25,7 +25,7 @@ function action(id: string, ...after: readonly string[]): PlannedAction {
     id,
     kind: kind as PlannedAction["kind"],
     resource: DB,
-    node: nodeName(rest.at(-1) ?? ""),
+    node: asNodeName(rest.at(-1) ?? ""),
     after,
     waits: false,
     meta: notice.length === 0 ? {} : {
@@ -36,7 +36,7 @@ function action(id: string, ...after: readonly string[]): PlannedAction {
   };
 }
 
-const plan = (...actions: readonly PlannedAction[]): Transition => ({
+const plan = (...actions: readonly PlannedAction[]): TransitionPlan => ({
   actions,
   fences: [],
   blocked: [],
@@ -59,7 +59,7 @@ class Cluster {
   ]);
 
   /** Dispatches the plan's ready actions, and returns their IDs. */
-  next(transition: Transition): readonly string[] {
+  next(transition: TransitionPlan): readonly string[] {
     const prepared = this.notices.prepare(
       transition,
       (node) => this.reports.get(node) ?? null,

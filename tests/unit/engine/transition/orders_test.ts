@@ -1,24 +1,24 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Epoch, nodeName, resourceId } from "../../../../src/model/mod.ts";
-import type { PlannedAction, Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { asNodeName, asResourceId, type Epoch } from "../../../../src/model/mod.ts";
+import type { PlannedAction, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { InFlightActions } from "../../../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
-const N1 = nodeName("n1");
-const N2 = nodeName("n2");
+const N1 = asNodeName("n1");
+const N2 = asNodeName("n2");
 const EPOCH: Epoch = { counter: 3, node: N1, generation: 1 };
 
 /** Builds a plan from descriptions such as `start vip on n1 after stop vip on n2`. */
-function plan(...texts: readonly string[]): Transition {
+function plan(...texts: readonly string[]): TransitionPlan {
   const actions = texts.map((text): PlannedAction => {
     const [id = "", after] = text.split(" after ");
     const [kind, resource = "", , node = ""] = id.split(" ");
     return {
       id,
       kind: kind as PlannedAction["kind"],
-      resource: resourceId(resource),
-      node: nodeName(node),
+      resource: asResourceId(resource),
+      node: asNodeName(node),
       after: after === undefined ? [] : [after],
       waits: false,
       meta: {},
@@ -33,7 +33,7 @@ const begun = (orders: InFlightActions, ...texts: readonly string[]) =>
 
 /** A node's resource report, which names the last action that the node received for vip. */
 const report = (serial: number, finished: boolean, counter = 3) => ({
-  [resourceId("vip")]: {
+  [asResourceId("vip")]: {
     ...STOPPED,
     instruction: { epoch: { ...EPOCH, counter }, serial, finished },
   },
@@ -49,7 +49,7 @@ Deno.test("only actions without pending prerequisites are dispatched", () => {
   ]);
   assertEquals(orders.unacknowledged(N2), [{
     serial: 1,
-    resource: resourceId("vip"),
+    resource: asResourceId("vip"),
     action: "stop",
     meta: {},
   }]);
@@ -72,7 +72,7 @@ Deno.test("a dispatched action is resent until the node acknowledges it, and end
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});
-  orders.confirm(N1, { [resourceId("vip")]: STOPPED });
+  orders.confirm(N1, { [asResourceId("vip")]: STOPPED });
   assertEquals(unacknowledgedSerials(orders), [1]);
   orders.confirm(N1, report(1, false));
   assertEquals([unacknowledgedSerials(orders), [...orders.underWay(N1).keys()]], [[], ["vip"]]);

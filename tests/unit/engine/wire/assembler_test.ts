@@ -1,12 +1,12 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { FragmentAssembler } from "../../../../src/engine/wire/assembler.ts";
 
 /** Fragment number `part` of a message that has `parts` fragments and begins at `seq`. */
 const piece = (seq: number, part: number, parts: number) => ({
   cluster: "web",
-  from: nodeName("n1"),
+  from: asNodeName("n1"),
   generation: 1,
   seq: seq + part,
   part,

@@ -3,8 +3,8 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  asLinkName,
   type ClusterKeys,
-  linkName,
   type NodeName,
   type SupportedProtocolLevels,
 } from "../../../../src/model/mod.ts";
@@ -17,7 +17,7 @@ import { nodes } from "../../../support/cluster_config.ts";
 import { messages } from "./arbitrary_message.ts";
 
 const KEYS: ClusterKeys = [{ id: "k", secret: new Uint8Array(32).fill(1) }];
-const LINK = linkName("bcast:eth0");
+const LINK = asLinkName("bcast:eth0");
 const NAMES = nodes(4);
 const [N1, N2, N3] = NAMES as [NodeName, NodeName, NodeName];
 const OLD: SupportedProtocolLevels = { lowest: 1, highest: 1 };

@@ -2,12 +2,13 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  asLinkName,
+  asNodeName,
   type ClusterKeys,
   EMPTY_FENCING_REPORT,
-  linkName,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import {
+  encodeAndSignDatagram,
   encodeMessage,
   MAX_DATAGRAM_BYTES,
   type Message,
@@ -16,7 +17,6 @@ import {
   PROTOCOL_LEVELS,
   type ReceivedDatagram,
   type ReportMessage,
-  sealEnvelope,
   wrapForRelay,
 } from "../../../../src/engine/wire/mod.ts";
 import { anyMessage } from "./arbitrary_message.ts";
@@ -25,10 +25,10 @@ const key = (id: string, fill: number) => ({ id, secret: new Uint8Array(32).fill
 const OLD = key("old", 1);
 const NEW = key("new", 2);
 const KEYS: ClusterKeys = [OLD];
-const A = nodeName("a");
-const B = nodeName("b");
-const ETH0 = linkName("bcast:eth0");
-const ETH1 = linkName("ucast:eth1");
+const A = asNodeName("a");
+const B = asNodeName("b");
+const ETH0 = asLinkName("bcast:eth0");
+const ETH1 = asLinkName("ucast:eth1");
 const WANT: Message = { kind: "want", lost: [] };
 const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 
@@ -153,7 +153,7 @@ Deno.test("each kind of invalid datagram is rejected with its own reason", () =>
   assertEquals(problem(receiver, one(codecOf(A, 1, KEYS, "other"))), "foreignCluster");
   assertEquals(problem(receiver, one(codecOf(A, 1, [NEW]))), "unknownKey");
   assertEquals(problem(receiver, one(codecOf(A, 1, [key("old", 9)]))), "badSignature");
-  assertEquals(problem(receiver, one(codecOf(nodeName("c")))), "unknownNode");
+  assertEquals(problem(receiver, one(codecOf(asNodeName("c")))), "unknownNode");
   assertEquals(problem(receiver, new Uint8Array(MAX_DATAGRAM_BYTES + 1)), "oversized");
   assertEquals(problem(receiver, one(codecOf()).slice(0, 60)), "truncated");
   assertEquals(problem(receiver, new TextEncoder().encode("###\nt=status\n")), "foreignProtocol");
@@ -252,7 +252,7 @@ Deno.test("a signed message that cannot be decoded is still accepted as a sign o
   const read = (receiver: MessageCodec, text: string, seq: number) => {
     const body = new TextEncoder().encode(text);
     const envelope = { cluster: "web", from: A, generation: 1, seq, part: 0, parts: 1, body };
-    const results = receiver.read(sealEnvelope(envelope, OLD), ETH0);
+    const results = receiver.read(encodeAndSignDatagram(envelope, OLD), ETH0);
     assert(results.ok && results.value !== null);
     const { refused, first, verified, at, message } = results.value;
     return [refused?.why, first, verified, at, message];
@@ -327,7 +327,7 @@ Deno.test("an encrypted, relayed IPv6 packet fits an MTU of 1280 with names of a
     const name = "n".repeat(length);
     const sender = new MessageCodec(
       name,
-      nodeName(name),
+      asNodeName(name),
       1,
       [key(name, 1)],
       new Set(),
@@ -354,7 +354,7 @@ Deno.test("the 1200-byte fragments of earlier versions are still accepted", () =
       parts: 2,
       body,
     };
-    return receiver.read(sealEnvelope(envelope, OLD), ETH0);
+    return receiver.read(encodeAndSignDatagram(envelope, OLD), ETH0);
   });
   assertEquals(read.map((each) => each.ok && each.value?.message), [null, long(2)]);
 });
@@ -395,7 +395,7 @@ Deno.test("a datagram is rejected if its generation or sequence number is out of
   };
   for (const [generation, seq] of [[2 ** 60, 1], [1, 2 ** 60]] as const) {
     assertEquals(
-      problem(codecOf(B), sealEnvelope({ ...envelope, generation, seq }, OLD)),
+      problem(codecOf(B), encodeAndSignDatagram({ ...envelope, generation, seq }, OLD)),
       "malformed",
     );
   }

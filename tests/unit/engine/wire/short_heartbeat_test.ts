@@ -5,13 +5,13 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
-import { type ClusterKeys, linkName, nodeName } from "../../../../src/model/mod.ts";
+import { asLinkName, asNodeName, type ClusterKeys } from "../../../../src/model/mod.ts";
 import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../../../src/engine/wire/mod.ts";
 import { messages } from "./arbitrary_message.ts";
 
 const KEYS: ClusterKeys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
-const [A, B] = [nodeName("a"), nodeName("b")];
-const LINK = linkName("bcast:eth0");
+const [A, B] = [asNodeName("a"), asNodeName("b")];
+const LINK = asLinkName("bcast:eth0");
 const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 /** Longer than the interval between full heartbeats. */
 const LATER = 6000;
@@ -123,7 +123,7 @@ Deno.test("an outdated short heartbeat that arrives after a newer full heartbeat
 Deno.test("short heartbeats are not sent while a peer's protocol version is unknown", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
-  pair.a.configure(KEYS, new Set([B, nodeName("c")]), false);
+  pair.a.configure(KEYS, new Set([B, asNodeName("c")]), false);
   const [first, second] = [pair.send(message), pair.send(message)];
   assertEquals(lengthOf(first), lengthOf(second));
 });

@@ -4,7 +4,7 @@ import { assert } from "@std/assert";
 import fc from "fast-check";
 import { readCib } from "../../../../src/interop/cib/mod.ts";
 import {
-  buildSimulationDocument,
+  buildSimulationResultJson,
   renderSimulationLines,
   simulatePacemakerCluster,
 } from "../../../../src/views/simulation/mod.ts";
@@ -84,7 +84,7 @@ Deno.test("readCib either rejects a mutated CIB with reasons or returns input th
       good += 1;
       const simulation = simulatePacemakerCluster(read.value, true);
       assert(renderSimulationLines(simulation, { date: null }).length > 0);
-      JSON.stringify(buildSimulationDocument(simulation));
+      JSON.stringify(buildSimulationResultJson(simulation));
     }),
     fuzzRuns(300),
   );

@@ -1,6 +1,6 @@
 /** Tests changes in Pacemaker's model applied to an existing cluster.toml. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { formatProblem, parseConfig, readTomlValue } from "../../../../src/config/mod.ts";
+import { formatConfigProblem, parseConfig, readTomlValue } from "../../../../src/config/mod.ts";
 import { applyCibChanges, type CibChange } from "../../../../src/interop/convert/mod.ts";
 import {
   parseCrmConfigureArguments,
@@ -48,7 +48,7 @@ function attempt(steps: readonly Step[], replace = false): ReturnType<typeof app
 function valid(applied: ReturnType<typeof attempt>): string {
   assert(applied.ok, applied.ok ? "" : applied.problem);
   const { config, problems } = parseConfig(applied.value.text, "cluster.toml");
-  assert(config !== null, `${problems.map(formatProblem).join("\n")}\n${applied.value.text}`);
+  assert(config !== null, `${problems.map(formatConfigProblem).join("\n")}\n${applied.value.text}`);
   return applied.value.text;
 }
 

@@ -5,8 +5,8 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  type ConversionDiagnostic,
   convertConfigFiles,
+  type StatementConversionDiagnostic,
 } from "../../../../src/interop/convert/mod.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
@@ -38,5 +38,5 @@ for (const name of names) {
   });
 }
 
-const placeOf = ({ statement: { file, line, column } }: ConversionDiagnostic): string =>
+const placeOf = ({ statement: { file, line, column } }: StatementConversionDiagnostic): string =>
   `${file}:${line}:${column}`;

@@ -5,7 +5,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { ConvertedConfigBuilder } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
-import { ConversionOutcomes } from "../../../../src/interop/convert/statement.ts";
+import { StatementConversionTracker } from "../../../../src/interop/convert/statement.ts";
 import { STOPPED_RESOURCE_REPORT } from "../../../../src/model/mod.ts";
 import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import {
@@ -23,7 +23,7 @@ function converted(kind: string, definition: string, onB = definition) {
     text: (`${text}, vrrp_instance V { interface eth0, virtual_router_id 1, priority ${priority},` +
       `virtual_ipaddress { 10.0.0.9/24 }, track_${kind} { c } }`).replaceAll(",", "\n"),
   }));
-  const account = new ConversionOutcomes();
+  const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   convertKeepalived({ files, draft, account, randomBytes: (count) => new Uint8Array(count) });
   const { config, problems } = parseConfig(draft.lines.join("\n"), "");

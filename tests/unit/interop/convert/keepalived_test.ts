@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { ConvertedConfigBuilder } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
-import { ConversionOutcomes } from "../../../../src/interop/convert/statement.ts";
+import { StatementConversionTracker } from "../../../../src/interop/convert/statement.ts";
 import type { LocalHostFacts } from "../../../../src/interop/convert/task.ts";
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
 import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
@@ -24,7 +24,7 @@ const SOURCES = [...Deno.readDirSync(FOLDER)].map(({ name }) => name).toSorted()
   );
 
 interface Converted {
-  readonly account: ConversionOutcomes;
+  readonly account: StatementConversionTracker;
   readonly toml: string;
   readonly errors: readonly string[];
   readonly config: ClusterConfig | null;
@@ -35,7 +35,7 @@ function converted(
   texts: Readonly<Record<string, string>>,
   here: LocalHostFacts | null = null,
 ): Converted {
-  const account = new ConversionOutcomes();
+  const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   const files = Object.entries(texts).map(([name, text]) => ({ name, text }));
   const task = { files, draft, account, randomBytes: (count: number) => new Uint8Array(count) };

@@ -3,7 +3,7 @@
  * equivalent hb commands.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
+import { IMITATED_TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
 import { localNodeView, n2 } from "../../views/status/documents.ts";
 import { FENCING } from "../../views/status/fencing.ts";
 import { callTool, type ToolTestOptions } from "./call_tool.ts";
@@ -225,7 +225,7 @@ Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a
 });
 
 Deno.test("no tool fails silently on unknown or missing arguments", async () => {
-  for (const name of TOOL_NAMES) {
+  for (const name of IMITATED_TOOL_NAMES) {
     for (const args of ["", " --zork", " -x", " --help", " status"]) {
       const { status, hb, said, complaints } = await callTool(`${name}${args}`);
       const hasResponded = hb.length > 0 || status === 0 || said.length + complaints.length > 0;

@@ -1,6 +1,6 @@
 /** Tool calls on which the PAF, pgsql and ping resource agents depend. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
 import { callTool, TOOL_CONFIG, TOOL_SNAPSHOT, type ToolTestOptions } from "./call_tool.ts";
 
 Deno.test("crm_resource returns a clone's notify attribute when queried for its primitive, as the PAF agent requires", async () => {
@@ -30,7 +30,7 @@ Deno.test("a primitive inherits meta attributes from its group, its clone and th
 Deno.test("the tools ignore the case of node names, which pgsql converts to lower case", async () => {
   const nodes = TOOL_SNAPSHOT.nodes!.map((node) => ({
     ...node,
-    name: nodeName(node.name.toUpperCase()),
+    name: asNodeName(node.name.toUpperCase()),
   }));
   const around: ToolTestOptions = { scene: { nodes }, env: { HB_NODE: "N1" } };
   for (

@@ -1,8 +1,8 @@
 /** Runs a tool as an agent on n1 would, against a fake daemon that serves a fixed status. */
-import { runTool } from "../../../../src/interop/tools/mod.ts";
+import { runImitatedTool } from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
-import { unitName } from "../../../../src/model/mod.ts";
-import type { Snapshot } from "../../../../src/engine/node/mod.ts";
+import { asUnitName } from "../../../../src/model/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../../src/engine/node/mod.ts";
 import {
   localNodeView,
   peerView,
@@ -19,7 +19,7 @@ const N2 = peerView().name;
  * The fixture cluster's status: pg is promoted on n1 and unpromoted on n2, and vip runs on n1. Each
  * node has its own attributes.
  */
-export const TOOL_SNAPSHOT: Partial<Snapshot> = {
+export const TOOL_SNAPSHOT: Partial<ClusterStatusSnapshot> = {
   properties: { "no-quorum-policy": "stop", pg_REPL_INFO: "n1|1" },
   nodes: [
     localNodeView({
@@ -37,7 +37,7 @@ export const TOOL_SNAPSHOT: Partial<Snapshot> = {
     unitViewOf([
       resourceViewOf("vip", "hb:vip", [reportOnNode(N1, "started"), reportOnNode(N2, "stopped")]),
     ], {
-      name: unitName("vip"),
+      name: asUnitName("vip"),
       isGroup: false,
     }),
     unitViewOf([
@@ -51,12 +51,12 @@ export const TOOL_SNAPSHOT: Partial<Snapshot> = {
         }),
       ]),
     ], {
-      name: unitName("pg-clone"),
+      name: asUnitName("pg-clone"),
       isGroup: false,
-      clone: { of: unitName("pg"), promotable: true, unique: false, max: 2, promotedMax: 1 },
+      clone: { of: asUnitName("pg"), promotable: true, unique: false, max: 2, promotedMax: 1 },
     }),
     unitViewOf([resourceViewOf("gone", "ocf:heartbeat:Dummy", [reportOnNode(N1, "stopped")])], {
-      name: unitName("gone"),
+      name: asUnitName("gone"),
       isGroup: false,
     }),
   ],
@@ -130,7 +130,7 @@ export interface ToolTestOptions {
   readonly noDaemon?: boolean;
   readonly watched?: boolean;
   /** Overrides fields of `TOOL_SNAPSHOT`. */
-  readonly scene?: Partial<Snapshot>;
+  readonly scene?: Partial<ClusterStatusSnapshot>;
 }
 
 /** Runs a tool's command line, which is split at spaces. */
@@ -139,7 +139,7 @@ export async function callTool(typed: string, options: ToolTestOptions = {}): Pr
   const complaints: string[] = [];
   const asked: (readonly [string, unknown])[] = [];
   const [name = "", ...args] = typed.split(" ");
-  const outcome = await runTool(name, args, {
+  const outcome = await runImitatedTool(name, args, {
     print: (text) => void said.push(...text.split("\n")),
     printError: (text) => void complaints.push(text),
     environment: (variable) => ({ HB_NODE: "n1", ...options.env })[variable],

@@ -3,7 +3,7 @@
  * Pacemaker.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { unitName } from "../../../../src/model/mod.ts";
+import { asUnitName } from "../../../../src/model/mod.ts";
 import {
   FAILED_MONITOR,
   n1,
@@ -37,7 +37,7 @@ const SCENE = {
           history: [FAILED_MONITOR],
         }),
       ]),
-    ], { name: unitName("g-web") }),
+    ], { name: asUnitName("g-web") }),
   ],
 };
 

@@ -4,7 +4,11 @@
  */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
-import { runTool, TOOL_NAMES, type ToolOutcome } from "../../../../src/interop/tools/mod.ts";
+import {
+  IMITATED_TOOL_NAMES,
+  type ImitatedToolOutcome,
+  runImitatedTool,
+} from "../../../../src/interop/tools/mod.ts";
 import { ok } from "../../../../src/base/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../../model/hostile_text.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../../views/status/documents.ts";
@@ -17,7 +21,7 @@ import { callTool, TOOL_CONFIG } from "./call_tool.ts";
 const TABS_OF_CRM_MON = /\t\(\S+\):\t|\t: /;
 
 interface ToolOutput {
-  readonly status: ToolOutcome | null;
+  readonly status: ImitatedToolOutcome | null;
   readonly lines: readonly string[];
 }
 
@@ -30,7 +34,7 @@ async function run(name: string, args: readonly string[], text: string): Promise
   const values = { x: text, [text]: text };
   const attributes = { transient: values, permanent: values, utilization: {} };
   const nodes = [localNodeView({ attributes }), peerView({ attributes })];
-  const status = await runTool(name, args, {
+  const status = await runImitatedTool(name, args, {
     print: (line) => void lines.push(line.replace(TABS_OF_CRM_MON, " ")),
     printError: (line) => void lines.push(line),
     environment: () => undefined,
@@ -71,7 +75,7 @@ Deno.test("control characters in attributes are escaped and add no output lines"
 
 Deno.test("every tool escapes control characters in its arguments", () => {
   return fc.assert(fc.asyncProperty(
-    fc.constantFrom(...TOOL_NAMES),
+    fc.constantFrom(...IMITATED_TOOL_NAMES),
     fc.constantFrom("", "-n", "-N", "-r", "--"),
     hostileText,
     async (name, option, text) => {

@@ -4,7 +4,10 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import { statOrNull } from "../../../../src/host/file/stat.ts";
-import { isRefusedToolCall, TOOL_NAMES_FOR_AGENTS } from "../../../../src/interop/tools/mod.ts";
+import {
+  didToolCallFailWithMessage,
+  TOOL_NAMES_FOR_AGENTS,
+} from "../../../../src/interop/tools/mod.ts";
 import { callTool } from "./call_tool.ts";
 import { extractToolCalls } from "./extract_calls.ts";
 import { readPage, sectionText } from "../../../contracts/docs/markdown.ts";
@@ -56,7 +59,7 @@ async function isRefused({ words }: AgentCall): Promise<boolean> {
   if (!TOOL_NAMES_FOR_AGENTS.includes(words[0] ?? "")) return true;
   const typed = words.map((word) => word.replaceAll(" ", "_")).join(" ");
   const { status, complaints } = await callTool(typed, { env: { OCF_RESOURCE_INSTANCE: "pg" } });
-  return status !== null && isRefusedToolCall(status, complaints);
+  return status !== null && didToolCallFailWithMessage(status, complaints);
 }
 
 Deno.test("extractToolCalls finds calls through variables, in substitutions and in Python", () => {

@@ -3,17 +3,17 @@ import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { createHash } from "node:crypto";
 import { parseAgentMetadataXml } from "../../../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import type { PcsAgent } from "../../../../src/interop/convert/pcs/agents.ts";
+import type { AgentNameAndMetadata } from "../../../../src/interop/convert/pcs/agents.ts";
 import {
-  type ConfigEditRequest,
-  type HbCommandsRequest,
-  runTool,
+  type ConfigEditToApply,
+  type HbCommandsToRun,
+  runImitatedTool,
 } from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import {
+  asNodeName,
   type ClusterConfig,
   NO_RUNTIME_RESOURCE_OVERRIDES,
-  nodeName,
 } from "../../../../src/model/mod.ts";
 import { parseXml } from "../../../../src/base/xml/mod.ts";
 import { statusDocumentOf } from "../../views/status/documents.ts";
@@ -59,7 +59,7 @@ class Cluster {
   async #run(args: readonly string[], expected: number): Promise<string> {
     const output: string[] = [];
     this.effects = [];
-    const run = (request: HbCommandsRequest | ConfigEditRequest): Promise<number> => {
+    const run = (request: HbCommandsToRun | ConfigEditToApply): Promise<number> => {
       if ("hb" in request) this.effects.push(...request.hb.map((words) => words.join(" ")));
       else {
         const edited = request.edit(this.text);
@@ -73,7 +73,7 @@ class Cluster {
       return Promise.resolve(0);
     };
     const query = <Value>(value: Value) => (this.queries++, Promise.resolve(ok(value)));
-    const outcome = await runTool("pcs", args, {
+    const outcome = await runImitatedTool("pcs", args, {
       print: (line) => void output.push(line),
       printError: (line) => void output.push(line),
       environment: () => undefined,
@@ -90,7 +90,7 @@ class Cluster {
         writeFile: (path, text) => (this.files.set(path, text), Promise.resolve(null)),
         findAgents: () =>
           Promise.resolve(
-            new Map<string, readonly PcsAgent[]>([
+            new Map<string, readonly AgentNameAndMetadata[]>([
               ["App", [APP]],
               ["Twin", [APP, APP]],
               ...FENCE_AGENTS,
@@ -509,7 +509,7 @@ Deno.test("pcs quorum unblock runs hb fence confirm for the nodes that wait_for_
   const cluster = new Cluster();
   await cluster.refuses("quorum unblock --force", /not waiting for nodes/);
   await cluster.refuses("quorum expected-votes 1", /--override-quorum/);
-  const waitsFor = [nodeName("n2")];
+  const waitsFor = [asNodeName("n2")];
   cluster.scene = { ...TOOL_SNAPSHOT, quorum: { held: false, votes: 1, of: 2, waitsFor } };
   await cluster.pcs("quorum unblock");
   assertEquals(cluster.effects, ["fence confirm n2"]);

@@ -9,9 +9,13 @@ import {
   type ResourceRow,
 } from "../../../../src/views/crm_mon/mod.ts";
 import { withoutColour } from "../../../../src/base/mod.ts";
-import { nodeName, unitName } from "../../../../src/model/mod.ts";
-import type { ResourceOnNode, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
-import { clusterRowsOf } from "../../../../src/views/status/mod.ts";
+import { asNodeName, asUnitName } from "../../../../src/model/mod.ts";
+import type {
+  ResourceStatusOnNode,
+  ResourceView,
+  UnitView,
+} from "../../../../src/engine/node/mod.ts";
+import { crmMonNodeAndUnitRowsOf } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
   peerView,
@@ -23,12 +27,12 @@ import {
 
 const LAYOUT = { depth: 2, paint: withoutColour, inactive: true, columns: null };
 
-const node1 = nodeName("node1");
-const node2 = nodeName("node2");
+const node1 = asNodeName("node1");
+const node2 = asNodeName("node2");
 
 const dummy = (
   id: string,
-  place: ResourceOnNode,
+  place: ResourceStatusOnNode,
   changes: Partial<ResourceView> = {},
 ): ResourceView => ({
   ...resourceViewOf(id, "ocf:pacemaker:Dummy", [place, reportOnNode(node2, "stopped")]),
@@ -36,14 +40,14 @@ const dummy = (
 });
 
 const alone = (one: ResourceView, changes: Partial<UnitView> = {}): UnitView =>
-  unitViewOf([one], { name: unitName(one.id), isGroup: false, ...changes });
+  unitViewOf([one], { name: asUnitName(one.id), isGroup: false, ...changes });
 
 Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in crm_simulate", async () => {
   const golden = new URL("../../../golden/simulation/odd_states.txt", import.meta.url);
   const [, list = ""] = /Full List of Resources:\n([\s\S]*?)\n\n/
     .exec(await Deno.readTextFile(golden)) ?? [];
   const left = { managed: false, targetRole: "stopped" } as const;
-  const { units } = clusterRowsOf(snapshotOf({
+  const { units } = crmMonNodeAndUnitRowsOf(snapshotOf({
     node: node1,
     nodes: [localNodeView({ name: node1 }), peerView({ name: node2 })],
     units: [
@@ -54,7 +58,7 @@ Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in 
       alone(dummy("c", reportOnNode(node1, "stopped"), { managed: false })),
       alone(dummy("d", reportOnNode(node1, "started"), { targetRole: "stopped" })),
       unitViewOf([dummy("g1", reportOnNode(node1, "started"), left)], {
-        name: unitName("g"),
+        name: asUnitName("g"),
         ...left,
       }),
     ],

@@ -11,7 +11,7 @@ import {
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import {
-  buildSimulationDocument,
+  buildSimulationResultJson,
   explainPlacement,
   renderSimulationLines,
   type Simulation,
@@ -45,7 +45,7 @@ function daemonOrder(input: ScheduleInput): readonly string[] {
 function simulatedOrder(simulation: Simulation): readonly string[] {
   const earlier = new Map<number, ReadonlySet<number>>();
   const names = new Map<number, string>();
-  return buildSimulationDocument(simulation).actions.flatMap(
+  return buildSimulationResultJson(simulation).actions.flatMap(
     ({ id, after, task, resource, node, pseudo }) => {
       const all = new Set(after.flatMap((one) => [one, ...earlier.get(one)!]));
       earlier.set(id, all);

@@ -1,6 +1,6 @@
 /** Tests which events cause alerts, which node sends each alert, and what the alerts contain. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { nodeName, resourceId } from "../../../../src/model/mod.ts";
+import { asNodeName, asResourceId } from "../../../../src/model/mod.ts";
 import type { Event } from "../../../../src/engine/node/mod.ts";
 import {
   type Alert,
@@ -21,7 +21,7 @@ const second = {
 };
 
 Deno.test("only the first online node sends the alert when another node is lost or joins", () => {
-  const gone = nodeName("n3");
+  const gone = asNodeName("n3");
   const died: Event = { kind: "peerDead", node: gone, silent: 1000 };
   assertEquals(alertForEvent(died, snapshot), {
     kind: "node",
@@ -40,7 +40,7 @@ Deno.test("only the first online node sends the alert when another node is lost 
 Deno.test("a node sends alerts for its own operations, except successful monitors", () => {
   const operation = (action: "start" | "monitor", good: boolean): Event => ({
     kind: "operation",
-    resource: resourceId("web"),
+    resource: asResourceId("web"),
     action,
     good,
     meaning: good ? "ok" : "not running",

@@ -1,5 +1,5 @@
 /** A status that also produces the metrics which are normally absent. */
-import { resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId } from "../../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import { n1, n2, web } from "./documents.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS } from "./guarded.ts";
@@ -22,10 +22,10 @@ const units = snapshot.units.map((unit) => ({
 }));
 const externalChecks = {
   failures: [],
-  unreachable: [{ resource: resourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
+  unreachable: [{ resource: asResourceId("vip"), check: "", from: n2, detail: "", advice: "" }],
 };
-const strays = [{ resource: resourceId("vip"), kind: "unit", name: "vip.service" }] as const;
-const failed = [{ unit: web, resource: resourceId("vip"), reason: "no interface" }];
+const strays = [{ resource: asResourceId("vip"), kind: "unit", name: "vip.service" }] as const;
+const failed = [{ unit: web, resource: asResourceId("vip"), reason: "no interface" }];
 const readiness = { verified: true, failed, inconclusive: [], excluded: [] };
 export const ALL_METRICS: StatusDocument = {
   ...STATUS_WITH_FAILING_SAFEGUARDS,

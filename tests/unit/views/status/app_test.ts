@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { createStatusApp } from "../../../../src/views/status/mod.ts";
+import { createStatusHttpApp } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
   eth0,
@@ -22,7 +22,7 @@ interface Init {
 }
 
 const ask = (document: StatusDocument, path: string, init: Init = {}) =>
-  createStatusApp(() => document).request(path, init);
+  createStatusHttpApp(() => document).request(path, init);
 
 async function statusOf(document: StatusDocument, path: string): Promise<number> {
   const response = await ask(document, path);

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
   type StatusDocument,
 } from "../../../../src/views/status/mod.ts";
@@ -8,7 +8,7 @@ import { statusDocumentOf, statusTextOf } from "./documents.ts";
 import { ARBITER } from "./guarded.ts";
 
 async function metricOf(document: StatusDocument): Promise<string | undefined> {
-  const response = await createStatusApp(() => document).request("/metrics");
+  const response = await createStatusHttpApp(() => document).request("/metrics");
   return /^hb_arbiter_writable (.*)/m.exec(await response.text())?.[1];
 }
 

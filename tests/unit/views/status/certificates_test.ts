@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
   type StatusDocument,
 } from "../../../../src/views/status/mod.ts";
@@ -40,7 +40,7 @@ Deno.test("a certificate's expiry appears in the status and the metrics", async 
     statusTextOf(document),
     /Certificate expires soon: https:\/\/shop\/ of \S+ on \S+ has 3d 0h/,
   );
-  const metrics = await (await createStatusApp(() => document).request("/metrics")).text();
+  const metrics = await (await createStatusHttpApp(() => document).request("/metrics")).text();
   const value = /^hb_certificate_expiry_timestamp_seconds\{.*\} (.*)/m.exec(metrics)?.[1];
   assertEquals(Number(value), (document.madeAt + 3 * DAY) / 1000);
 });

@@ -2,7 +2,11 @@
  * Fixtures for the status views: each kind of clone on three nodes, and resources that are
  * disabled, unmanaged or in maintenance.
  */
-import { NO_RUNTIME_RESOURCE_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
+import {
+  asResourceId,
+  asUnitName,
+  NO_RUNTIME_RESOURCE_OVERRIDES,
+} from "../../../../src/model/mod.ts";
 import type { CloneView, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
@@ -20,7 +24,7 @@ import {
 export const THREE_NODE_VIEWS = [localNodeView(), peerView(), peerView({ name: n3 })];
 
 const clone = (of: string, changes: Partial<CloneView> = {}): CloneView => ({
-  of: resourceId(of),
+  of: asResourceId(of),
   promotable: false,
   unique: false,
   max: 3,
@@ -35,7 +39,7 @@ const cloned = (
   changes: Partial<UnitView> = {},
 ): UnitView =>
   unitViewOf(resources, {
-    name: unitName(name),
+    name: asUnitName(name),
     isGroup: false,
     clone: view,
     holder: null,
@@ -125,6 +129,6 @@ export const STATUS_WITH_OVERRIDES: StatusDocument = statusDocumentOf({
       reportOnNode(n1, "stopped"),
       reportOnNode(n2, "stopped"),
       reportOnNode(n3, "started"),
-    ])], { name: unitName("app"), isGroup: false, holder: n3 }),
+    ])], { name: asUnitName("app"), isGroup: false, holder: n3 }),
   ],
 });

@@ -1,8 +1,8 @@
 /** Warnings about a configuration that differs between nodes or is not active yet. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import type { Snapshot } from "../../../../src/engine/node/mod.ts";
+import type { ClusterStatusSnapshot } from "../../../../src/engine/node/mod.ts";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
   renderStatusPageHtml,
   type StatusDocument,
@@ -22,8 +22,10 @@ import { assertGolden } from "./golden.ts";
 const texts = (document: StatusDocument): readonly string[] =>
   statusWarningsOf(document).map(({ text }) => text);
 
-const nextOf = (next: Snapshot["config"]["next"], changes: Partial<Snapshot> = {}) =>
-  statusDocumentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
+const nextOf = (
+  next: ClusterStatusSnapshot["config"]["next"],
+  changes: Partial<ClusterStatusSnapshot> = {},
+) => statusDocumentOf({ config: { outdated: false, next, keyless: [] }, ...changes });
 
 const CHANGES = ["nodes", "deadtime"];
 const UNREAD = "the node has not loaded the new configuration. Run there: systemctl reload hb";
@@ -93,7 +95,7 @@ Deno.test("the status distinguishes a quorum configuration mismatch from other m
 
 Deno.test("/metrics reports a pending and an outdated configuration", async () => {
   const metrics = async (document: StatusDocument) =>
-    await (await createStatusApp(() => document).request("/metrics")).text();
+    await (await createStatusHttpApp(() => document).request("/metrics")).text();
   assertStringIncludes(await metrics(waiting), "\nhb_config_waits 1\n");
   assertStringIncludes(await metrics(statusDocumentOf({})), "\nhb_config_waits 0\n");
   const behind = statusDocumentOf({ config: { outdated: true, next: null, keyless: [] } });

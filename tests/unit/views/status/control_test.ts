@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { createControlApp, createStatusApp } from "../../../../src/views/status/mod.ts";
+import { createControlApp, createStatusHttpApp } from "../../../../src/views/status/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { statusDocumentOf } from "./documents.ts";
 
@@ -101,5 +101,5 @@ Deno.test("only the control socket serves the active configuration", async () =>
   });
   const { inForce } = await (await app.request("/control/config")).json();
   assertEquals(inForce, "[cluster]\n# \u001b\n");
-  assertEquals((await createStatusApp(source).request("/control/config")).status, 404);
+  assertEquals((await createStatusHttpApp(source).request("/control/config")).status, 404);
 });

@@ -1,20 +1,20 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import {
+  asFenceDeviceName,
+  asLinkName,
+  asPingNodeName,
+  asResourceId,
   type Event,
-  fenceDeviceName,
   INFINITY,
-  linkName,
-  pingName,
-  resourceId,
 } from "../../../../src/model/mod.ts";
 import { describeEvent } from "../../../../src/views/status/mod.ts";
 import { CONFIG_EVENTS, type EventDescriptionCases } from "./config_events.ts";
 import { n1, n2, web } from "./documents.ts";
 
-const vip = resourceId("vip");
-const link = linkName("ucast:eth1");
-const ipmi = fenceDeviceName("ipmi");
-const gateway = pingName("192.0.2.1");
+const vip = asResourceId("vip");
+const link = asLinkName("ucast:eth1");
+const ipmi = asFenceDeviceName("ipmi");
+const gateway = asPingNodeName("192.0.2.1");
 
 /** At least one case for each kind of event. A missing kind is a type error. */
 const TABLE: EventDescriptionCases = {
@@ -115,13 +115,13 @@ const TABLE: EventDescriptionCases = {
     ],
   ],
   strayFound: [[
-    { node: n2, stray: { resource: resourceId("data"), kind: "fstab", name: "srv.mount" } },
+    { node: n2, stray: { resource: asResourceId("data"), kind: "fstab", name: "srv.mount" } },
     "warning",
     "Unit enabled: /etc/fstab on n2 starts srv.mount at boot, outside of hb. Add the option " +
     "noauto to its entry. Run on n2: systemctl daemon-reload",
   ]],
   strayCleared: [[
-    { node: n2, stray: { resource: resourceId("nginx"), kind: "unit", name: "nginx.service" } },
+    { node: n2, stray: { resource: asResourceId("nginx"), kind: "unit", name: "nginx.service" } },
     "info",
     "Warning cleared: nginx.service on n2 is no longer reported as active outside of hb",
   ]],
@@ -129,7 +129,7 @@ const TABLE: EventDescriptionCases = {
     {
       node: n1,
       from: n2,
-      resource: resourceId("nginx"),
+      resource: asResourceId("nginx"),
       check: "tcp://10.0.0.9:80",
       detail: "refused",
       advice: "Open it",
@@ -139,7 +139,7 @@ const TABLE: EventDescriptionCases = {
     "(refused), so clients may be unable to reach it. Open it",
   ]],
   externalCheckCleared: [[
-    { node: n1, resource: resourceId("nginx") },
+    { node: n1, resource: asResourceId("nginx") },
     "info",
     "External health check warning cleared: nginx on n1",
   ]],
@@ -292,7 +292,7 @@ const TABLE: EventDescriptionCases = {
     "Node stalled: this node did not run for 1m 1s (paused or overloaded)",
   ]],
   releasing: [[
-    { why: "quorum is lost", resources: [vip, resourceId("nginx")] },
+    { why: "quorum is lost", resources: [vip, asResourceId("nginx")] },
     "error",
     "Stopping resources: vip and nginx, because quorum is lost",
   ]],
@@ -368,7 +368,7 @@ const TABLE: EventDescriptionCases = {
     ],
   ],
   renamed: [[
-    { resource: vip, from: resourceId("ip") },
+    { resource: vip, from: asResourceId("ip") },
     "info",
     "Resource renamed: the service of ip keeps running as vip",
   ]],

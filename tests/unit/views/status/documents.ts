@@ -1,33 +1,33 @@
 /** Status documents for tests: two nodes, a link of each kind, the group `web` of vip and nginx. */
 import {
   type AgentAction,
-  type HistoryEntry,
+  asLinkName,
+  asNodeName,
+  asResourceId,
+  asUnitName,
+  type FinishedOperationReport,
   INFINITY,
-  linkName,
   NO_RUNTIME_RESOURCE_OVERRIDES,
-  nodeName,
   parseAgentRef,
-  resourceId,
   type ResourceState,
-  unitName,
 } from "../../../../src/model/mod.ts";
 import type {
+  ClusterStatusSnapshot,
   NodeView,
-  ResourceOnNode,
+  ResourceStatusOnNode,
   ResourceView,
-  Snapshot,
 } from "../../../../src/engine/node/mod.ts";
 import { renderStatusText, type StatusDocument } from "../../../../src/views/status/mod.ts";
 
 /** Sun Nov 22 2026 08:52:13 UTC */
 export const FIXTURE_TIME = Date.UTC(2026, 10, 22, 8, 52, 13);
 
-export const n1 = nodeName("n1");
-export const n2 = nodeName("n2");
-export const n3 = nodeName("n3");
-export const web = unitName("web");
-export const eth0 = linkName("bcast:eth0");
-export const eth1 = linkName("ucast:eth1");
+export const n1 = asNodeName("n1");
+export const n2 = asNodeName("n2");
+export const n3 = asNodeName("n3");
+export const web = asUnitName("web");
+export const eth0 = asLinkName("bcast:eth0");
+export const eth1 = asLinkName("ucast:eth1");
 
 /** Renders the status as a single string. */
 export const statusTextOf = (...drawn: Parameters<typeof renderStatusText>): string =>
@@ -94,7 +94,9 @@ export function peerView(changes: Partial<NodeView> = {}): NodeView {
   };
 }
 
-export function operationEntry(changes: Partial<HistoryEntry> = {}): HistoryEntry {
+export function operationEntry(
+  changes: Partial<FinishedOperationReport> = {},
+): FinishedOperationReport {
   return {
     action: "start",
     interval: 0,
@@ -121,8 +123,8 @@ export const FAILED_MONITOR = operationEntry({
 export function reportOnNode(
   node: NodeView["name"],
   state: ResourceState,
-  changes: Partial<ResourceOnNode> & { readonly busy?: AgentAction | null } = {},
-): ResourceOnNode {
+  changes: Partial<ResourceStatusOnNode> & { readonly busy?: AgentAction | null } = {},
+): ResourceStatusOnNode {
   const history = state === "started"
     ? [operationEntry()]
     : [operationEntry({ action: "stop", took: 86 })];
@@ -130,11 +132,11 @@ export function reportOnNode(
   return { node, state, promoted: false, busy: null, ...failures, history, ...changes };
 }
 
-export function resourceViewOf(id: string, agent: string, places: readonly ResourceOnNode[]) {
+export function resourceViewOf(id: string, agent: string, places: readonly ResourceStatusOnNode[]) {
   const parsed = parseAgentRef(agent);
   if (!parsed.ok) throw new Error(parsed.problem);
   const view: ResourceView = {
-    id: resourceId(id),
+    id: asResourceId(id),
     agent: parsed.value,
     targetRole: null,
     managed: true,
@@ -146,15 +148,17 @@ export function resourceViewOf(id: string, agent: string, places: readonly Resou
 }
 
 /** The resources vip and nginx, both with the given reports. */
-export const webResourcesOn = (...places: readonly ResourceOnNode[]): readonly ResourceView[] => [
+export const webResourcesOn = (
+  ...places: readonly ResourceStatusOnNode[]
+): readonly ResourceView[] => [
   resourceViewOf("vip", "hb:vip", places),
   resourceViewOf("nginx", "lsb:nginx", places),
 ];
 
 export function unitViewOf(
   resources: readonly ResourceView[],
-  changes: Partial<Snapshot["units"][number]> = {},
-): Snapshot["units"][number] {
+  changes: Partial<ClusterStatusSnapshot["units"][number]> = {},
+): ClusterStatusSnapshot["units"][number] {
   const { holder = n1 } = changes;
   return {
     name: web,
@@ -174,7 +178,7 @@ export function unitViewOf(
   };
 }
 
-export function snapshotOf(changes: Partial<Snapshot> = {}): Snapshot {
+export function snapshotOf(changes: Partial<ClusterStatusSnapshot> = {}): ClusterStatusSnapshot {
   return {
     cluster: "shop",
     node: n1,
@@ -229,7 +233,7 @@ const GUARANTEES: StatusDocument["promises"] = [
 
 /** Builds the status document of a healthy cluster, with the given changes. */
 export function statusDocumentOf(
-  changes: Partial<Snapshot> = {},
+  changes: Partial<ClusterStatusSnapshot> = {},
   more: Partial<StatusDocument> = {},
 ): StatusDocument {
   return {

@@ -1,10 +1,10 @@
 /** Fencing fixtures: two kinds of device, with past and pending actions. */
-import { type FenceAttempt, fenceDeviceName } from "../../../../src/model/mod.ts";
+import { asFenceDeviceName, type FenceAttempt } from "../../../../src/model/mod.ts";
 import type { FencingView } from "../../../../src/engine/node/mod.ts";
 import { FIXTURE_TIME, n1, n2, n3 } from "./documents.ts";
 
-export const ipmi = fenceDeviceName("ipmi-n2");
-const pdu = fenceDeviceName("pdu");
+export const ipmi = asFenceDeviceName("ipmi-n2");
+const pdu = asFenceDeviceName("pdu");
 
 /** Builds a fencing attempt, by default a successful reboot of n2 through its IPMI device. */
 export function fenceAttemptOf(serial: number, changes: Partial<FenceAttempt> = {}): FenceAttempt {

@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import type { ResourceOnNode } from "../../../../src/engine/node/mod.ts";
+import type { ResourceStatusOnNode } from "../../../../src/engine/node/mod.ts";
 import { statusWarningsOf } from "../../../../src/views/status/warnings/warnings.ts";
 import { PROMOTABLE_CLONE_VIEW } from "./clones.ts";
 import {
@@ -22,7 +22,7 @@ const DEMOTED = {
 };
 const LOCKED = { lastFailure: REFUSED_START, history: [REFUSED_START] };
 
-function adviceFor(former: ResourceOnNode, promoted = true, agent = "pgsql"): string {
+function adviceFor(former: ResourceStatusOnNode, promoted = true, agent = "pgsql"): string {
   const db = resourceViewOf("db", `ocf:heartbeat:${agent}`, [
     former,
     reportOnNode(n2, "started", { promoted }),

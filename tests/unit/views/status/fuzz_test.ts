@@ -3,9 +3,9 @@ import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
 import { UNKNOWN_HTTP_CALLER } from "../../../../src/daemon/http/server.ts";
-import { withToolEndpoint } from "../../../../src/daemon/http/tool_endpoint.ts";
-import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
-import { createControlApp, createStatusApp } from "../../../../src/views/status/mod.ts";
+import { withPacemakerToolEndpoint } from "../../../../src/daemon/http/tool_endpoint.ts";
+import { IMITATED_TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
+import { createControlApp, createStatusHttpApp } from "../../../../src/views/status/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../../support/fuzz.ts";
 import { statusDocumentOf } from "./documents.ts";
 
@@ -15,8 +15,8 @@ const control = createControlApp(() => document, (request) => {
   submitted.push(request);
   return Promise.resolve(null);
 }, { config: () => "", picture: () => null, uid: null });
-const status = createStatusApp(() => document);
-const tools = withToolEndpoint(control.fetch, () => document);
+const status = createStatusHttpApp(() => document);
+const tools = withPacemakerToolEndpoint(control.fetch, () => document);
 
 const words = fc.oneof(
   fc.constantFrom(...TRICKY_STRINGS, "n1", "web", "vip", "x"),
@@ -156,7 +156,7 @@ const ARGUMENTS = [
 
 Deno.test("the /tool endpoint for imitated Pacemaker commands returns 200 or 404 for arbitrary command names and arguments", async () => {
   const calls = fc.tuple(
-    fc.oneof(fc.constantFrom(...TOOL_NAMES), words),
+    fc.oneof(fc.constantFrom(...IMITATED_TOOL_NAMES), words),
     fc.constantFrom("n1", "", "constructor"),
     fc.constantFrom("vip", "", "toString"),
     fc.array(

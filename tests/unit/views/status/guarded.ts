@@ -2,7 +2,7 @@
  * Status fixtures for a cluster that uses every protection against split brain. It has a node with
  * two votes, a witness, fencing, an arbiter, watchdogs and ping nodes.
  */
-import { pingName } from "../../../../src/model/mod.ts";
+import { asPingNodeName } from "../../../../src/model/mod.ts";
 import type { ArbiterView, FencingView, NodeView } from "../../../../src/engine/node/mod.ts";
 import { localNodeView, n3, peerView, statusDocumentOf } from "./documents.ts";
 import { FENCING } from "./fencing.ts";
@@ -17,7 +17,7 @@ export const ARBITER: ArbiterView = {
 };
 
 const armed = { armed: true, timeout: 10_000, problem: null };
-const reached = { [pingName("gateway")]: true, [pingName("dns")]: true };
+const reached = { [asPingNodeName("gateway")]: true, [asPingNodeName("dns")]: true };
 const all = { watchdog: armed, pings: reached };
 
 const nodes: readonly NodeView[] = [
@@ -61,7 +61,7 @@ export const STATUS_WITH_FAILING_SAFEGUARDS = statusDocumentOf({
       name: n3,
       witness: true,
       watchdog: { armed: false, timeout: 0, problem: "there is no /dev/watchdog" },
-      pings: { ...reached, [pingName("gateway")]: false },
+      pings: { ...reached, [asPingNodeName("gateway")]: false },
     }),
   ],
 });

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
-import type { UnitFailover } from "../../../../src/engine/node/mod.ts";
+import type { UnitFailoverPrediction } from "../../../../src/engine/node/mod.ts";
 import { renderStatusPageHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import {
   localNodeView,
@@ -24,7 +24,10 @@ const silent = peerView({
 });
 
 const STANDBY = { node: n2, reason: "n2 is in standby", remedy: "run: hb online n2" };
-const failover = (state: UnitFailover["state"], to: UnitFailover["to"] = n2) => {
+const failover = (
+  state: UnitFailoverPrediction["state"],
+  to: UnitFailoverPrediction["to"] = n2,
+) => {
   const obstacles = state === "unready" || state === "impossible" ? [STANDBY] : [];
   return { failover: { units: [{ unit: web, from: n1, to, state, obstacles }] } };
 };

@@ -3,8 +3,11 @@
  * if it was measured.
  */
 import { assertEquals } from "@std/assert";
-import { nodeName } from "../../../../src/model/mod.ts";
-import { buildTimeline, latestIncident } from "../../../../src/views/status/mod.ts";
+import { asNodeName } from "../../../../src/model/mod.ts";
+import {
+  buildClusterEventTimeline,
+  summarizeLatestIncident,
+} from "../../../../src/views/status/mod.ts";
 import { IncidentCache } from "../../../../src/daemon/http/incident_cache.ts";
 import type { Instant } from "../../../../src/model/mod.ts";
 
@@ -21,15 +24,15 @@ const historyOf = (events: readonly Recorded[]) => ({
  * unreachable if `peer` is omitted.
  */
 const timelineOf = (own: readonly Recorded[], peer?: readonly Recorded[]) =>
-  buildTimeline(
-    nodeName("n1"),
+  buildClusterEventTimeline(
+    asNodeName("n1"),
     historyOf(own),
-    [nodeName("n2")],
+    [asNodeName("n2")],
     () => Promise.resolve(peer ? { ok: true, value: historyOf(peer) } : { ok: false, problem: "" }),
   );
 
 const incidentOf = async (own: readonly Recorded[], peer?: readonly Recorded[]) =>
-  latestIncident(await timelineOf(own, peer));
+  summarizeLatestIncident(await timelineOf(own, peer));
 
 const operation = (action: string, good = true) => ({
   kind: "operation",
@@ -50,7 +53,7 @@ Deno.test("after a node is lost, the incident summary gives the downtime as an u
     cause: "n2 was declared dead after 3s without heartbeats",
     actions: ["Started vip on n1"],
     downtime: ["web was down for up to 3.2s after the last heartbeat from n2"],
-    missing: [nodeName("n2")],
+    missing: [asNodeName("n2")],
   });
 });
 
@@ -83,8 +86,13 @@ Deno.test("the incident summary states no downtime for an overlapping move, or b
 
 Deno.test("the incident summary says that a node's events are missing if its event history was cut off during the incident", async () => {
   const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
-  const timeline = await buildTimeline(nodeName("n1"), history, [], () => Promise.reject());
-  assertEquals(latestIncident(timeline)?.missing, [nodeName("n1")]);
+  const timeline = await buildClusterEventTimeline(
+    asNodeName("n1"),
+    history,
+    [],
+    () => Promise.reject(),
+  );
+  assertEquals(summarizeLatestIncident(timeline)?.missing, [asNodeName("n1")]);
 });
 
 Deno.test("IncidentCache shares one refresh between requests, and does not return a stale incident", async () => {

@@ -1,11 +1,11 @@
 /** The format of the metrics, and their use by the bundled alert rules and Grafana dashboard. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { createStatusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { createStatusHttpApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { ALL_METRICS as full } from "./all_metrics.ts";
 import { statusDocumentOf } from "./documents.ts";
 
 async function metrics(document: StatusDocument, query = ""): Promise<string> {
-  return await (await createStatusApp(() => document).request(`/metrics${query}`)).text();
+  return await (await createStatusHttpApp(() => document).request(`/metrics${query}`)).text();
 }
 
 /** Maps each metric name to its label names. */

@@ -1,7 +1,7 @@
 /** Validates real HTTP responses against the OpenAPI document. */
 import { Ajv2020 } from "ajv/2020";
 import { assert, assertEquals } from "@std/assert";
-import { createStatusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import { createStatusHttpApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { openApiDocument } from "../../../../src/views/status/http/openapi.ts";
 import { CLONE_VIEWS, THREE_NODE_VIEWS } from "./clones.ts";
 import { n1, reportOnNode, statusDocumentOf, unitViewOf, webResourcesOn } from "./documents.ts";
@@ -39,7 +39,7 @@ const DOCUMENTS: readonly StatusDocument[] = [
 Deno.test("every response has a status, content type and schema that the OpenAPI document describes", async () => {
   const met = new Set<string>();
   for (const document of DOCUMENTS) {
-    const app = createStatusApp(() => document, [], () => new Blob([]).stream());
+    const app = createStatusHttpApp(() => document, [], () => new Blob([]).stream());
     for (const [path, { get }] of Object.entries(paths)) {
       for (const group of path.includes("{") ? ["web", "nowhere"] : [""]) {
         const answer = await app.request(path.replace("{group}", group));
@@ -60,7 +60,7 @@ Deno.test("every response has a status, content type and schema that the OpenAPI
 });
 
 Deno.test("the OpenAPI document describes exactly the paths that are served", () => {
-  const { routes } = createStatusApp(() => statusDocumentOf(), [], () => new Blob([]).stream());
+  const { routes } = createStatusHttpApp(() => statusDocumentOf(), [], () => new Blob([]).stream());
   const answered = routes.filter(({ method }) => method === "GET")
     .map(({ path }) => path.replace(/:(\w+)/, "{$1}"));
   assertEquals([...new Set(answered)].toSorted(), Object.keys(paths).toSorted());

@@ -2,9 +2,9 @@
  * How the status views show clones, and resources that are disabled, unmanaged or in maintenance.
  */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { NO_RUNTIME_RESOURCE_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
+import { asUnitName, NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
   renderStatusPageHtml,
   type StatusDocument,
@@ -31,7 +31,7 @@ import {
 } from "./documents.ts";
 
 async function probe(document: StatusDocument, path: string): Promise<string> {
-  const response = await createStatusApp(() => document).request(path);
+  const response = await createStatusHttpApp(() => document).request(path);
   const [, why = ""] = (await response.text()).split("\n");
   return response.status === 200 ? "200" : `${response.status} ${why}`;
 }
@@ -211,7 +211,7 @@ Deno.test("the page shows clones, disabled groups and the maintenance banner as 
 });
 
 Deno.test("the metrics show disabled and unmanaged resources and node maintenance", async () => {
-  const response = await createStatusApp(() => STATUS_WITH_OVERRIDES).request("/metrics");
+  const response = await createStatusHttpApp(() => STATUS_WITH_OVERRIDES).request("/metrics");
   const text = await response.text();
   assertStringIncludes(text, 'hb_resource_disabled{resource="vip"} 1');
   assertStringIncludes(text, 'hb_resource_managed{resource="ping"} 0');
@@ -221,7 +221,7 @@ Deno.test("the metrics show disabled and unmanaged resources and node maintenanc
 });
 
 Deno.test("the JSON status includes target roles, runtime settings and node maintenance", async () => {
-  const response = await createStatusApp(() => STATUS_WITH_OVERRIDES).request("/api/v1/status");
+  const response = await createStatusHttpApp(() => STATUS_WITH_OVERRIDES).request("/api/v1/status");
   const { snapshot, warnings } = await response.json();
   assertEquals(snapshot.units.map((one: { targetRole: string }) => one.targetRole), [
     "stopped",
@@ -231,13 +231,13 @@ Deno.test("the JSON status includes target roles, runtime settings and node main
   assertEquals(snapshot.wishes.managed, { pings: false });
   assertEquals(warnings.length, 3);
   assertEquals(snapshot.nodes[2].standing, "maintenance");
-  assertEquals(snapshot.units[2].name, unitName("app"));
+  assertEquals(snapshot.units[2].name, asUnitName("app"));
   assertEquals(snapshot.nodes[2].name, n3);
 });
 
 Deno.test("Nagios reports OK for a resource that is stopped because it depends on a disabled group, and names both", async () => {
   const app = unitViewOf([resourceViewOf("app", "lsb:app", [reportOnNode(n1, "stopped")])], {
-    name: unitName("app"),
+    name: asUnitName("app"),
     isGroup: false,
     holder: null,
     lacks: "web",

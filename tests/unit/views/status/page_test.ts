@@ -1,6 +1,6 @@
 import { assert, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { renderStatusPageHtml } from "../../../../src/views/status/mod.ts";
-import { resourceId } from "../../../../src/model/mod.ts";
+import { asResourceId } from "../../../../src/model/mod.ts";
 import {
   FAILED_MONITOR,
   FIXTURE_TIME,
@@ -34,7 +34,7 @@ Deno.test("the page escapes HTML in untrusted text", () => {
       version: EVIL,
       events: [{
         wall: FIXTURE_TIME,
-        event: { kind: "releasing", why: EVIL, resources: [resourceId(EVIL)] },
+        event: { kind: "releasing", why: EVIL, resources: [asResourceId(EVIL)] },
       }],
     }),
     "UTC",

@@ -6,9 +6,9 @@ import {
   assertNotMatch,
   assertStringIncludes,
 } from "@std/assert";
-import { pingName } from "../../../../src/model/mod.ts";
+import { asPingNodeName } from "../../../../src/model/mod.ts";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
   renderStatusPageHtml,
   type StatusDocument,
@@ -183,7 +183,7 @@ Deno.test("a failed arbiter, watchdog or fence device causes a warning", () => {
 });
 
 Deno.test("the warnings distinguish a node's lost connectivity from an unreachable ping node", () => {
-  const [gateway, dns] = [pingName("gateway"), pingName("dns")];
+  const [gateway, dns] = [asPingNodeName("gateway"), asPingNodeName("dns")];
   const of = (...pings: readonly (readonly [boolean, boolean])[]) =>
     texts(
       statusDocumentOf({
@@ -213,7 +213,8 @@ Deno.test("a cluster whose safeguards all work has no warnings", () => {
 
 Deno.test("/metrics has a metric for each safeguard", async () => {
   const text =
-    await (await createStatusApp(() => STATUS_WITH_FAILING_SAFEGUARDS).request("/metrics")).text();
+    await (await createStatusHttpApp(() => STATUS_WITH_FAILING_SAFEGUARDS).request("/metrics"))
+      .text();
   for (
     const line of [
       'hb_node_votes{node="n1"} 2',
@@ -252,7 +253,7 @@ Deno.test("the page shows the safeguards, pending fencing and the guarantees", (
 
 Deno.test("/health returns 503 on an unclean node, and /standby returns 503 on a witness", async () => {
   const ask = async (document: StatusDocument, path: string) => {
-    const response = await createStatusApp(() => document).request(path);
+    const response = await createStatusHttpApp(() => document).request(path);
     return [response.status, (await response.text()).split("\n")[1]];
   };
   const doomed = statusDocumentOf({

@@ -19,7 +19,7 @@ import {
   web,
   webResourcesOn,
 } from "./documents.ts";
-import { NO_RUNTIME_RESOURCE_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
+import { asUnitName, NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
 import { CLONE_VIEWS, STATUS_WITH_OVERRIDES, THREE_NODE_VIEWS } from "./clones.ts";
 import { FENCING } from "./fencing.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS, STATUS_WITH_HEALTHY_SAFEGUARDS } from "./guarded.ts";
@@ -45,7 +45,7 @@ const alone = unitViewOf(
     reportOnNode(n1, "stopped"),
     reportOnNode(n2, "stopped"),
   ])],
-  { name: unitName("backup"), isGroup: false, holder: null },
+  { name: asUnitName("backup"), isGroup: false, holder: null },
 );
 
 interface Case {

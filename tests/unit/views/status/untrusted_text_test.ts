@@ -5,16 +5,16 @@
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import {
-  fenceDeviceName,
-  linkName,
-  nodeName,
-  resourceId,
-  unitName,
+  asFenceDeviceName,
+  asLinkName,
+  asNodeName,
+  asResourceId,
+  asUnitName,
 } from "../../../../src/model/mod.ts";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
-  renderFencing,
+  renderFencingStatusSections,
   renderStatusPageHtml,
 } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
@@ -34,7 +34,7 @@ import { fenceAttemptOf } from "./fencing.ts";
 
 /** Builds a status document in which every free-text field is `text`. */
 function documentWithText(text: string): StatusDocument {
-  const node = nodeName(text);
+  const node = asNodeName(text);
   const lastFailure = { ...FAILED_MONITOR, meaning: text, reason: text };
   const failed = reportOnNode(node, "failed", {
     failcount: 1,
@@ -50,7 +50,7 @@ function documentWithText(text: string): StatusDocument {
     cluster: text,
     properties: { [text]: text },
     warnings: [text],
-    links: [{ link: linkName(text), up: false, why: text }],
+    links: [{ link: asLinkName(text), up: false, why: text }],
     nodes: [
       localNodeView({ attributes, watchdog: { armed: false, timeout: 5000, problem: text } }),
       peerView({
@@ -61,14 +61,14 @@ function documentWithText(text: string): StatusDocument {
         hb: { version: text, lowest: 1, highest: 1, understood: true },
       }),
     ],
-    units: [unitViewOf([resourceViewOf(resourceId(text), "lsb:nginx", [failed])], {
-      name: unitName(text),
+    units: [unitViewOf([resourceViewOf(asResourceId(text), "lsb:nginx", [failed])], {
+      name: asUnitName(text),
       blocked: text,
     })],
     fencing: {
       enabled: true,
       devices: [{
-        name: fenceDeviceName(text),
+        name: asFenceDeviceName(text),
         agent: { kind: "command", command: [text] },
         level: 1,
         targets: [node],
@@ -118,7 +118,8 @@ Deno.test("untrusted text adds no control codes or lines to the text status", ()
         codes(statusTextOf(documentWithText("x"), flags, { colour: true })),
       );
     }
-    const devices = (input: string) => renderFencing(documentWithText(input), null).join("\n");
+    const devices = (input: string) =>
+      renderFencingStatusSections(documentWithText(input), null).join("\n");
     assertPlain(devices(text), devices("x"));
   }));
 });
@@ -143,7 +144,7 @@ Deno.test("untrusted text adds no control codes or performance data to the Nagio
 Deno.test("untrusted text adds no lines to the metrics and cannot break out of a label", () => {
   return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     const metrics = async (input: string) =>
-      await (await createStatusApp(() => documentWithText(input)).request("/metrics")).text();
+      await (await createStatusHttpApp(() => documentWithText(input)).request("/metrics")).text();
     const output = await metrics(text);
     assertPlain(output, await metrics("x"));
     for (const line of output.trimEnd().split("\n").filter((each) => !each.startsWith("#"))) {
@@ -162,7 +163,7 @@ Deno.test("the status port escapes untrusted text in text responses, and JSON pr
   return fc.assert(
     fc.asyncProperty(hostileText, async (text) => {
       const body = async (input: string, path: string) =>
-        await (await createStatusApp(() => documentWithText(input)).request(path)).text();
+        await (await createStatusHttpApp(() => documentWithText(input)).request(path)).text();
       for (const path of paths) assertPlain(await body(text, path), await body("x", path));
       const named = `/active/${encodeURIComponent(text.toWellFormed())}`;
       assertPlain(await body(text, `${named}?`), await body("x", "/active/x"));

@@ -2,7 +2,7 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { NodeView } from "../../../../src/engine/node/mod.ts";
 import {
-  createStatusApp,
+  createStatusHttpApp,
   nagiosResultOf,
   renderStatusPageHtml,
   statusWarningsOf,
@@ -41,7 +41,7 @@ Deno.test("every view warns of mixed versions and lists the version of each node
   assertStringIncludes(page, MIXED_WARNING);
   assertStringIncludes(page, "MIXED-VERSION partition");
   assertEquals(nagiosResultOf(MIXED).code, 1);
-  const app = createStatusApp(() => MIXED);
+  const app = createStatusHttpApp(() => MIXED);
   const json = await (await app.request("/api/v1/status")).json();
   assertEquals(json.warnings, [{ severity: "warning", text: MIXED_WARNING }]);
   assertEquals(json.snapshot.nodes[1].hb, hb("0.2.0", 1, 2));
@@ -59,7 +59,7 @@ Deno.test("offline nodes and unknown versions cause no mixed-version warning", a
   ];
   for (const document of calm) {
     assertNotMatch(statusTextOf(document), /MIXED-VERSION/);
-    const metrics = await (await createStatusApp(() => document).request("/metrics")).text();
+    const metrics = await (await createStatusHttpApp(() => document).request("/metrics")).text();
     assertStringIncludes(metrics, "\nhb_mixed_version 0\n");
   }
 });

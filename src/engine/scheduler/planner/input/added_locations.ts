@@ -20,9 +20,9 @@ import type { PlannerLocationConstraint } from "../../input.ts";
 import { locationConstraintForNode, stickinessOf } from "./configured_input.ts";
 import { lastActiveNodeOfResource } from "./last_active.ts";
 import { membersBannedByConfigMismatch } from "../rules/other_config.ts";
-import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
-import { unfencingBans } from "../rules/unfencing.ts";
+import { bansFromNodesAwaitingUnfencing } from "../rules/unfencing.ts";
 
 /**
  * The conditions that decide whether resources can move:
@@ -34,14 +34,14 @@ interface MoveConditions {
   readonly mayMove: (id: string) => boolean;
 }
 
-export const locationConstraintsForThisPlan = (
+export const temporaryLocationConstraints = (
   input: ScheduleInput,
   marked: MoveConditions,
 ): readonly PlannerLocationConstraint[] => [
   ...input.units.flatMap((unit) => locationsOf(unit, input, marked)),
   ...bansOfUnknown(input),
   ...runtimeBans(input),
-  ...unfencingBans(input),
+  ...bansFromNodesAwaitingUnfencing(input),
 ];
 
 /**
@@ -73,7 +73,7 @@ function locationsOf(
     ];
   }
   const activeNodes = input.nodes.filter((node) =>
-    unit.members.some((member) => isActiveStatus(resourceStatusOn(node, member)))
+    unit.members.some((member) => isActiveFailedOrChanging(resourceStatusOn(node, member)))
   );
   const stays = pinWhileStartBlocked(unit, activeNodes, obstructed);
   return [
@@ -126,7 +126,11 @@ function preferLastActiveNode(
   return members.flatMap((member) => {
     const node = lastActiveNodeOfResource(member.id, input);
     if (node === undefined) return [];
-    if (activeNodes.some((activeNode) => isActiveStatus(resourceStatusOn(activeNode, member)))) {
+    if (
+      activeNodes.some((activeNode) =>
+        isActiveFailedOrChanging(resourceStatusOn(activeNode, member))
+      )
+    ) {
       return [];
     }
     if (activeNodes.length > 0 && !activeNodes.some(({ name }) => name === node)) return [];
@@ -235,7 +239,7 @@ function byConnectivity(
   unit: Unit,
   { nodes }: ScheduleInput,
 ): readonly PlannerLocationConstraint[] {
-  const without = nodesWithWorseConnectivity(unit, nodes);
+  const without = nodesWithWorseVipConnectivity(unit, nodes);
   const [worse] = without;
   return worse === undefined
     ? []
@@ -250,7 +254,7 @@ function byConnectivity(
 }
 
 /** Online nodes on which the unit's virtual IPs have worse connectivity than on the best one. */
-export function nodesWithWorseConnectivity(
+export function nodesWithWorseVipConnectivity(
   { clone, members }: Unit,
   nodes: readonly ClusterNodeState[],
 ): ReadonlySet<NodeName> {
@@ -270,7 +274,9 @@ export function nodesWithWorseConnectivity(
 }
 
 /** Online nodes that reach fewer ping nodes than the best one. */
-export function nodesWithFewerPingNodes(nodes: readonly ClusterNodeState[]): ReadonlySet<NodeName> {
+export function nodesReachingFewerPingNodes(
+  nodes: readonly ClusterNodeState[],
+): ReadonlySet<NodeName> {
   const { reach: bestReach } = bestIn(nodes);
   return new Set(nodes.flatMap((node) => missingOn(node, bestReach) > 0 ? node.name : []));
 }
@@ -278,7 +284,7 @@ export function nodesWithFewerPingNodes(nodes: readonly ClusterNodeState[]): Rea
 /**
  * The node that reaches the fewest ping nodes, if it reaches fewer than `target`. Otherwise null.
  */
-export function nodeWithFewerPingNodesThan(
+export function nodeReachingFewerPingNodesThan(
   target: string,
   nodes: readonly ClusterNodeState[],
 ): NodeName | null {

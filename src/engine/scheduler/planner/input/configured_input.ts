@@ -5,7 +5,7 @@
 import { type CloneSettings, resourceInstancesOf } from "../../../executor/mod.ts";
 import {
   type AgentRef,
-  applyOverrides,
+  applyRuntimeMetaOverrides,
   type ClusterConfig,
   type GroupConfig,
   INFINITY,
@@ -24,15 +24,15 @@ import {
 import type {
   AgentName,
   ClusterOptions,
-  GroupInput,
   PlannerLocationConstraint,
-  PrimitiveInput,
-  ResourceInput,
   SchedulerConstraints,
+  SchedulerGroupInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
 } from "../../input.ts";
 
 /** The number of nodes that may run a resource at the same time. */
-export interface InstanceLimit {
+export interface ConcurrentNodeLimit {
   /** The limit for all roles together. Infinity if every node may run the resource. */
   readonly active: number;
   /** The limit for the promoted role. 0 if the resource is not promotable. */
@@ -44,7 +44,7 @@ export interface InstanceLimit {
  */
 export interface ConfiguredResourceInstance {
   readonly resource: ResourceConfig;
-  readonly limit: InstanceLimit;
+  readonly limit: ConcurrentNodeLimit;
 }
 
 export const configuredInstancesOf = (
@@ -67,34 +67,34 @@ export const configuredInstancesOf = (
  */
 const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredResourceInstance[]>();
 
-const ONE: InstanceLimit = { active: 1, promoted: 0 };
+const ONE: ConcurrentNodeLimit = { active: 1, promoted: 0 };
 
 /**
  * Returns how many nodes may run one resource at the same time.
  * @param clone the settings of the resource's clone, or null if it is not cloned.
  * @param able the number of nodes that can run resources.
  */
-const limitIn = (clone: CloneSettings | null, able: number): InstanceLimit =>
+const limitIn = (clone: CloneSettings | null, able: number): ConcurrentNodeLimit =>
   clone === null ? ONE : {
     active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
     promoted: clone.promoted?.max ?? 0,
   };
 
-export type InstanceLimitLookup = (id: ResourceId) => InstanceLimit;
+export type ConcurrentNodeLimitLookup = (id: ResourceId) => ConcurrentNodeLimit;
 
 /**
  * Returns a function that gives the number of nodes that may run a resource at the same time. For a
  * resource that is no longer configured, it is 1.
  */
-export function instanceLimitLookup(
+export function concurrentNodeLimitLookup(
   instances: readonly ConfiguredResourceInstance[],
-): InstanceLimitLookup {
+): ConcurrentNodeLimitLookup {
   const limits = new Map(instances.map(({ resource, limit }) => [resource.id, limit]));
   return (id) => limits.get(id) ?? ONE;
 }
 
 /** The runtime state that affects the resources' meta attributes. */
-export interface ResourceMetaContext {
+export interface MetaAttributeRuntimeInputs {
   readonly overrides: RuntimeResourceOverrides;
   /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
@@ -105,22 +105,22 @@ export interface ResourceMetaContext {
 /** The scheduler's resources: groups, then ungrouped resources, then clones, each in file order. */
 export function schedulerResourceInputsOf(
   config: ClusterConfig,
-  circumstances: ResourceMetaContext,
-): readonly ResourceInput[] {
+  circumstances: MetaAttributeRuntimeInputs,
+): readonly SchedulerResourceInput[] {
   const { overrides } = circumstances;
   const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
   const groups = new Map(config.groups.map((group) => [group.name as string, group]));
-  const primitive = (id: string, around: readonly string[]): PrimitiveInput =>
+  const primitive = (id: string, around: readonly string[]): SchedulerPrimitiveInput =>
     primitiveOf(byId.get(id) as ResourceConfig, around, config, circumstances);
   const group = (
     { name, meta, members }: GroupConfig,
     around: readonly string[],
-  ): GroupInput => ({
+  ): SchedulerGroupInput => ({
     kind: "group",
     id: name,
     // Set `ordered` explicitly, so that a cloned group does not inherit it from its clone. On a
     // clone it orders the instances, but on a group it orders the members.
-    meta: { ordered: true, ...applyOverrides(meta, [name, ...around], overrides) },
+    meta: { ordered: true, ...applyRuntimeMetaOverrides(meta, [name, ...around], overrides) },
     defaults: config.defaults,
     members: members.map((id) => primitive(id, [name, ...around])),
   });
@@ -132,12 +132,12 @@ export function schedulerResourceInputsOf(
   return [
     ...config.groups.filter(({ name }) => lone(name)).map((one) => group(one, [])),
     ...config.resources.filter(({ id }) => lone(id)).map(({ id }) => primitive(id, [])),
-    ...config.clones.map(({ name, of, meta }): ResourceInput => {
+    ...config.clones.map(({ name, of, meta }): SchedulerResourceInput => {
       const cloned = groups.get(of);
       return {
         kind: "clone",
         id: name,
-        meta: applyOverrides(meta, [name], overrides),
+        meta: applyRuntimeMetaOverrides(meta, [name], overrides),
         defaults: config.defaults,
         child: cloned === undefined ? primitive(of, [name]) : group(cloned, [name]),
       };
@@ -149,11 +149,11 @@ function primitiveOf(
   resource: ResourceConfig,
   around: readonly string[],
   { autoFailback, defaults }: ClusterConfig,
-  { overrides, mayMove, requiresOf }: ResourceMetaContext,
-): PrimitiveInput {
+  { overrides, mayMove, requiresOf }: MetaAttributeRuntimeInputs,
+): SchedulerPrimitiveInput {
   const { id, agent, migrationThreshold, failureTimeout } = resource;
   const stickiness = stickinessOf(resource, autoFailback, mayMove);
-  const meta = applyOverrides(resource.meta, [id, ...around], overrides);
+  const meta = applyRuntimeMetaOverrides(resource.meta, [id, ...around], overrides);
   return {
     kind: "primitive",
     id,
@@ -187,7 +187,7 @@ export const toSchedulerAgentName = (agent: AgentRef): AgentName => ({
 export function stickinessOf(
   { id, stickiness }: ResourceConfig,
   autoFailback: boolean,
-  mayMove: ResourceMetaContext["mayMove"],
+  mayMove: MetaAttributeRuntimeInputs["mayMove"],
 ): Score {
   // Raise a stickiness of 0 to 1, so that the resource does not move to an equally good node.
   const usual = autoFailback ? stickiness || 1 : INFINITY;
@@ -283,7 +283,7 @@ export const clusterOptionsOf = (
  * The given resources and units, plus all that are transitively connected to them by groups, clones
  * and colocations.
  */
-export function withColocatedResources(
+export function colocationClosureOf(
   config: ClusterConfig,
   first: Iterable<string>,
 ): ReadonlySet<string> {

@@ -18,7 +18,7 @@ export const lastActiveNodeOfResource = (
 ): NodeName | undefined => Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
 
 /** The last active node of each member of the unit, in member order. */
-export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly NodeName[] =>
+export const lastActiveNodesOfUnit = ({ members }: Unit, memory: Memory): readonly NodeName[] =>
   members.flatMap(({ id }) => lastActiveNodeOfResource(id, memory) ?? []);
 
 /**
@@ -30,13 +30,13 @@ export const mayResourceRunOn = (
   id: ResourceId,
   node: NodeName,
   clusterState: Memory & Pick<ClusterState, "nodes">,
-): boolean => (onlyPossibleNodeOf(id, clusterState) ?? node) === node;
+): boolean => (onlyNodeThatMayBeRunning(id, clusterState) ?? node) === node;
 
 /**
  * The only node that may be running the resource, or undefined if any node may. After `migrate_to`
  * this is the migration target, even before `migrate_from` is dispatched.
  */
-export function onlyPossibleNodeOf(
+export function onlyNodeThatMayBeRunning(
   id: ResourceId,
   clusterState: Memory & Pick<ClusterState, "nodes">,
 ): NodeName | undefined {

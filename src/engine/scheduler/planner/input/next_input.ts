@@ -12,7 +12,7 @@ import {
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
-import type { Transition } from "../../transition_plan.ts";
+import type { TransitionPlan } from "../../transition_plan.ts";
 import {
   placementTargetsAtCurrentNodes,
   planChangesNothing,
@@ -33,7 +33,7 @@ import { nodeReadinessComparisonKey } from "../rules/unready_nodes.ts";
 /** A plan, and the input that it was made from. */
 export interface PreviousPlan {
   readonly input: ScheduleInput;
-  readonly transition: Transition;
+  readonly transition: TransitionPlan;
 }
 
 /**
@@ -45,7 +45,7 @@ export function nextScheduleInput(
   clusterState: ClusterState,
 ): ScheduleInput {
   const next = initialScheduleInput(clusterState);
-  if (last === null || hasExternalChange(last.input, next)) {
+  if (last === null || hasChangeNotCausedByPlan(last.input, next)) {
     return { ...next, history: newCycleDetectionHistory(next) };
   }
   const { input, transition } = last;
@@ -87,7 +87,7 @@ function targetsAfter(
 }
 
 /** Whether anything has changed that hb's own actions cannot have caused. */
-export const hasExternalChange = (before: ScheduleInput, now: ScheduleInput): boolean =>
+export const hasChangeNotCausedByPlan = (before: ScheduleInput, now: ScheduleInput): boolean =>
   before.config !== now.config || before.quorum !== now.quorum ||
   before.nodes.length !== now.nodes.length ||
   Object.keys({ ...before.kept, ...now.kept }).length > 0 ||

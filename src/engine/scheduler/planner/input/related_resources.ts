@@ -3,7 +3,7 @@
  * other.
  */
 import type { ClusterConfig } from "../../../../model/mod.ts";
-import { withColocatedResources } from "./configured_input.ts";
+import { colocationClosureOf } from "./configured_input.ts";
 
 /**
  * Returns the given names, plus every resource, group and clone that constraints connect to them,
@@ -19,13 +19,13 @@ export function resourcesLinkedByConstraints(
     ...config.orders.map(({ first, then }) => [first, then]),
     ...config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources)),
   ];
-  let related = withColocatedResources(config, [
+  let related = colocationClosureOf(config, [
     ...names,
     ...sharesCapacity ? config.resources.map(({ id }) => id) : [],
   ]);
   for (;;) {
     const ordered = new Set(orders.filter((order) => order.some((id) => related.has(id))).flat());
     if (ordered.isSubsetOf(related)) return related;
-    related = withColocatedResources(config, related.union(ordered));
+    related = colocationClosureOf(config, related.union(ordered));
   }
 }

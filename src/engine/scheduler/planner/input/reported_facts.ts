@@ -8,34 +8,37 @@ import {
   type AgentAction,
   type ClusterNodeState,
   compareEpochs,
+  digestListsOverlap,
+  type DispatchedActionId,
+  formatReasonClause,
   INFINITY,
   isNodePending,
   type OnFail,
-  type OrderId,
-  reasonText,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
   type Role,
-  sameDigest,
 } from "../../../../model/mod.ts";
 import type {
-  FailureInput,
-  FailureReaction,
   LiveMigrationState,
-  NodeInput,
   ResourceStateOnNode,
+  SchedulerFailCount,
+  SchedulerNodeInput,
+  SchedulerOnFailPolicy,
 } from "../../input.ts";
 import {
+  type ConcurrentNodeLimitLookup,
   type ConfiguredResourceInstance,
-  type InstanceLimitLookup,
   toSchedulerAgentName,
 } from "./configured_input.ts";
 import { type FencingRules, mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
-import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
-export const toSchedulerNodeInput = (node: ClusterNodeState, input: ScheduleInput): NodeInput => {
+export const toSchedulerNodeInput = (
+  node: ClusterNodeState,
+  input: ScheduleInput,
+): SchedulerNodeInput => {
   const configured = input.config.nodes.find(({ name }) => name === node.name);
   const isUnclean = node.standing === "unclean";
   const withoutQuorum = mustFenceNodeAfterQuorumLoss(node, input) ? WITHOUT_QUORUM : null;
@@ -59,14 +62,14 @@ export const toSchedulerNodeInput = (node: ClusterNodeState, input: ScheduleInpu
 };
 
 const uncleanText = ({ unclean }: ClusterNodeState): string =>
-  unclean === null ? "it is unclean" : reasonText(unclean);
+  unclean === null ? "it is unclean" : formatReasonClause(unclean);
 
-const WITHOUT_QUORUM = reasonText({ kind: "quorumLost" });
+const WITHOUT_QUORUM = formatReasonClause({ kind: "quorumLost" });
 
 /** The cluster-wide data that is needed to convert a node's report into scheduler input. */
 export interface ReportConversionContext {
   readonly byId: ReadonlyMap<string, ResourceConfig>;
-  readonly limitOf: InstanceLimitLookup;
+  readonly limitOf: ConcurrentNodeLimitLookup;
   readonly fencing: FencingRules;
   /** Whether another member of the resource's group is active on the node. */
   readonly isGroupOn: (id: string, node: ClusterNodeState) => boolean;
@@ -106,7 +109,9 @@ export function reportedResourceStatesOf(
         nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
           ? "unpromoted"
           : null,
-        definition: active ? definitionChangeOf(baseResourceId(id), report, definitions) : "same",
+        definition: active
+          ? reloadOrRestartNeededFor(baseResourceId(id), report, definitions)
+          : "same",
         pending,
         ...migration === null ? {} : { migrating: migration.fact },
       }];
@@ -150,7 +155,7 @@ function reactionTo(
   { state, lastFailure }: ResourceReport,
   config: ResourceConfig | undefined,
   mayFence: boolean,
-): FailureReaction | null {
+): SchedulerOnFailPolicy | null {
   if (state === "stopFailed") {
     const configured = config?.onFail.stop;
     if (configured === "ignore" || configured === "block") return configured;
@@ -200,7 +205,7 @@ function onFailOf(
  * Compares the running resource's definition with the configuration. Returns `same`, or whether the
  * change needs a `reload` or a `restart`.
  */
-export function definitionChangeOf(
+export function reloadOrRestartNeededFor(
   id: ResourceId,
   { definition, reloadsTo }: ResourceReport,
   definitions: ScheduleInput["definitions"],
@@ -208,11 +213,11 @@ export function definitionChangeOf(
   const wanted = definitions[id];
   if (
     definition === null || wanted === undefined ||
-    sameDigest(wanted, definition)
+    digestListsOverlap(wanted, definition)
   ) {
     return "same";
   }
-  return reloadsTo !== null && sameDigest(reloadsTo, wanted) ? "reload" : "restart";
+  return reloadsTo !== null && digestListsOverlap(reloadsTo, wanted) ? "reload" : "restart";
 }
 
 const REMOVED: ResourceStateOnNode["agent"] = { class: "ocf", provider: null, type: "removed" };
@@ -221,7 +226,7 @@ const REMOVED: ResourceStateOnNode["agent"] = { class: "ocf", provider: null, ty
  * The node's fail counts. They have no time of failure, because the node itself expires them after
  * `failure_timeout`.
  */
-export const toSchedulerFailCounts = (node: ClusterNodeState): readonly FailureInput[] =>
+export const toSchedulerFailCounts = (node: ClusterNodeState): readonly SchedulerFailCount[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>
     failcount === 0 ? [] : [{
       resource,
@@ -249,7 +254,7 @@ export const resourceStatesOnUncleanNode = (
   instances.flatMap(({ resource }): readonly ResourceStateOnNode[] => {
     const { id, agent } = resource;
     const isElsewhere = limitOf(id).active === 1 &&
-      nodes.some((other) => isActiveStatus(resourceStatusOn(other, resource)));
+      nodes.some((other) => isActiveFailedOrChanging(resourceStatusOn(other, resource)));
     const role = isElsewhere || !fencing.isAwaited(id, node)
       ? "stopped"
       : lastRole(node, id, limitOf(id).promoted > 0);
@@ -335,7 +340,7 @@ function migrationFrom(
  * Returns true if the DC sent the action `there` after the action `here`. `there` is the last
  * action on the migration's target node, and `here` is `migrate_to` on its source node.
  */
-function isLater(there: OrderId | null, here: OrderId | null): boolean {
+function isLater(there: DispatchedActionId | null, here: DispatchedActionId | null): boolean {
   if (there === null || here === null) return false;
   const epochs = compareEpochs(there.epoch, here.epoch);
   return epochs === 0 ? there.serial > here.serial : epochs > 0;

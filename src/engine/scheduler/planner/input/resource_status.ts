@@ -14,7 +14,7 @@ import type {
   Unit,
 } from "../../../../model/mod.ts";
 
-export interface ResourceStatus {
+export interface PlannerResourceStatus {
   readonly state: "off" | "on" | "failed" | "stopFailed" | "unknown";
   /** The resource is promoted or is being promoted. */
   readonly promoted: boolean;
@@ -39,7 +39,7 @@ const IDLE = { promoted: false, busy: false, changing: false, migratedAway: fals
 export function resourceStatusOn(
   node: ClusterNodeState,
   resource: Pick<ResourceConfig, "id">,
-): ResourceStatus {
+): PlannerResourceStatus {
   const hasReport = node.standing !== "offline" && node.standing !== "witness" &&
     node.standing !== "unclean" && node.resources !== null;
   const report = hasReport ? node.resources[resource.id] : undefined;
@@ -70,7 +70,7 @@ export function resourceStatusOn(
  * One reusable status object for each state of a resource without a pending operation. Reusing them
  * avoids allocations, because the planner queries each status many times.
  */
-const IDLE_STATUS: Readonly<Record<ResourceReport["state"], ResourceStatus>> = {
+const IDLE_STATUS: Readonly<Record<ResourceReport["state"], PlannerResourceStatus>> = {
   unknown: { state: "unknown", ...IDLE },
   stopped: { state: "off", ...IDLE },
   started: { state: "on", ...IDLE },
@@ -80,13 +80,13 @@ const IDLE_STATUS: Readonly<Record<ResourceReport["state"], ResourceStatus>> = {
 
 const workOf = (
   actions: readonly (AgentAction | null)[],
-): Pick<ResourceStatus, "busy" | "changing"> => ({
+): Pick<PlannerResourceStatus, "busy" | "changing"> => ({
   busy: actions.some((action) => action !== null),
   changing: actions.some((action) => action !== null && !UNCHANGING.has(action)),
 });
 
 /** The statuses of a unique clone's instances (`db:0`, `db:1`), which are reported separately. */
-function instancesOn(node: ClusterNodeState, base: ResourceId): readonly ResourceStatus[] {
+function instancesOn(node: ClusterNodeState, base: ResourceId): readonly PlannerResourceStatus[] {
   const { resources } = node;
   if (resources === null) return [];
   let byBase = instances.get(resources);
@@ -106,7 +106,7 @@ const instances = new WeakMap<object, ReadonlyMap<ResourceId, readonly ResourceI
 /** The precedence of states when several instances are combined; the first has the highest. */
 const STATE_PRECEDENCE = ["stopFailed", "failed", "on", "unknown", "off"] as const;
 
-const combinedStatus = (all: readonly ResourceStatus[]): ResourceStatus => ({
+const combinedStatus = (all: readonly PlannerResourceStatus[]): PlannerResourceStatus => ({
   state: STATE_PRECEDENCE.find((state) => all.some((one) => one.state === state)) ?? "off",
   promoted: all.some(({ promoted }) => promoted),
   busy: all.some(({ busy }) => busy),
@@ -115,7 +115,9 @@ const combinedStatus = (all: readonly ResourceStatus[]): ResourceStatus => ({
 });
 
 /** Whether the resource is running, has failed, or is starting or stopping. */
-export const isActiveStatus = ({ state, changing, migratedAway }: ResourceStatus): boolean =>
+export const isActiveFailedOrChanging = (
+  { state, changing, migratedAway }: PlannerResourceStatus,
+): boolean =>
   state === "on" || state === "failed" || state === "stopFailed" ||
   (changing && state !== "unknown" && !migratedAway);
 
@@ -138,6 +140,6 @@ export const activeNodesOf = (
   nodes: readonly ClusterNodeState[],
 ): readonly NodeName[] =>
   nodes.filter((node) =>
-    unit.members.some((member) => isActiveStatus(resourceStatusOn(node, member)))
+    unit.members.some((member) => isActiveFailedOrChanging(resourceStatusOn(node, member)))
   )
     .map((node) => node.name);

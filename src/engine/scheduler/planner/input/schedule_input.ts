@@ -16,7 +16,7 @@ export interface ScheduleInput extends ClusterState {
   readonly units: readonly Unit[];
   /** The nodes to which the previous plan was moving units. */
   readonly targets: readonly UnitTargetNodes[];
-  readonly history: PlanHistory;
+  readonly history: PlanLoopDetectionState;
   /** Starts and promotions that are withheld because the next plan would undo them. */
   readonly shortLived: readonly BlockedResourceAction[];
 }
@@ -62,7 +62,7 @@ export interface NodeStateFingerprint
  * The cluster states that hb's own actions have produced since the last external change.
  * `rules/cycles.ts` uses them to detect plans that go in a loop.
  */
-export interface PlanHistory {
+export interface PlanLoopDetectionState {
   /**
    * Fingerprints of the resource states since the last change that hb did not cause itself. The
    * oldest comes first, and the current state comes last.
@@ -76,7 +76,7 @@ export interface PlanHistory {
   readonly retries: number;
 }
 
-export const EMPTY_PLAN_HISTORY: PlanHistory = {
+export const EMPTY_PLAN_HISTORY: PlanLoopDetectionState = {
   states: [],
   nodes: new Map(),
   pending: [],
@@ -84,7 +84,7 @@ export const EMPTY_PLAN_HISTORY: PlanHistory = {
 };
 
 /** Maps each resource id to its unit. */
-export const unitsByMember = ({ units }: ScheduleInput): ReadonlyMap<string, Unit> =>
+export const unitsByResourceId = ({ units }: ScheduleInput): ReadonlyMap<string, Unit> =>
   new Map(units.flatMap((unit) => unit.members.map(({ id }) => [id as string, unit] as const)));
 
 /** The input for a plan that has no predecessor. */

@@ -11,29 +11,29 @@ import {
 } from "../../../../model/mod.ts";
 import type {
   RecurringOperationState,
-  ResourceInput,
   ResourceStateOnNode,
   SchedulerInput,
+  SchedulerResourceInput,
 } from "../../input.ts";
 import { roleRank } from "../../state/resource.ts";
 import {
-  locationConstraintsForThisPlan,
-  nodesWithFewerPingNodes,
-  nodesWithWorseConnectivity,
+  nodesReachingFewerPingNodes,
+  nodesWithWorseVipConnectivity,
+  temporaryLocationConstraints,
 } from "./added_locations.ts";
 import {
   clusterOptionsOf,
+  colocationClosureOf,
+  type ConcurrentNodeLimitLookup,
+  concurrentNodeLimitLookup,
   configuredInstancesOf,
-  type InstanceLimitLookup,
-  instanceLimitLookup,
   monitorOperationsOf,
   schedulerConstraintsOf,
   schedulerResourceInputsOf,
-  withColocatedResources,
 } from "./configured_input.ts";
 import { mapPrimitives } from "../rules/corrected_input.ts";
 import { effectiveNoQuorumPolicy, type FencingRules, fencingRulesFor } from "../rules/fencing.ts";
-import { lastActiveNodes } from "./last_active.ts";
+import { lastActiveNodesOfUnit } from "./last_active.ts";
 import { rankNodesByRecentFailures } from "../rules/last_resorts.ts";
 import { withSplitBrainCopiesHidden } from "../rules/multiple_active.ts";
 import { findBlockedStartsAndPromotions } from "../rules/obstacles.ts";
@@ -43,11 +43,11 @@ import {
   toSchedulerFailCounts,
   toSchedulerNodeInput,
 } from "./reported_facts.ts";
-import { activeNodesOf, isActiveStatus, resourceStatusOn } from "./resource_status.ts";
+import { activeNodesOf, isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export interface LiveSchedulerInput extends SchedulerInput {
-  readonly limitOf: InstanceLimitLookup;
+  readonly limitOf: ConcurrentNodeLimitLookup;
   readonly byId: ReadonlyMap<string, ResourceConfig>;
   readonly fencing: FencingRules;
 }
@@ -58,14 +58,14 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
     config.resources.map((resource) => [resource.id, resource]),
   );
   const instances = configuredInstancesOf(config);
-  const limitOf = instanceLimitLookup(instances);
+  const limitOf = concurrentNodeLimitLookup(instances);
   const fencing = fencingRulesFor(input);
   const obstacles = findBlockedStartsAndPromotions(input, instances, fencing);
   const obstructed = new Set(
     obstacles.flatMap(({ resource, node }) => node === null ? resource : []),
   );
   const mayMove = mayMoveIn(input);
-  const locations = locationConstraintsForThisPlan(input, { obstructed, mayMove });
+  const locations = temporaryLocationConstraints(input, { obstructed, mayMove });
   const last = lastOnlineNodes(input);
   const shown = withSplitBrainCopiesHidden(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
@@ -158,14 +158,14 @@ const monitorsOf = (
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
-  const fewer = nodesWithFewerPingNodes(nodes);
+  const fewer = nodesReachingFewerPingNodes(nodes);
   const moving = isFailbackAllowed(input) ? [] : units.filter((unit) => {
     const activeNodes = activeNodesOf(unit, nodes);
-    const last = lastActiveNodes(unit, input);
-    const worse = fewer.union(nodesWithWorseConnectivity(unit, nodes));
+    const last = lastActiveNodesOfUnit(unit, input);
+    const worse = fewer.union(nodesWithWorseVipConnectivity(unit, nodes));
     return activeNodes.length > 1 || [...activeNodes, ...last].some((name) => worse.has(name));
   });
-  const tied = withColocatedResources(config, [
+  const tied = colocationClosureOf(config, [
     ...Object.keys(moves),
     ...moving.map(({ name }) => name),
   ]);
@@ -178,14 +178,14 @@ function mayMoveIn(input: ScheduleInput) {
  * plan is half executed.
  */
 function runningFirst(
-  resources: readonly ResourceInput[],
+  resources: readonly SchedulerResourceInput[],
   { units, nodes }: ScheduleInput,
   last: ReadonlyMap<string, string>,
-): readonly ResourceInput[] {
+): readonly SchedulerResourceInput[] {
   const running = new Set<string>(
     units.filter((unit) => activeNodesOf(unit, nodes).length > 0).map(({ name }) => name),
   );
-  const runs = ({ id }: ResourceInput) => running.has(id) || last.has(id);
+  const runs = ({ id }: SchedulerResourceInput) => running.has(id) || last.has(id);
   return [...resources.filter(runs), ...resources.filter((one) => !runs(one))];
 }
 
@@ -196,7 +196,7 @@ function lastOnlineNodes(input: ScheduleInput): ReadonlyMap<string, string> {
   return new Map(
     units.flatMap((unit): readonly (readonly [string, string])[] => {
       if (unit.clone !== null) return [];
-      const [node] = lastActiveNodes(unit, input);
+      const [node] = lastActiveNodesOfUnit(unit, input);
       return node !== undefined && online.has(node) ? [[unit.name, node]] : [];
     }),
   );
@@ -211,7 +211,7 @@ function groupsIn({ units }: ScheduleInput): (id: string, node: ClusterNodeState
   );
   return (id, node) =>
     groups.get(id)?.some((one) =>
-      one.id as string !== id && isActiveStatus(resourceStatusOn(node, one))
+      one.id as string !== id && isActiveFailedOrChanging(resourceStatusOn(node, one))
     ) ===
       true;
 }

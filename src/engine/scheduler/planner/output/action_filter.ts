@@ -29,18 +29,22 @@ import {
   type PlannedActionId,
   prerequisitesOf,
 } from "../../transition_plan.ts";
-import type { InstanceLimit } from "../input/configured_input.ts";
+import type { ConcurrentNodeLimit } from "../input/configured_input.ts";
 import { type FencingRules, uncleanNodeBlockReason } from "../rules/fencing.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { pendingOperationBlockReason, unknownStateBlockReason } from "../rules/obstacles.ts";
 import { actionsAwaitingHealthChecks } from "../rules/pending_checks.ts";
-import { createPendingProbeLookup } from "../rules/pending_probes.ts";
+import { createBlockingProbeLookup } from "../rules/pending_probes.ts";
 import { dependentActionsIn, type ExtractedPlan } from "./read_plan.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
-import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import {
+  isActiveFailedOrChanging,
+  type PlannerResourceStatus,
+  resourceStatusOn,
+} from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
-export interface FilteredActions {
+export interface SafeActionsAndBlockedUnits {
   readonly actions: readonly PlannedAction[];
   readonly blocked: readonly BlockedUnit[];
   /**
@@ -68,10 +72,10 @@ export function removeUnsafePlannedActions(
   stalled: ExtractedPlan["stalled"],
   { limitOf, fencing }: Pick<LiveSchedulerInput, "limitOf" | "fencing">,
   input: ScheduleInput,
-): FilteredActions {
+): SafeActionsAndBlockedUnits {
   const byId = new Map(actions.map((action) => [action.id, action]));
-  const unitOf = unitsByMember(input);
-  const awaitedProbe = createPendingProbeLookup(input);
+  const unitOf = unitsByResourceId(input);
+  const awaitedProbe = createBlockingProbeLookup(input);
   const refused: PlannedActionId[] = [];
   const blocked: BlockedUnit[] = [];
   for (const action of actions) {
@@ -195,7 +199,7 @@ function isPromotionOfStopped(
   const here = nodes.find(({ name }) => name === node);
   if (
     kind !== "promote" || here === undefined ||
-    isActiveStatus(resourceStatusOn(here, { id: resource }))
+    isActiveFailedOrChanging(resourceStatusOn(here, { id: resource }))
   ) {
     return false;
   }
@@ -247,7 +251,7 @@ function colocationCheckFor(
         one.node === name && kinds.includes(one.kind) && baseResourceId(one.resource) === first.id
       );
     if (does("start", "migrate_from")) return true;
-    return isActiveStatus(resourceStatusOn(node, first)) && !does("stop", "migrate_to");
+    return isActiveFailedOrChanging(resourceStatusOn(node, first)) && !does("stop", "migrate_to");
   };
   return ({ kind, resource, node }, plan) => {
     if (kind !== "start") return null;
@@ -270,7 +274,7 @@ function colocationCheckFor(
 function instanceLimitBlock(
   action: PlannedAction,
   byId: ReadonlyMap<PlannedActionId, PlannedAction>,
-  limit: InstanceLimit,
+  limit: ConcurrentNodeLimit,
   { isAwaited }: FencingRules,
   input: ScheduleInput,
 ): BlockedActionReason | null {
@@ -307,7 +311,7 @@ function instanceLimitBlock(
  */
 function activeOnNodeReason(
   id: ResourceId,
-  { state, promoted, changing }: ResourceStatus,
+  { state, promoted, changing }: PlannerResourceStatus,
   promotes: boolean,
   { name }: ClusterNodeState,
   input: ScheduleInput,
@@ -344,7 +348,7 @@ function cloneNodeMaxBlock(
   const before = prerequisitesOf(action, byId);
   const there = (Object.keys(node.resources ?? {}) as ResourceId[]).filter((id) =>
     id !== resource && baseResourceId(id) === baseResourceId(resource) &&
-    isActiveStatus(resourceStatusOn(node, { id })) &&
+    isActiveFailedOrChanging(resourceStatusOn(node, { id })) &&
     !before.has(formatActionId("stop", id, name))
   );
   const [first] = there;

@@ -4,7 +4,7 @@
 import {
   type ActionReason,
   bansOfUnitOnNode,
-  createDisabledDependencyFinder,
+  createStoppedDependencyLookup,
   type NodeName,
   type Reason,
   type ResourceId,
@@ -15,9 +15,9 @@ import {
 import type { GraphAction } from "../../state/action.ts";
 import { type Primitive, type Resource, topLevelResourceOf } from "../../state/resource.ts";
 import type { PlacementDecision } from "../../transition_plan.ts";
-import { nodeWithFewerPingNodesThan } from "../input/added_locations.ts";
-import { definitionChangeOf } from "../input/reported_facts.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { nodeReachingFewerPingNodesThan } from "../input/added_locations.ts";
+import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 export class ActionReasons {
   readonly #lacking: (unit: UnitName) => string | null;
@@ -29,8 +29,8 @@ export class ActionReasons {
     placements: readonly PlacementDecision[],
   ) {
     this.#placements = new Map(placements.map((one) => [one.unit, one]));
-    this.#lacking = createDisabledDependencyFinder(input.config, input.units, input.wishes);
-    this.#unitOf = unitsByMember(input);
+    this.#lacking = createStoppedDependencyLookup(input.config, input.units, input.wishes);
+    this.#unitOf = unitsByResourceId(input);
   }
 
   of(action: GraphAction): Reason {
@@ -108,7 +108,7 @@ export class ActionReasons {
       return { kind: "failed", resource: id, node: name, meaning };
     }
     if (report.state === "stopped") return { kind: "notRunning", resource: id, node: name };
-    const definition = definitionChangeOf(id as ResourceId, report, this.input.definitions);
+    const definition = reloadOrRestartNeededFor(id as ResourceId, report, this.input.definitions);
     return definition === "same" ? null : { kind: "redefined", resource: id };
   }
 
@@ -193,7 +193,7 @@ export class ActionReasons {
   }
 
   #moreReach(target: string | null): Reason | null {
-    const than = target === null ? null : nodeWithFewerPingNodesThan(target, this.input.nodes);
+    const than = target === null ? null : nodeReachingFewerPingNodesThan(target, this.input.nodes);
     return target === null || than === null ? null : { kind: "moreReach", node: target, than };
   }
 }

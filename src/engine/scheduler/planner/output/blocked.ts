@@ -2,7 +2,7 @@
 import { baseResourceId } from "../../../executor/mod.ts";
 import { assert, getOwnProperty } from "../../../../base/mod.ts";
 import {
-  createDisabledDependencyFinder,
+  createStoppedDependencyLookup,
   isNodePending,
   type NoQuorumPolicy,
   type Reason,
@@ -25,9 +25,9 @@ import { uncleanNodeBlockReason } from "../rules/fencing.ts";
 import { unknownStateBlockReason } from "../rules/obstacles.ts";
 import { unitPrimitivesIn } from "./placements.ts";
 import { resourceIdInReports } from "./read_plan.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { withNextRetryTime } from "../rules/retries.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { reasonWithNextRetryTime } from "../rules/retries.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 /**
  * Returns the resources, groups and clones that the plan cannot bring to their desired state. Each
@@ -40,11 +40,11 @@ export function findBlockedUnits(
   placements: readonly PlacementDecision[],
   actions: readonly PlannedAction[],
 ): readonly BlockedUnit[] {
-  const lacking = createDisabledDependencyFinder(input.config, input.units, input.wishes);
+  const lacking = createStoppedDependencyLookup(input.config, input.units, input.wishes);
   const obstacles = live.obstacles ?? [];
   const isChanging = actions.length > 0 || obstacles.some(({ passing }) => passing);
   const waiting = actions.filter(({ waits }) => waits);
-  const unitOf = unitsByMember(input);
+  const unitOf = unitsByResourceId(input);
   const waitingOf = Map.groupBy(waiting, ({ resource }) => unitOf.get(resource));
   const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
   const instancesOf = Map.groupBy(primitives, ({ baseId }) => unitOf.get(baseId));
@@ -95,7 +95,9 @@ const duplicatesOutOfReach = (
   unit.name in kept
     ? nodes.flatMap((node) => {
       if (!isNodePending(node) || node.name === kept[unit.name]) return [];
-      const active = unit.members.find((member) => isActiveStatus(resourceStatusOn(node, member)));
+      const active = unit.members.find((member) =>
+        isActiveFailedOrChanging(resourceStatusOn(node, member))
+      );
       return active === undefined ? [] : [outOfReach(active.id, node.name)];
     })
     : [];
@@ -224,7 +226,7 @@ function noEligibleNode(
     return [{ reason: { kind: "stopAll" }, passing: false }];
   }
   const objections = candidates.flatMap(({ against }) =>
-    against === null ? [] : withNextRetryTime(against, working, input)
+    against === null ? [] : reasonWithNextRetryTime(against, working, input)
   );
   // A constraint may block the resource only temporarily. The resource that it is colocated with
   // may still be starting or being promoted.

@@ -11,14 +11,14 @@ import {
   type BlockedUnit,
   type PlannedAction,
   prerequisitesOf,
-  type Transition,
+  type TransitionPlan,
 } from "../../transition_plan.ts";
-import { unitsWithOverlapMembers } from "../rules/overlap.ts";
+import { unitsAllowingMoveOverlap } from "../rules/overlap.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { dependentActionsIn } from "./read_plan.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
 
@@ -45,14 +45,14 @@ interface Violation {
  * actions that depend on them. Returns `plan` itself if there are none.
  */
 export function withholdUnsafeActions(
-  plan: Transition,
+  plan: TransitionPlan,
   rules: Rules,
   input: ScheduleInput,
-): Transition {
+): TransitionPlan {
   const violations = violationsIn(plan.actions, rules, input);
   if (violations.length === 0) return plan;
   const withheld = dependentActionsIn(plan.actions)(violations.map(({ action }) => action.id));
-  const unitOf = unitsByMember(input);
+  const unitOf = unitsByResourceId(input);
   const blocked = new Map(plan.blocked.map((one) => [one.unit, one]));
   for (const { action, node } of violations) {
     const unit = unitOf.get(baseResourceId(action.resource))?.name;
@@ -73,7 +73,7 @@ function violationsIn(
   const byId = new Map(actions.map((action) => [action.id, action]));
   const gainsOf = Map.groupBy(gains, ({ resource }) => resource);
   const overlapping = new Set(
-    unitsWithOverlapMembers(input).flatMap(({ members }) => members.map(({ id }) => id)),
+    unitsAllowingMoveOverlap(input).flatMap(({ members }) => members.map(({ id }) => id)),
   );
   return gains.flatMap((action): readonly Violation[] => {
     const { kind, resource } = action;
@@ -113,5 +113,5 @@ function mayConflict(
   if (node.standing === "unclean") return fencing.isAwaited(resource, node);
   const status = resourceStatusOn(node, { id: resource });
   if (status.state === "unknown") return mayResourceRunOn(resource, node.name, input);
-  return kind === "promote" ? status.promoted : isActiveStatus(status) && !mayOverlap;
+  return kind === "promote" ? status.promoted : isActiveFailedOrChanging(status) && !mayOverlap;
 }

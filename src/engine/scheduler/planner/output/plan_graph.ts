@@ -4,7 +4,7 @@
  * itself.
  */
 import { assert } from "../../../../base/mod.ts";
-import { reasonText } from "../../../../model/mod.ts";
+import { formatReasonClause } from "../../../../model/mod.ts";
 import { GraphAction } from "../../state/action.ts";
 import { ORDERING_FLAGS } from "../../state/ordering.ts";
 import { type Primitive, primitivesOf, topLevelResourceOf } from "../../state/resource.ts";
@@ -15,12 +15,12 @@ import {
   type PlannedActionId,
   type PlannedFencing,
   prerequisitesOf,
-  type Transition,
+  type TransitionPlan,
 } from "../../transition_plan.ts";
 import {
   actionIdOf,
-  type ExecutableAction,
-  isExecutableAction,
+  type AgentGraphAction,
+  isAgentGraphAction,
   resourceIdInReports,
 } from "./read_plan.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
@@ -29,12 +29,12 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
 /** Changes the graph so that it has exactly the plan's resource actions and dependencies. */
 export function updateGraphToMatchPlan(
   graph: WorkingSet,
-  plan: Transition,
+  plan: TransitionPlan,
   input: ScheduleInput,
 ): void {
   const planned = new Map(plan.actions.map((action) => [action.id, action]));
   const shown = new Map<PlannedActionId, GraphAction>();
-  for (const action of graph.actions.filter(isExecutableAction).filter(({ inPlan }) => inPlan)) {
+  for (const action of graph.actions.filter(isAgentGraphAction).filter(({ inPlan }) => inPlan)) {
     const id = actionIdOf(action);
     if (planned.has(id) && !shown.has(id)) shown.set(id, action);
     else remove(action, plan, input);
@@ -70,7 +70,7 @@ export function prependFencingActionsToGraph(
     const node = graph.nodeByName.get(name) as SchedulerNode;
     const fence = append(graph, null, node, "stonith", `stonith-${name}-${action}`);
     fence.meta.set("stonith_action", action);
-    fence.reason = reasonText(because);
+    fence.reason = formatReasonClause(because);
     if (waits) steps.forEach((step) => link(step, fence));
     steps.push(fence);
     for (const root of roots) link(fence, root);
@@ -122,7 +122,11 @@ function link(first: GraphAction, { before }: GraphAction): void {
   before.push({ action: first, given: type, type, state: "inPlan", seenFirst: -1, seenThen: -1 });
 }
 
-function remove(action: ExecutableAction, { blocked }: Transition, { nodes }: ScheduleInput): void {
+function remove(
+  action: AgentGraphAction,
+  { blocked }: TransitionPlan,
+  { nodes }: ScheduleInput,
+): void {
   const { resource, task } = action;
   const node = nodes.find(({ name }) => name as string === action.node.name);
   // A resource with `overlap = true` starts on its new node before it stops on the old one, so this
@@ -144,7 +148,7 @@ function remove(action: ExecutableAction, { blocked }: Transition, { nodes }: Sc
   if (isDone) return;
   const why = blocked.find(({ unit }) => unit as string === topLevelResourceOf(resource).id);
   action.runnable = false;
-  if (why !== undefined) action.reason = reasonText(why.reason);
+  if (why !== undefined) action.reason = formatReasonClause(why.reason);
 }
 
 function add(
@@ -162,7 +166,7 @@ function add(
   const task = kind === "reload" ? "reload-agent" : kind;
   const action = append(graph, resource, node, task);
   action.added = true;
-  action.reason = reasonText(because);
+  action.reason = formatReasonClause(because);
   for (const [key, value] of Object.entries(meta)) action.meta.set(key, value);
   return action;
 }
@@ -180,7 +184,7 @@ function reorder(
   const allowed = prerequisitesOf(action, planned);
   const missing = new Set(action.after);
   for (const edge of then.before.filter(({ state }) => state === "inPlan")) {
-    const earlier = backToExecutableActions(edge.action).filter(isExecutableAction).map(actionIdOf);
+    const earlier = backToExecutableActions(edge.action).filter(isAgentGraphAction).map(actionIdOf);
     if (earlier.some((id) => !allowed.has(id))) edge.state = "none";
     else earlier.forEach((id) => missing.delete(id));
   }
@@ -194,7 +198,7 @@ function reorder(
 function backToExecutableActions(action: GraphAction): readonly GraphAction[] {
   const found = new Set([action]);
   for (const one of found) {
-    if (isExecutableAction(one)) continue;
+    if (isAgentGraphAction(one)) continue;
     for (const edge of one.before) if (edge.state === "inPlan") found.add(edge.action);
   }
   return [...found];

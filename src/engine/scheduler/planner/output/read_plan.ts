@@ -29,7 +29,7 @@ const KINDS: ReadonlyMap<string, DispatchedActionName> = new Map([
  * or has been sent there. `wanted` is the planned action's task, such as "stop". It is null if the
  * planned action is for a different resource.
  */
-export type MustWaitForOperation = (
+export type PendingOperationWaitPredicate = (
   resource: ResourceId,
   node: NodeName,
   wanted: string | null,
@@ -39,7 +39,7 @@ export interface ExtractedPlan {
   /** The actions in topological order. */
   readonly actions: readonly PlannedAction[];
   /** The actions that wait for fencing. They and their dependents are not in `actions`. */
-  readonly postponed: readonly PostponedAction[];
+  readonly postponed: readonly ActionAwaitingFencing[];
   /**
    * The planned stops and demotions that must not run, each with the reason. Each would have to
    * wait for a dependent resource that cannot be stopped.
@@ -47,22 +47,22 @@ export interface ExtractedPlan {
   readonly stalled: ReadonlyMap<PlannedActionId, Reason>;
 }
 
-export interface PostponedAction {
+export interface ActionAwaitingFencing {
   readonly action: PlannedAction;
   /** The node that must be fenced first. */
   readonly fenced: NodeName;
 }
 
-export function extractPlan(
+export function extractPlanFromActionGraph(
   working: WorkingSet,
-  isBusy: MustWaitForOperation,
+  isBusy: PendingOperationWaitPredicate,
   reasonOf: (action: GraphAction) => Reason,
 ): ExtractedPlan {
   const ids = new Map(
-    working.actions.filter(isExecutableAction).filter(({ inPlan }) => inPlan)
+    working.actions.filter(isAgentGraphAction).filter(({ inPlan }) => inPlan)
       .map((action) => [action, actionIdOf(action)]),
   );
-  const postponed: PostponedAction[] = [];
+  const postponed: ActionAwaitingFencing[] = [];
   const stalled = new Map<PlannedActionId, Reason>();
   const all = [...ids].map(([action, id]): PlannedAction => {
     const before = new PrerequisiteCollector(ids, isBusy);
@@ -92,16 +92,16 @@ export function extractPlan(
 }
 
 /** A graph action that a node executes, as opposed to a pseudo action or fencing. */
-export interface ExecutableAction extends GraphAction {
+export interface AgentGraphAction extends GraphAction {
   readonly resource: Primitive;
   readonly node: SchedulerNode;
 }
 
-export const isExecutableAction = (action: GraphAction): action is ExecutableAction =>
+export const isAgentGraphAction = (action: GraphAction): action is AgentGraphAction =>
   KINDS.has(action.task) && !action.pseudo && action.node !== null &&
   action.resource?.kind === "primitive";
 
-export function actionIdOf({ task, meta, resource, node }: ExecutableAction): PlannedActionId {
+export function actionIdOf({ task, meta, resource, node }: AgentGraphAction): PlannedActionId {
   const operation = task === "notify"
     ? `notify ${meta.get("notify_type")}-${meta.get("notify_operation")}`
     : KINDS.get(task);
@@ -211,8 +211,8 @@ class PrerequisiteCollector {
   readonly #seen = new Map<GraphAction, boolean>();
 
   constructor(
-    private readonly planned: ReadonlyMap<ExecutableAction, PlannedActionId>,
-    private readonly isBusy: MustWaitForOperation,
+    private readonly planned: ReadonlyMap<AgentGraphAction, PlannedActionId>,
+    private readonly isBusy: PendingOperationWaitPredicate,
   ) {}
 
   /**
@@ -228,7 +228,7 @@ class PrerequisiteCollector {
       this.#seen.set(first, follows);
       if (follows && isPlannedFencing(first)) this.fenced = first.node?.name as NodeName;
       if (follows) this.unstoppable.push(...blockersOf(first));
-      if (!isExecutableAction(first)) this.collect(first, follows && first.inPlan);
+      if (!isAgentGraphAction(first)) this.collect(first, follows && first.inPlan);
       else if (!first.inPlan) {
         this.waits ||= this.isBusy(
           resourceIdInReports(first.resource),

@@ -7,7 +7,7 @@
  */
 import { type ClusterNodeState, isMember, STOPPED_RESOURCE_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
-import { runScheduler, runToCompletion } from "../../run.ts";
+import { runGeneratorToCompletion, runScheduler } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { PlannedFencing } from "../../transition_plan.ts";
 import { unpackWorkingSet } from "../../unpack/mod.ts";
@@ -18,9 +18,9 @@ import {
   liveSchedulerInput,
   withProbesAndMonitors,
 } from "../input/scheduler_input.ts";
-import { withPendingChecksPassed } from "../rules/pending_checks.ts";
+import { assumePendingHealthChecksPass } from "../rules/pending_checks.ts";
 import { prependFencingActionsToGraph, updateGraphToMatchPlan } from "../output/plan_graph.ts";
-import { computeCheckedPlan } from "../schedule.ts";
+import { computeSafetyCheckedPlan } from "../schedule.ts";
 import { lacksResourceDefinition, withReportsAdaptedToDcConfig } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
@@ -35,7 +35,7 @@ export interface PlanForecast {
 
 export function forecastPlan(input: ScheduleInput): PlanForecast {
   let state = afterProbes(input);
-  let plan = runToCompletion(computeCheckedPlan(state));
+  let plan = runGeneratorToCompletion(computeSafetyCheckedPlan(state));
   const fenced = new Map<string, PlannedFencing>();
   while (plan.fences.some(({ node }) => !fenced.has(node))) {
     for (const fence of plan.fences.toSorted((a, b) => Number(a.waits) - Number(b.waits))) {
@@ -43,12 +43,12 @@ export function forecastPlan(input: ScheduleInput): PlanForecast {
     }
     const nodes = state.nodes.map((node) => fenced.has(node.name) ? poweredOff(node) : node);
     state = { ...state, nodes };
-    plan = runToCompletion(computeCheckedPlan(state));
+    plan = runGeneratorToCompletion(computeSafetyCheckedPlan(state));
   }
-  const checked = withPendingChecksPassed(plan.actions, state);
+  const checked = assumePendingHealthChecksPass(plan.actions, state);
   if (checked !== null) {
     state = checked;
-    plan = runToCompletion(computeCheckedPlan(state));
+    plan = runGeneratorToCompletion(computeSafetyCheckedPlan(state));
   }
   const graph = runScheduler(
     withProbesAndMonitors(withProbes(plan.schedulerInput, input), input),

@@ -3,14 +3,14 @@
  * whether a failover would succeed.
  */
 import type { ClusterState } from "../../../../model/mod.ts";
-import type { Transition } from "../../transition_plan.ts";
+import type { TransitionPlan } from "../../transition_plan.ts";
 import { stateAfterActions } from "./state_after_plan.ts";
-import { withPendingChecksPassed } from "../rules/pending_checks.ts";
+import { assumePendingHealthChecksPass } from "../rules/pending_checks.ts";
 import { computePlanInStages } from "../schedule.ts";
 import { initialScheduleInput } from "../input/schedule_input.ts";
 
 export interface ProjectedPlan {
-  readonly transition: Transition;
+  readonly transition: TransitionPlan;
   /** The cluster after all actions of the plan have succeeded. */
   readonly outcome: ClusterState;
 }
@@ -19,10 +19,12 @@ export interface ProjectedPlan {
  * Computes the DC's plan and the cluster state after it has succeeded. It yields between the stages
  * of planning, so that the caller can send heartbeats.
  */
-export function* projectPlanInStages(clusterState: ClusterState): Generator<void, ProjectedPlan> {
+export function* predictPlanOutcomeInStages(
+  clusterState: ClusterState,
+): Generator<void, ProjectedPlan> {
   const first = initialScheduleInput(clusterState);
   const planned = yield* computePlanInStages(first);
-  const checked = withPendingChecksPassed(planned.actions, first);
+  const checked = assumePendingHealthChecksPass(planned.actions, first);
   const transition = checked === null ? planned : yield* computePlanInStages(checked);
   return { transition, outcome: stateAfterActions(transition.actions, checked ?? first) };
 }

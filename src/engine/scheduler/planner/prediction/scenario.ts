@@ -1,7 +1,7 @@
 /** Applies hypothetical events to a running cluster's state, as in `hb simulate --node-down n1`. */
 import {
   type ClusterNodeState,
-  type HistoryEntry,
+  type FinishedOperationReport,
   INFINITY,
   isFencingEnabled,
   type MonitorConfig,
@@ -84,7 +84,7 @@ function failed(
   };
 }
 
-const failureOf = (monitor: MonitorConfig | undefined, now: number): HistoryEntry => ({
+const failureOf = (monitor: MonitorConfig | undefined, now: number): FinishedOperationReport => ({
   action: "monitor",
   interval: monitor?.interval ?? 0,
   role: monitor?.role ?? null,

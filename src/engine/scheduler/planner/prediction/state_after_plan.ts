@@ -8,13 +8,17 @@ import type {
   ResourceReport,
   UnitName,
 } from "../../../../model/mod.ts";
-import type { PlannedAction, Transition } from "../../transition_plan.ts";
+import type { PlannedAction, TransitionPlan } from "../../transition_plan.ts";
 import {
   configuredInstancesOf,
   type ConfiguredResourceInstance,
 } from "../input/configured_input.ts";
 import { lastActiveNodesAfter } from "../input/last_active.ts";
-import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
+import {
+  isActiveFailedOrChanging,
+  type PlannerResourceStatus,
+  resourceStatusOn,
+} from "../input/resource_status.ts";
 import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
 
 /** The cluster state after all pending operations and then these actions have succeeded. */
@@ -123,7 +127,7 @@ export function placementTargetsAtCurrentNodes(
   );
   const nodesWhere = (
     ids: readonly ResourceId[],
-    holds: (status: ResourceStatus) => boolean,
+    holds: (status: PlannerResourceStatus) => boolean,
   ): ReadonlySet<NodeName> =>
     new Set(
       nodes.flatMap((node) =>
@@ -137,7 +141,7 @@ export function placementTargetsAtCurrentNodes(
   ): UnitTargetNodes => ({
     unit,
     resources,
-    nodes: nodesWhere(ids, isActiveStatus),
+    nodes: nodesWhere(ids, isActiveFailedOrChanging),
     promoted: nodesWhere(ids, ({ promoted }) => promoted),
   });
   return units.filter(({ members }) => members.some(({ id }) => touched.has(id))).flatMap(
@@ -156,7 +160,7 @@ export const isNotificationAction = ({ kind }: PlannedAction): boolean =>
   kind === "notify" || kind === "announce";
 
 /** Whether the plan changes nothing. */
-export const planChangesNothing = ({ actions }: Transition): boolean =>
+export const planChangesNothing = ({ actions }: TransitionPlan): boolean =>
   actions.every(isNotificationAction);
 
 /** The number of resources that run on the node. A promoted instance counts twice. */
@@ -164,5 +168,5 @@ export const runningResourceCountOn = (
   node: ClusterNodeState,
   instances: readonly ConfiguredResourceInstance[],
 ): number =>
-  instances.map(({ resource }) => resourceStatusOn(node, resource)).filter(isActiveStatus)
+  instances.map(({ resource }) => resourceStatusOn(node, resource)).filter(isActiveFailedOrChanging)
     .reduce((sum, { promoted }) => sum + (promoted ? 2 : 1), 0);

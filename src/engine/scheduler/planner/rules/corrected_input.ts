@@ -6,9 +6,9 @@ import { baseResourceId } from "../../../executor/mod.ts";
 import { INFINITY, type NodeName } from "../../../../model/mod.ts";
 import type {
   PlannerLocationConstraint,
-  PrimitiveInput,
-  ResourceInput,
   SchedulerInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
 } from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
 import {
@@ -20,7 +20,7 @@ import {
 import type { WorkingSet } from "../../state/working_set.ts";
 import { prerequisitesOf } from "../../transition_plan.ts";
 import { locationConstraintForNode } from "../input/configured_input.ts";
-import { extractPlan } from "../output/read_plan.ts";
+import { extractPlanFromActionGraph } from "../output/read_plan.ts";
 
 /**
  * Returns a scheduler input that postpones clone instances that cannot start or be promoted yet.
@@ -100,7 +100,7 @@ export function withoutCircularMigrations<Input extends SchedulerInput>(
 ): Input | null {
   const circular = circularMigrationsIn(working);
   if (circular.size === 0) return null;
-  const restarted = (one: PrimitiveInput): PrimitiveInput =>
+  const restarted = (one: SchedulerPrimitiveInput): SchedulerPrimitiveInput =>
     circular.has(one.id) ? { ...one, meta: { ...one.meta, allowMigrate: false } } : one;
   return { ...input, resources: input.resources.map((one) => mapPrimitives(one, restarted)) };
 }
@@ -109,7 +109,7 @@ const MIGRATES: ReadonlySet<string> = new Set(["migrate_to", "migrate_from"]);
 
 function circularMigrationsIn(working: WorkingSet): ReadonlySet<string> {
   if (!working.actions.some(({ task, inPlan }) => inPlan && MIGRATES.has(task))) return new Set();
-  const { actions } = extractPlan(working, () => false, () => ({ kind: "plan" }));
+  const { actions } = extractPlanFromActionGraph(working, () => false, () => ({ kind: "plan" }));
   const byId = new Map(actions.map((action) => [action.id, action]));
   const circular = actions.filter((action) =>
     MIGRATES.has(action.kind) && prerequisitesOf(action, byId).has(action.id)
@@ -117,9 +117,9 @@ function circularMigrationsIn(working: WorkingSet): ReadonlySet<string> {
   return new Set(circular.map(({ resource }) => baseResourceId(resource)));
 }
 
-export function mapPrimitives<Input extends ResourceInput>(
+export function mapPrimitives<Input extends SchedulerResourceInput>(
   resource: Input,
-  change: (one: PrimitiveInput) => PrimitiveInput,
+  change: (one: SchedulerPrimitiveInput) => SchedulerPrimitiveInput,
 ): Input {
   switch (resource.kind) {
     case "primitive":

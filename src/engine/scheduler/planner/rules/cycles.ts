@@ -16,7 +16,7 @@ import {
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
-import { formatActionId, type PlannedAction, type Transition } from "../../transition_plan.ts";
+import { formatActionId, type PlannedAction, type TransitionPlan } from "../../transition_plan.ts";
 import { runningResourceCountOn } from "../prediction/state_after_plan.ts";
 import {
   configuredInstancesOf,
@@ -26,7 +26,7 @@ import { resourceStatusOn } from "../input/resource_status.ts";
 import {
   EMPTY_PLAN_HISTORY,
   type NodeStateFingerprint,
-  type PlanHistory,
+  type PlanLoopDetectionState,
   type ResourceStateFingerprint,
   type ScheduleInput,
 } from "../input/schedule_input.ts";
@@ -45,7 +45,7 @@ const FIRST_RETRY: Millis = 30_000;
 const MAX_RETRY: Millis = 86_400_000;
 
 /** Returns a new cycle detection history that contains only the current cluster state. */
-export const newCycleDetectionHistory = (input: ScheduleInput): PlanHistory =>
+export const newCycleDetectionHistory = (input: ScheduleInput): PlanLoopDetectionState =>
   withState(EMPTY_PLAN_HISTORY, input);
 
 /**
@@ -53,10 +53,10 @@ export const newCycleDetectionHistory = (input: ScheduleInput): PlanHistory =>
  * history if the planned actions do not explain that state.
  */
 export function appendToCycleDetectionHistory(
-  history: PlanHistory,
-  plan: Transition,
+  history: PlanLoopDetectionState,
+  plan: TransitionPlan,
   input: ScheduleInput,
-): PlanHistory {
+): PlanLoopDetectionState {
   // Collect the actions that can explain a state change. Skip those that wait for a running
   // operation, because this plan does not send them. They may have been sent before cycle detection
   // began to record states.
@@ -122,7 +122,7 @@ function mayBeRunning(
  * Returns true if successive plans have led back to the current cluster state, and it is the best
  * state of that cycle. The best state is one in which the most resources run.
  */
-export function isBestStateOfCycle({ history: { states } }: ScheduleInput): boolean {
+export function runsMostResourcesInPlanCycle({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
   if (now === undefined) return false;
   const before = states.findLastIndex(({ hash }, at) =>
@@ -139,7 +139,7 @@ export const retryDelayAfterPlanCycle = ({ history }: ScheduleInput): Millis =>
   Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
 /** Whether the plan withholds actions because of a cycle. */
-export const isPausedBySchedulingCycle = ({ blocked }: Transition): boolean =>
+export const isPausedBySchedulingCycle = ({ blocked }: TransitionPlan): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 
 /**
@@ -147,7 +147,7 @@ export const isPausedBySchedulingCycle = ({ blocked }: Transition): boolean =>
  * retry, so that the same cycle causes a longer pause next time.
  */
 export const inputForCycleRetry = (input: ScheduleInput): ScheduleInput =>
-  isBestStateOfCycle(input)
+  runsMostResourcesInPlanCycle(input)
     ? {
       ...input,
       history: { ...newCycleDetectionHistory(input), retries: input.history.retries + 1 },
@@ -158,7 +158,7 @@ export const inputForCycleRetry = (input: ScheduleInput): ScheduleInput =>
  * Appends the current cluster state to the history if it differs from the last one recorded. A node
  * without a report counts as unchanged.
  */
-function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
+function withState(history: PlanLoopDetectionState, input: ScheduleInput): PlanLoopDetectionState {
   const instances = configuredInstancesOf(input.config);
   const nodes = new Map(input.nodes.map((node) => {
     const before = history.nodes.get(node.name);

@@ -5,24 +5,24 @@
 import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
-  configPartsByName,
-  effectiveMeta,
+  effectiveMetaAttributes,
   isFencingEnabled,
   isMember,
   type Millis,
   type NodeName,
   powerFenceDevicesOf,
   type Reason,
+  resourceHierarchyByName,
   type ResourceId,
   type ResourceMetaAttributes,
 } from "../../../../model/mod.ts";
 import type { BlockedActionReason, SchedulerInput } from "../../input.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { BlockedUnit, PlannedFencing } from "../../transition_plan.ts";
-import { isPlannedFencing, type PostponedAction } from "../output/read_plan.ts";
+import { type ActionAwaitingFencing, isPlannedFencing } from "../output/read_plan.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 export interface FencingRules {
   /** Whether a failure of the resource on the node may cause the node to be fenced. */
@@ -47,11 +47,11 @@ export interface FencingRules {
 export function fencingRulesFor(input: ScheduleInput): FencingRules {
   const { config, wishes, nodes } = input;
   const clones = new Set<string>(config.clones.map(({ name }) => name));
-  const parts = configPartsByName(config);
+  const parts = resourceHierarchyByName(config);
   const metas = new Map(config.resources.map(({ id }) => {
     const part = parts.get(id);
     const cloned = part?.parents.some(({ name }) => clones.has(name)) ?? false;
-    const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, wishes);
+    const meta = part === undefined ? {} : effectiveMetaAttributes(part, config.defaults, wishes);
     return [id, { ...meta, cloned }] as const;
   }));
   const unclean = nodes.filter(({ standing }) => standing === "unclean");
@@ -148,11 +148,11 @@ function whyFenced({ name, unclean, resources }: ClusterNodeState, live: Schedul
  * plan after the fencing has succeeded.
  */
 export const unitsBlockedByFencing = (
-  postponed: readonly PostponedAction[],
+  postponed: readonly ActionAwaitingFencing[],
   live: SchedulerInput,
   input: ScheduleInput,
 ): readonly BlockedUnit[] => {
-  const unitOf = unitsByMember(input);
+  const unitOf = unitsByResourceId(input);
   return postponed.flatMap(
     ({ action: { kind, resource, node }, fenced }): readonly BlockedUnit[] => {
       const unit = unitOf.get(resource);
@@ -197,5 +197,5 @@ const hasPriorities = ({ config: { defaults, resources, groups, clones } }: Sche
 const runningOn = (node: ClusterNodeState, { config }: ScheduleInput): number =>
   config.resources.filter((resource) => {
     const seen = node.standing === "unclean" ? { ...node, standing: "silent" as const } : node;
-    return isActiveStatus(resourceStatusOn(seen, resource));
+    return isActiveFailedOrChanging(resourceStatusOn(seen, resource));
   }).length;

@@ -7,13 +7,21 @@
  * everywhere.
  */
 import { baseResourceId } from "../../../executor/mod.ts";
-import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../../../model/mod.ts";
+import type {
+  ClusterNodeState,
+  FailedResourceRetryStatus,
+  NodeName,
+  ResourceId,
+} from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint, SchedulerInput } from "../../input.ts";
-import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
-import { withColocatedResources } from "../input/configured_input.ts";
+import {
+  nodesReachingFewerPingNodes,
+  nodesWithWorseVipConnectivity,
+} from "../input/added_locations.ts";
+import { colocationClosureOf } from "../input/configured_input.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { cloneConfigOf, retryStatusesOn } from "./retries.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { enclosingCloneConfigOf, resourceRetryStatusesOnNode } from "./retries.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 const RANK = {
@@ -49,15 +57,15 @@ export function rankNodesByRecentFailures(
     if (rank > (byNode.get(node) ?? RANK.healthy)) ranks.set(id, byNode.set(node, rank));
   };
   for (const node of input.nodes) {
-    for (const [id, retry] of retryStatusesOn(node)) {
+    for (const [id, retry] of resourceRetryStatusesOnNode(node)) {
       raise(baseResourceId(id), node.name, rankOf(id, retry, node, input));
     }
   }
   if (ranks.size === 0) return ranks;
-  const affected = withColocatedResources(input.config, ranks.keys());
-  const reachingFewer = nodesWithFewerPingNodes(input.nodes);
+  const affected = colocationClosureOf(input.config, ranks.keys());
+  const reachingFewer = nodesReachingFewerPingNodes(input.nodes);
   for (const unit of input.units.filter(({ name }) => affected.has(name))) {
-    for (const node of reachingFewer.union(nodesWithWorseConnectivity(unit, input.nodes))) {
+    for (const node of reachingFewer.union(nodesWithWorseVipConnectivity(unit, input.nodes))) {
       for (const { id } of unit.members) raise(id, node, RANK.disconnected);
     }
   }
@@ -67,21 +75,23 @@ export function rankNodesByRecentFailures(
 
 function rankOf(
   id: ResourceId,
-  { cause, stage }: RetryStatus,
+  { cause, stage }: FailedResourceRetryStatus,
   node: ClusterNodeState,
   input: ScheduleInput,
 ): number {
-  const clone = cloneConfigOf(id, input);
+  const clone = enclosingCloneConfigOf(id, input);
   const report = node.resources?.[id];
   const status = resourceStatusOn(node, { id });
   if (cause !== "check") {
     // Give the node the best rank if the resource already runs there. Do the same if the resource
     // still has a fail count there, because that already bans the node.
-    if (report?.failcount !== 0 || isActiveStatus(status)) return RANK.healthy;
+    if (report?.failcount !== 0 || isActiveFailedOrChanging(status)) return RANK.healthy;
     return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
   }
   // An unpromoted instance of a promotable clone is running, but does not provide the service.
-  const serves = clone?.meta.promotable === true ? status.promoted : isActiveStatus(status);
+  const serves = clone?.meta.promotable === true
+    ? status.promoted
+    : isActiveFailedOrChanging(status);
   if (report?.check?.state === "failing" || status.state === "failed") {
     return serves ? RANK.checkFailingHere : RANK.checkFailedRecently;
   }
@@ -109,7 +119,7 @@ const pinnedIn = (
   { config, moves, kept }: ScheduleInput,
   locations: readonly PlannerLocationConstraint[],
 ): ReadonlySet<string> =>
-  withColocatedResources(config, [
+  colocationClosureOf(config, [
     ...Object.entries(moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
     ...Object.keys(kept),
     ...locations.flatMap(({ aim, resource }) => aim === "stay" ? resource : []),

@@ -6,7 +6,7 @@
  */
 import { baseResourceId, localStopOrder, type StopStep } from "../../../executor/mod.ts";
 import {
-  applyOverrides,
+  applyRuntimeMetaOverrides,
   type ClusterNodeState,
   type ClusterState,
   isMember,
@@ -22,7 +22,11 @@ import {
   type PlannedActionId,
   prerequisitesOf,
 } from "../../transition_plan.ts";
-import { activeNodesOf, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
+import {
+  activeNodesOf,
+  type PlannerResourceStatus,
+  resourceStatusOn,
+} from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
@@ -74,14 +78,14 @@ function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput)
   const keeper = input.kept[unit.name];
   const configured = unit.members.some(({ meta }) => meta.multipleActive !== undefined);
   return keeper !== undefined && keeper !== node.name && !configured &&
-    mayStopUnit(unit, node, input);
+    isUnitManagedOnNode(unit, node, input);
 }
 
 /**
  * Whether hb may stop the unit on the node: the unit is managed, and neither the node nor the
  * cluster is in maintenance mode.
  */
-export function mayStopUnit(
+export function isUnitManagedOnNode(
   unit: Unit,
   { standing }: ClusterNodeState,
   { config, wishes }: ScheduleInput,
@@ -90,7 +94,7 @@ export function mayStopUnit(
     return false;
   }
   return unit.members.every(({ id, meta }) =>
-    applyOverrides(meta, [id, unit.name], wishes).managed !== false
+    applyRuntimeMetaOverrides(meta, [id, unit.name], wishes).managed !== false
   );
 }
 
@@ -164,7 +168,8 @@ function duplicateStopsOn(
  * Whether the resource might be running, because its state is unknown or an operation is in
  * progress.
  */
-const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
+const mayTurnOutActive = ({ state, busy }: PlannerResourceStatus): boolean =>
+  busy || state === "unknown";
 
 /**
  * Extends the plan with stops for the surplus copies of resources that a split brain left running.

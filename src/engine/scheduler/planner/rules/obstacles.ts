@@ -17,7 +17,7 @@ import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
 import { type FencingRules, uncleanNodeBlockReason } from "./fencing.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
 import { lacksResourceDefinition, startsBlockedByOutdatedConfig } from "./other_config.ts";
-import { type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
+import { type PlannerResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { tasksBlockedUntilUnfenced } from "./unfencing.ts";
 
@@ -97,7 +97,7 @@ const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances =
  */
 function clusterWideBlock(
   id: ResourceId,
-  { state }: ResourceStatus,
+  { state }: PlannerResourceStatus,
   changing: boolean,
   node: ClusterNodeState,
   input: ScheduleInput,

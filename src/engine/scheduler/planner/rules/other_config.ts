@@ -12,16 +12,16 @@
 import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
+  digestListsOverlap,
   type ResourceId,
   type ResourceReport,
-  sameDigest,
   STOPPED_RESOURCE_REPORT,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { BlockedResourceAction } from "../../input.ts";
 import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const lacksResourceDefinition = (
@@ -36,7 +36,7 @@ export const lacksResourceDefinition = (
  */
 export const doesNodeConfigPreventStart = (node: ClusterNodeState, id: ResourceId): boolean =>
   lacksResourceDefinition(node, id) ||
-  (node.outdated === "failed" && !isActiveStatus(resourceStatusOn(node, { id })));
+  (node.outdated === "failed" && !isActiveFailedOrChanging(resourceStatusOn(node, { id })));
 
 export const startsBlockedByOutdatedConfig = (
   { nodes }: ScheduleInput,
@@ -105,7 +105,7 @@ function translate(
   // the node reports an identical definition, mark the resource's state as unknown. Otherwise the
   // resource would seem absent, and its group would move.
   for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
-    if (!Object.hasOwn(reports, id) && foreign.some((other) => sameDigest(digest, other))) {
+    if (!Object.hasOwn(reports, id) && foreign.some((other) => digestListsOverlap(digest, other))) {
       reports[id] = { ...STOPPED_RESOURCE_REPORT, state: "unknown" };
     }
   }
@@ -126,12 +126,14 @@ export function membersBannedByConfigMismatch(
   input: ScheduleInput,
 ): readonly ResourceId[] {
   if (node.sameConfig || node.resources === null) return [];
-  const runsHere = members.some((member) => isActiveStatus(resourceStatusOn(node, member)));
+  const runsHere = members.some((member) =>
+    isActiveFailedOrChanging(resourceStatusOn(node, member))
+  );
   const isEstablished = (id: ResourceId): boolean =>
     lastActiveNodeOfResource(id, input) !== undefined ||
     (!runsHere &&
       (node.outdated === "failed" ||
-        input.nodes.some((other) => isActiveStatus(resourceStatusOn(other, { id })))));
+        input.nodes.some((other) => isActiveFailedOrChanging(resourceStatusOn(other, { id })))));
   return members.map(({ id }) => id).filter((id) =>
     doesNodeConfigPreventStart(node, id) && isEstablished(id)
   );

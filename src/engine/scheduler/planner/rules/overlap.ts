@@ -18,12 +18,16 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import { asStoppedReport } from "./multiple_active.ts";
-import { definitionChangeOf } from "../input/reported_facts.ts";
-import { lastActiveNodes } from "../input/last_active.ts";
-import { activeNodesOf, isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
+import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
+import { lastActiveNodesOfUnit } from "../input/last_active.ts";
+import {
+  activeNodesOf,
+  isActiveFailedOrChanging,
+  resourceStatusOn,
+} from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export interface OverlapCopy {
+export interface ExtraInstanceDuringMove {
   readonly unit: Unit;
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
@@ -36,7 +40,7 @@ export interface OverlapCopy {
 }
 
 /** A unit and those of its members that allow `overlap`. */
-export interface UnitWithOverlapMembers {
+export interface UnitAllowingMoveOverlap {
   readonly unit: Unit;
   readonly members: readonly ResourceConfig[];
 }
@@ -45,9 +49,9 @@ export interface UnitWithOverlapMembers {
  * Returns the units that have members with `overlap = true`, which may run on two nodes during a
  * move. Returns an empty list without quorum.
  */
-export const unitsWithOverlapMembers = (
+export const unitsAllowingMoveOverlap = (
   { units, config, kept, quorum }: ScheduleInput,
-): readonly UnitWithOverlapMembers[] =>
+): readonly UnitAllowingMoveOverlap[] =>
   !quorum ? [] : units.flatMap((unit) => {
     const members = membersAllowedToOverlapInMove(unit, config);
     // Skip a unit that is recovering from a split brain. One node keeps it, and the other nodes
@@ -55,10 +59,10 @@ export const unitsWithOverlapMembers = (
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
   });
 
-export const overlapCopiesIn = (
+export const extraInstancesDuringMoves = (
   input: ScheduleInput,
-  overlapping: readonly UnitWithOverlapMembers[],
-): readonly OverlapCopy[] =>
+  overlapping: readonly UnitAllowingMoveOverlap[],
+): readonly ExtraInstanceDuringMove[] =>
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
     const primaryNodes = activeNodesOf({ ...unit, members: bound }, input.nodes);
@@ -68,7 +72,7 @@ export const overlapCopiesIn = (
     const primaryNode = primaryNodes[0] ?? primaryNodeOf(unit, input);
     return input.nodes.flatMap((node) =>
       members.filter((member) => {
-        if (!isActiveStatus(resourceStatusOn(node, member))) return false;
+        if (!isActiveFailedOrChanging(resourceStatusOn(node, member))) return false;
         const before = unit.members.slice(0, unit.members.indexOf(member));
         return node.name !== primaryNode ||
           before.some((one) => bound.includes(one) && resourceStatusOn(node, one).state !== "on");
@@ -84,7 +88,7 @@ export const overlapCopiesIn = (
 
 function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: ScheduleInput): boolean {
   const report = node.resources?.[id];
-  return report !== undefined && definitionChangeOf(id, report, definitions) === "same" &&
+  return report !== undefined && reloadOrRestartNeededFor(id, report, definitions) === "same" &&
     resourceStatusOn(node, { id }).state === "on";
 }
 
@@ -100,7 +104,7 @@ function primaryNodeOf(
   const { nodes, targets } = input;
   const activeNodes = activeNodesOf(unit, nodes);
   const target = targets.find((one) => one.unit === unit.name);
-  const last = lastActiveNodes(unit, input);
+  const last = lastActiveNodesOfUnit(unit, input);
   return activeNodes.find((name) => target?.nodes.has(name)) ??
     activeNodes.find((name) => last.includes(name)) ?? activeNodes[0];
 }
@@ -109,9 +113,9 @@ function primaryNodeOf(
  * Hides the second copy of each resource that may run on two nodes during a move (`overlap =
  * true`). The returned input shows those copies as stopped.
  */
-export function withOverlapCopiesHidden(
+export function withExtraInstancesAsStopped(
   input: ScheduleInput,
-  copies: readonly OverlapCopy[],
+  copies: readonly ExtraInstanceDuringMove[],
 ): ScheduleInput {
   if (copies.length === 0) return input;
   const nodes = input.nodes.map((node): ClusterNodeState => {

@@ -17,16 +17,16 @@ import {
   type PlannedActionId,
   prerequisitesOf,
 } from "../../transition_plan.ts";
-import type { OverlapCopy, UnitWithOverlapMembers } from "./overlap.ts";
-import { mayStopUnit } from "./multiple_active.ts";
+import type { ExtraInstanceDuringMove, UnitAllowingMoveOverlap } from "./overlap.ts";
+import { isUnitManagedOnNode } from "./multiple_active.ts";
 import { inTopologicalOrder } from "../output/read_plan.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export function withOverlappingMoves(
+export function reorderMovesToStartBeforeStop(
   actions: readonly PlannedAction[],
-  overlapping: readonly UnitWithOverlapMembers[],
-  copies: readonly OverlapCopy[],
+  overlapping: readonly UnitAllowingMoveOverlap[],
+  copies: readonly ExtraInstanceDuringMove[],
   input: ScheduleInput,
   working: WorkingSet,
 ): readonly PlannedAction[] {
@@ -64,7 +64,7 @@ function reorderedForOverlap(
   plan: readonly PlannedAction[],
   unit: Unit,
   members: readonly ResourceConfig[],
-  copies: readonly OverlapCopy[],
+  copies: readonly ExtraInstanceDuringMove[],
   input: ScheduleInput,
 ): readonly PlannedAction[] {
   const mine = plan.filter(({ resource }) => unit.members.some(({ id }) => id === resource));
@@ -87,7 +87,7 @@ function changesTo(
   actions: readonly PlannedAction[],
   { members: all }: Unit,
   members: readonly ResourceConfig[],
-  copies: readonly OverlapCopy[],
+  copies: readonly ExtraInstanceDuringMove[],
   { nodes }: ScheduleInput,
 ): Changes | null {
   const starts = actions.filter(({ kind }) => kind === "start");
@@ -152,7 +152,7 @@ function inNewOrder(
 function withStops(
   plan: readonly PlannedAction[],
   members: readonly ResourceConfig[],
-  copies: readonly OverlapCopy[],
+  copies: readonly ExtraInstanceDuringMove[],
   input: ScheduleInput,
   working: WorkingSet,
 ): readonly PlannedAction[] {
@@ -160,7 +160,7 @@ function withStops(
     const { state } = resourceStatusOn(node, { id: resource });
     const isNeeded = isGood && assignedNodeOf(resource, working) === node.name;
     return (state === "on" || state === "failed") && !isNeeded && isMember(node) &&
-      mayStopUnit(unit, node, input);
+      isUnitManagedOnNode(unit, node, input);
   });
   if (needless.length === 0) return plan;
   const stops = needless.map((copy, index) =>
@@ -193,8 +193,8 @@ function comesBefore(
 }
 
 function stopOf(
-  { unit, resource, node, isGood }: OverlapCopy,
-  others: readonly OverlapCopy[],
+  { unit, resource, node, isGood }: ExtraInstanceDuringMove,
+  others: readonly ExtraInstanceDuringMove[],
   plan: readonly PlannedAction[],
   input: ScheduleInput,
   working: WorkingSet,

@@ -20,10 +20,10 @@ import {
 } from "../../../../model/mod.ts";
 import type { BlockedUnit, PlannedAction, PlannedActionId } from "../../transition_plan.ts";
 import { unknownStateBlockReason } from "./obstacles.ts";
-import { onlyPossibleNodeOf } from "../input/last_active.ts";
+import { onlyNodeThatMayBeRunning } from "../input/last_active.ts";
 import { isNodeExpectedToProbeResources } from "./other_config.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 interface PendingCheck {
   readonly check: ResourceConfig;
@@ -46,7 +46,7 @@ export function actionsAwaitingHealthChecks(
 ): readonly Wait[] {
   const pending = input.quorum ? pendingChecks(plan, input) : [];
   if (pending.length === 0) return [];
-  const unitOf = unitsByMember(input);
+  const unitOf = unitsByResourceId(input);
   const locations = Map.groupBy(input.config.locations, ({ resource }) => resource);
   const usesCheck = ({ name, members }: Unit, { check }: PendingCheck): boolean =>
     !members.some(({ id }) => id === check.id) &&
@@ -69,7 +69,7 @@ export function actionsAwaitingHealthChecks(
           // A resource that has not run anywhere yet waits for the health checks on all nodes.
           // Without this wait, it would start on the node whose check finishes first.
           ? node === action.node ||
-            (isSingle && onlyPossibleNodeOf(action.resource, input) === undefined)
+            (isSingle && onlyNodeThatMayBeRunning(action.resource, input) === undefined)
           : (node === action.node || mayBeTarget(node)) && interruptsService(action, input)
       );
       if (awaited === undefined) return [];
@@ -86,7 +86,7 @@ export function actionsAwaitingHealthChecks(
  * Returns a copy of the scheduler input in which every health check without a result has passed. hb
  * uses it to predict later plans. Returns null if all checks already have a result.
  */
-export function withPendingChecksPassed(
+export function assumePendingHealthChecksPass(
   plan: readonly PlannedAction[],
   input: ScheduleInput,
 ): ScheduleInput | null {

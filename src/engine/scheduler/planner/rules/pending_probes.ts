@@ -12,8 +12,8 @@ import type { PlannedAction } from "../../transition_plan.ts";
 import { unknownStateBlockReason } from "./obstacles.ts";
 import { mayResourceRunOn } from "../input/last_active.ts";
 import { isNodeExpectedToProbeResources } from "./other_config.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 interface Probe {
   readonly resource: ResourceId;
@@ -26,7 +26,7 @@ interface Probe {
 }
 
 /** Returns a function that names the probe for which an action must wait, or null. */
-export function createPendingProbeLookup(
+export function createBlockingProbeLookup(
   input: ScheduleInput,
 ): (action: PlannedAction) => BlockedActionReason | null {
   let probes: ReadonlyMap<string, readonly Probe[]> | undefined;
@@ -69,7 +69,9 @@ function probesByDependent(input: ScheduleInput): ReadonlyMap<string, readonly P
 function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Probe[] {
   return members.flatMap(({ id }) => {
     const isFound = input.nodes.map((node) => resourceStatusOn(node, { id }))
-      .some((status) => clone?.meta.promotable ? status.promoted : isActiveStatus(status));
+      .some((status) =>
+        clone?.meta.promotable ? status.promoted : isActiveFailedOrChanging(status)
+      );
     const isCandidate = (name: NodeName): boolean =>
       clone !== null || (!isFound && mayResourceRunOn(id, name, input));
     return input.nodes.filter((node) =>
@@ -91,7 +93,7 @@ function dependencies(input: ScheduleInput): readonly (readonly [Unit, Unit])[] 
     ...[...orderSets.filter(isMandatory), ...colocationSets].flatMap(({ sets }) => ringOf(sets)),
   ];
   const units = new Map([
-    ...unitsByMember(input),
+    ...unitsByResourceId(input),
     ...input.units.map((unit) => [unit.name, unit] as const),
   ]);
   return names.flatMap((pair) => {

@@ -11,24 +11,24 @@ import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
   type CloneConfig,
   type ClusterNodeState,
+  type FailedResourceRetryStatus,
   INFINITY,
   isHealthCheckFailing,
   isIpAddressAgent,
   type Reason,
   type ResourceId,
   type ResourceReport,
-  type RetryStatus,
 } from "../../../../model/mod.ts";
 import { topLevelResourceOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { withColocatedResources } from "../input/configured_input.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
-import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
+import { colocationClosureOf } from "../input/configured_input.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
+import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
 export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInput {
   if (!input.config.retryFailed) return input;
   const nodes = input.nodes.map((node) => {
-    const due = retryStatusesOn(node).filter(([id, { cause, stage }]) => {
+    const due = resourceRetryStatusesOnNode(node).filter(([id, { cause, stage }]) => {
       if (cause !== "failures" || stage === "waiting") return false;
       if (node.ordered[id] === "start") return true;
       if (stage === "overdue") return isDown(id, input, isHealthCheckFailing);
@@ -45,7 +45,7 @@ export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInpu
  * If `reason` is that failures ban a resource from a node, adds the time of the next start attempt
  * there, if one is planned.
  */
-export function withNextRetryTime(
+export function reasonWithNextRetryTime(
   reason: Reason,
   working: WorkingSet,
   input: ScheduleInput,
@@ -78,10 +78,10 @@ function isForbidden(
       .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
 }
 
-export const retryStatusesOn = (
+export const resourceRetryStatusesOnNode = (
   { resources }: ClusterNodeState,
-): readonly (readonly [ResourceId, RetryStatus])[] => {
-  const found: [ResourceId, RetryStatus][] = [];
+): readonly (readonly [ResourceId, FailedResourceRetryStatus])[] => {
+  const found: [ResourceId, FailedResourceRetryStatus][] = [];
   for (const key in resources) {
     const retry = resources[key as ResourceId]?.retry;
     if (retry !== undefined) found.push([key as ResourceId, retry]);
@@ -98,11 +98,11 @@ function isDown(
   input: ScheduleInput,
   isUseless?: (copy: ResourceReport) => boolean,
 ): boolean {
-  const isPromotable = cloneConfigOf(id, input)?.meta.promotable === true;
+  const isPromotable = enclosingCloneConfigOf(id, input)?.meta.promotable === true;
   return input.nodes.every((node) => {
     const [status, report] = [resourceStatusOn(node, { id }), node.resources?.[id]];
     if (report !== undefined && isUseless?.(report)) return true;
-    return isPromotable ? !status.promoted && !status.changing : !isActiveStatus(status);
+    return isPromotable ? !status.promoted && !status.changing : !isActiveFailedOrChanging(status);
   });
 }
 
@@ -113,22 +113,23 @@ function isDown(
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
-  const tied = withColocatedResources(config, [baseResourceId(id)]);
+  const tied = colocationClosureOf(config, [baseResourceId(id)]);
   const isReady = target.readiness?.failed[baseResourceId(id)] === undefined;
   return config.resources.some((resource) => {
     if (!tied.has(resource.id) || (isReady && isIpAddressAgent(resource.agent))) return false;
-    const clone = cloneConfigOf(resource.id, input);
+    const clone = enclosingCloneConfigOf(resource.id, input);
     return nodes.some((node) => {
       const status = resourceStatusOn(node, resource);
-      return node !== target && (clone === null ? isActiveStatus(status) : status.promoted);
+      return node !== target &&
+        (clone === null ? isActiveFailedOrChanging(status) : status.promoted);
     });
   });
 }
 
-const UNITS = new WeakMap<object, ReturnType<typeof unitsByMember>>();
+const UNITS = new WeakMap<object, ReturnType<typeof unitsByResourceId>>();
 
 /** The clone that the resource or instance belongs to; null if there is none. */
-export const cloneConfigOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
-  getOrInsertComputed(UNITS, input.units, () => unitsByMember(input)).get(baseResourceId(id))
+export const enclosingCloneConfigOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
+  getOrInsertComputed(UNITS, input.units, () => unitsByResourceId(input)).get(baseResourceId(id))
     ?.clone ??
     null;

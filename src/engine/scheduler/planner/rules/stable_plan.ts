@@ -4,7 +4,7 @@
  * moving forever, the planner pins it to its current node.
  */
 import type { BlockedResourceAction } from "../../input.ts";
-import type { PlannedAction, Transition } from "../../transition_plan.ts";
+import type { PlannedAction, TransitionPlan } from "../../transition_plan.ts";
 import {
   placementTargetsAtCurrentNodes,
   planChangesNothing,
@@ -12,21 +12,21 @@ import {
   stateAfterActions,
 } from "../prediction/state_after_plan.ts";
 import { configuredInstancesOf } from "../input/configured_input.ts";
-import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
+import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
 
 /** A cluster that is not idle after this many consecutive plans is considered not to converge. */
 const MAX_PLANS = 6;
 
-type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
+type PlanInStages = (input: ScheduleInput) => Generator<void, TransitionPlan>;
 
 /**
  * Checks whether the plan's moves would cause further moves forever. If so, returns placements that
  * keep the affected resources on their current nodes. Returns an empty list if the plan may
  * proceed.
  */
-export function* findPinsAgainstEndlessMoves(
-  plan: Transition,
+export function* findPlacementsToStopMoveLoop(
+  plan: TransitionPlan,
   input: ScheduleInput,
   planOf: PlanInStages,
 ): Generator<void, readonly UnitTargetNodes[]> {
@@ -61,7 +61,7 @@ export function* findPinsAgainstEndlessMoves(
  * promoted, and then stops it.
  */
 export function* findStartsUndoneByLaterPlans(
-  { actions }: Transition,
+  { actions }: TransitionPlan,
   input: ScheduleInput,
   planOf: PlanInStages,
 ): Generator<void, readonly BlockedResourceAction[]> {
@@ -121,5 +121,6 @@ function isMove({ kind, resource, node: name }: PlannedAction, { nodes }: Schedu
   const node = nodes.find((one) => one.name === name);
   if (node?.standing !== "online") return false;
   const status = resourceStatusOn(node, { id: resource });
-  return isActiveStatus(status) && status.state !== "failed" && status.state !== "stopFailed";
+  return isActiveFailedOrChanging(status) && status.state !== "failed" &&
+    status.state !== "stopFailed";
 }

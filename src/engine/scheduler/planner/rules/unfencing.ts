@@ -37,7 +37,7 @@ export const tasksBlockedUntilUnfenced = (
  * - If unfencing is only pending, only resources that run elsewhere are banned. A stopped resource
  *   waits for the unfencing instead, so that it can start on its preferred node.
  */
-export const unfencingBans = (
+export const bansFromNodesAwaitingUnfencing = (
   { nodes, units }: ScheduleInput,
 ): readonly PlannerLocationConstraint[] =>
   nodes.flatMap(({ name, unfencing }) =>

@@ -20,8 +20,11 @@ import type { PlannerLocationConstraint } from "../../input.ts";
 import { runSchedulerInStages } from "../../run.ts";
 import type { Primitive } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
-import { locationConstraintForNode, withColocatedResources } from "../input/configured_input.ts";
+import {
+  nodesReachingFewerPingNodes,
+  nodesWithWorseVipConnectivity,
+} from "../input/added_locations.ts";
+import { colocationClosureOf, locationConstraintForNode } from "../input/configured_input.ts";
 import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
 import { unitPrimitivesIn } from "../output/placements.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
@@ -40,7 +43,7 @@ export function* runSchedulerAvoidingUnreadyNodes(
   if (input.nodes.every((node) => nodeReadinessComparisonKey(node) === "")) return [live, plain];
   // Skip resources that an administrator has moved to a specific node. hb accepted that move
   // because the node was ready, or because the administrator forced it.
-  const directed = withColocatedResources(
+  const directed = colocationClosureOf(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
   );
@@ -54,7 +57,7 @@ export function* runSchedulerAvoidingUnreadyNodes(
     const trial = yield* runSchedulerInStages(restricted, true);
     const harmed = [...degraded(plain, trial), ...stranded(plain, trial, input)];
     if (harmed.length === 0) return [restricted, trial];
-    const tied = withColocatedResources(input.config, harmed);
+    const tied = colocationClosureOf(input.config, harmed);
     const remaining = bans.filter(({ resource }) => !tied.has(resource));
     bans = remaining.length < bans.length ? remaining : [];
   }
@@ -137,11 +140,11 @@ function stranded(
   trial: WorkingSet,
   { units, nodes, moves }: ScheduleInput,
 ): readonly string[] {
-  const disconnected: ReadonlySet<string> = nodesWithFewerPingNodes(nodes);
+  const disconnected: ReadonlySet<string> = nodesReachingFewerPingNodes(nodes);
   return units.filter((unit) => {
     const [[before], [after]] = [unitPrimitivesIn(plain, unit), unitPrimitivesIn(trial, unit)];
     if (!after?.assignedTo || after.assignedTo.name === before?.assignedTo?.name) return false;
     return (unit.name in moves && stays(after)) ||
-      disconnected.union(nodesWithWorseConnectivity(unit, nodes)).has(after.assignedTo.name);
+      disconnected.union(nodesWithWorseVipConnectivity(unit, nodes)).has(after.assignedTo.name);
   }).map(({ name }) => name);
 }

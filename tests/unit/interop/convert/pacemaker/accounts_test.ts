@@ -6,15 +6,15 @@ import { parseConfig } from "../../../../../src/config/mod.ts";
 import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
 import { ConvertedConfigBuilder } from "../../../../../src/interop/convert/draft.ts";
 import { convertPacemaker } from "../../../../../src/interop/convert/pacemaker/pacemaker.ts";
-import { ConversionOutcomes } from "../../../../../src/interop/convert/statement.ts";
+import { StatementConversionTracker } from "../../../../../src/interop/convert/statement.ts";
 import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
 import { formatXmlTree, walkXmlTree } from "../../../../contracts/conformance/tree.ts";
 import { fuzzRuns, mutatedText } from "../../../../support/fuzz.ts";
 
 const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
 
-function accountOf(name: string, text: string): ConversionOutcomes {
-  const account = new ConversionOutcomes();
+function accountOf(name: string, text: string): StatementConversionTracker {
+  const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   const randomBytes = (count: number) => new Uint8Array(count);
   convertPacemaker({ files: [{ name, text }], draft, account, randomBytes });

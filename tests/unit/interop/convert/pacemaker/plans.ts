@@ -9,10 +9,10 @@ import {
 } from "../../../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../../../src/config/mod.ts";
 import type {
-  NodeInput,
-  PrimitiveInput,
-  ResourceInput,
   SchedulerInput,
+  SchedulerNodeInput,
+  SchedulerPrimitiveInput,
+  SchedulerResourceInput,
 } from "../../../../../src/engine/scheduler/mod.ts";
 import {
   renderSimulationLines,
@@ -53,11 +53,12 @@ export function planOfCib(xml: string): readonly string[] {
   });
 }
 
-const rank = ({ kind }: ResourceInput): number => ["group", "primitive", "clone"].indexOf(kind);
+const rank = ({ kind }: SchedulerResourceInput): number =>
+  ["group", "primitive", "clone"].indexOf(kind);
 
-const isFence = ({ agent }: PrimitiveInput): boolean => agent.class === "stonith";
+const isFence = ({ agent }: SchedulerPrimitiveInput): boolean => agent.class === "stonith";
 
-function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
+function withoutFences(resource: SchedulerResourceInput): readonly SchedulerResourceInput[] {
   if (resource.kind === "primitive") {
     return isFence(resource) ? [] : [withMinimumStickiness(resource)];
   }
@@ -72,7 +73,7 @@ function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
  * Replaces a stickiness of 0 with 1. This imitates hb, which does not move a resource to an equally
  * good node.
  */
-const withMinimumStickiness = (resource: PrimitiveInput): PrimitiveInput => ({
+const withMinimumStickiness = (resource: SchedulerPrimitiveInput): SchedulerPrimitiveInput => ({
   ...resource,
   meta: {
     ...resource.meta,
@@ -141,7 +142,7 @@ const withoutFacts = (input: SchedulerInput, name: string): SchedulerInput => ({
 const withNode = (
   input: SchedulerInput,
   name: string,
-  change: (node: NodeInput) => Partial<NodeInput>,
+  change: (node: SchedulerNodeInput) => Partial<SchedulerNodeInput>,
 ): SchedulerInput => ({
   ...input,
   nodes: input.nodes.map((node) => node.name === name ? { ...node, ...change(node) } : node),

@@ -10,10 +10,10 @@ import {
   HeartbeatReliableChannel,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import {
+  asLinkName,
+  asUnitName,
   type ClusterConfig,
-  linkName,
   type NodeName,
-  unitName,
 } from "../../../../../src/model/mod.ts";
 import type { EngineInput } from "../../../../../src/engine/node/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
@@ -84,7 +84,7 @@ Deno.test("standby and move requests hand over groups, whichever node receives t
   );
   pair.run(SOON);
   assertEquals(pair.activeNodes(), ALL("n2"));
-  assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
+  assertEquals(pair.ask(N1, { kind: "move", unit: asUnitName("a"), to: N1 }), null);
   pair.run(SOON);
   // Heartbeat can only move all groups that prefer the same node together, so group c moves with
   // group a.
@@ -219,7 +219,7 @@ function nativeDatagram(from: NodeName, key = NATIVE_KEY): EngineInput {
   const [bytes = new Uint8Array()] =
     codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ??
       [];
-  return { kind: "datagram", link: linkName("bcast:eth0"), bytes };
+  return { kind: "datagram", link: asLinkName("bcast:eth0"), bytes };
 }
 
 Deno.test("a node leaves Heartbeat 3 mode as soon as its configuration drops heartbeat3, if its peer already uses hb's native protocol", () => {
@@ -284,7 +284,7 @@ Deno.test("if the Heartbeat peer abandons a resource handover, the handover time
   const heartbeat = new HeartbeatReliableChannel(N2, [N1], 7, HEARTBEAT_KEYS);
   const sendFromPeer = (fields: Readonly<Record<string, string>>) => {
     const bytes = heartbeat.write(buildHeartbeatMessage(fields), 1_800_000_000_000);
-    pair.deliver(N1, { kind: "datagram", link: linkName("bcast:eth0"), bytes });
+    pair.deliver(N1, { kind: "datagram", link: asLinkName("bcast:eth0"), bytes });
   };
   const live = (length: number) => {
     for (let past = 0; past < length; past += 200) {

@@ -3,10 +3,11 @@
  * agents and the power.
  */
 import { TWO_NODES } from "../../../../support/cluster_config.ts";
-import { HeartbeatMember } from "../../../../../src/interop/heartbeat3/member/mod.ts";
+import { Heartbeat3MemberEngine } from "../../../../../src/interop/heartbeat3/member/mod.ts";
 import { parseConfig } from "../../../../../src/config/mod.ts";
-import type { AuthKeys } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import type { ParsedAuthkeysFile } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import {
+  asNodeName,
   type ClusterConfig,
   type ClusterKey,
   type Event,
@@ -14,16 +15,15 @@ import {
   instant,
   type Millis,
   type NodeName,
-  nodeName,
   unitsOf,
 } from "../../../../../src/model/mod.ts";
 import type { Effect, EngineInput, Request } from "../../../../../src/engine/node/mod.ts";
 
-export const HEARTBEAT_KEYS: AuthKeys = {
+export const HEARTBEAT_KEYS: ParsedAuthkeysFile = {
   signs: 1,
   keys: new Map([[1, { method: "sha1", secret: "s" }]]),
 };
-export const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+export const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 
 /** The key for hb's native protocol. */
 export const NATIVE_KEY: ClusterKey = { id: "1", secret: new Uint8Array(16) };
@@ -66,7 +66,7 @@ legacy_failback = ${legacy}
 }
 
 interface Host {
-  member: HeartbeatMember | null;
+  member: Heartbeat3MemberEngine | null;
   generation: number;
   /** The resources that run on this host, whichever daemon started them. */
   readonly runs: Set<string>;
@@ -116,7 +116,7 @@ export class HeartbeatPair {
   start(self: NodeName): void {
     const host = this.host(self);
     host.generation += 1;
-    host.member = new HeartbeatMember({
+    host.member = new Heartbeat3MemberEngine({
       config: this.config,
       self,
       generation: host.generation,
@@ -160,7 +160,7 @@ export class HeartbeatPair {
     let answer: string | null = "nobody answers";
     for (const effect of effects) {
       if (effect.kind === "reply") answer = effect.problem;
-      this.#carryOut(self, this.host(self).member as HeartbeatMember, effect);
+      this.#carryOut(self, this.host(self).member as Heartbeat3MemberEngine, effect);
     }
     return answer;
   }
@@ -207,7 +207,7 @@ export class HeartbeatPair {
     }
   }
 
-  #carryOut(self: NodeName, member: HeartbeatMember, effect: Effect): void {
+  #carryOut(self: NodeName, member: Heartbeat3MemberEngine, effect: Effect): void {
     const host = this.host(self);
     const after = (length: Millis, act: () => void) =>
       void this.#due.push({ at: instant(this.now + length), act });

@@ -4,17 +4,17 @@ import { Buffer } from "node:buffer";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  type AuthKey,
-  type AuthKeys,
   type Heartbeat3DatagramFormat,
   HEARTBEAT_FIELD_TYPE_CODES,
-  messageFieldValue,
+  type HeartbeatAuthkeysEntry,
+  heartbeatMessageFieldValue,
+  type ParsedAuthkeysFile,
   parseHexField,
   readDatagram,
   signWithAuthkeys,
   writeDatagram,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
-import { linkName, nodeName } from "../../../../../src/model/mod.ts";
+import { asLinkName, asNodeName } from "../../../../../src/model/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
 
@@ -25,21 +25,24 @@ const CAPTURES = new Map(
 );
 
 const SECRET = "s3cret-hbx";
-const METHODS: readonly AuthKey[] = [
+const METHODS: readonly HeartbeatAuthkeysEntry[] = [
   { method: "crc" },
   { method: "md5", secret: SECRET },
   { method: "sha1", secret: SECRET },
 ];
-const keysOf = (key: AuthKey): AuthKeys => ({ signs: 1, keys: new Map([[1, key]]) });
+const keysOf = (key: HeartbeatAuthkeysEntry): ParsedAuthkeysFile => ({
+  signs: 1,
+  keys: new Map([[1, key]]),
+});
 
 const latin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
 
 /** Infers the authentication method from the length of the signature. */
-function keysFor(bytes: Uint8Array): AuthKeys {
+function keysFor(bytes: Uint8Array): ParsedAuthkeysFile {
   const [, mac = ""] = /1 ([0-9a-f]+)(?:,|\n<<<\n)$/.exec(latin1(bytes)) ??
     [];
   const at = mac.length <= 8 ? 0 : mac.length === 32 ? 1 : 2;
-  return keysOf(METHODS[at] as AuthKey);
+  return keysOf(METHODS[at] as HeartbeatAuthkeysEntry);
 }
 
 Deno.test("every captured datagram is parsed and re-encoded byte for byte", () => {
@@ -53,7 +56,7 @@ Deno.test("every captured datagram is parsed and re-encoded byte for byte", () =
     assertEquals(writeDatagram(message, form, keys), bytes, name);
     const [type = ""] = name.split(/[.-](?=[a-z_]+)/);
     if (name !== "classic-text") {
-      assert(messageFieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
+      assert(heartbeatMessageFieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
     }
     assert((parseHexField(message, "hg") ?? 0) > 0x6b000000, name);
   }
@@ -63,7 +66,7 @@ Deno.test("every captured datagram is parsed and re-encoded byte for byte", () =
 Deno.test("a message that was changed, or signed with another secret, is refused", () => {
   for (const [name, bytes] of CAPTURES) {
     const keys = keysFor(bytes);
-    const key = keys.keys.get(1) as AuthKey;
+    const key = keys.keys.get(1) as HeartbeatAuthkeysEntry;
     if (key.method !== "crc") {
       assertEquals(
         readDatagram(bytes, keysOf({ ...key, secret: "another" })),
@@ -85,19 +88,22 @@ Deno.test("a message that was changed, or signed with another secret, is refused
 Deno.test("the native codec rejects Heartbeat datagrams, and the Heartbeat codec rejects native ones", () => {
   const key = { id: "1", secret: new TextEncoder().encode(SECRET) };
   const release = { version: "1", lowest: 1, highest: 1 };
-  const [n1, n2] = [nodeName("n1"), nodeName("n2")];
+  const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
   const codec = new MessageCodec("t", n1, 1, [key], new Set([n2]), release);
   for (const [name, bytes] of CAPTURES) {
     assertEquals(
-      codec.read(bytes, linkName("bcast:eth0")),
+      codec.read(bytes, asLinkName("bcast:eth0")),
       { ok: false, problem: "foreignProtocol" },
       name,
     );
   }
   const datagrams = codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ?? [];
-  assertEquals(datagrams.map((bytes) => readDatagram(bytes, keysOf(METHODS[0] as AuthKey))), [
-    { ok: false, problem: "malformed" },
-  ]);
+  assertEquals(
+    datagrams.map((bytes) => readDatagram(bytes, keysOf(METHODS[0] as HeartbeatAuthkeysEntry))),
+    [
+      { ok: false, problem: "malformed" },
+    ],
+  );
 });
 
 Deno.test("arbitrary bytes in a field survive a round trip in every message format", () => {
@@ -129,7 +135,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
  * Gives corrupted text a valid signature, so that the parser behind the signature check is tested
  * too.
  */
-function withValidSignature(text: string, keys: AuthKeys): Uint8Array {
+function withValidSignature(text: string, keys: ParsedAuthkeysFile): Uint8Array {
   const cut = text.indexOf("%%%\n") + 4;
   const signature = signWithAuthkeys(text.slice(0, cut), keys);
   return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");

@@ -5,19 +5,22 @@ import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  type AuthKey,
-  type AuthKeys,
   buildHeartbeatMessage,
+  type HeartbeatAuthkeysEntry,
+  heartbeatMessageFieldValue,
   HeartbeatReliableChannel,
-  messageFieldValue,
   parseAuthkeys,
+  type ParsedAuthkeysFile,
   readDatagram,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
-import { instant, type NodeName, nodeName } from "../../../../../src/model/mod.ts";
+import { asNodeName, instant, type NodeName } from "../../../../../src/model/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
 
-const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
-const [N1, N2] = [nodeName("n1"), nodeName("n2")];
+const KEYS: ParsedAuthkeysFile = {
+  signs: 1,
+  keys: new Map([[1, { method: "sha1", secret: "s" }]]),
+};
+const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 const WALL = 1_800_000_000_000;
 
 const newExchange = (self: NodeName, generation = 7) =>
@@ -25,7 +28,7 @@ const newExchange = (self: NodeName, generation = 7) =>
 
 const typeOf = (bytes: Uint8Array): string => {
   const read = readDatagram(bytes, KEYS);
-  return read.ok ? messageFieldValue(read.value.message, "t") ?? "" : read.problem;
+  return read.ok ? heartbeatMessageFieldValue(read.value.message, "t") ?? "" : read.problem;
 };
 
 Deno.test("every message is delivered exactly once despite loss, duplication and reordering", () => {
@@ -42,7 +45,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
       const deliver = (bytes: Uint8Array) => {
         const { heard: news, answers, junk } = other.read(bytes, now, WALL);
         assertEquals(junk, null);
-        if (news !== null) heard.push(messageFieldValue(news.message, "number") ?? "");
+        if (news !== null) heard.push(heartbeatMessageFieldValue(news.message, "number") ?? "");
         return answers;
       };
       const send = (number: number) =>
@@ -84,7 +87,7 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
   );
   assertEquals(other.read(newExchange(N1, 8).write(statusMessage, WALL), now, WALL).junk, "replay");
   assertEquals(
-    other.read(newExchange(nodeName("n3")).write(statusMessage, WALL), now, WALL).junk,
+    other.read(newExchange(asNodeName("n3")).write(statusMessage, WALL), now, WALL).junk,
     "unknownNode",
   );
   assertEquals(other.read(newExchange(N2).write(statusMessage, WALL), now, WALL), {
@@ -121,7 +124,7 @@ Deno.test("parseAuthkeys follows Heartbeat's syntax, and its errors never contai
     ok: true,
     value: {
       signs: 2,
-      keys: new Map<number, AuthKey>([[1, { method: "crc" }], [2, {
+      keys: new Map<number, HeartbeatAuthkeysEntry>([[1, { method: "crc" }], [2, {
         method: "sha1",
         secret: "s3cret",
       }]]),
