@@ -109,21 +109,22 @@ Deno.test("crm subcommands map to hb commands and control requests", async () =>
       ["crm node attribute n1 show site", "scope=nodes  name=site value=north | [0]"],
       ["crm configure property maintenance-mode=true", "hb maintenance on"],
       ["crm configure verify", "hb check"],
-      ["crm resource move", "[1]"],
-      ["crm resource", "[1]"],
-      ["crm", "[1]"],
       ["pcs resource disable vip", "hb stop vip"],
       ["pcs node unstandby n2", "hb online n2"],
-      ["pcs zork", "[1]"],
-    ].map(([typed = "", answer = ""]) => [typed, answer] as const).slice(0, 24),
+    ],
   );
   for (
-    const typed of ["crm resource move", "crm resource", "crm configure primitive x", "pcs zork"]
+    const typed of [
+      "crm resource move",
+      "crm resource",
+      "crm configure primitive x",
+      "pcs zork",
+    ]
   ) {
     const { status, complaints } = await callTool(typed);
     assertEquals([status, complaints.length > 0], [1, true], typed);
   }
-  assertEquals(await summarize("pcs resource disable vip"), "hb stop vip");
+  assertMatch(await summarize("crm"), /^hb supports these crm commands:.*\[1\]$/s);
   assertEquals(await summarize("pcs cluster unstandby n2"), "hb online n2");
 });
 
