@@ -58,7 +58,7 @@ export const drillCommand: Command = {
   ],
   run: async (given, world, commands) => {
     const port = given.values.get("port");
-    if (port !== undefined && !/^[1-9]\d{0,4}$/.test(port)) {
+    if (port !== undefined && (!/^[1-9]\d*$/.test(port) || Number(port) > 65535)) {
       return printUsageError("drill", `${port} is not a valid port`, world);
     }
     const status = await verifiedStatus(given, world);

@@ -151,3 +151,9 @@ Deno.test("hb drill refuses an unsafe drill with the reason, and moves nothing",
   assertEquals(await main(["drill"], world), 1);
   assertMatch(world.complaints.join(), /use --yes/);
 });
+
+Deno.test("hb drill refuses a port above 65535, and moves nothing", async () => {
+  const { world, moves } = rehearsal();
+  assertEquals(await main(["drill", "--port", "65536"], world), 64);
+  assertEquals(moves, []);
+});
