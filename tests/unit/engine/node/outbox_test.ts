@@ -58,7 +58,7 @@ function limitedOutbox(maxLength: number, delay = 0) {
     {
       noteSent: () => {},
       peer: () => ({ kind: "unseen", dead: false }),
-      isHeardDirectlyBy: () => true,
+      isReceivedDirectlyBy: () => true,
       links: { delay: () => delay },
       names: [N2],
     } as unknown as Membership,
