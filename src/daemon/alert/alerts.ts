@@ -55,7 +55,11 @@ export class AlertDispatcher {
     this.#webhooks = new WebhookSender(options);
   }
 
-  send(event: Alert, alerts: readonly AlertConfig[]): void {
+  /**
+   * Queues the event for every target that subscribes to its kind. The result resolves when each of
+   * these deliveries has succeeded or failed.
+   */
+  async send(event: Alert, alerts: readonly AlertConfig[]): Promise<void> {
     this.#sequence += 1;
     const now = wallNow();
     const seconds = Math.floor(now / 1000);
@@ -68,12 +72,13 @@ export class AlertDispatcher {
       timestamp_usec: String((now - seconds * 1000) * 1000),
     };
     this.#pruneQueues(alerts);
-    for (const alert of alerts.filter(({ on }) => on.includes(event.kind))) {
+    const subscribed = alerts.filter(({ on }) => on.includes(event.kind));
+    await Promise.all(subscribed.flatMap((alert) => {
       const recipients = alert.recipients.length === 0 ? [""] : alert.recipients;
-      for (const recipient of recipients) {
-        this.#enqueue(alert, { ...event, facts, recipient, at: bootNow() });
-      }
-    }
+      return recipients.map((recipient) =>
+        this.#enqueue(alert, { ...event, facts, recipient, at: bootNow() })
+      );
+    }));
   }
 
   /** Aborts pending webhook requests. Running programs continue. */
@@ -89,8 +94,8 @@ export class AlertDispatcher {
     }
   }
 
-  /** Appends the alert to the queue of its target and recipient. */
-  #enqueue(alert: AlertConfig, queued: QueuedAlert): void {
+  /** Appends the alert to the queue of its target and recipient, and waits for its delivery. */
+  async #enqueue(alert: AlertConfig, queued: QueuedAlert): Promise<void> {
     const key = `${targetOf(alert)}\n${queued.recipient}`;
     const queue: Queue = this.#queues.get(key) ??
       { waiting: [], last: Promise.resolve(), output: new Set<string>() };
@@ -110,6 +115,7 @@ export class AlertDispatcher {
       else complain(why);
       queue.waiting.shift();
     });
+    await queue.last;
   }
 
   /**

@@ -172,7 +172,7 @@ export class DaemonBackgroundServices {
   sendAlerts(event: Event, snapshot: () => ClusterStatusSnapshot): void {
     const { alerts } = this.config;
     const alert = alerts.length === 0 ? null : alertForEvent(event, snapshot());
-    if (alert !== null) this.#alerts.send(alert, alerts);
+    if (alert !== null) void this.#alerts.send(alert, alerts);
   }
 
   /**

@@ -3,7 +3,6 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { withCertificate } from "./certificate.ts";
-import { eventually } from "../../support/eventually.ts";
 
 const alert = (command: string | null, changes: Partial<AlertConfig> = {}): AlertConfig => ({
   name: "mail",
@@ -36,11 +35,9 @@ Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert var
       alert(program, { recipients: ["a", "b"] }),
       alert(program, { on: ["fencing"] }),
     ];
-    for (const node of ["n1", "n2"]) alerts.send(lost(node), configs);
+    await Promise.all(["n1", "n2"].map((node) => alerts.send(lost(node), configs)));
     for (const recipient of ["a", "b"]) {
-      const read = () => Deno.readTextFile(`${file}.${recipient}`).catch(() => "");
-      await eventually(async () => (await read()).split("\n").length === 3, "both");
-      assertEquals(await read(), "node n1 lost\nnode n2 lost\n");
+      assertEquals(await Deno.readTextFile(`${file}.${recipient}`), "node n1 lost\nnode n2 lost\n");
     }
     assertEquals(problems, []);
   } finally {
@@ -51,19 +48,19 @@ Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert var
 Deno.test("an alert program that fails, hangs or is missing causes one warning per alert", async () => {
   const problems: string[] = [];
   const alerts = new AlertDispatcher((text) => problems.push(text));
-  alerts.send(lost("n1"), [
+  await alerts.send(lost("n1"), [
     alert("/bin/false"),
     alert("/nowhere", { name: "gone" }),
     alert("/usr/bin/yes", { name: "slow", timeout: 300 }),
   ]);
-  await eventually(() => problems.length === 3, "three complaints");
+  assertEquals(problems.length, 3);
   assertMatch(
     problems.toSorted().join("\n"),
     /gone: \/nowhere does not exist.*\n.*mail: exit status 1\n.*slow: timed out/,
   );
-  alerts.send(lost("n2"), [alert("/bin/false")]);
-  alerts.send(lost("n2"), [alert("/bin/false", { name: "other" })]);
-  await eventually(() => problems.length === 4, "the other");
+  await alerts.send(lost("n2"), [alert("/bin/false")]);
+  await alerts.send(lost("n2"), [alert("/bin/false", { name: "other" })]);
+  assertEquals(problems.length, 4);
   assertMatch(problems[3]!, /other: exit status 1/);
 });
 
@@ -75,11 +72,10 @@ Deno.test("sendmail receives one complete message for all addresses", async () =
   try {
     const problems: string[] = [];
     const alerts = new AlertDispatcher((text) => problems.push(text), { sendmail });
-    alerts.send(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
-    const read = () => Deno.readTextFile(file).catch(() => "");
-    await eventually(async () => await read() !== "" || problems.length > 0, "the mail");
+    await alerts.send(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
+    assertEquals(problems, []);
     assertMatch(
-      await read(),
+      await Deno.readTextFile(file),
       /^-t -i\nTo: a@example.org, b@example.org\nSubject: node n1 is dead\n[^]*\n\nnode n1 is dead\n/,
     );
   } finally {
@@ -107,13 +103,11 @@ Deno.test("a webhook receives all events in order with its headers, and is retri
     });
     const webhook = `https://127.0.0.1:${server.addr.port}/hooks/secret`;
     const chat = alert(null, { name: "chat", webhook, headers: { "X-Token": "secret" } });
-    for (const node of ["n1", "n2"]) alerts.send(lost(node), [chat]);
-    await eventually(() => got.length === 2 || problems.length > 0, "both");
+    await Promise.all(["n1", "n2"].map((node) => alerts.send(lost(node), [chat])));
     assertEquals(problems, []);
     assertEquals(got, ["secret|node n1 is dead|n1|node", "secret|node n2 is dead|n2|node"]);
     await server.shutdown();
-    for (const node of ["n3", "n4"]) alerts.send(lost(node), [chat]);
-    await eventually(() => problems.length > 0, "a complaint");
+    await Promise.all(["n3", "n4"].map((node) => alerts.send(lost(node), [chat])));
     await alerts.close();
     assertMatch(problems.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
     assertEquals(problems.join().includes("secret"), false);
@@ -136,11 +130,11 @@ Deno.test("a webhook request times out without a response, and is not retried af
     authorities: [],
   });
   const at = (path: string) => `http://127.0.0.1:${server.addr.port}/${path}`;
-  alerts.send(lost("n1"), [
+  await alerts.send(lost("n1"), [
     alert(null, { name: "gone", webhook: at("gone") }),
     alert(null, { name: "deaf", webhook: at("deaf"), timeout: 200 }),
   ]);
-  await eventually(() => problems.length === 2, "two complaints");
+  assertEquals(problems.length, 2);
   assertMatch(
     problems.join("\n"),
     /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s/,
@@ -160,13 +154,10 @@ Deno.test("a flood of resource alerts does not push a node alert out of the queu
     const warnings: string[] = [];
     const alerts = new AlertDispatcher((text) => warnings.push(text));
     const configs = [alert(program, { on: ["node", "resource"] })];
-    for (let count = 0; count < 150; count++) {
-      alerts.send({ kind: "resource", facts: {}, text: "started" }, configs);
-    }
-    alerts.send(lost("n1"), configs);
-    const read = () => Deno.readTextFile(file).catch(() => "");
-    await eventually(async () => (await read()).endsWith("node\n"), "the node alert");
-    assertEquals(await read(), `${"resource\n".repeat(100)}node\n`);
+    const started = { kind: "resource", facts: {}, text: "started" } as const;
+    const events = [...Array.from({ length: 150 }, () => started), lost("n1")];
+    await Promise.all(events.map((event) => alerts.send(event, configs)));
+    assertEquals(await Deno.readTextFile(file), `${"resource\n".repeat(100)}node\n`);
     assertEquals(warnings, ["Cannot deliver alert mail: its queue is full (100 resource events)"]);
   } finally {
     await Deno.remove(directory, { recursive: true });

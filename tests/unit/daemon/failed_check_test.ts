@@ -1,5 +1,5 @@
 /** Tests how a health check that really fails appears in the status and reaches an alert agent. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes, fail } from "@std/assert";
 import { AlertDispatcher } from "../../../src/daemon/alert/alerts.ts";
 import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
 import { alertForEvent, renderStatusText } from "../../../src/views/status/mod.ts";
@@ -13,7 +13,6 @@ import {
   statusDocumentOf,
   unitViewOf,
 } from "../views/status/documents.ts";
-import { eventually } from "../../support/eventually.ts";
 
 /**
  * Returns an executor whose resource `a` has just failed a health check. The check's interval is 2
@@ -50,18 +49,11 @@ Deno.test("an alert agent receives one alert for a failed health check", async (
   const directory = await Deno.makeTempDir();
   try {
     const agent = `${directory}/agent`;
-    // The alert agent exits with 1 on purpose. The test needs to know when it has finished, and
-    // `AlertDispatcher` calls back only on a failure.
     const script =
-      '#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc $CRM_alert_desc" >"$0.out"\nexit 1\n';
+      '#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc $CRM_alert_desc" >"$0.out"\n';
     await Deno.writeTextFile(agent, script, { mode: 0o755 });
     const more = [`[[alert]]\nname = "log"\ncommand = "${agent}"`];
-    let hasEnded = false;
-    new AlertDispatcher(() => hasEnded = true).send(
-      alert,
-      clusterConfig({ nodes: 2, more }).alerts,
-    );
-    await eventually(() => hasEnded);
+    await new AlertDispatcher(fail).send(alert, clusterConfig({ nodes: 2, more }).alerts);
     assertEquals(
       await Deno.readTextFile(`${agent}.out`),
       "a monitor 1 error (health check false failed: exit status 1)\n",
