@@ -298,6 +298,12 @@ export const runCrmStandby = defineToolWithOptions(
       }
       if (command !== "query") {
         const on = command === "update" && parsesAsBooleanTrue(toolOptionValue(options, "update"));
+        if (on && scopeOf(options, true) === "status") {
+          call.printError(
+            `${call.name}: warning: --lifetime reboot is not supported, so ${node} stays in ` +
+              `standby after a reboot. To end the standby, run: crm_standby -N ${node} -D`,
+          );
+        }
         return await sendToolControlRequest(call, `/control/${on ? "standby" : "online"}`, {
           node,
         });
@@ -330,7 +336,7 @@ export const runCrmFailcount = defineToolWithOptions(
       );
     }
     const node = toolOptionValue(options, "node");
-    if (lastGivenOptionAmong(options, ["query", "delete"]) === "delete") {
+    if (isClearRequest(options, call)) {
       return await withClusterStatus(
         call,
         ({ snapshot }) =>
@@ -352,6 +358,19 @@ export const runCrmFailcount = defineToolWithOptions(
     });
   },
 );
+
+/**
+ * Whether crm_failcount must clear the failures. As in Pacemaker, `-v 0` is an old spelling of
+ * `--delete`, and any other value is ignored with a warning.
+ */
+function isClearRequest(options: Options, call: ImitatedToolInvocation): boolean {
+  const value = toolOptionValue(options, "update");
+  if (value !== undefined && value !== "0") {
+    call.printError("warning: ignoring deprecated option '-v' with nonzero value");
+  }
+  const commands = value === "0" ? ["query", "delete", "update"] : ["query", "delete"];
+  return (lastGivenOptionAmong(options, commands) ?? "query") !== "query";
+}
 
 function countFailures(
   resource: string,

@@ -173,6 +173,22 @@ Deno.test("crm_failcount reports the failures of one operation or of all, and cr
   }]]);
 });
 
+Deno.test("crm_failcount -v 0 clears the failures, and any other value only causes a warning", async () => {
+  assertEquals((await callTool("crm_failcount -r pg -N n2 -v 0")).asked, [
+    ["/control/cleanup", { resource: "pg", node: "n2" }],
+  ]);
+  const { asked, said, complaints } = await callTool("crm_failcount -Gq -r pg -N n2 -v 7");
+  assertEquals([asked, said], [[], ["3"]]);
+  assertMatch(complaints.join(), /ignoring deprecated option '-v' with nonzero value/);
+});
+
+Deno.test("crm_standby -l reboot warns that the standby will outlast a reboot", async () => {
+  const { asked, status, complaints } = await callTool("crm_standby -l reboot -v on");
+  assertEquals([asked, status], [[["/control/standby", { node: "n1" }]], 0]);
+  assertMatch(complaints.join(), /stays in standby after a reboot.*crm_standby -N n1 -D/);
+  assertEquals((await callTool("crm_standby -l forever -v on")).complaints, []);
+});
+
 Deno.test("crm_mon's XML has each resource and node on one line, as agents grep for them", async () => {
   for (const form of ["-1 --output-as=xml", "-1X", "-n1X", "-r --as-xml"]) {
     const lines = (await callTool(`crm_mon ${form}`)).said;
