@@ -100,7 +100,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "adding an address to a virtual IP reloads the resource without a stop",
+  "if an address is added to a virtual IP resource, hb reloads the resource without stopping it",
   {},
   async ({ lab, n1, probe }) => {
     const file = await Deno.readTextFile(`${n1.directory}/cluster.toml`);

@@ -89,7 +89,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "a node that boots with blocked heartbeats waits while the virtual IP answers pings",
+  "if a firewall blocks heartbeats, a booting node does not take over while the virtual IP answers pings",
   {
     needs: NFT,
     cluster: TIMES,

@@ -32,7 +32,7 @@ async function warnings(runtime: string, link = UCAST, permanent = runtime, stat
   return world.printed.filter((line) => /firewall/.test(line)).join("\n");
 }
 
-Deno.test("hb check accepts each way of opening the heartbeat port in firewalld", async () => {
+Deno.test("hb check does not warn if a firewalld port, service, protocol, target or rich rule allows heartbeats", async () => {
   const fields = [
     OPEN,
     "ports: 22/tcp 690-699/udp",

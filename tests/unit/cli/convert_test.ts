@@ -59,7 +59,7 @@ Deno.test("hb convert prints each conversion problem with its file position, and
   }
 });
 
-Deno.test("hb convert names an input that is unreadable or has nothing to convert", async () => {
+Deno.test("if an input is unreadable or has nothing to convert, hb convert fails and prints its path and the reason", async () => {
   const table: readonly (readonly [string, RegExp])[] = [
     ["/etc/none", /^Cannot read \/etc\/none: there is no such file$/],
     ["/var", /^Cannot convert \/var: the directory contains no ha.cf, /],

@@ -120,7 +120,7 @@ Deno.test("a node's link address must be on the link's interface", () => {
   ]);
 });
 
-Deno.test("a virtual IP needs an interface in its subnet, or an existing named interface", () => {
+Deno.test("the host check reports an error if a virtual IP matches no interface's subnet, or names an interface that does not exist", () => {
   const elsewhere = TEXT.replace("10.1.0.100", "192.168.7.100");
   assertEquals(check({}, elsewhere), [
     "18:22: error: Cannot bring up vip: no interface on this host is in the subnet of " +
@@ -240,7 +240,7 @@ Deno.test("a fence agent need not be installed on a node that may not use the de
   assertEquals(absent.filter((line) => line.includes("fence_ipmilan")), []);
 });
 
-Deno.test("passwords that non-root users can read cause warnings", () => {
+Deno.test("the host check warns if non-root users can read a fence device's or the arbiter's password", () => {
   assertEquals(
     checkSafe({ fileExists: () => true, wayTo: (path) => [{ path, mode: 0o644, uid: 0, gid: 0 }] }),
     [

@@ -125,7 +125,7 @@ Deno.test("a check command that uses pgrep -f does not match its own shell", asy
   });
 });
 
-Deno.test("a check continues from the state file of the previous release", async () => {
+Deno.test("after an upgrade, the check agent resumes counting failures from the state file that the previous release wrote", async () => {
   await withCheck(async ({ act, told, dir }) => {
     await Deno.writeTextFile(`${dir}/check-r1`, "1 1\n");
     assertEquals(await act("probe"), "running");
@@ -136,7 +136,7 @@ Deno.test("a check continues from the state file of the previous release", async
   });
 });
 
-Deno.test("the check agent with init_fail needs `rise` successes to pass, and it fails to start if its user does not exist", async () => {
+Deno.test("with init_fail, the check agent passes only after `rise` successes; with an unknown user, it fails to start", async () => {
   await withCheck(async ({ act, told }) => {
     const params = { command: "true", init_fail: "true", rise: "2" };
     await act("start", params);

@@ -31,7 +31,7 @@ async function failed(): Promise<ExecutorRig> {
   return rig.end({ kind: "exited", status: 0, output: "", notes: [], checkResult });
 }
 
-Deno.test("the status shows a failed health check with the check's interval, not the monitor's", async () => {
+Deno.test("the status labels a failed health check with the health check's interval, not the monitor's interval", async () => {
   const { lastFailure } = (await failed()).of("a");
   const units = [
     unitViewOf([resourceViewOf("a", "lsb:a", [reportOnNode(n1, "failed", { lastFailure })])]),

@@ -22,7 +22,7 @@ Deno.test("1,000 datagrams from a non-peer in one second are a flood, but 500 pe
   assertEquals(guard.senders, ["10.0.0.1"]);
 });
 
-Deno.test("no flood is declared until at least one peer's address is known", () => {
+Deno.test("FloodGuard does not detect a datagram flood until it knows the address of at least one peer", () => {
   const guard = new FloodGuard([]);
   assertEquals(floodOf(guard, 0), null);
   guard.note("10.0.0.2", true, instant(0));

@@ -150,7 +150,7 @@ Deno.test("a state file is treated as corrupt if any counter is close to overflo
   }
 });
 
-Deno.test("the state file stays readable if its counters are at or above their maximum when it is saved", () => {
+Deno.test("if counters reach or exceed their maximum, the daemon still writes a state file that it can read back", () => {
   const { settings, ...rest } = read(FORMAT_1);
   const stamp = { counter: MAX_SAVED_LOGICAL_TIMESTAMP, by: asNodeName("n1") };
   const state = {

@@ -95,7 +95,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "the addresses of one resource start and stop together, with an optional label",
+  "a virtual IP resource with several addresses adds and removes them together, and applies the configured address label",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -129,7 +129,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "with source = true, outgoing traffic uses the virtual IP until it stops",
+  "with source = true, outgoing traffic uses the virtual IP as its source address until the resource stops",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");

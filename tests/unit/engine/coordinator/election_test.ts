@@ -91,7 +91,7 @@ Deno.test("the node with the arbiter's vote becomes DC in preference to the firs
   assertEquals(decided({ hasVote: true, peers: [voter] }), "claim 1");
 });
 
-Deno.test("the node with the arbiter's vote takes over from a DC that lacks quorum", () => {
+Deno.test("if the current DC has no quorum, the node that has the arbiter's vote becomes DC", () => {
   const without = { ...leads(epoch(3)), leads: { members: [N2], quorum: false } };
   const peers = [peer(N2, without)];
   assertEquals(decided({ hasVote: true, peers }), "claim 4");
@@ -132,7 +132,7 @@ Deno.test("a DC stays in office until a peer claims a higher epoch", () => {
   assertEquals(decided({ ...view, peers: [peer(N2, leads(epoch(4)))] }), "follow n2 in 4");
 });
 
-Deno.test("a DC claims a new epoch if a peer has seen a later one than its own", () => {
+Deno.test("if a peer has seen a later epoch than the DC's current epoch, the DC starts a new epoch", () => {
   const view = { leading: true, accepted: epoch(3, N1, 5), highest: 6 };
   assertEquals(decided({ ...view, peers: [peer(N2, { highest: 6 })] }), "claim 7");
   const accepted = peer(N2, { epoch: epoch(3, N3, 9), highest: 3 });
@@ -179,7 +179,7 @@ Deno.test("a node that is shutting down becomes DC only if no peer is ready", ()
   assertEquals(decided({ phase: "leaving", peers: [peer(N2, { phase: "starting" })] }), "claim 1");
 });
 
-Deno.test("a node claims no epoch while it is starting or stopping all its resources", () => {
+Deno.test("a node does not become DC while its daemon is starting or while it must stop all its resources", () => {
   assertEquals(decided({ phase: "starting" }), "apart: this node is waiting for its peers");
   assertEquals(decided({ phase: "releasing" }), "apart: this node must stop its resources first");
 });

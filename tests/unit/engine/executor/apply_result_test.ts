@@ -49,7 +49,7 @@ Deno.test("a probe that cannot be spawned leaves the state unknown and is retrie
   assertEquals(stateAndFailcount(rig.end(OK)), ["started", 0]);
 });
 
-Deno.test("a start that cannot be spawned leaves the resource stopped and counts one failure", () => {
+Deno.test("if hb cannot spawn the agent for a start, the resource stays stopped and its fail count increases by one", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").end(EXHAUSTED);
   assertEquals([...stateAndFailcount(rig), ...rig.kinds()], [
     "stopped",
@@ -76,7 +76,7 @@ Deno.test("a probe that returns 'not installed' marks the resource stopped and b
 
 const BROKEN = { kind: "notSpawned", why: "/a is not executable", forbidden: true } as const;
 
-Deno.test("an agent that is not executable bans the node, and its stop succeeds if nothing was started", () => {
+Deno.test("if a node cannot execute an agent, the resource is banned from that node and counts as stopped there", () => {
   const rig = new ExecutorRig([A]).tick().end(BROKEN);
   assertEquals(stateAndFailcount(rig), ["stopped", INFINITY]);
   assertEquals(stateAndFailcount(rig.order("a", "stop").end(BROKEN)), ["stopped", INFINITY]);
@@ -206,7 +206,7 @@ Deno.test("a restarted daemon adopts and stops a resource that was removed from 
   assertEquals(second.executor.changesSince(0, instant(0)), { resources: {}, gone: [A.id] });
 });
 
-Deno.test("the executor saves a resource's start before it runs the agent, so that the start is known after a daemon crash", () => {
+Deno.test("the executor records a resource as running in its saved state before the start action finishes", () => {
   const rig = ExecutorRig.idle(A);
   const before = rig.executor.savedVersion;
   rig.order("a", "start");

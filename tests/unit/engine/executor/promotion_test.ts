@@ -93,7 +93,7 @@ Deno.test("a failed promotion leaves the instance promoted; a failed demotion le
   assertEquals(summary(dead), ["failed", false, 1]);
 });
 
-Deno.test("a demotion recovers a failed instance only if on_fail is demote", () => {
+Deno.test("after a promoted instance fails, a successful demotion clears its failed state only if on_fail is demote", () => {
   const failed = (onFail: "restart" | "demote") => {
     const monitors: MonitorConfig[] = [MONITORS[0]!, { ...MONITORS[1]!, onFail }];
     const rig = started(dummyResource("db", { monitors }), true).tick(5000).end(exited(9));

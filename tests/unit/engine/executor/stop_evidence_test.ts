@@ -28,7 +28,7 @@ for (const status of [2, 5]) {
     assertEquals(cleanedUp(rig).end(NOT_RUNNING).state("a"), "stopped");
   });
 
-  Deno.test(`a cleanup unblocks a removed resource whose stop exits with status ${status}`, () => {
+  Deno.test(`if a resource's stop exits with status ${status} and it is then removed from the configuration, a cleanup unblocks it`, () => {
     assertEquals(cleanedUp(failedStop().configure()).end(unavailable).executor.active(), []);
   });
 

@@ -210,7 +210,7 @@ Deno.test("after a long pause, a node forgets its peers and declares them dead o
   assertEquals(node.tick(14_000), ["peerDead n2", "peerDead n3"]);
 });
 
-Deno.test("a link without heartbeats goes down after a long pause of this node", () => {
+Deno.test("after a node resumes from a long pause, it still marks links as down if they carry no heartbeats", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.resetAfterPause(instant(1000));
@@ -246,7 +246,7 @@ Deno.test("a node waits longer for a peer's report only if the peer is reachable
   assertEquals(delay(), 0);
 });
 
-Deno.test("a configuration change forgets removed peers and keeps the state of the others", () => {
+Deno.test("after a configuration change, a node discards its membership state for removed peers and keeps it for remaining peers", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.configure(clusterConfig({ nodes: 2 }));
@@ -286,7 +286,7 @@ Deno.test("running the membership timers when they are due always moves the next
   }));
 });
 
-Deno.test("a restarted daemon inherits the previous process's lease, capped at one lease duration", () => {
+Deno.test("a restarted daemon keeps the previous daemon's lease, but never for longer than one lease duration", () => {
   const leases = [
     [instant(300), 300],
     [instant(1500), 1500],

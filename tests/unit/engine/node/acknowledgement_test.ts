@@ -91,7 +91,7 @@ Deno.test("a command waits for a slow disk on a node that the quorum needs", () 
   assertEquals([rig.command(n1, MAINTENANCE).problem, rig.now >= until], [null, true]);
 });
 
-Deno.test("a command on the only online node of two warns that the offline peer does not know of the change", () => {
+Deno.test("if one of two nodes is offline, a command that changes a runtime setting warns that the offline node lacks the change", () => {
   const warningOf = (request: Request, shape = {}) => {
     const rig = RecordRig.of({ nodes: 2, ...shape });
     rig.shutDown(n2);

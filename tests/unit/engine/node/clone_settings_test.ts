@@ -11,7 +11,7 @@ const clone = (of: string, ...keys: readonly string[]): string =>
 
 const placement = (rig: Rig): readonly string[] => rig.names.map((name) => rig.runsOn(name).join());
 
-Deno.test("a unique clone of a systemd unit runs as an anonymous clone", () => {
+Deno.test("a clone of a systemd unit runs as an anonymous clone even with unique = true", () => {
   const more = [service("systemd:app"), clone("app", "unique = true", "max = 4", "node_max = 2")];
   assertEquals(placement(Rig.settled({ nodes: 3, more })), ["app", "app", "app"]);
 });

@@ -106,7 +106,7 @@ Deno.test("removing the active node from the configuration waits until hb has st
   assert(others.some((name) => rig.runsOn(name).length > 0));
 });
 
-Deno.test("removing an active node that receives no heartbeats causes no split brain", () => {
+Deno.test("if the active node receives no heartbeats while its peers remove it from the configuration, there is no split brain", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   for (const other of cluster.others) cluster.rig.network.break(other, cluster.activeNode);
   cluster.reload(without(cluster.config, cluster.activeNode), ...cluster.others);
@@ -237,7 +237,7 @@ const ARBITER = {
 };
 
 for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
-  Deno.test(`there is no split brain if a node misses a change of the arbiter to ${other?.key ?? "none"} and then boots during a partition`, () => {
+  Deno.test(`if a node is offline while the arbiter's key changes to ${other?.key ?? "none"}, booting it during a network partition causes no split brain`, () => {
     const cluster = new ReconfigurationRig(
       { nodes: 2, ...WEB },
       2,

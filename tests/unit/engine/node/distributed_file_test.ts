@@ -37,7 +37,7 @@ function apply(
 const nodesUsing = ({ rig }: ReconfigurationRig, file: ClusterConfig): readonly string[] =>
   rig.names.filter((name) => rig.host(name).disk.config?.active.deadtime === file.deadtime);
 
-Deno.test("a file that is applied on one node becomes active on all nodes without downtime", () => {
+Deno.test("a new cluster.toml that is submitted on one node becomes active on all nodes without downtime", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
   const file = slower(cluster.config);
   assertEquals(apply(cluster, cluster.others[0]!, file), null);

@@ -220,7 +220,7 @@ Deno.test("a slow service gets its full start timeout to become healthy, even on
   }
 });
 
-Deno.test("a service that usually starts quickly moves to another node if it responds with errors after a start", () => {
+Deno.test("if a service that usually starts quickly fails its health check after a start, hb moves it within seconds", () => {
   const restarted = cluster();
   failOn(restarted, [n1]);
   restarted.host(n1).running.delete(nginx);
@@ -299,7 +299,7 @@ Deno.test("a colocated virtual IP moves with a failing service only if the coloc
   }
 });
 
-Deno.test("if an unmanaged service fails its health check, its virtual IP does not move away from it", () => {
+Deno.test("if an unmanaged service fails its health check, the virtual IP stays on the service's node", () => {
   const colocation = '[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"';
   for (
     const shape of [{}, { groups: ["front: vip prefer n1", "web: nginx"], more: [colocation] }]

@@ -98,7 +98,7 @@ Deno.test("the only node of a cluster stops all its resources when it shuts down
   assertEquals([rig.runsOn(N1), rig.daemons.size], [[], 0]);
 });
 
-Deno.test("a node whose heartbeats are lost stops its resources before the others take over", () => {
+Deno.test("if a node is isolated, it stops its resources before its peers take over", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   watch(rig);
   for (const other of [N2, N3]) rig.network.cut(N1, other);

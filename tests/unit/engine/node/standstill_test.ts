@@ -82,7 +82,7 @@ Deno.test("a group starts completely on another node if its active node never le
   assert(rig.activeNodesOf("server")[0] !== active);
 });
 
-Deno.test("a group starts completely if a cleanup arrives after the DC has already ordered a stop", () => {
+Deno.test("if a cleanup arrives after the DC has sent a stop action for a failed group, all members still start", () => {
   const rig = failedEverywhere(asNodeName("n1"));
   rig.sendRequest(rig.leader, { ...CLEANUP, node: asNodeName("n1") });
   assert(rig.until(() => orderedStops(rig).length > 0, 1000) !== null);

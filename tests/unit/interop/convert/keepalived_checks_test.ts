@@ -90,7 +90,7 @@ Deno.test("each host keeps its own check weight and command", () => {
   }]);
 });
 
-Deno.test("a track_file's value is added to the node's priority; a missing value or one below -253 bans the node", () => {
+Deno.test("after conversion, a track_file's value changes the node's priority, and a missing or very low value bans the node", () => {
   const { activeAfter, params } = converted("file", "track_file c { file /f, init_file 2 }");
   assertEquals(params, [{ file: "/f", init_file: "2", weight: "1" }]);
   assertEquals(activeAfter("a", { a: 0, b: 100 }), "a");
@@ -99,7 +99,7 @@ Deno.test("a track_file's value is added to the node's priority; a missing value
   assertEquals(activeAfter("a", { a: -2540 }), "");
 });
 
-Deno.test("script_user is the default user of a script", () => {
+Deno.test("a converted keepalived check script runs as script_user unless the script has its own user", () => {
   const user = (more: string) =>
     converted("script", `global_defs { script_user nobody }, ${script(more)}`).params[0]?.["user"];
   assertEquals([user(""), user("user web")], ["nobody", "web"]);
@@ -118,7 +118,7 @@ Deno.test("a check that stops keepalived, uses shell syntax or has an ineffectiv
   assertEquals(remarks(group("sync_group_tracking_weight")), "");
 });
 
-Deno.test("a track_file in a sync group is converted only if its weight is 0 or 1, as keepalived ignores it otherwise", () => {
+Deno.test("hb convert skips a sync group member's track_file unless its weight is 0 or 1, because keepalived ignores it", () => {
   for (const weight of [0, 1, 2, -1]) {
     const text =
       `track_file c { file /run/c, weight ${weight} }, vrrp_sync_group G { group { V } }`;

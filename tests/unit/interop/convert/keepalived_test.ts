@@ -169,7 +169,7 @@ Deno.test("a node without carrier is banned, unless dont_track_primary is set", 
   assertEquals(pair("dont_track_primary").config?.locations, []);
 });
 
-Deno.test("a slow keepalived check script converts to a monitor whose timeout is longer than keepalived's time limit", () => {
+Deno.test("if a keepalived script has a 60 s interval, the converted monitor gets that interval and a 65 s timeout", () => {
   const script = 'vrrp_script chk { script "/x.sh"\ninterval 60\n}';
   const check = pair("track_script { chk }", script).config?.resources
     .find(({ id }) => id as string === "chk");

@@ -109,7 +109,7 @@ function forDrawnClusters(count: number, compare: (input: ScheduleInput) => numb
   assert(actions > count, `only ${actions} actions were compared`);
 }
 
-Deno.test("the simulation matches the daemon's plan for random clones and constraints", () => {
+Deno.test("hb simulate matches the daemon's plan for random clones and constraints", () => {
   forDrawnClusters(300, assertSamePlan);
 });
 
@@ -138,7 +138,7 @@ Deno.test("the simulation matches the daemon's plan after a node is fenced", () 
   );
 });
 
-Deno.test("the simulation matches the daemon's plan with failures, resources active on several nodes and pending operations", () => {
+Deno.test("hb simulate matches the daemon's plan if resources have failed, run on several nodes or have pending operations", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => void assertSamePlan(input)),
     fuzzRuns(300),
@@ -170,7 +170,7 @@ Deno.test("the transition summary shows the stop of the extra copy of a resource
   assertMatch(text, /Stop nginx \( n2 \)[^]*Revised[^]*nginx .*Started n1$/);
 });
 
-Deno.test("a start that waits for an unreachable node is shown as blocked", () => {
+Deno.test("if a start must wait for an unreachable node, hb simulate shows the start as blocked", () => {
   assertMatch(
     textOf("n1 silent", "n2:"),
     /Start vip \( n2 \).*\(blocked\)[^]*Revised[^]*vip .*Stopped/,

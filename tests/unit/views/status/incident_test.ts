@@ -57,7 +57,7 @@ Deno.test("after a node is lost, the incident summary gives the downtime as an u
   });
 });
 
-Deno.test("a resource failure after a command is named as the incident's cause, and the downtime is given as a lower bound", async () => {
+Deno.test("if a resource fails after an administrator's command, the incident summary names the failure as the cause and gives a minimum downtime", async () => {
   const incident = await incidentOf(
     [[900, STANDBY], [1100, operation("start")], [1200, SERVES]],
     [[1000, operation("monitor", false)], [1050, operation("stop")]],
@@ -84,7 +84,7 @@ Deno.test("the incident summary states no downtime for an overlapping move, or b
   ]);
 });
 
-Deno.test("the incident summary says that a node's events are missing if its event history was cut off during the incident", async () => {
+Deno.test("if a node's event history is truncated, the incident summary reports that events from that node are missing", async () => {
   const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
   const timeline = await buildClusterEventTimeline(
     asNodeName("n1"),
@@ -95,7 +95,7 @@ Deno.test("the incident summary says that a node's events are missing if its eve
   assertEquals(summarizeLatestIncident(timeline)?.missing, [asNodeName("n1")]);
 });
 
-Deno.test("IncidentCache shares one refresh between requests, and does not return a stale incident", async () => {
+Deno.test("IncidentCache builds the incident summary once for concurrent requests, and rebuilds it after it has expired", async () => {
   let [now, refreshes] = [0, 0];
   const cache = new IncidentCache(
     () => (refreshes++, timelineOf([[5000, DEAD]])),

@@ -242,7 +242,7 @@ Deno.test("/metrics has a metric for each safeguard", async () => {
   assertMatch(text, /\nhb_fence_last_timestamp_seconds\{node="n3"\} \d+/);
 });
 
-Deno.test("the page shows the safeguards, pending fencing and the guarantees", () => {
+Deno.test("the HTML status page shows unclean nodes, the witness, the arbiter, pending fencing and whether split brain is possible", () => {
   const page = renderStatusPageHtml(STATUS_WITH_FAILING_SAFEGUARDS, "UTC");
   assertStringIncludes(page, '<b class="bad">UNCLEAN (offline)</b>');
   assertStringIncludes(page, "<small>witness</small>");

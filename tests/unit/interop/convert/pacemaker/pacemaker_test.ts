@@ -216,7 +216,7 @@ Deno.test("an order that would promote a resource that is not promotable is repo
 });
 
 for (const type of ["fence_sbd", "external/sbd"]) {
-  Deno.test(`converting ${type} advises enabling hb-sbd.service and leaves the watchdog to sbd`, () => {
+  Deno.test(`if a CIB has a ${type} device, hb convert advises enabling hb-sbd.service and reports that sbd uses the watchdog`, () => {
     const file = cib(
       '<crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" ' +
         'value="10s"/></cluster_property_set></crm_config>' +
