@@ -7,7 +7,7 @@ import { asNodeName } from "../../src/model/mod.ts";
 import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
 import { parseOrderHeader } from "./checks/coverage.ts";
 
-Deno.test("parseOrderHeader reads the epoch and the recipient's generation from an encoded message with the DC's orders", () => {
+Deno.test("parseOrderHeader reads the epoch and the recipient's generation from an encoded message that carries the DC's actions", () => {
   const epoch = { counter: 7, node: asNodeName("n1"), generation: 3 };
   const bytes = encodeMessage({
     to: { node: asNodeName("n2"), generation: 5 },

@@ -43,7 +43,7 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
   return { code, begun, said: [...world.printed, ...world.complaints].join("\n") };
 }
 
-Deno.test("hb reload runs the agent's reload action locally and names the other active nodes", async () => {
+Deno.test("hb reload runs the agent's reload action on the local node only, and lists other nodes that run the resource", async () => {
   const { code, begun, said } = await reload("nginx", [n1, n2]);
   assertEquals([code, begun], [0, ["reload nginx"]]);
   assertMatch(said, /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/);

@@ -90,7 +90,7 @@ Deno.test("removeNodeFromConfig refuses to remove the only node that may use a f
   assertStringIncludes(result.problem, "fence device pdu");
 });
 
-Deno.test("addNodeToConfig lets the new node use a fence device that every node except the device's target may use", () => {
+Deno.test("if all nodes except its target may use a fence device, addNodeToConfig also allows the new node to use it", () => {
   const text = `${PAIR}
 [[fence]]
 name = "own"

@@ -46,7 +46,7 @@ Deno.test("agent tools are not installed in the fallback directory if the runtim
   assertEquals(await withMounts("exec", "exec", "run/bin/crm_mon; ls -A usr"), "called crm_mon\n");
 });
 
-Deno.test("hb warns if no directory can hold the agent tools", async () => {
+Deno.test("hb warns if it finds no writable, executable directory for the tools that resource agents call", async () => {
   const output = await withMounts("noexec", "ro", "true");
   assertStringIncludes(output, "Cannot install the tool client for resource agents");
   assertStringIncludes(output, "noexec");
@@ -70,7 +70,7 @@ Deno.test("verifyCrmAttributeIsRunnable reports the exit status and output of a 
   }
 });
 
-Deno.test("HA_SBIN_DIR has the system programs that agents expect there", async () => {
+Deno.test("the HA_SBIN_DIR that hb gives to resource agents links to system programs such as sm-notify", async () => {
   const root = await Deno.makeTempDir();
   try {
     installPacemakerToolsForAgents(root, `${root}/hb.sock`);

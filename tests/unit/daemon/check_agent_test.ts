@@ -67,7 +67,7 @@ Deno.test("a check sets an attribute, which changes after `fall` failures or `ri
   });
 });
 
-Deno.test("a check that fails during the start sets its attribute to 0 immediately, and the start succeeds", async () => {
+Deno.test("if the check command fails during the start action, the start succeeds and the node attribute is set to 0 immediately", async () => {
   await withCheck(async ({ act, told }) => {
     assertEquals(await act("start", { fall: "5" }), "done");
     assertEquals(told(), "0");

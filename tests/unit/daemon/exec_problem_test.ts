@@ -78,7 +78,7 @@ for (const [fault, text, mode, expected] of BROKEN) {
     }));
 }
 
-Deno.test("an agent's own exit status 127, 126 or 2, or a signal, is not mistaken for an exec failure", () =>
+Deno.test("if an agent runs and exits with 127, 126 or 2, or is killed, hb does not treat it as not executable", () =>
   inFolder(async (dir) => {
     const host = { ...HOST, initDir: dir };
     for (const end of ["exit 127", "exit 126", "exit 2", "kill -USR2 $$"]) {

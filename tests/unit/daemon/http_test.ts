@@ -131,7 +131,7 @@ Deno.test("the server closes a connection if a request does not arrive in time",
     }
   }));
 
-Deno.test("idle connections are evicted and counted, so they cannot lock out a new client", () =>
+Deno.test("the HTTP server closes and counts excess idle connections, so that a new client can still connect", () =>
   withServer({ bounds: { maxTotal: 20, maxPerPeer: () => 5 } }, async (port, server) => {
     const idle: Deno.Conn[] = [];
     for (let count = 0; count < 30; count++) {

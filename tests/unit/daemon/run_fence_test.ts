@@ -175,7 +175,7 @@ Deno.test({
     }),
 });
 
-Deno.test("calling a manual or watchdog fence device fails", () =>
+Deno.test("runFenceOperation returns a failure for a fence device of kind manual or watchdog", () =>
   inDirectory(async (_, host) => {
     for (const kind of ["manual", "watchdog"] as const) {
       assertEquals(
@@ -206,7 +206,7 @@ esac
     assertLess(performance.now() - began, 5000);
   }));
 
-Deno.test("each fence operation is reported once, with its duration", () =>
+Deno.test("FenceOperationRunner calls back once for each fence operation, with the operation's duration", () =>
   inDirectory(async (_, host) => {
     const { runner, next, took } = watched(host);
     const device = fenceDeviceFor({ kind: "command", command: ["true"] });

@@ -99,7 +99,7 @@ Deno.test("if a newer hb wrote an incompatible state file, the daemon keeps a co
   );
 });
 
-Deno.test("a compatible newer state file is preserved, and its known fields are used", async () => {
+Deno.test("if a newer hb wrote a compatible state file, the daemon keeps a copy and uses the fields that it supports", async () => {
   const text = newer(4, { readableFrom: 1 });
   const before = { "state.json": text, "state.json.format4": "an older one" };
   const { saved, problems, found } = await start(before);

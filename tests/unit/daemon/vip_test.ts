@@ -311,7 +311,7 @@ namespaceTest("a stop cancels the remaining gratuitous ARP repeats of a start", 
 });
 
 namespaceTest(
-  "a process that resumes after SIGSTOP does not send its overdue gratuitous ARP",
+  "if the daemon resumes after SIGSTOP, it does not send the gratuitous ARP that became due during the pause",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");

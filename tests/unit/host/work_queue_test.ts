@@ -37,7 +37,7 @@ Deno.test("each event loop turn runs 10 ms of queued work, and a resource stop o
   assertEquals(await fixture.turn(), ["stop", ...Array(9).fill("start")]);
 });
 
-Deno.test("a promise chain cannot extend the work queue's 10 ms time slice", async () => {
+Deno.test("the work queue yields to the event loop after 10 ms, even if a promise chain keeps adding tasks", async () => {
   const fixture = new Fixture();
   void (async () => {
     for (let at = 0; at < 1000; at++) await fixture.queue.run("change", fixture.task("start"));

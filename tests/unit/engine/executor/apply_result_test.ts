@@ -20,7 +20,7 @@ Deno.test("a probe adopts a running resource, and does not count a stopped one a
   assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "adopted"]);
 });
 
-Deno.test("a probe error fails the resource and counts one failure", () => {
+Deno.test("if a probe returns an error, the resource is marked as failed and its fail count is 1", () => {
   assertEquals(stateAndFailcount(new ExecutorRig([A]).tick().end(ERROR)), ["failed", 1]);
 });
 
@@ -36,7 +36,7 @@ Deno.test("a monitor that cannot be spawned keeps the state, emits one event and
   assertEquals(stateAndFailcount(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
 });
 
-Deno.test("a repeated monitor failure is not logged again, even if an intervening monitor could not be spawned", () => {
+Deno.test("if a monitor fails, cannot be spawned and then fails again, hb does not log the second failure", () => {
   const rig = ExecutorRig.busy(dummyResource("a", { onFail: { monitor: "ignore" } }));
   rig.tick(10_000).end(ERROR).tick(20_000).end(EXHAUSTED).clear().tick(30_000).end(ERROR);
   assertEquals([rig.begun, rig.kinds()], [["monitor a"], []]);
@@ -214,7 +214,7 @@ Deno.test("the executor records a resource as running in its saved state before 
   assertEquals(rig.executor.saved()[A.id]?.running, A);
 });
 
-Deno.test("the report shows a duplicate IP address until the conflict ends or the resource stops", () => {
+Deno.test("a node reports a duplicate IP address for a resource until the address conflict ends or the resource stops", () => {
   const answered = { kind: "addressAnswered", address: "10.0.0.1", mac: "aa:bb" } as const;
   const taken = { kind: "exited", status: 0, output: "", notes: [answered] } as const;
   const rig = ExecutorRig.idle(A).order("a", "start").end(taken);

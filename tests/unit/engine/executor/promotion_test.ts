@@ -80,7 +80,7 @@ Deno.test("a resource that is not promotable counts as started if its monitor re
   assertEquals(summary(rig), ["started", false, 0]);
 });
 
-Deno.test("a failed promotion leaves the instance promoted; a failed demotion leaves it unpromoted, unless on_fail is block", () => {
+Deno.test("an instance counts as promoted after a failed promotion, and as unpromoted after a failed demotion unless on_fail is block", () => {
   assertEquals(summary(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
   assertEquals(summary(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
   const blocked = dummyResource("db", { monitors: MONITORS, onFail: { demote: "block" } });

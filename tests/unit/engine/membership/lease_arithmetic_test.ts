@@ -144,7 +144,7 @@ Deno.test("no node can take over from a running node that has a lease, under ran
   fc.assert(never(actualRule), { numRuns: 300 });
 });
 
-Deno.test("the simulation finds an unsafe takeover if the lease lasts 95% of deadtime or longer", () => {
+Deno.test("the lease simulation detects an unsafe takeover if the lease is lengthened to 95% of deadtime or more", () => {
   for (const part of [0.95, 1.3]) {
     const found = fc.check(never(actualRule, part), { numRuns: 400, endOnFailure: true });
     assert(found.failed, `${part}`);

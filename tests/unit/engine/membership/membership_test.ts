@@ -73,7 +73,7 @@ Deno.test("a peer becomes late exactly at warntime and dead exactly at deadtime"
   });
 });
 
-Deno.test("a late peer recovers at its next heartbeat, and the gap is recorded", () => {
+Deno.test("if a peer's heartbeat arrives late, the peer counts as recovered and the gap between its heartbeats is recorded", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.tick(1500);
@@ -200,7 +200,7 @@ Deno.test("a node's lease still expires while the node is paused, although the p
   assertEquals(node.membership.hasQuorumLease(instant(5001)), false);
 });
 
-Deno.test("after a long pause, a node forgets its peers and declares them dead only after the startup timeout (initdead)", () => {
+Deno.test("after a long pause, a node treats its peers as never seen, and declares them dead only after initdead", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.membership.resetAfterPause(instant(9000));

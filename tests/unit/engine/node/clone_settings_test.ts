@@ -16,7 +16,7 @@ Deno.test("a clone of a systemd unit runs as an anonymous clone even with unique
   assertEquals(placement(Rig.settled({ nodes: 3, more })), ["app", "app", "app"]);
 });
 
-Deno.test("a unique clone of a group runs as an anonymous clone if one member is not OCF", () => {
+Deno.test("if a group has a member that is not an OCF resource, its clone is anonymous even with unique = true", () => {
   const group = '[[group]]\nname = "both"\nmembers = ["db", "app"]';
   const more = [service("systemd:app"), group, clone("both", "unique = true")];
   const rig = Rig.settled({ nodes: 3, alone: ["db"], more });

@@ -332,7 +332,7 @@ Deno.test("two nodes that start with different deadtimes run no resources and lo
   assertEquals([n1, n2].flatMap((name) => rig.runsOn(name)), ["vip"]);
 });
 
-Deno.test("while a change of the quorum settings is pending, the status names the node that has not loaded it, and no mismatch is logged", () => {
+Deno.test("while new quorum settings are reloaded node by node, the DC lists the remaining node and no node logs a configuration mismatch", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig } = cluster;
   const file = { ...cluster.config, ...SLOW, initdead: 30_000 };

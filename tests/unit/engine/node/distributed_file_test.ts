@@ -46,7 +46,7 @@ Deno.test("a new cluster.toml that is submitted on one node becomes active on al
   assertEquals([cluster.splitBrains, cluster.wasStopped], [[], false]);
 });
 
-Deno.test("no node applies a file that one node rejects, and the error names that node", () => {
+Deno.test("if one node rejects a new cluster.toml, no node applies it, and the error names the rejecting node", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
   const [gone] = cluster.others;
   const file = slower({
@@ -61,7 +61,7 @@ Deno.test("no node applies a file that one node rejects, and the error names tha
   assertEquals(nodesUsing(cluster, file), []);
 });
 
-Deno.test("a node that was offline installs the distributed cluster.toml once, and does not undo a later manual revert", () => {
+Deno.test("a returning node installs the cluster.toml that it missed, but does not reinstall it after an administrator reverts the file", () => {
   const cluster = new ReconfigurationRig({ ...WEB, nodes: 3 });
   const [away, here] = cluster.others;
   cluster.rig.kill(away!);

@@ -55,7 +55,7 @@ const failOn = (rig: ServiceRig, nodes: readonly NodeName[], result = BAD_GATEWA
   rig.check = (node) => nodes.includes(node) ? result : null;
 };
 
-Deno.test("a health check that fails on the active node moves the service within three check intervals", () => {
+Deno.test("if a health check fails on the active node, hb moves the service within three check intervals", () => {
   for (const result of [BAD_GATEWAY, FROZEN]) {
     const rig = cluster({ cluster: ["auto_failback = true"] });
     failOn(rig, [n1], result);
@@ -141,7 +141,7 @@ Deno.test("a flapping backend moves the service less and less often", () => {
   assert(movesPerMinute[0]! > 2 && movesPerMinute[3]! <= 2, movesPerMinute.join());
 });
 
-Deno.test("with retry_failed, a service that failed its health check on all nodes moves automatically to a repaired standby", () => {
+Deno.test("with retry_failed, if a health check failed on all nodes, hb moves the service to a standby that has since recovered", () => {
   for (const retries of [true, false]) {
     const rig = cluster({ cluster: [`retry_failed = ${retries}`] });
     failOn(rig, rig.names);
@@ -199,7 +199,7 @@ Deno.test("the only available node restarts a frozen service once, but leaves on
   }
 });
 
-Deno.test("a service that fails its health check does not move to a standby that is not ready to start it", () => {
+Deno.test("if the standby is known to be unable to start a service, a failed health check does not move the service there", () => {
   const rig = cluster();
   rig.readiness.breakOn(n2, "nginx");
   rig.readiness.enable();

@@ -69,7 +69,7 @@ Deno.test("a node is deterministic: the same inputs produce the same effects", (
   }
 });
 
-Deno.test("a clean shutdown hands resources over without waiting for deadtime and without overlap", () => {
+Deno.test("if the active node shuts down cleanly, its peer takes over before deadtime and without split brain", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
   watch(rig);
@@ -210,7 +210,7 @@ Deno.test("a move to a node on which the resource has failed is refused with a c
   assertEquals(move(N1), null);
 });
 
-Deno.test("a changed definition restarts the resource after every node has loaded it", () => {
+Deno.test("if all nodes load changed parameters for a resource, hb restarts that resource with the new parameters", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const changed = {
     ...WEB,
@@ -235,7 +235,7 @@ Deno.test("a reload stops removed resources, starts added ones and leaves the ot
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [["vip", "nginx"], ["mail"]]);
 });
 
-Deno.test("a node logs that its peer's configuration differs, and the new resource starts once both have loaded it", () => {
+Deno.test("if only one node loads an added resource, its peer logs the mismatch; the resource starts after both nodes load it", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.sendInput(N2, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   rig.run(1000);

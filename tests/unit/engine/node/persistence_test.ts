@@ -30,7 +30,7 @@ Deno.test("a failed write of the saved state is retried even if the state does n
   assertEquals(rig.effects(n2, "persist").length, writes);
 });
 
-Deno.test("a disk that stays full gets one write every five seconds, and one log message", () => {
+Deno.test("while the disk is full, the daemon retries saving its state every five seconds and logs the failure only once", () => {
   const rig = withFailedWrite();
   const before = rig.effects(n2, "persist").length;
   rig.run(60_000);

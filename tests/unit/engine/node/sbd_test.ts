@@ -71,7 +71,7 @@ Deno.test("the next fencing level is used if the target's sbd has stopped", () =
   assertEquals(takenOver(pairAfter([[STOPPED]], [power])), ["vip", "nginx"]);
 });
 
-Deno.test("an SBD poison pill does not count as fencing a node that has never reported a working sbd daemon", () => {
+Deno.test("if a node has never reported a working sbd daemon, its peer does not take over on the basis of SBD fencing", () => {
   const cluster = ["wait_for_all = false"];
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB, cluster, more: SBD }));
   rig.start(N2);

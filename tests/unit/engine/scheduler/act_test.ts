@@ -59,7 +59,7 @@ Deno.test("a stopped resource is probed on unprobed nodes, then started and moni
   ]);
 });
 
-Deno.test("a correctly placed resource needs no action, except to start a missing monitor", () => {
+Deno.test("if a resource already runs on its assigned node, the scheduler adds no action except a missing recurring monitor", () => {
   const known = aFact("r", "n2", { role: "stopped" });
   const recurring = [{ name: "monitor", interval: 10_000, same: true, expects: 0 }];
   const resources = [aPrimitive("r", {}, [MONITOR])];

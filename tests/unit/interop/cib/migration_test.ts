@@ -35,7 +35,7 @@ Deno.test("a migration is partial if migrate_to succeeded and migrate_from has n
   assertEquals(migrating([]), ["started", undefined]);
 });
 
-Deno.test("a migration is dangling if migrate_from succeeded and the source has not stopped", () => {
+Deno.test("a live migration in a CIB counts as dangling if migrate_from succeeded but the source node has not stopped the resource", () => {
   assertEquals(migrating([{ task: "migrate_from", more: ENDS }]), ["stopped", { dangling: true }]);
 });
 

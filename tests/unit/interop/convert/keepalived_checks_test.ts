@@ -75,7 +75,7 @@ Deno.test("with weight … reverse, the virtual IP moves off a node whose check 
   }
 });
 
-Deno.test("VRRP priorities are limited to 1..254, and two nodes at the same limit do not swap the virtual IP", () => {
+Deno.test("if converted check weights push both nodes' VRRP priorities past the same limit (1 or 254), the virtual IP does not move", () => {
   assertEquals(converted("script", script("weight -200")).activeAfter("b", { a: 0, b: 0 }), "b");
   assertEquals(converted("script", script("weight 200")).activeAfter("b", { a: 1, b: 1 }), "b");
 });
@@ -105,7 +105,7 @@ Deno.test("a converted keepalived check script runs as script_user unless the sc
   assertEquals([user(""), user("user web")], ["nobody", "web"]);
 });
 
-Deno.test("a check that stops keepalived, uses shell syntax or has an ineffective weight is reported", () => {
+Deno.test("hb convert warns if a check script stops keepalived, uses shell syntax or has a weight that has no effect", () => {
   const remarks = (text: string): string => converted("script", text).remarks;
   assertStringIncludes(remarks(script("weight -10")), "can never cause a failover");
   assertEquals(remarks(script("weight -11")), "");

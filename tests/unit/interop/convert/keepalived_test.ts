@@ -140,7 +140,7 @@ Deno.test("values missing from the input become placeholders that validation rej
   );
 });
 
-Deno.test("a tracked script without a weight becomes a ban, and one with a weight becomes a location score", () => {
+Deno.test("a keepalived track_script converts to a location score if it has a weight, and to a ban otherwise", () => {
   const script = (weight: string) =>
     `vrrp_script chk { script "killall -0 haproxy"
     interval 2

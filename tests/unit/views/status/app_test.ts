@@ -182,7 +182,7 @@ Deno.test("/standby returns 503 if the fail count has reached the migration thre
   assertEquals(await statusOf(set, "/standby/web"), 503);
 });
 
-Deno.test("/cluster returns 503 without quorum or without an active resource", async () => {
+Deno.test("the HTTP endpoint /cluster returns 503 if there is no quorum or a group runs on no node", async () => {
   const lost = statusDocumentOf({ quorum: { held: false, votes: 1, of: 3, waitsFor: [] } });
   assertEquals(await statusOf(lost, "/cluster"), 503);
   const idle = statusDocumentOf({

@@ -71,7 +71,7 @@ Deno.test("if a resource fails after an administrator's command, the incident su
   });
 });
 
-Deno.test("the incident summary states no downtime for an overlapping move, or before the resource has recovered", async () => {
+Deno.test("the incident summary omits the downtime if the resource started before its old instance stopped, or has not recovered yet", async () => {
   const overlap = await incidentOf(
     [[900, STANDBY], [1000, operation("start")], [1200, SERVES]],
     [[1100, operation("stop")]],

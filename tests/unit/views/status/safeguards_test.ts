@@ -104,7 +104,7 @@ Deno.test("a resource's state is unknown until the unclean node is off", () => {
   assertStringIncludes(over, "Stopped");
 });
 
-Deno.test("a failed fencing attempt is shown until one succeeds, or the node restarts or is confirmed off", () => {
+Deno.test("the status shows a failed fencing attempt until fencing succeeds, the target restarts or an administrator confirms that it is off", () => {
   const failed = fenceAttemptOf(2, { state: "failed", why: "no route", wall: 2000 });
   const done = fenceAttemptOf(3, { device: failed.device, wall: 3000 });
   const shown = (

@@ -202,7 +202,7 @@ Deno.test("links and the cluster name come from ha.cf or corosync.conf if one is
   assertEquals(byHeartbeat.links.map((link) => link.name as string), ["bcast:eth7"]);
 });
 
-Deno.test("an order that would promote a resource that is not promotable is reported", () => {
+Deno.test("hb convert reports an order constraint whose promote action applies to a resource that is not promotable", () => {
   const text = `${NODES}primitive db Stateful\nprimitive web Dummy\nms m db\n` +
     "order o inf: m:promote web";
   const [reported = ""] = remarksOf({ name: "a.crm", text }).filter((one) =>

@@ -68,7 +68,7 @@ const RELOAD = ({ config }: HeartbeatPair) => ({
   text: "",
 } as const);
 
-Deno.test("no sequence of peer messages crashes a member or stops its heartbeats", () => {
+Deno.test("in a Heartbeat 3 cluster, no sequence of messages from the peer crashes hb or stops its heartbeats", () => {
   fc.assert(
     fc.property(
       fc.array(
