@@ -112,7 +112,7 @@ withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", 
 });
 
 withPacemaker(
-  "a clone's min = 0 does not override an order's require_all = false in the exported CIB",
+  "Pacemaker and hb compute the same plan for a clone with min = 0 in an order constraint with require_all = false",
   async () => {
     const config = parsed(`${read("minimal.toml")}
 [[resource]]

@@ -33,7 +33,7 @@ const LONG: ScenarioOptions = { cluster: { deadtime: "5s", initdead: "6s" } };
 const PLANNED = 3000;
 
 scenario(
-  "two nodes that start together serve the client from the preferred node",
+  "if both nodes start together, the service starts on the preferred node without split brain",
   {},
   async (lab) => {
     const probe = lab.probe(SERVICE_ADDRESS);

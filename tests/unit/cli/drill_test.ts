@@ -101,7 +101,7 @@ Deno.test("hb drill moves the group away and back, and measures the downtime of 
   );
 });
 
-Deno.test("hb drill polls the cluster status if no port accepts connections", async () => {
+Deno.test("if no service port accepts connections, hb drill measures the downtime by polling the cluster status", async () => {
   const { world } = rehearsal({ answersOn: () => Promise.resolve(false) });
   assertEquals(await main(["drill", "web"], world), 0, world.complaints.join("\n"));
   assertMatch(world.printed[0] ?? "", /^Measuring downtime by polling the cluster status/);

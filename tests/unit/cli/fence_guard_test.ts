@@ -21,7 +21,7 @@ async function hb(inForce: string, command: string) {
   return { code, sent, output: [...world.printed, ...world.complaints].join("\n") };
 }
 
-Deno.test("a command that would make two nodes share a fence plug or controller changes nothing", async () => {
+Deno.test("hb refuses a configuration change that would give two nodes the same fence plug or management controller", async () => {
   for (
     const [text, command] of [
       [EMPTY, ADD],

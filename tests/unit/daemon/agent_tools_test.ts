@@ -42,7 +42,7 @@ Deno.test("agent tools run if the runtime directory is mounted noexec", async ()
   assertEquals(output, "called crm_master\ncalled crm_node\n");
 });
 
-Deno.test("agent tools are not installed in the fallback directory if the runtime directory allows execution", async () => {
+Deno.test("if the runtime directory allows execution, hb does not install the Pacemaker tools for agents in the fallback directory", async () => {
   assertEquals(await withMounts("exec", "exec", "run/bin/crm_mon; ls -A usr"), "called crm_mon\n");
 });
 
@@ -53,7 +53,7 @@ Deno.test("hb warns if it finds no writable, executable directory for the tools 
   assertStringIncludes(output, "Read-only file system");
 });
 
-Deno.test("verifyCrmAttributeIsRunnable reports the exit status and output of a tool that fails", async () => {
+Deno.test("if crm_attribute fails, verifyCrmAttributeIsRunnable returns its exit status and output", async () => {
   const root = await Deno.makeTempDir();
   const write = (script: string): Promise<void> =>
     Deno.writeTextFile(`${root}/crm_attribute`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });

@@ -79,7 +79,7 @@ daemonTest("a daemon that cannot start stops the managed resources in order", as
 });
 
 daemonTest(
-  "--cleanup=local stops resources despite a maintenance mode that no peer has acknowledged",
+  "hb run --cleanup=local stops resources in maintenance mode if no peer has acknowledged that mode",
   async (room) => {
     await startAndKill(room, ["maintenance", { on: true }]);
     const file = `${room.dir}/run/kept/state.json`;

@@ -73,7 +73,7 @@ const decided = (changes: Partial<ElectionInput>) => {
   }
 };
 
-Deno.test("a ready node without a DC claims an epoch above every counter that it has seen", () => {
+Deno.test("a node that becomes DC chooses an epoch number higher than any that it or its peers have seen", () => {
   assertEquals(electCoordinator({ ...ALONE, highest: 7 }), {
     kind: "claim",
     epoch: { counter: 8, node: N1, generation: 5 },
@@ -115,7 +115,7 @@ Deno.test("a node follows the DC with the highest epoch, and breaks a tie in fav
   assertEquals(decided({ peers: tied }), "follow n2 in 3");
 });
 
-Deno.test("a node keeps following the DC whose epoch it has accepted, and never follows a DC with an older epoch", () => {
+Deno.test("a node keeps its current DC, and never accepts a DC whose epoch is older than the last accepted epoch", () => {
   const peers = [peer(N2, leads(epoch(3)))];
   assertEquals(decided({ accepted: epoch(3), peers }), "follow n2 in 3");
   assertEquals(
@@ -124,7 +124,7 @@ Deno.test("a node keeps following the DC whose epoch it has accepted, and never 
   );
 });
 
-Deno.test("a DC stays in office until a peer claims a higher epoch", () => {
+Deno.test("a node remains DC until a peer announces that it is DC in a higher epoch", () => {
   const view = { leading: true, accepted: epoch(3, N1, 5), highest: 3 };
   assertEquals(decided(view), "lead");
   assertEquals(decided({ ...view, peers: [peer(N2, { highest: 3 })] }), "lead");
@@ -171,7 +171,7 @@ Deno.test("a DC does not try to be re-elected if a peer already follows a newer 
   assertEquals(decided(view), "apart: this node is waiting for n2 to become DC");
 });
 
-Deno.test("a node that is shutting down becomes DC only if no peer is ready", () => {
+Deno.test("a node that is shutting down becomes DC only if no peer can become DC", () => {
   assertEquals(
     decided({ phase: "leaving", peers: [peer(N2)] }),
     "apart: this node is waiting for n2 to become DC",

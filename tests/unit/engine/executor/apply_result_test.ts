@@ -26,7 +26,7 @@ Deno.test("if a probe returns an error, the resource is marked as failed and its
 
 const EXHAUSTED = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
 
-Deno.test("a monitor that cannot be spawned keeps the state, emits one event and runs again", () => {
+Deno.test("if hb repeatedly cannot spawn a monitor, the resource stays started, hb logs the problem once and keeps retrying", () => {
   const rig = ExecutorRig.busy(A);
   for (const now of [10_000, 20_000, 30_000]) rig.tick(now).end(EXHAUSTED);
   assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
@@ -192,7 +192,7 @@ Deno.test("a restarted daemon adopts a running resource with its failures, defin
   assertEquals(second.of("a").lastFailure?.meaning, "error");
 });
 
-Deno.test("a restarted daemon reports a resource that died in the meantime as stopped", () => {
+Deno.test("if a resource died while the daemon was down, the restarted daemon reports it as stopped and counts no failure", () => {
   const second = new ExecutorRig([A], ExecutorRig.busy(A).executor.saved()).tick().end(NOT_RUNNING);
   assertEquals([...stateAndFailcount(second), second.of("a").definition], ["stopped", 0, null]);
   assertEquals(second.executor.saved(), {});

@@ -66,7 +66,7 @@ Deno.test("a probe detects the promoted role of a healthy, degraded or failed in
   assertEquals(probed(190), ["started", false, 0]);
 });
 
-Deno.test("a monitor fails an instance that it finds in the wrong role", () => {
+Deno.test("if a monitor finds a promotable instance in the wrong role, the instance is marked as failed", () => {
   const foundUnpromoted = started(DB, true).tick(5000).end(OK);
   assertEquals(summary(foundUnpromoted), ["failed", true, 1]);
   assertEquals(foundUnpromoted.of("db").lastFailure?.reason, "it is not promoted");
@@ -122,7 +122,7 @@ Deno.test("failures are counted per operation, and ignored failures are not coun
   ]);
 });
 
-Deno.test("a blocked resource is still monitored, and a repeated failure counts once", () => {
+Deno.test("with on_fail = block, hb keeps monitoring a failed resource, and counts consecutive monitor failures as one", () => {
   const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "block" }];
   const rig = started(dummyResource("db", { monitors, failureTimeout: 60_000 })).tick(1000).end(
     ERROR,

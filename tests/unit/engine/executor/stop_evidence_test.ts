@@ -15,7 +15,7 @@ for (const status of [2, 5]) {
   const unavailable = exited(status);
   const failedStop = (): ExecutorRig => ExecutorRig.busy(A).order("a", "stop").end(unavailable);
 
-  Deno.test(`on a node that never ran the resource, the agent's exit status ${status} counts as stopped`, () => {
+  Deno.test(`if a probe or stop exits with status ${status} on a node that never ran the resource, the resource counts as stopped`, () => {
     const rig = new ExecutorRig([A]).tick().end(unavailable);
     assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", INFINITY]);
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopped");

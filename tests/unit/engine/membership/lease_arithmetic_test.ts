@@ -140,7 +140,7 @@ function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): strin
 const never = (rule: TakeoverRule, leasePart?: number) =>
   fc.property(world, (drawn) => assertEquals(firstFault(drawn, rule, leasePart), null));
 
-Deno.test("no node can take over from a running node that has a lease, under random network and host faults", () => {
+Deno.test("under random network and host faults, no node takes over from a running node whose lease is still valid", () => {
   fc.assert(never(actualRule), { numRuns: 300 });
 });
 
@@ -180,13 +180,13 @@ function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
   return could;
 }
 
-Deno.test("a takeover is safe if all members confirm that the node was silent at the same time, but not if it relies on old heartbeats", () => {
+Deno.test("hb's takeover rule prevents a takeover while a third node renews the active node's lease; a rule using old heartbeats does not", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
   assertEquals(silences.filter((silence) => couldTakeOver(silence, actualRule)), []);
   assert(silences.some((silence) => couldTakeOver(silence, unsafeRule)));
 });
 
-Deno.test("a clock rate error of 5% leaves more than a seventh of deadtime for stopping resources", () => {
+Deno.test("even with a 5% clock rate error, a lease expires more than a seventh of deadtime before peers declare the node dead", () => {
   const left = 1 / (1 + SKEW) - LEASE_FRACTION / (1 - SKEW);
   assert(left > 1 / 7, `${left}`);
   assert((1 - SKEW) / (1 + SKEW) >= LEASE_FRACTION + (1 - LEASE_FRACTION) / 2);

@@ -82,7 +82,7 @@ Deno.test("if a peer's heartbeat arrives late, the peer counts as recovered and 
   assertEquals(node.membership.longestGap(N2, instant(1700)), 1600);
 });
 
-Deno.test("a gap between heartbeats is recorded if the peer paused sending, but not if the network lost them", () => {
+Deno.test("the longest heartbeat gap includes a period in which the peer sent nothing, but not one in which heartbeats were lost", () => {
   const worstOf = (seq: number) => {
     const node = new MembershipHarness();
     node.receive(0, 1);
@@ -228,7 +228,7 @@ Deno.test("each link goes down after its own deadtime without heartbeats", () =>
   assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, true]);
 });
 
-Deno.test("a node waits longer for a peer's report only if the peer is reachable over serial links alone", () => {
+Deno.test("a node allows extra time for a peer's messages only if all working links to that peer are serial", () => {
   const node = new MembershipHarness();
   const line = asLinkName("serial:ttyS0");
   const devices = { [N1]: "/dev/ttyS0", [N2]: "/dev/ttyS0" };
@@ -268,7 +268,7 @@ Deno.test("the longest heartbeat gap is reset when deadtime changes", () => {
   assertEquals(node.membership.longestGap(N2, instant(900)), 0);
 });
 
-Deno.test("running the membership timers when they are due always moves the next timer to a later time", () => {
+Deno.test("after the membership timers run, their next deadline is always later, so they cannot cause a busy loop", () => {
   const heard = fc.double({ min: 0, max: 5000, noNaN: true });
   fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
     const node = new MembershipHarness();

@@ -55,7 +55,7 @@ Deno.test("replayed messages are still estimated as old after several have arriv
   assertEquals(late.slice(10, 15).every((age) => age > 1500), true);
 });
 
-Deno.test("an acknowledgement in a message corrects its estimated age after the sender's clock was paused", () => {
+Deno.test("if the sender's clock was paused, estimateMessageAge uses the acknowledgement in the message to correct its estimate", () => {
   const now = instant(10_000);
   const { offset } = estimateMessageAge(null, 5000, null, now);
   // The sender's clock was paused for 3 s.

@@ -41,7 +41,7 @@ Deno.test("a command succeeds if one of three nodes has a full disk, even if it 
   assertEquals([problem, warning], [null, undefined]);
 });
 
-Deno.test("an acknowledged ban survives a total power loss and the loss of the node that accepted it", () => {
+Deno.test("a successful ban still applies after all nodes lose power, even if the node that received the command never returns", () => {
   const rig = RecordRig.of({ ...WITNESS, more: FENCING });
   rig.shutDown(n2);
   assertEquals(rig.command(n1, BAN).problem, null);
@@ -85,7 +85,7 @@ Deno.test("an isolated node in maintenance mode stops its resources if no peer h
   assertEquals([doubles, rig.active], [[], [n2]]);
 });
 
-Deno.test("a command waits for a slow disk on a node that the quorum needs", () => {
+Deno.test("if quorum needs a node whose disk is slow, a command returns only after that node has saved the setting", () => {
   const rig = RecordRig.of({ nodes: 2 });
   const until = rig.host(n2).disk.busyUntil = instantAfter(rig.now, 3000);
   assertEquals([rig.command(n1, MAINTENANCE).problem, rig.now >= until], [null, true]);

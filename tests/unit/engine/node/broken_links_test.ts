@@ -30,7 +30,7 @@ for (const [one, other] of LINKS) {
     });
   }
 
-  Deno.test(`a link failure between ${one} and ${other} moves nothing, and a failed resource is still restarted`, () => {
+  Deno.test(`if the link between ${one} and ${other} fails, no resource moves, and hb still restarts a resource that fails`, () => {
     const rig = started(3);
     rig.steps.length = 0;
     rig.partition(one, other);

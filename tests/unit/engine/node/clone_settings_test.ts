@@ -23,7 +23,7 @@ Deno.test("if a group has a member that is not an OCF resource, its clone is ano
   assertEquals(placement(rig), ["db,app", "db,app", "db,app"]);
 });
 
-Deno.test("`prefer` on a cloned resource decides where the clone runs, unless the clone is unique", () => {
+Deno.test("a resource's `prefer` setting places its anonymous clone, but has no effect on a unique clone", () => {
   const app = service("ocf:heartbeat:Dummy", 'prefer = ["n3"]');
   const placed = (...keys: readonly string[]) =>
     placement(Rig.settled({ nodes: 3, more: [app, clone("app", "max = 1", ...keys)] }));

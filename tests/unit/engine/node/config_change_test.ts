@@ -71,7 +71,7 @@ for (const [what, shape, change] of CHANGES) {
   }
 }
 
-Deno.test("a shorter keepalive and deadtime cause no false alarm, whenever they are loaded", () => {
+Deno.test("reloading a shorter keepalive and deadtime at any moment causes no late peer, dead peer, quorum change or DC election", () => {
   const slow = { keepalive: 1000, ...SLOW };
   const quick = { keepalive: 200, ...QUICK, initdead: 12_000 };
   for (let phase = 0; phase < 1000; phase += 90) {
@@ -115,7 +115,7 @@ Deno.test("if the active node receives no heartbeats while its peers remove it f
   assert(cluster.others.some((name) => cluster.rig.runsOn(name).length > 0));
 });
 
-Deno.test("after a third node is added one reload at a time, isolating the active node causes a safe failover", () => {
+Deno.test("after a third node is added by reloading each node in turn, isolating the active node causes a failover without split brain", () => {
   const cluster = new ReconfigurationRig(
     { nodes: 3, ...WEB },
     2,
@@ -163,7 +163,7 @@ Deno.test("adding a node that has not started yet neither waits for it nor cause
   assertEquals(cluster.wasStopped, false);
 });
 
-Deno.test("a restarted daemon keeps the saved quorum configuration until all nodes have loaded the new file", () => {
+Deno.test("a daemon that restarts with new quorum settings keeps using the old settings until all nodes have loaded the new file", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, others: [first, second], activeNode } = cluster;
   const file = { ...cluster.config, ...SLOW };
@@ -282,7 +282,7 @@ Deno.test("a node with an outdated quorum configuration starts nothing even afte
   assertEquals(rig.runsOn(off!), []);
 });
 
-Deno.test("if a node reverts a change of the quorum settings too late for its peers to notice, the peers still activate the change", () => {
+Deno.test("if a node reverts new quorum settings after all nodes have loaded them, its peers still activate the new settings", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, config, activeNode, others } = cluster;
   // Choose a node other than the DC to miss messages. The DC must stay connected, so that it can
@@ -360,7 +360,7 @@ Deno.test("while new quorum settings are reloaded node by node, the DC lists the
   }
 });
 
-Deno.test("a node that missed a quorum change is reported as outdated until it can install the new cluster.toml", () => {
+Deno.test("if a node missed a change of the quorum settings, its status shows an outdated configuration until it installs the new cluster.toml", () => {
   const cluster = new ReconfigurationRig({ nodes: 3, ...WEB });
   const { rig, others: [away, stays], activeNode } = cluster;
   rig.sendInput(away!, { kind: "leave" });

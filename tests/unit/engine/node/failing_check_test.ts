@@ -126,7 +126,7 @@ Deno.test("no warning remains if a health check fails on all nodes and then reco
   assertMatch(rig.nagios(), /^CLUSTER OK/);
 });
 
-Deno.test("a flapping backend moves the service less and less often", () => {
+Deno.test("if a health check repeatedly fails and recovers on all nodes, hb moves the service less and less often", () => {
   const rig = cluster();
   const movesPerMinute = [0, 1, 2, 3].map(() => {
     let moves = 0;

@@ -177,7 +177,7 @@ Deno.test("with auto_failback, a move away from the preferred node is refused", 
   );
 });
 
-Deno.test("with auto_failback, a move overrides infinite stickiness and the resource stays on its new node", () => {
+Deno.test("with auto_failback and infinite stickiness, hb move still moves a group, and the group does not move back", () => {
   for (const [preference, to] of [["", N2], ["", null], [" prefer n1", N2]] as const) {
     const rig = Rig.settled({
       nodes: 2,

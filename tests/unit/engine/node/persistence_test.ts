@@ -39,7 +39,7 @@ Deno.test("while the disk is full, the daemon retries saving its state every fiv
   assertEquals(saveEvents(rig), ["stateNotSaved"]);
 });
 
-Deno.test("the other nodes warn of a full disk until it has free space again", () => {
+Deno.test("if a node's disk is full, its peer shows a warning until that disk has free space again", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const n1 = asNodeName("n1");
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings;

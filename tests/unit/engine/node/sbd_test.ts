@@ -41,7 +41,7 @@ const warnings = (rig: Rig): string =>
     "\n",
   );
 
-Deno.test("resources fail over once sbd works again, and each change is logged once", () => {
+Deno.test("if sbd stops and then recovers, hb logs each state change once and failover works again", () => {
   const rig = pairAfter([[STOPPED], [STOPPED], [READY]]);
   assertEquals(rig.reports(N1).filter(({ kind }) => kind === "sbd").length, 2);
   assertEquals(warnings(rig), "");

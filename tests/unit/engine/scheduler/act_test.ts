@@ -111,7 +111,7 @@ Deno.test("a changed definition causes a restart, or a reload if the agent suppo
   assertEquals(plan("reload"), ["reload-agent n1"]);
 });
 
-Deno.test("fencing an unclean node replaces the stop there, and the start elsewhere waits for the fencing", () => {
+Deno.test("if an unclean node runs a resource, the plan fences that node instead of running a stop, then starts the resource elsewhere", () => {
   const nodes = [aNode("n1", { online: false, unclean: "it is lost" }), aNode("n2", { dc: true })];
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const working = act(aCluster(nodes, [aPrimitive("r")], facts, { options: FENCING }), "n2");

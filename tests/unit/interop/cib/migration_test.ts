@@ -26,7 +26,7 @@ function migrating(
   return [fact?.role, fact?.migrating];
 }
 
-Deno.test("a migration is partial if migrate_to succeeded and migrate_from has not run", () => {
+Deno.test("a live migration in a CIB counts as partial if migrate_to succeeded and migrate_from has not run", () => {
   assertEquals(migrating([{ task: "monitor", exit: 7, ago: 900 }]), ["started", {
     alsoOn: "node2",
     partial: { source: "node1", target: "node2" },

@@ -293,7 +293,7 @@ Deno.test("storage fence devices keep their unfencing and their multipath keys",
   assertEquals(resources[0]?.meta.requires, "fencing");
 });
 
-Deno.test("the port parameter of a cluster-glue plugin is passed to the plugin and does not select a plug", () => {
+Deno.test("converting a cluster-glue fence device keeps `port` as a plugin parameter and does not treat it as a node's plug", () => {
   const text = after("primitive pdu stonith:apcmastersnmp ipaddr=a port=161");
   assertEquals([at(text, "fence/pdu/params/port"), at(text, "fence/pdu/nodes")], [
     "161",

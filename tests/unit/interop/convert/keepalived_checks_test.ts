@@ -128,7 +128,7 @@ Deno.test("hb convert skips a sync group member's track_file unless its weight i
   }
 });
 
-Deno.test("a failed vrrp_track_process without a weight bans the node, and terminate_delay becomes the check's fall count", () => {
+Deno.test("a converted vrrp_track_process without a weight moves the virtual IP on failure, and its terminate_delay determines `fall`", () => {
   const { activeAfter, params } = converted(
     "process",
     "vrrp_track_process c { process x, terminate_delay 2 }",
@@ -136,7 +136,7 @@ Deno.test("a failed vrrp_track_process without a weight bans the node, and termi
   assertEquals([activeAfter("a", { a: 0, b: 1 }), params[0]?.["fall"]], ["b", "3"]);
 });
 
-Deno.test("a process check matches arguments as keepalived does", async () => {
+Deno.test("a converted vrrp_track_process matches process arguments in the same way as keepalived", async () => {
   const argument = `900.${Deno.pid}0`;
   const child = new Deno.Command("/bin/sleep", { args: [`${argument}1`, "60"] }).spawn();
   const passes = async (text: string): Promise<boolean> => {

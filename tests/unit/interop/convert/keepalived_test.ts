@@ -270,7 +270,7 @@ Deno.test("all errors are reported with their lines, and the rest of the file is
   );
 });
 
-Deno.test("auth_pass never appears in the output or the remarks", () => {
+Deno.test("hb convert never prints keepalived's auth_pass, either in cluster.toml or in its messages", () => {
   const { toml, account } = pair(
     "authentication { auth_type PASS\nauth_pass s3cret\n}\nauth_pass s3cret",
   );

@@ -187,7 +187,7 @@ Deno.test("crm_simulate, crm_verify and stonith_admin map to hb commands", async
   assertEquals([devices.said[0], devices.status], [device.name, 0]);
 });
 
-Deno.test("crm_resource prints resources, parameters, operations and reasons", async () => {
+Deno.test("crm_resource prints the resource list, parameter values, operation history and whether a resource is running", async () => {
   await check([
     ["crm_resource -r pg -g password", "Geheim1 | [0]"],
     ["crm_resource -r pg -g none", "[0]"],

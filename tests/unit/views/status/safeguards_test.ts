@@ -182,7 +182,7 @@ Deno.test("a failed arbiter, watchdog or fence device causes a warning", () => {
   assertEquals(nagiosResultOf(document).code, 1);
 });
 
-Deno.test("the warnings distinguish a node's lost connectivity from an unreachable ping node", () => {
+Deno.test("the status warns 'Connectivity lost' if a node reaches no ping node, and 'Ping node unreachable' if it reaches only some", () => {
   const [gateway, dns] = [asPingNodeName("gateway"), asPingNodeName("dns")];
   const of = (...pings: readonly (readonly [boolean, boolean])[]) =>
     texts(

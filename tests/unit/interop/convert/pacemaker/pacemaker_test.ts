@@ -140,7 +140,7 @@ Deno.test("each unsupported Pacemaker feature is reported once", () => {
   ]);
 });
 
-Deno.test("#id and date rules are converted, and a rule that hb cannot express is reported", () => {
+Deno.test("hb convert converts location rules that use #id or dates, and reports a rule that hb cannot express", () => {
   const rule = (text: string) =>
     linesOf(`primitive a Dummy\nlocation l a rule 10: ${text}\n`)
       .filter((line) => /^(node|rule) = /.test(line)).join();
