@@ -53,14 +53,18 @@ scenario(
   },
 );
 
-scenario("a node that starts alone serves the client after initdead", {}, async (lab) => {
-  const probe = lab.probe(SERVICE_ADDRESS);
-  const began = labNow();
-  lab.node(2).start();
-  await until("an answer", INITDEAD + COLD + TIMING_SLACK, () => probe.last !== null);
-  assertEquals(probe.last?.from, "n2");
-  assertLess(INITDEAD - 500, labNow() - began, "it did not wait for its peer");
-});
+scenario(
+  "if a node starts without its peer, it starts the service after initdead",
+  {},
+  async (lab) => {
+    const probe = lab.probe(SERVICE_ADDRESS);
+    const began = labNow();
+    lab.node(2).start();
+    await until("an answer", INITDEAD + COLD + TIMING_SLACK, () => probe.last !== null);
+    assertEquals(probe.last?.from, "n2");
+    assertLess(INITDEAD - 500, labNow() - began, "it did not wait for its peer");
+  },
+);
 
 scenarioServedByN1(
   "a daemon that is shut down moves its resources to the peer before it exits",

@@ -61,7 +61,7 @@ exit 0
 `;
 
 hostScenario(
-  "a systemd service that dies during a monitor is started again",
+  "if a systemd service dies while its monitor action is running, hb counts the failure and restarts the service",
   SELDOM,
   async (hosts) => {
     const { n1, probe } = hosts;

@@ -16,7 +16,7 @@ async function run(args: readonly string[], files: Readonly<Record<string, strin
   return status;
 }
 
-Deno.test("a mutated --state file is simulated or rejected, and never causes an internal error", async () => {
+Deno.test("hb simulate and hb explain never fail with an internal error on a randomly mutated --state file", async () => {
   const nodes = STATE.snapshot.nodes.map(({ name }) => name);
   const states = fc.oneof(
     mutatedData(STATE, [...nodes, "web", "vip", "started", "online"]).map((one) =>

@@ -80,7 +80,7 @@ Deno.test("setConfigValueByDottedPath rejects an invalid path with an explanatio
   assertEquals(edited("cluster.keepalive", null), { why: "it is not in the file" });
 });
 
-Deno.test("unsetting a resource operation, or its last setting, removes the operation that hb set created", () => {
+Deno.test("unsetting an operation or its only setting removes the whole operation table from cluster.toml", () => {
   const set = (path: string, text: string) => String(edited(`resource.web.${path}`, "2m", text));
   const withStart = set("operation.start.timeout", FILE);
   const withBoth = set("operation.stop.timeout", withStart);

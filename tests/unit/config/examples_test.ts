@@ -94,7 +94,7 @@ for (const name of examples) {
     assertEquals(parseConfig(formatConfigAsToml(config), "").config, config);
   });
 
-  Deno.test(`config/${name} places its resources as expected, before and after node1 fails`, async () => {
+  Deno.test(`hb simulate places the resources of config/${name} on the nodes listed in the test, before and after node1 fails`, async () => {
     assertEquals([
       await simulatePlacement(text),
       await simulatePlacement(text, "--node-down", "node1"),

@@ -7,7 +7,7 @@ const AGENT = 'agent = "ocf:heartbeat:nfsserver"';
 const SCOPE = 'nfs_server_scope = "files"';
 const UNSCOPED = EXAMPLE.replace(SCOPE, "");
 
-Deno.test("a missing or empty NFS server scope causes a warning at the resource", () => {
+Deno.test("if an NFS server's nfs_server_scope is missing or empty, parseConfig warns at the line of the resource's agent", () => {
   for (const text of [UNSCOPED, EXAMPLE.replace(SCOPE, 'nfs_server_scope = ""')]) {
     const { problems } = parseConfig(text, "");
     const line = text.split("\n").indexOf(AGENT) + 1;

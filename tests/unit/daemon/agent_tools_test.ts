@@ -37,7 +37,7 @@ async function withMounts(runtime: string, fallback: string, command: string): P
   }
 }
 
-Deno.test("agent tools run if the runtime directory is mounted noexec", async () => {
+Deno.test("resource agents can run crm_master and crm_node even if hb's runtime directory is mounted noexec", async () => {
   const output = await withMounts("noexec", "exec", "run/bin/crm_master; run/bin/crm_node");
   assertEquals(output, "called crm_master\ncalled crm_node\n");
 });

@@ -49,7 +49,7 @@ async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<
   }
 }
 
-Deno.test("a check sets an attribute, which changes after `fall` failures or `rise` successes in a row", async () => {
+Deno.test("the check agent changes its node attribute only after `fall` consecutive failures or `rise` consecutive successes", async () => {
   await withCheck(async ({ act, told, dir }) => {
     const params = { fall: "2", rise: "2" };
     assertEquals(await act("probe", params), "stopped");

@@ -3,7 +3,7 @@ import { LineWriter } from "../../../src/daemon/log/line_writer.ts";
 import type { LogConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
-Deno.test("pending lines are written at exit even if the log file is not open yet", async () => {
+Deno.test("the logger writes its queued lines at exit even if the log file is not open yet", async () => {
   const written: string[] = [];
   const writer = new LineWriter({
     open: () => new Promise(() => {}),

@@ -38,7 +38,7 @@ Deno.test("a self-fencing power-off tries SysRq and then reboot(2)", () => {
   assertEquals(tried, ["sysrq o", "reboot 4321fedc"]);
 });
 
-Deno.test("a configured panic command replaces the other methods, and its failure is reported", async () => {
+Deno.test("if a panic command is configured, self-fencing runs only that command, and reports if it fails", async () => {
   const { power, tried } = fakeHost("Cannot");
   const reported = Promise.withResolvers<string>();
   selfFenceHost(["power", "off"], power, reported.resolve);

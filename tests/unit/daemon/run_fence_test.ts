@@ -185,7 +185,7 @@ Deno.test("runFenceOperation returns a failure for a fence device of kind manual
     }
   }));
 
-Deno.test("a hanging monitor is cancelled when its device must fence a node", () =>
+Deno.test("if a fence device must fence a node while its monitor action hangs, hb cancels the monitor action", () =>
   inDirectory(async (dir, host) => {
     const body = `#!/bin/sh
 case $1 in

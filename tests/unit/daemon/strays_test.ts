@@ -43,7 +43,7 @@ Deno.test("the scan for virtual IPs that hb did not assign ignores loopback and 
   ]);
 });
 
-Deno.test("a repeated scan for services that run outside of hb calls systemctl once for all systemd units and their sockets", async () => {
+Deno.test("after its first scan for strays, hb queries all systemd services and their sockets in one systemctl call", async () => {
   const queries: (readonly string[])[] = [];
   const scanner = new SystemdUnitScanner((argv) => {
     const units = argv.slice(argv.indexOf("--") + 1);

@@ -111,14 +111,17 @@ for (const mode of ["handover", "local"]) {
   });
 }
 
-daemonTest("a second process never stops the resources of a running daemon", async (room) => {
-  room.start();
-  await room.until("the resource runs", isDummyActive);
-  for (const options of [[], ["--cleanup=local"]]) {
-    const { code, said } = await waitForDaemonExit(room.start(room.socket, ...options));
-    assertEquals([code, running(room)], [1, ["dummy"]], said);
-  }
-});
+daemonTest(
+  "if a daemon is already running, a second hb run exits with 1 and stops no resource, even with --cleanup",
+  async (room) => {
+    room.start();
+    await room.until("the resource runs", isDummyActive);
+    for (const options of [[], ["--cleanup=local"]]) {
+      const { code, said } = await waitForDaemonExit(room.start(room.socket, ...options));
+      assertEquals([code, running(room)], [1, ["dummy"]], said);
+    }
+  },
+);
 
 daemonTest("SIGTERM during start-up stops the resources", async (room) => {
   await startAndKill(room);

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { runHostUtility } from "../../../src/host/process/run_tool.ts";
 
-Deno.test("a program whose file is still being written is run once it is complete", async () => {
+Deno.test("if a program's file is still open for writing, runHostUtility runs the program after the file is closed", async () => {
   const path = await Deno.makeTempFile();
   try {
     await Deno.writeTextFile(path, "#!/bin/sh\necho complete\n");

@@ -61,7 +61,7 @@ Deno.test("a bzip2 file is decompressed, unless it is corrupt or exceeds the siz
   }
 });
 
-Deno.test("a legacy text file keeps its lines whatever the encoding of its comments, and UTF-16 is decoded", async () => {
+Deno.test("readTextFileWithLossyDecoding replaces invalid UTF-8 without losing line breaks, and decodes UTF-16", async () => {
   const file = await Deno.makeTempFile();
   const read = async (...bytes: number[]) => {
     await Deno.writeFile(file, new Uint8Array(bytes));

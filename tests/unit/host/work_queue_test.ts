@@ -25,7 +25,7 @@ class Fixture {
   }
 }
 
-Deno.test("each event loop turn runs 10 ms of queued work, and a resource stop overtakes queued starts and monitors", async () => {
+Deno.test("the work queue runs for 10 ms per event loop turn, and runs stops before queued starts and monitors", async () => {
   const fixture = new Fixture();
   for (const action of ["monitor", "start"] as const) {
     for (let at = 0; at < 1000; at++) {

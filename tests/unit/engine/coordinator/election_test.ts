@@ -139,7 +139,7 @@ Deno.test("if a peer has seen a later epoch than the DC's current epoch, the DC 
   assertEquals(decided({ ...view, highest: 3, peers: [accepted] }), "claim 4");
 });
 
-Deno.test("if there is no DC, the first ready node in the configuration becomes DC", () => {
+Deno.test("if there is no DC, the first configured node that is not shutting down becomes DC", () => {
   assertEquals(decided({ peers: [peer(N2), peer(N3)] }), "claim 1");
   assertEquals(
     decided({ order: [N2, N1, N3], peers: [peer(N2)] }),
@@ -155,12 +155,12 @@ Deno.test("the node that reaches more peers becomes DC in preference to the firs
   assertEquals(decided({ hears: 1, peers }), "claim 1");
 });
 
-Deno.test("a node that is still being added is not a candidate, however many peers it reaches", () => {
+Deno.test("a peer that is not yet in the configuration cannot become DC, even if it reaches the most nodes", () => {
   const added = peer(asNodeName("n9"), { hears: [echoOf(N1), echoOf(N2)] });
   assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
 });
 
-Deno.test("a DC does not try to be re-elected if a peer already follows a newer DC whose own announcement has not arrived yet", () => {
+Deno.test("if a peer already follows a newer DC, the old DC waits for that DC instead of starting a new epoch", () => {
   const follower = peer(N3, { epoch: epoch(4), coordinator: N2, highest: 4 });
   const view = {
     leading: true,

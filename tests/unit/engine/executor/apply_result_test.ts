@@ -60,14 +60,14 @@ Deno.test("if hb cannot spawn the agent for a start, the resource stays stopped 
   assertEquals(stateAndFailcount(rig.order("a", "start").end(OK)), ["started", 1]);
 });
 
-Deno.test("a stop that cannot be spawned is a failed stop", () => {
+Deno.test("if hb cannot spawn the agent for a stop, the stop counts as failed", () => {
   assertEquals(stateAndFailcount(ExecutorRig.busy(A).order("a", "stop").end(EXHAUSTED)), [
     "stopFailed",
     INFINITY,
   ]);
 });
 
-Deno.test("a probe that returns 'not installed' marks the resource stopped and bans the node", () => {
+Deno.test("if a probe returns 'not installed', the resource counts as stopped and is banned from that node", () => {
   assertEquals(stateAndFailcount(new ExecutorRig([A]).tick().end(NOT_INSTALLED)), [
     "stopped",
     INFINITY,
@@ -130,7 +130,7 @@ Deno.test("a failed resource is no longer monitored", () => {
   assertEquals(rig.begun, []);
 });
 
-Deno.test("a start that fails or times out bans the node", () => {
+Deno.test("if a start fails or times out, the resource is banned from that node", () => {
   assertEquals(stateAndFailcount(ExecutorRig.idle(A).order("a", "start").end(ERROR)), [
     "failed",
     INFINITY,
@@ -170,7 +170,7 @@ Deno.test("failures expire failure_timeout after the last failure", () => {
   assertEquals(rig.events.at(-1), { kind: "failuresForgotten", resource: A.id, why: "expired" });
 });
 
-Deno.test("a cleanup clears failures and probes again, but does nothing to a healthy resource", () => {
+Deno.test("a cleanup resets a failed resource's fail count and probes it again, but does not affect a healthy resource", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").end(ERROR).clear();
   rig.executor.cleanUp(A.id);
   assertEquals(stateAndFailcount(rig.tick()), ["unknown", 0]);

@@ -103,7 +103,7 @@ Deno.test("after a promoted instance fails, a successful demotion clears its fai
   assertEquals(failed("demote"), ["started", false, 1]);
 });
 
-Deno.test("failures are counted per operation, and ignored failures are not counted", () => {
+Deno.test("each operation has its own fail count, and a failure with on_fail = ignore is not counted", () => {
   const rig = started().tick(10_000).end(ERROR);
   rig.order("db", "stop").end(OK).order("db", "start").end(OK).tick().end(OK);
   rig.order("db", "promote").end(ERROR);

@@ -136,7 +136,7 @@ Deno.test("in a three-node cluster, one peer's acknowledgement grants a lease th
   assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
-Deno.test("a node keeps its lease when a peer restarts, but loses it if that peer then sends no acknowledgement for a whole lease", () => {
+Deno.test("a node keeps its lease after a peer restarts, until that peer reports a whole lease duration without acknowledging the node", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(1001, 1, echo(10));
@@ -192,7 +192,7 @@ Deno.test("a pause of this node does not count towards its peers' timeouts", () 
   );
 });
 
-Deno.test("a node's lease still expires while the node is paused, although the pause does not count against its peers", () => {
+Deno.test("the time for which a node is paused counts towards the expiry of its own lease", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(0));
   node.receive(1, 1, echo(10));

@@ -32,7 +32,7 @@ function ages(
   });
 }
 
-Deno.test("messages with a constant delay have age zero at any clock rate within 5%", () => {
+Deno.test("if all messages have the same delay, their estimated age is zero, even with a 5% clock rate error", () => {
   fc.assert(fc.property(gaps, rate, rate, (gaps, sender, receiver) => {
     const most = Math.max(...ages(gaps, sender, receiver, () => 5));
     assert(most < 0.001, `${most}`);

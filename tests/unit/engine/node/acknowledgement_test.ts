@@ -19,7 +19,7 @@ const DISABLE: Request = { kind: "target", name: "db", role: "stopped" };
 const WITNESS = { nodes: 3, node: { n3: ["witness = true"] } };
 
 for (const request of [BAN, MAINTENANCE, UNMANAGE, DISABLE]) {
-  Deno.test(`a request of kind "${request.kind}" keeps failing until a quorum of nodes can save it to disk`, () => {
+  Deno.test(`a "${request.kind}" command fails until a quorum of nodes can save the setting to disk`, () => {
     const rig = RecordRig.of(WITNESS);
     rig.shutDown(n2);
     rig.host(n3).disk.writeError = FULL;

@@ -73,7 +73,7 @@ Deno.test("the standby gets the arbiter's vote and takes over after deadtime if 
   assertEquals(voters(rig), [N2]);
 });
 
-Deno.test("the active node keeps its resources in a network partition, and releases the arbiter's vote afterwards", () => {
+Deno.test("the active node uses the arbiter's vote to keep running during a network partition, and returns the vote when the partition ends", () => {
   const rig = settled();
   const repair = partition(rig);
   assert(keepsRunning(rig, N1, 5 * TTL));

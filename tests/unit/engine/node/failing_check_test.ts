@@ -117,7 +117,7 @@ Deno.test("hb explain names a failed check as the reason against a preferred nod
   ]);
 });
 
-Deno.test("no warning remains if a health check fails on all nodes and then recovers during the start on the standby", () => {
+Deno.test("if a health check fails on all nodes and recovers while the standby starts the service, the status returns to OK", () => {
   const rig = cluster();
   failOn(rig, rig.names, WARMING_UP);
   assertEquals(rig.during(15_000), move(n1, n2));
@@ -232,7 +232,7 @@ Deno.test("if a service that usually starts quickly fails its health check after
   assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
 });
 
-Deno.test("a service that normally returns errors during startup gets time to become healthy, on every node", () => {
+Deno.test("if a service has been slow to pass its health check after a start, hb also waits for it on other nodes", () => {
   const rig = waitingOnN1();
   assertEquals(rig.during(15_000), []);
   failOn(rig, [n2]);
@@ -265,7 +265,7 @@ Deno.test("a move, a standby, a ban or a shutdown interrupts a start that waits 
   }
 });
 
-Deno.test("the exit of the service interrupts a start that waits for its health check", () => {
+Deno.test("if a service exits while its start waits for the health check, hb stops waiting and moves the service", () => {
   for (const isNoticed of [true, false]) {
     const rig = waitingOnN1();
     rig.host(n1).running.delete(nginx);

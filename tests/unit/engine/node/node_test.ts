@@ -301,7 +301,7 @@ Deno.test("a crash of the DC in a three-node cluster does not stop resources on 
   }
 });
 
-Deno.test("nodes of an idle cluster do not resend their reports, but a node that has lost its peers does", () => {
+Deno.test("in an idle cluster, a node resends its report only if it has lost its peers", () => {
   const rig = Rig.settled({ nodes: 3, alone: ["vip"], defaults: ['monitor = "1s"'] });
   const reportsIn = (length: number) => {
     rig.steps.length = 0;

@@ -66,7 +66,7 @@ for (const [name, reports] of Object.entries(UNTRUSTED)) {
   });
 }
 
-Deno.test("the next fencing level is used if the target's sbd has stopped", () => {
+Deno.test("if sbd has stopped on the node to be fenced, hb uses the next fencing level", () => {
   const power = '[[fence]]\nname = "power"\nagent = "fence_ipmilan"\nlevel = 2';
   assertEquals(takenOver(pairAfter([[STOPPED]], [power])), ["vip", "nginx"]);
 });

@@ -69,7 +69,7 @@ Deno.test("a cleanup starts the rest of a group without stopping its running mem
   }
 });
 
-Deno.test("a group starts completely on another node if its active node never learns of a cleanup", () => {
+Deno.test("if a cleanup never reaches the node that runs part of a group, the whole group starts on another node", () => {
   const rig = NODES.values().map(failedEverywhere)
     .find((each) => each.activeNodesOf("fs")[0] !== each.leader);
   assert(rig !== undefined, "the DC is always the active node");

@@ -88,7 +88,7 @@ Deno.test("a move is a stop and a start, or a live migration with allow-migrate"
   assertEquals(moving.map(({ task }) => task), ["stop", "start", "migrate_to", "migrate_from"]);
 });
 
-Deno.test("a resource that is active on two nodes stops on both, but with stop_unexpected only on the unexpected node", () => {
+Deno.test("if a resource runs on two nodes, the plan stops both copies; with stop_unexpected, it stops only the extra copy", () => {
   const facts = [aFact("r", "n1"), aFact("r", "n2")];
   const plan = (meta: Parameters<typeof aPrimitive>[1]) =>
     needed(act(aCluster(TWO, [aPrimitive("r", meta)], facts), "n1"));

@@ -57,7 +57,7 @@ function converted(kind: string, definition: string, onB = definition) {
 
 const script = (more = ""): string => `vrrp_script c { script /bin/true, ${more} }`;
 
-Deno.test("the virtual IP stays on a node whose check passed while the preferred node has no check result", () => {
+Deno.test("after conversion from keepalived, the virtual IP moves back to the preferred node only after that node's check has passed", () => {
   for (const weight of ["", "weight 20", "weight -20"]) {
     const { activeAfter, remarks } = converted("script", script(weight));
     assertEquals([activeAfter("b", { b: 1 }), activeAfter("b", { a: 1, b: 1 }), remarks], [

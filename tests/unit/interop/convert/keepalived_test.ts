@@ -68,7 +68,7 @@ const remarksWithOutcome = ({ account }: Converted, fate: string): readonly stri
   account.remarks.filter((remark) => remark.fate === fate)
     .map(({ statement, text }) => `${statement.line}: ${statement.text}: ${text}`);
 
-Deno.test("two hosts' files convert to one cluster with their names, preferred node, timers and failback", () => {
+Deno.test("two hosts' keepalived.conf files convert to one cluster with the same host names, preferred node, timers and failback", () => {
   const { config, errors } = pair("advert_int 2");
   assertEquals(errors, []);
   assertEquals(config?.nodes.map(({ name }) => name as string), ["lb1", "lb2"]);
@@ -225,7 +225,7 @@ Deno.test("nopreempt disables failback, except with state MASTER, where keepaliv
   assertEquals(asBackup.config?.autoFailback, false);
 });
 
-Deno.test("a shared file with @host conditions is evaluated separately for each host", () => {
+Deno.test("hb convert evaluates a shared keepalived.conf with @host conditions separately for each host", () => {
   const { config, errors, account } = converted({
     "keepalived.conf": `$VIP=10.0.0.9/24
     vrrp_instance V {

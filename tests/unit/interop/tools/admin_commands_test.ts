@@ -67,7 +67,7 @@ Deno.test("hb_standby and hb_takeover run hb move for the selected resources", a
   );
 });
 
-Deno.test("heartbeat -s reports the daemon's state, and -k refers to systemctl", async () => {
+Deno.test("heartbeat -s prints whether the daemon is running, and heartbeat -k fails and suggests systemctl stop hb", async () => {
   await check([
     ["heartbeat -s", "heartbeat OK [hb 0.1.0] is running on n1 [n1]... | [0]"],
     ["heartbeat -k", "[1]"],

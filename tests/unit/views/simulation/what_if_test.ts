@@ -83,7 +83,7 @@ Deno.test("hb simulate --json lists node states, resource changes and ordered ac
   assertEquals(actions[1].after, [actions[0].id]);
 });
 
-Deno.test("hb explain shows the chosen node, why another was rejected, and the remedy", async () => {
+Deno.test("hb explain shows where a resource runs, why another node was not chosen, and how to make that node eligible", async () => {
   const { code, text } = await ask(
     "explain",
     "web",

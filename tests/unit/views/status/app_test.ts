@@ -237,7 +237,7 @@ Deno.test("/api/v1/status returns the status document with its warnings", async 
   assertEquals(body.nagios.code, 1);
 });
 
-Deno.test("/api/v1/events returns each event as data and as a message", async () => {
+Deno.test("/api/v1/events returns each event both as structured fields and as log text", async () => {
   const body = await (await ask(healthyCluster, "/api/v1/events")).json();
   assertEquals(body.events[0], {
     at: "2026-11-22T08:51:12.000Z",

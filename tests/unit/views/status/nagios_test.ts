@@ -20,7 +20,7 @@ Deno.test("Nagios reports OK with performance data for a healthy cluster", () =>
   });
 });
 
-Deno.test("Nagios counts a standby node and still reports OK", () => {
+Deno.test("if a node is in standby, the Nagios check lists it as a standby node and still reports OK", () => {
   const set = statusDocumentOf({
     nodes: [localNodeView(), peerView({ standing: "standby", standby: true })],
   });
@@ -44,7 +44,7 @@ Deno.test("Nagios reports a warning for an unreachable peer while the service ru
   );
 });
 
-Deno.test("a resource that is failed on two nodes is reported as a split brain if it was started on both, but not after failed probes alone", () => {
+Deno.test("if a resource has failed on two nodes, the Nagios check reports split brain only if both nodes ran its start action", () => {
   const says = (...actions: readonly ("start" | "probe" | "stop")[]) => {
     const history = actions.map((action) =>
       operationEntry({ action, status: 1, meaning: "error" })

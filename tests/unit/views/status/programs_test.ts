@@ -18,7 +18,7 @@ const program = (changes: Partial<SupervisedProgramStatus>): SupervisedProgramSt
 
 const failing = { name: "typo", state: "waits", why: "there is no /x; install it" } as const;
 
-Deno.test("the status lists each supervised program, and warns after three exits in a row", () => {
+Deno.test("the status lists each [[run]] program, and warns if a program exits three times in a row", () => {
   const document = statusDocumentOf({}, {
     programs: [
       program({}),

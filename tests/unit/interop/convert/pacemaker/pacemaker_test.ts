@@ -95,7 +95,7 @@ Deno.test("IPaddr2 becomes hb:vip only if it is not cloned and hb:vip supports a
   assertMatch(agent("ip=10.0.0.5", "clone c a"), /^agent = "ocf:/);
 });
 
-Deno.test("fence devices keep their targets, levels and allowed nodes", () => {
+Deno.test("converted fence devices keep their targets, their fencing levels and the nodes that may use them", () => {
   const { fencing: { devices } } = configOf({
     name: "a.crm",
     text: NODES + "node 3: n3\n" +
