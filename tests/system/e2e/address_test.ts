@@ -125,7 +125,7 @@ scenarioServedByN1(
  */
 for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
   scenarioServedByN1(
-    `a node can take over again after its disabled interface comes back up: ${links.length} link(s)`,
+    `after its interface goes down and comes back up, a node can take over again without hb cleanup (${links.length} link(s))`,
     {
       networks: links.length,
       cluster: { links },
@@ -183,16 +183,20 @@ scenarioServedByN1(
   },
 );
 
-scenarioServedByN1("a short loss of the only link's carrier stops nothing", {
-  cluster: { deadtime: "5s", initdead: "10s" },
-}, async ({ n1, probe }) => {
-  await n1.cables[0]?.unplug();
-  await sleepMillis(2500);
-  await n1.cables[0]?.plug();
-  const back = labNow();
-  await until("the client is served", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > back);
-  const stops = (await n1.status())?.events.filter(({ event }) =>
-    event.kind === "operation" && event.action === "stop"
-  );
-  assertEquals(stops, []);
-});
+scenarioServedByN1(
+  "if the only link loses its carrier for less time than the lease, the active node stops no resource",
+  {
+    cluster: { deadtime: "5s", initdead: "10s" },
+  },
+  async ({ n1, probe }) => {
+    await n1.cables[0]?.unplug();
+    await sleepMillis(2500);
+    await n1.cables[0]?.plug();
+    const back = labNow();
+    await until("the client is served", EVENTUAL_TIMEOUT_MS, () => (probe.last?.at ?? 0) > back);
+    const stops = (await n1.status())?.events.filter(({ event }) =>
+      event.kind === "operation" && event.action === "stop"
+    );
+    assertEquals(stops, []);
+  },
+);

@@ -71,7 +71,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "a rebooted standby does not take over from an active node that drops heartbeats",
+  "if the active node's firewall drops incoming heartbeats, a rebooted standby does not take over",
   {
     needs: NFT,
     cluster: TIMES,

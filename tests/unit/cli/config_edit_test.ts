@@ -69,7 +69,7 @@ Deno.test("hb config edit keeps the edited file and sends nothing if the user de
   assertStringIncludes(output, "deadtime 10s -> 20s");
 });
 
-Deno.test("an invalid edit is reported with its position and can be corrected", async () => {
+Deno.test("hb config edit prints the line and column of an error, and lets the user correct the file", async () => {
   const environment = { EDITOR: "sed -i -e s/soon/20s/ -e s/10s/soon/" };
   const { result, output } = await edit(environment);
   assertEquals(result, { code: 78, kept: BEFORE.replace("10s", "soon"), sent: [] });

@@ -64,7 +64,7 @@ function edited(edit: ConfigTextTransform, text: string): string {
 const trio = (): string =>
   edited(addNodeToConfig("c", true, [{ interface: "bond0", address: "10.0.0.3" }, null]), PAIR);
 
-Deno.test("a new node joins the network links but not a serial link", () => {
+Deno.test("addNodeToConfig adds the new node to network links but not to a serial link", () => {
   const text = trio();
   assertEquals(readTomlValue(text, ["node", "c", "witness"]), true);
   assertEquals(readTomlValue(text, ["link", 0, "addresses", "c"]), "10.0.0.3");

@@ -146,7 +146,7 @@ Deno.test("with init_fail, the check agent passes only after `rise` successes; w
   });
 });
 
-Deno.test("the check agent converts a number in a file to a score; with weight 0, only the number 0 passes", async () => {
+Deno.test("the check agent converts a number in a file to a score; with weight 0, any nonzero number fails the check", async () => {
   await withCheck(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);

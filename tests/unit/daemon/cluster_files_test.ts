@@ -44,15 +44,18 @@ const inDirectory = (
     },
   });
 
-inDirectory("a missing interface is tolerated at startup but rejected on reload", async (read) => {
-  const missing = /error: Cannot use link bcast:nosuch0: this host has no interface nosuch0/;
-  const start = await read("n1", "start");
-  assertMatch(start, /^started\n/);
-  assertMatch(start, missing);
-  const reload = await read("n1", "reload");
-  assert(!reload.startsWith("started"));
-  assertMatch(reload, missing);
-});
+inDirectory(
+  "if a link's interface does not exist, the daemon still starts, but a reload is rejected",
+  async (read) => {
+    const missing = /error: Cannot use link bcast:nosuch0: this host has no interface nosuch0/;
+    const start = await read("n1", "start");
+    assertMatch(start, /^started\n/);
+    assertMatch(start, missing);
+    const reload = await read("n1", "reload");
+    assert(!reload.startsWith("started"));
+    assertMatch(reload, missing);
+  },
+);
 
 inDirectory("a node cannot start if the configuration does not list it", async (read) => {
   assertMatch(

@@ -12,7 +12,7 @@ function limitedConnections(most: number, mostOf: number) {
   return { clients, gone, come };
 }
 
-Deno.test("a peer's oldest idle connection is evicted when the peer exceeds its limit", () => {
+Deno.test("if a client exceeds its connection limit, the server closes that client's oldest idle connection", () => {
   const { clients, gone, come } = limitedConnections(10, 2);
   come("a1", "a");
   come("b1", "b");

@@ -88,7 +88,7 @@ Deno.test("if an agent runs and exits with 127, 126 or 2, or is killed, hb does 
     }
   }));
 
-Deno.test("a failed stop of an init script counts as success only if its status shows it stopped", () =>
+Deno.test("if an init script's stop action fails, the stop still counts as successful if the status action reports 'stopped'", () =>
   inFolder(async (dir) => {
     const host = { ...HOST, initDir: dir, heartbeatDir: dir };
     const stop = async (agent: string, status: string) => {
@@ -122,7 +122,7 @@ case "$*" in
 esac
 `;
 
-Deno.test("systemctl is retried while systemd does not respond, but a failed job is a failure", () =>
+Deno.test("hb retries systemctl while systemd does not respond, but reports a failed systemd job as a failed action", () =>
   inFolder(async (dir) => {
     await Deno.writeTextFile(`${dir}/systemctl`, SYSTEMCTL, { mode: 0o755 });
     const call = async (unit: string, action: AgentAction, timeout: number) => {

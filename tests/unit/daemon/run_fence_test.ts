@@ -144,7 +144,7 @@ Deno.test("secrets are redacted from the output of fence agents and fence comman
     assert(outcome.kind === "failed" && outcome.why.startsWith("cannot log in: --password ****"));
   }));
 
-Deno.test("a parameter with a newline is rejected, because it could inject an option", () =>
+Deno.test("hb rejects a fence agent parameter that contains a newline, because it could inject another option", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug"], ALL));
     const params = { ip: "10.0.0.9\naction=monitor" };

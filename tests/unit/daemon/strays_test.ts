@@ -31,7 +31,7 @@ function found(agent: string, params: Readonly<Record<string, string>>): readonl
     .map((stray) => `${stray.name} ${stray.interface}`);
 }
 
-Deno.test("the scan for virtual IPs that hb did not assign ignores loopback and tunnel interfaces, where direct routing puts copies", () => {
+Deno.test("the scan for stray virtual IPs ignores loopback and tunnel interfaces unless the resource is configured to use them", () => {
   assertEquals(found("hb:vip", { address: "10.0.0.9/32 FD00:0::9/64" }), [
     "10.0.0.9/24 eth0",
     "fd00::9/64 eth0",

@@ -67,7 +67,7 @@ namespaceTest("the monitor detects a virtual IP that was removed externally", as
 });
 
 namespaceTest(
-  "a virtual IP picks its interface by subnet, and its operations return the right status when that interface is down or deleted",
+  "a virtual IP selects its interface by subnet, and its monitor fails if that interface is down or deleted",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -178,7 +178,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "stopping the primary address of a subnet keeps its secondary addresses",
+  "stopping the virtual IP that is a subnet's primary address does not remove other virtual IPs in that subnet",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");
@@ -409,7 +409,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "with source = true, the virtual IP's route keeps the default route's onlink flag and MTU, and a monitor puts it back ahead of a newer default route",
+  "with source = true, traffic keeps the virtual IP as source and the default route's MTU, even after a new default route appears",
   async () => {
     await using spaces = await TestNamespaces.open(HOSTS, LAN);
     await using host = new NamespaceChild(spaces, "host1");

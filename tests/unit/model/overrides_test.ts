@@ -14,7 +14,7 @@ const withOverrides = (
 ): ResourceMetaAttributes =>
   applyRuntimeMetaOverrides(meta, names, { ...NO_RUNTIME_RESOURCE_OVERRIDES, ...overrides });
 
-Deno.test("the configured meta attributes apply if there are no overrides", () => {
+Deno.test("without runtime settings, a resource keeps its configured meta attributes", () => {
   const meta = { targetRole: "unpromoted", managed: true, priority: 3 } as const;
   assertEquals(withOverrides(meta, ["db", "dbs"], {}), meta);
 });

@@ -100,7 +100,7 @@ Deno.test("if the current DC has no quorum, the node that has the arbiter's vote
   assertEquals(decided({ hasVote: true, peers: [peer(N2, leads(epoch(3)))] }), "follow n2 in 3");
 });
 
-Deno.test("a node follows a peer that claims an epoch, even while it is starting", () => {
+Deno.test("a node accepts a peer that announces itself as DC, even while the node's own daemon is starting", () => {
   assertEquals(decided({ peers: [peer(N2, leads(epoch(3)))] }), "follow n2 in 3");
   assertEquals(
     decided({ phase: "starting", peers: [peer(N2, leads(epoch(3)))] }),

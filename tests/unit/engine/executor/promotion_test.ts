@@ -169,7 +169,7 @@ Deno.test("a monitor gets the same clone meta attributes as the preceding start,
   });
 });
 
-Deno.test("a node that stops its resources without a DC demotes a promoted instance first, and stops it even if the demotion fails", () => {
+Deno.test("if a node stops a promoted instance without the DC, it demotes first, and stops the instance even if the demotion fails", () => {
   const rig = started(DB, true);
   rig.stopLocally([DB.id]);
   rig.end(OK);

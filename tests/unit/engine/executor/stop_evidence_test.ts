@@ -38,7 +38,7 @@ for (const status of [2, 5]) {
     assertEquals(cleanedUp(rig).end(unavailable).state("a"), "stopped");
   });
 
-  Deno.test(`after a daemon restart, a probe that exits with status ${status} does not count as proof that the resource has stopped`, () => {
+  Deno.test(`after a daemon restart, if the probe of a started resource exits with status ${status}, the resource counts as failed, not stopped`, () => {
     for (const before of [ExecutorRig.busy(A), ExecutorRig.idle(A).order("a", "start")]) {
       const rig = new ExecutorRig([A], before.executor.saved());
       assertEquals(rig.tick().end(unavailable).state("a"), "failed");
@@ -46,7 +46,7 @@ for (const status of [2, 5]) {
   });
 }
 
-Deno.test("if a start cannot execute the agent, a running resource or a virtual IP counts as failed, not as stopped", () => {
+Deno.test("if hb cannot spawn the start action of a virtual IP or an already running resource, the resource counts as failed", () => {
   const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
   assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
   const vip = ExecutorRig.idle(dummyResource("a", { agent: { class: "hb", type: "vip" } }));

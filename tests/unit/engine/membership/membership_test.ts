@@ -128,7 +128,7 @@ Deno.test("a connection counts as two-way only if the peer acknowledges a recent
   assertEquals(node.membership.isMutual(N2), false, "that was too long ago");
 });
 
-Deno.test("in a three-node cluster, one peer's acknowledgement grants a lease that starts when the acknowledged message was sent", () => {
+Deno.test("with three nodes, one peer's acknowledgement renews the lease, counted from when the acknowledged message was sent", () => {
   const node = new MembershipHarness();
   node.membership.noteSent(10, instant(1000));
   node.receive(2000, 1, echo(10));
@@ -218,7 +218,7 @@ Deno.test("after a node resumes from a long pause, it still marks links as down 
   assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, false]);
 });
 
-Deno.test("each link goes down after its own deadtime without heartbeats", () => {
+Deno.test("if one link carries no heartbeats for deadtime, only that link is marked as down", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   const other = received({ from: N2, generation: 1, seq: 2, message: null }, 1500);
@@ -259,7 +259,7 @@ Deno.test("after a configuration change, a node discards its membership state fo
   assertEquals(node.membership.off(N3), true);
 });
 
-Deno.test("the longest heartbeat gap is reset when deadtime changes", () => {
+Deno.test("if deadtime changes, the recorded longest gap between a peer's heartbeats is reset", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.receive(900, 2);

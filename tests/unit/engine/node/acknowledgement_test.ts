@@ -66,7 +66,7 @@ Deno.test("a service can be moved off a node whose disk is full", () => {
   }
 });
 
-Deno.test("putting the local node in standby succeeds with a warning if no quorum has saved the setting", () => {
+Deno.test("if a quorum cannot save the setting, putting the local node in standby still succeeds, with a warning", () => {
   const rig = RecordRig.of({ nodes: 2 });
   rig.host(n1).disk.writeError = FULL;
   const { problem, warning } = rig.command(n1, { kind: "standby", node: n1, on: true });
@@ -74,7 +74,7 @@ Deno.test("putting the local node in standby succeeds with a warning if no quoru
   assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
 });
 
-Deno.test("an isolated node in maintenance mode stops its resources if no peer has saved the maintenance setting", () => {
+Deno.test("if no peer has saved the maintenance setting, an isolated node stops its resources despite maintenance mode", () => {
   const rig = RecordRig.of({ nodes: 3 });
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
   rig.command(n1, MAINTENANCE);

@@ -256,7 +256,7 @@ for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
   });
 }
 
-Deno.test("a node with an outdated quorum configuration starts nothing even after its peer crashes", () => {
+Deno.test("if a node missed a change of the quorum settings, it starts no resource, even after its peer crashes", () => {
   const cluster = new ReconfigurationRig(
     { nodes: 2, ...WEB },
     2,

@@ -88,7 +88,7 @@ function afterEchoOf(seq: number) {
   };
 }
 
-Deno.test("after the heartbeat sent at startup, the engine keeps the same generation and continues with sequence number 2", () => {
+Deno.test("after the daemon sends its first heartbeat at startup, later messages use the same generation and sequence numbers from 2", () => {
   const { said: sent } = afterEchoOf(1);
   assertEquals(sent.map(({ seq }) => seq), sent.map((_, index) => index + 2));
   assertEquals(new Set(sent.map(({ generation }) => generation)), new Set([GENERATION]));

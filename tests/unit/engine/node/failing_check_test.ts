@@ -71,7 +71,7 @@ Deno.test("if a health check fails on the active node, hb moves the service with
   }
 });
 
-Deno.test("a node whose health check failed earlier takes over when the check fails on the other node", () => {
+Deno.test("if a health check fails on the active node, the service moves back to a node on which it failed earlier", () => {
   const rig = cluster();
   failOn(rig, [n1]);
   rig.during(5000);
@@ -79,7 +79,7 @@ Deno.test("a node whose health check failed earlier takes over when the check fa
   assertEquals(rig.during(3000), move(n2, n1));
 });
 
-Deno.test("if a health check fails on all nodes, the service is tried once on each node and then keeps running", () => {
+Deno.test("if a health check fails on all nodes, hb tries each node once and leaves the service running on the last node", () => {
   for (const limits of [[], ["migration_threshold = 1", 'failure_timeout = "5s"']]) {
     const rig = cluster({ nodes: 3, defaults: [TIMEOUT, ...limits] });
     failOn(rig, rig.names);
@@ -103,7 +103,7 @@ Deno.test("/health and the status headline report a service that runs but fails 
   assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);
 });
 
-Deno.test("hb explain names a failed check as the reason against a preferred node", () => {
+Deno.test("if a health check failed on the preferred node, hb explain gives that failure as the reason for not choosing it", () => {
   const rig = cluster({ cluster: ["auto_failback = true"] });
   failOn(rig, [n1]);
   rig.during(5000);
@@ -184,7 +184,7 @@ Deno.test("dependent resources do not wait for a service whose health check fail
   assertEquals(rig.runsOn(n2), ["nginx", "vip"]);
 });
 
-Deno.test("the only available node restarts a frozen service once, but leaves one that responds with errors running", () => {
+Deno.test("if no other node is available, hb restarts a frozen service once, but does not restart a service that returns errors", () => {
   for (const result of [BAD_GATEWAY, FROZEN]) {
     const rig = cluster();
     rig.sendRequest(n1, { kind: "standby", node: n2, on: true });
@@ -327,7 +327,7 @@ Deno.test("a virtual IP moves to the clone instance that passes its check", () =
   assertMatch(rig.nagios(), /^CLUSTER WARN: Health check failed/);
 });
 
-Deno.test("the promoted role leaves a node whose health check fails, unless the other instance has a negative promotion score", () => {
+Deno.test("if the promoted instance fails its health check, hb promotes the peer's instance unless its promotion score is negative", () => {
   for (const score of ["5", "-1"]) {
     const rig = cluster({ groups: [], alone: ["nginx"], more: [`${CLONE}\npromotable = true`] });
     for (const [node, value] of [[n1, "10"], [n2, score]] as const) {

@@ -80,7 +80,7 @@ Deno.test("if the active node shuts down cleanly, its peer takes over before dea
   assertEquals(rig.effects(N1, "exit"), [{ kind: "exit", code: 0 }]);
 });
 
-Deno.test("a node that shuts down sends exactly three final heartbeats", () => {
+Deno.test("a node that shuts down announces its departure in exactly three final heartbeats", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.sendInput(N1, { kind: "leave" });
   rig.run(1000);

@@ -55,7 +55,7 @@ const UNTRUSTED: Record<string, readonly SbdDaemonReport[]> = {
   "reads another slot": [{ ...READY, slot: "other" }],
 };
 for (const [name, reports] of Object.entries(UNTRUSTED)) {
-  Deno.test(`a takeover needs a manual fence confirmation if the target's sbd ${name}`, () => {
+  Deno.test(`if the lost node's sbd ${name}, its peer takes over only after an administrator confirms the fencing`, () => {
     const rig = pairAfter([[READY], reports]);
     const before = warnings(rig);
     assertEquals(takenOver(rig), []);

@@ -57,7 +57,7 @@ function failedEverywhere(preferred: NodeName): LossyRig {
 
 const CLEANUP = { kind: "cleanup", resource: null, node: null } as const;
 
-Deno.test("a cleanup starts the rest of a group without stopping its running member", () => {
+Deno.test("if a group is only partly running, a cleanup starts the remaining members without stopping the running member", () => {
   for (const preferred of NODES) {
     for (const requestedOn of NODES) {
       const rig = failedEverywhere(preferred);

@@ -128,7 +128,7 @@ Deno.test("a partition without quorum starts no resource and fences no node outs
   assertEquals(needed(act(input, "n2")), []);
 });
 
-Deno.test("a node's shutdown is scheduled together with the move of its resources", () => {
+Deno.test("if a node is shutting down, one plan contains both the move of its resources and the shutdown", () => {
   const nodes = [aNode("n1", { shutdown: true }), aNode("n2")];
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const working = act(aCluster(nodes, [aPrimitive("r")], facts), "n2");

@@ -84,7 +84,7 @@ function arrives(seed: number, which: number, picks: readonly number[]): boolean
 const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-Deno.test("replanning after every action does not prevent a move that succeeds when each plan runs to its end", () => {
+Deno.test("hb move reaches the same node whether the DC replans after every action or runs each plan to its end", () => {
   let arrived = 0;
   const options = fuzzRuns(100);
   fc.assert(

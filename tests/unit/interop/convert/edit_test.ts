@@ -112,7 +112,7 @@ Deno.test("values containing quotes, newlines or TOML syntax are stored as plain
   }
 });
 
-Deno.test("IPaddr2 parameter names can still update a resource that was converted to hb:vip", () => {
+Deno.test("after IPaddr2 is converted to hb:vip, its parameters can still be set by their IPaddr2 names", () => {
   const moved = after(VIP, set("params", "ip", { ip: "10.0.0.6", nic: "eth1" }));
   assertEquals(at(moved, "resource/ip/params"), { address: "10.0.0.6/24", interface: "eth1" });
   for (const step of [set("params", "ip", { arp_count: "9" }), "clone ips ip"]) {
@@ -122,7 +122,7 @@ Deno.test("IPaddr2 parameter names can still update a resource that was converte
   }
 });
 
-Deno.test("crm configure load update resolves forward references and keeps role-specific monitors", () => {
+Deno.test("crm configure load update accepts references to objects defined later in the file, and keeps each role's monitor", () => {
   const text = valid(attempt(
     [`colocation co inf: g ms:Master
     order o Mandatory: ms:promote g:start
@@ -164,7 +164,7 @@ Deno.test("a resource's constraints move to its new clone, and back when the clo
   assertEquals(at(after(...steps, "delete c"), "resource/web/prefer"), ["n1"]);
 });
 
-Deno.test("deleting a location deletes all of its rules", () => {
+Deno.test("deleting a location constraint with crm removes all of its rules from cluster.toml", () => {
   const location = "location l web rule 5: #uname eq n1 rule -inf: not_defined up or up lte 0";
   assertEquals(at(after(location), "location/l.part2/score"), "-INFINITY");
   assertEquals(after(location, "delete l"), BASE);
@@ -271,7 +271,7 @@ Deno.test("a Pacemaker setting that hb ignores or treats differently produces a 
   assertStringIncludes(notes("primitive x Dummy"), "no monitor operation");
 });
 
-Deno.test("storage fence devices keep their unfencing and their multipath keys", () => {
+Deno.test("converted storage fence devices keep their unfencing setting and each node's fence_mpath key", () => {
   const meta = "meta provides=unfencing";
   const text = after(
     `primitive scsi stonith:fence_scsi devices=/dev/sda key_value=hash pcmk_reboot_action=off ${meta}`,

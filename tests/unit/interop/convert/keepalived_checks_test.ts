@@ -80,7 +80,7 @@ Deno.test("if converted check weights push both nodes' VRRP priorities past the 
   assertEquals(converted("script", script("weight 200")).activeAfter("b", { a: 1, b: 1 }), "b");
 });
 
-Deno.test("each host keeps its own check weight and command", () => {
+Deno.test("if two hosts' keepalived checks differ in weight or command, hb convert keeps each host's values", () => {
   const { activeAfter } = converted("script", script("weight 5"), script("weight 50"));
   assertEquals(activeAfter("a", { a: 1, b: 1 }), "b");
   const { params } = converted("script", script(), "vrrp_script c { script /bin/false }");

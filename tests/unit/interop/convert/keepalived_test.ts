@@ -132,7 +132,7 @@ Deno.test("each host's unicast address is inferred from unicast_src_ip and the p
   );
 });
 
-Deno.test("values missing from the input become placeholders that validation rejects", () => {
+Deno.test("if keepalived.conf lacks a required value, hb convert writes a placeholder that the configuration check rejects", () => {
   const { errors } = converted({ "keepalived.conf": SOURCES[0] ?? "" });
   assertEquals(
     errors.length > 0 && errors.every((each) => each.includes("is a placeholder")),
@@ -164,7 +164,7 @@ Deno.test("a keepalived track_script converts to a location score if it has a we
   assertEquals(check?.monitors.map(({ interval }) => interval), [2000]);
 });
 
-Deno.test("a node without carrier is banned, unless dont_track_primary is set", () => {
+Deno.test("hb convert adds a rule that bans a node whose VRRP interface has no carrier, unless dont_track_primary is set", () => {
   assertStringIncludes(pair("").toml, 'rule = "defined cable-VI_1"');
   assertEquals(pair("dont_track_primary").config?.locations, []);
 });

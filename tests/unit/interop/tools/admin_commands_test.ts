@@ -225,7 +225,7 @@ Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a
   );
 });
 
-Deno.test("no tool fails silently on unknown or missing arguments", async () => {
+Deno.test("no imitated Pacemaker or Heartbeat tool fails without a message if its arguments are unknown or missing", async () => {
   for (const name of IMITATED_TOOL_NAMES) {
     for (const args of ["", " --zork", " -x", " --help", " status"]) {
       const { status, hb, said, complaints } = await callTool(`${name}${args}`);

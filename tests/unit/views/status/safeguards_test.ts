@@ -93,7 +93,7 @@ Deno.test("a reachable node that must be fenced is shown as UNCLEAN (online), as
   assertStringIncludes(statusTextOf(elsewhere), "* Node n2: UNCLEAN (online)");
 });
 
-Deno.test("a resource's state is unknown until the unclean node is off", () => {
+Deno.test("while an unclean node may be running a resource, the status shows the resource's state as unknown", () => {
   const units = [unitViewOf(webResourcesOn(reportOnNode(n1, "stopped")), { holder: null })];
   const waits = statusDocumentOf({ nodes: [localNodeView(), unclean], fencing: waiting, units });
   assertStringIncludes(statusTextOf(waits), "unknown: n2 may be running it and must be fenced");
