@@ -46,7 +46,7 @@ const prints = (node: LabNode, script: string, text: string): Promise<unknown> =
   );
 
 scenario(
-  "with /run mounted noexec, agents can still use Pacemaker's tools to promote, dampen attributes and ban, and refused calls are logged",
+  "if /run is mounted noexec, resource agents can still call Pacemaker's tools, such as crm_resource and attrd_updater",
   {
     needs: {
       "/usr/lib/ocf/resource.d/pacemaker/ping": "pacemaker-resource-agents",

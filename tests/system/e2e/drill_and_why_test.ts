@@ -17,7 +17,7 @@ import {
 } from "./scenario.ts";
 
 scenarioServedByN1(
-  "hb drill measures a failover and moves back, and hb standby --for expires",
+  "hb drill moves a group to another node and back, and a standby set with hb standby --for expires",
   {},
   async ({
     lab,

@@ -42,7 +42,7 @@ function outputOf(
 }
 
 bareHostScenario(
-  "a cluster set up as in the manual serves a client, and detects a blocked port, a broken nginx.conf and frozen services",
+  "a cluster built with the manual's commands serves a client, and detects a blocked port, a broken nginx.conf and hung services",
   async (lab) => {
     const steps = manualSetupSteps();
     const [, install, createKey, start, request] = codeBlocks(steps, "sh");

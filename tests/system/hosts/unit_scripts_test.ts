@@ -124,25 +124,29 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
   );
 }
 
-Deno.test("the result of each systemd job is checked against the unit's real state", {
-  ignore: await bootProblem() !== null,
-}, async (t) => {
-  const lab = await BootedLab.open(HB, 1);
-  try {
-    const [host] = lab.hosts as [BootedHost];
-    await host.write("/opt/stubborn", STUBBORN, 0o755);
-    for (const [name, lines] of Object.entries(SERVICES)) {
-      await host.write(`/etc/systemd/system/${name}.service`, `[Service]\n${lines}\n`);
+Deno.test(
+  "hb's start, stop and probe of systemd units report results that match the processes on a real host",
+  {
+    ignore: await bootProblem() !== null,
+  },
+  async (t) => {
+    const lab = await BootedLab.open(HB, 1);
+    try {
+      const [host] = lab.hosts as [BootedHost];
+      await host.write("/opt/stubborn", STUBBORN, 0o755);
+      for (const [name, lines] of Object.entries(SERVICES)) {
+        await host.write(`/etc/systemd/system/${name}.service`, `[Service]\n${lines}\n`);
+      }
+      await host.shell("ln -s sliced.service /etc/systemd/system/alias.service");
+      await host.shell("ln -s plain.service /etc/systemd/system/plain-alias.service");
+      await host.write(
+        "/etc/systemd/system/mnt.mount",
+        "[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n",
+      );
+      await host.shell("systemctl daemon-reload");
+      await checkUnits(t, host);
+    } finally {
+      await lab.close();
     }
-    await host.shell("ln -s sliced.service /etc/systemd/system/alias.service");
-    await host.shell("ln -s plain.service /etc/systemd/system/plain-alias.service");
-    await host.write(
-      "/etc/systemd/system/mnt.mount",
-      "[Mount]\nWhat=tmpfs\nWhere=/mnt\nType=tmpfs\n",
-    );
-    await host.shell("systemctl daemon-reload");
-    await checkUnits(t, host);
-  } finally {
-    await lab.close();
-  }
-});
+  },
+);

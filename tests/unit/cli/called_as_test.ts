@@ -33,7 +33,7 @@ Deno.test("hb runs its own commands if it is invoked by a name that is not a too
   }
 });
 
-Deno.test("an emulated tool such as crm runs hb commands, but keeps the original tool's exit statuses", async () => {
+Deno.test("if hb is invoked as crm, crm_resource or crm_verify, it exits with the same statuses as Pacemaker's tool", async () => {
   const standby = await called("crm", "node standby n2");
   assertEquals(standby.requests, [{ kind: "standby", node: n2, on: true }]);
   assertEquals((await called("crm", "resource stop web", [])).status, 1);

@@ -99,7 +99,7 @@ const datagram: EngineInput = { kind: "datagram", link: "l" as never, bytes: new
 const queueIsIdle = (): Promise<void> =>
   new Promise((resolve) => workQueue.add("background", resolve));
 
-Deno.test("the driver delivers 1,000 results in order in four batches, and runs a due engine timer between batches", () =>
+Deno.test("if 1,000 I/O results are queued, the engine receives them in order and in batches, and its timer fires between batches", () =>
   withDriver(async (fixture) => {
     const results = Array.from(
       { length: 1000 },
@@ -147,7 +147,7 @@ Deno.test("an input that arrives before the driver starts is processed after the
   driver.stop();
 });
 
-Deno.test("an engine whose deadline has passed receives a wake input before any datagram", () =>
+Deno.test("if a datagram arrives while the engine's timer is overdue, the engine processes the timer first", () =>
   withDriver((fixture) => {
     fixture.driver.turn(datagram);
     fixture.time = 60_000;
@@ -207,7 +207,7 @@ const stallBeforeEffects = (
 
 const operation = (id: number) => ({ id }) as Operation & FenceAgentOperation;
 
-Deno.test("an agent operation that a daemon stall delayed does not run if the engine cancels it after the stall", () =>
+Deno.test("if the daemon stalls before it runs an agent operation and then cancels that operation, the agent never runs", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "runAgent", operation: operation(1) },
@@ -240,7 +240,7 @@ Deno.test("fencing and watchdog feeds that the engine requested before a daemon 
     ]);
   }));
 
-Deno.test("a fence device monitor that was requested before a daemon stall still runs after it", () =>
+Deno.test("if the daemon stalls just before it monitors a fence device, it still runs the monitor action afterwards", () =>
   withDriver((fixture) => {
     const monitor: FenceAgentOperation = {
       ...operation(1) as FenceAgentOperation,
@@ -250,7 +250,7 @@ Deno.test("a fence device monitor that was requested before a daemon stall still
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "fence 1"]);
   }));
 
-Deno.test("a stall between two effects is detected before the second is executed", () =>
+Deno.test("if the daemon stalls midway through a list of engine effects, it does not send the datagram that follows", () =>
   withDriver((fixture) => {
     fixture.answers = (input) =>
       input.kind === "datagram"

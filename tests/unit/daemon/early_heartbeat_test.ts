@@ -76,7 +76,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   }
 }
 
-Deno.test("after a daemon is killed, its successor may send one heartbeat before parsing the configuration, with the reserved generation and the first key", () =>
+Deno.test("if a daemon is killed, the restarted daemon may send exactly one heartbeat before it parses cluster.toml", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
     const paths = daemonPathsOf({
@@ -118,7 +118,7 @@ for (const [what, change] of Object.entries(CHANGES)) {
     }));
 }
 
-Deno.test("no early heartbeat is sent if the node name, version or configuration path differs", async () => {
+Deno.test("if its node name, version or configuration path has changed, a restarted daemon sends no heartbeat before it parses cluster.toml", async () => {
   for (const given of [{ node: "n2" }, { version: "2" }, { config: "/dev/null" }]) {
     await afterKill(({ speaks }) => assertEquals(speaks(given), false));
   }

@@ -114,7 +114,7 @@ Deno.test("a failed check from the standby causes no alert if the failure is bri
   assertEquals(pair.alerts, []);
 });
 
-Deno.test("moving a resource clears the warning that other nodes cannot reach its service, and the warning does not carry over to the new node", async () => {
+Deno.test("if a service is unreachable from the standby, moving the service to the standby clears the warning", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   assertEquals(pair.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);

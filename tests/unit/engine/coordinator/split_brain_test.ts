@@ -46,7 +46,7 @@ Deno.test("after a split brain, a node in standby does not keep the resources, e
   assertEquals([kept.node, kept.rule], ["n2", "n1 is in standby"]);
 });
 
-Deno.test("the node that runs more of the group wins a split brain, even if it was disconnected", () => {
+Deno.test("after a split brain, the node that runs more of a group's resources keeps the group, even if that node was disconnected", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 9000 }),
     copyOn("n2", { vip: 100, nginx: 100 }, 50),
@@ -54,7 +54,7 @@ Deno.test("the node that runs more of the group wins a split brain, even if it w
   assertEquals([kept.node, kept.rule], ["n2", "it runs more of the group's resources"]);
 });
 
-Deno.test("after a split brain, the node that was disconnected does not keep the resources", () => {
+Deno.test("if both nodes run the whole group after a split brain, the node that stayed connected keeps the group", () => {
   const both = { vip: 5000, nginx: 5000 };
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 90_000, nginx: 90_000 }, 100),

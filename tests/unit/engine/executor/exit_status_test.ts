@@ -63,7 +63,7 @@ for (
     [99, ...Array(4).fill("failed soft error: exit status 99")],
   ] as [number, string, string, string, string][]
 ) {
-  Deno.test(`OCF exit status ${status} is interpreted correctly for probe, monitor, start and stop`, () => {
+  Deno.test(`OCF exit status ${status} maps to a resource state and a failure severity for probe, monitor, start and stop`, () => {
     assertEquals(interpret(OCF, "probe", status), probe);
     assertEquals(interpret(OCF, "monitor", status), monitor);
     assertEquals(interpret(OCF, "start", status), start);

@@ -85,7 +85,7 @@ Deno.test("a reload uses the action name that the agent declares", () => {
   assertEquals([...reload("reload"), ...reload("reload-agent")], ["reload", "reload-agent"]);
 });
 
-Deno.test("an agent's environment has no variables for the Pacemaker-compatible tools if no daemon runs", () => {
+Deno.test("if no daemon is running, an agent's environment omits the variables for calling Pacemaker's tools, such as HB_SOCKET", () => {
   const alone = { ...HOST, tools: null, socket: null };
   const { env } = agentInvocationOf(operation("ocf:heartbeat:Dummy", "start"), alone)!;
   assertEquals(env["PATH"], "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
@@ -119,7 +119,7 @@ Deno.test("systemd operations run systemctl with the unit's full name", () => {
   assertEquals(dotted.args[2], "vpn@example.com.service");
 });
 
-Deno.test("no external command is built for a built-in agent, or for an init script's announce and notify actions", () => {
+Deno.test("hb runs no external program for a built-in agent, or for an action that init scripts lack, such as notify", () => {
   assertEquals(agentInvocationOf(operation("hb:vip", "start"), HOST), null);
   assertEquals(agentInvocationOf(operation("lsb:nginx", "announce"), HOST), null);
   assertEquals(agentInvocationOf(operation("lsb:nginx", "notify"), HOST), null);

@@ -78,7 +78,7 @@ Deno.test("without a DC, a resource stops only after every local instance of a c
   assertEquals(rounds({ alone: ["a", "b"], more }), ["stop b:0, stop b:1", "stop a"]);
 });
 
-Deno.test("without a DC, a node's stops follow an asymmetrical order constraint only if that constraint orders stop actions", () => {
+Deno.test("when a node stops resources without a DC, it obeys an asymmetrical order constraint between stops, but ignores one between starts", () => {
   const by = (first: string, then: string): readonly string[] =>
     rounds({ alone: ["a", "b"], more: [order(first, then, "symmetrical = false")] });
   assertEquals(by("a", "b"), ["stop a, stop b"]);

@@ -118,7 +118,7 @@ Deno.test("a duplicate node name is reported once, after both hosts have proved 
   assertEquals(identity.reportDuplicate(N2, instant(1200)), []);
 });
 
-Deno.test("a node detects a snapshot rollback if a peer acknowledges a message that the node never sent, or reports the node as cloned", () => {
+Deno.test("if a peer acknowledges a message that this node never sent, this node detects that it was restored from a VM snapshot", () => {
   for (const [heard, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
     const identity = newCheck();
     identity.detectRollback(keepalive(heard));

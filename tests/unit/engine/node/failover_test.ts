@@ -163,7 +163,8 @@ const CASES: readonly Case[] = [
     warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
   },
   {
-    name: "failover is impossible if only the active node of two can reach the ping node",
+    name:
+      "failover is impossible if the standby of a two-node cluster cannot reach the ping node, but the active node can",
     make: () => cluster({ more: [PING] }),
     fault: (rig) => void rig.external.unreachablePings.add("10.0.0.1<n2"),
     warning: /the remaining node reaches no ping node/,
@@ -199,7 +200,7 @@ const CASES: readonly Case[] = [
 ];
 
 for (const { name, make, fault, warning } of CASES) {
-  Deno.test(`failover readiness predicts the loss of the active node: ${name}`, () => {
+  Deno.test(`the status predicts what happens when the active node crashes: ${name}`, () => {
     const rig = make();
     fault?.(rig);
     rig.run(15_000);
@@ -248,7 +249,7 @@ Deno.test("the hb_node_ready metric is 0 only for the node on which a resource f
   ]);
 });
 
-Deno.test("a node whose readiness check has failed or whose interface has no carrier is shown as not ready to take over", () => {
+Deno.test("if a standby fails the check that it could start a resource, or loses carrier, the status shows it as not ready", () => {
   const broken = cluster();
   broken.readiness.breakOn(n2, "nginx");
   broken.readiness.enable();
@@ -369,7 +370,7 @@ Deno.test("only a lasting change of failover readiness raises an alert, and its 
 });
 
 for (const nodes of [2, 3]) {
-  Deno.test(`the status is critical if a standby among ${nodes} nodes lacks the resource's definition`, () => {
+  Deno.test(`in a cluster of ${nodes} nodes, the status is critical if a running resource is missing from a standby's configuration`, () => {
     const rig = cluster({ nodes, alone: ["db"] });
     const dc = engineOf(rig, n1).snapshot(rig.now).coordinator!;
     const stale = rig.names.find((name) => name !== dc)!;

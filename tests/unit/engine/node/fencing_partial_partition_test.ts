@@ -80,7 +80,7 @@ Deno.test("hb fence confirm is refused while any member is known to receive the 
   assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
-Deno.test("hb fence confirm causes no split brain if the DC learns only later that the node is alive", () => {
+Deno.test("if hb fence confirm names a live node that the DC cannot reach but other members can, no split brain occurs", () => {
   const rig = partlyPartitioned(false);
   // The DC receives the fence confirmation while it is cut off from n3 and n5, the only nodes that
   // still reach n2.

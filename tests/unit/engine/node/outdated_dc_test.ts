@@ -46,7 +46,7 @@ Deno.test("a node with an outdated cluster.toml loses the DC election", () => {
   assertEquals(rig.reports(n1).some((one) => one.kind === "coordinator" && one.node === n1), false);
 });
 
-Deno.test("a DC that learns of a cluster.toml revision that it cannot install is replaced", () => {
+Deno.test("if a node cannot install the latest cluster.toml, another node becomes the DC, and the outdated node starts nothing", () => {
   const rig = withOutdatedN1(3);
   rig.steps.length = 0;
   rig.powerCycle(n1, n2, n3);

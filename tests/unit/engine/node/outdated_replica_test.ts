@@ -73,7 +73,7 @@ Deno.test("wait_for_all prevents the promotion of a DRBD secondary that was offl
   }
 });
 
-Deno.test("the fence-peer handler's ban follows its DRBD resource into a renamed clone", async () => {
+Deno.test("if a DRBD resource's clone is renamed, the ban from DRBD's fence-peer handler still prevents promotion of the outdated secondary", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
   load(rig, shapeOf("store"));

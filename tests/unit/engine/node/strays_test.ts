@@ -63,7 +63,7 @@ Deno.test("if a service or address runs outside hb's control on the standby, all
   }
 });
 
-Deno.test("on the active node, only systemd units that are enabled at boot count as outside hb's control", () => {
+Deno.test("on the active node, a running service or virtual IP is not a stray, but a systemd unit enabled at boot is", () => {
   const rig = pair();
   scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);

@@ -51,7 +51,7 @@ function assertUndisturbed(rig: LossyRig): void {
 
 for (const [name, setup] of Object.entries(SETUPS)) {
   for (const end of ["shutdown", "power loss"] as const) {
-    Deno.test(`after the peer's ${end}, the surviving node keeps its resources across daemon restarts, with ${name}`, () => {
+    Deno.test(`after its peer's ${end}, a node keeps its resources when its own daemon restarts repeatedly (with ${name})`, () => {
       const rig = survivor(setup, end);
       // The second restart is within initdead of the first.
       for (const pause of [3000, 20_000, 20_000]) {
@@ -100,7 +100,7 @@ for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fenc
   });
 }
 
-Deno.test("a restarted active node that hears its peer, but is not heard by it, hands over its resources without a split brain", () => {
+Deno.test("if a restarted active node can receive heartbeats but not send them, its peer takes over without a split brain", () => {
   const rig = pair({});
   const doubles = rig.splitBrainsDuring(() => {
     rig.network.cut(N1, N2);
@@ -113,7 +113,7 @@ Deno.test("a restarted active node that hears its peer, but is not heard by it, 
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("failover causes no split brain if the active node's daemon restarts just after a one-way link failure or its isolation", () => {
+Deno.test("if the active node's heartbeats stop reaching its peer and its daemon then restarts, the peer takes over without a split brain", () => {
   for (const isIsolated of [false, true]) {
     for (const delay of [0, 500, 1000, 1300]) {
       const rig = pair(SETUPS[isIsolated ? "a ping node" : "no safeguards"]!);

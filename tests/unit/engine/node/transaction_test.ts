@@ -122,7 +122,7 @@ Deno.test("a client that validates a file and never applies it does not block ot
   );
 });
 
-Deno.test("two nodes resolve conflicting revisions, and the loser keeps a backup of its file", () => {
+Deno.test("if two partitioned nodes commit different configuration changes, one change wins afterwards, and the losing node backs up its cluster.toml", () => {
   const cluster = new TransactionRig(2);
   cluster.isolate(n1);
   cluster.rig.run(6000);
@@ -169,7 +169,7 @@ Deno.test("a cluster.toml of the maximum request size can be committed twice in 
 });
 
 for (const [nodes, left] of [[3, 1], [5, 2]] as const) {
-  Deno.test(`${left} of ${nodes} nodes regain quorum through a --without-quorum configuration change, once the other nodes are confirmed to be powered off`, () => {
+  Deno.test(`if only ${left} of ${nodes} nodes remain, removing the lost nodes with --without-quorum restores quorum, but requires hb fence confirm first`, () => {
     const cluster = new TransactionRig(nodes);
     const { rig } = cluster;
     const lost = rig.names.slice(left);

@@ -117,7 +117,7 @@ Deno.test("a peer without a common protocol level is logged and shown, but does 
   assertEquals(fakePeer.countEvents("notUnderstood"), 2);
 });
 
-Deno.test("the snapshot shows the version that each node advertises", () => {
+Deno.test("a node's status lists the hb version and the supported protocol versions of every node", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const { nodes, level } = rig.daemons.get(N1)!.node.snapshot(rig.now);
   const hb = { version: "0.1.0", ...PROTOCOL_LEVELS, understood: true };

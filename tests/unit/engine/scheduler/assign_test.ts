@@ -108,7 +108,7 @@ Deno.test("anonymous clone instances stay on their current nodes, one per node",
   assertEquals(places(assigned(input)), ["r:0 n3", "r:1 n2"]);
 });
 
-Deno.test("the clone instance with the highest promotion score is promoted, but none is if all scores are negative or missing", () => {
+Deno.test("the scheduler promotes the clone instance with a positive promotion score, and no instance if all scores are negative or missing", () => {
   const promotable = aClone("c", aPrimitive("r"), { promotable: true });
   const roles = (attribute: readonly [string, string] | null) => {
     const attributes = new Map(attribute === null ? [] : [attribute]);
@@ -153,7 +153,7 @@ Deno.test("utilization-based placement picks a node that also has capacity for t
   assertEquals(places(assigned(input)), ["a n2", "b n2"]);
 });
 
-Deno.test("each score component is recorded with the name of its cause", () => {
+Deno.test("the scheduler records how much each constraint and stickiness add to a resource's score on a node", () => {
   const working = assigned(withConstraints(
     aCluster(THREE, [aPrimitive("a", { stickiness: 7 }), aPrimitive("b")], [aFact("a", "n2")]),
     {

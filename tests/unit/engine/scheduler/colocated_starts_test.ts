@@ -47,7 +47,7 @@ Deno.test("a resource colocated with a group starts on the group's node", () => 
   assertEquals(blocked, []);
 });
 
-Deno.test("a resource colocated with a group waits until the group's first member has been probed on the target node", () => {
+Deno.test("a resource colocated with a group does not start on a node until the group's first member has been probed there", () => {
   assertEquals(planOf(tied("n1: vip=unknown", "n2 standby")), {
     starts: [],
     blocked: [

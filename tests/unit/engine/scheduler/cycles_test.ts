@@ -53,7 +53,7 @@ Deno.test("a loop of repeating plans is detected even if a node's report is brie
   assert(isPausedBySchedulingCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
-Deno.test("the planner does not pause if a state repeats because of a lost node, a failure or an unplanned stop", () => {
+Deno.test("if a node loss, a failure or an unplanned stop brings back an earlier cluster state, the planner reports no scheduling loop", () => {
   const gone = stateOf("n1: vip", "n2 offline");
   const pending = stateOf("n1: vip", "n2 pending");
   const failed = stateOf("n1: vip nginx=failed 1", "n2:");

@@ -68,7 +68,7 @@ Deno.test("a resource has at most one dispatched action on a node at a time, eve
   assertEquals([...orders.underWay(N1).keys()], ["vip", "db"]);
 });
 
-Deno.test("a dispatched action is resent until the node acknowledges it, and ends when the node reports it finished", () => {
+Deno.test("the DC tracks an action as unacknowledged until the node reports it, and as running until the node reports it finished", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});

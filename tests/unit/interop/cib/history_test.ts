@@ -54,7 +54,7 @@ Deno.test("an op_defaults rule with op_expression sets on-fail for the matching 
   );
 });
 
-Deno.test("a successful stop cancels the recovery from an earlier start failure", () => {
+Deno.test("if a CIB's history has a failed start and then a successful stop, the resource needs no recovery", () => {
   const failure: HistoryOperation = { task: "start", exit: 1, id: "a_last_failure_0" };
   assertEquals(factFromHistory(dummyPrimitiveXml("a"), [failure, { task: "stop" }]).reaction, null);
 });

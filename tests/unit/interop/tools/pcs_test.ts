@@ -377,7 +377,7 @@ Deno.test("a sed substitution on a saved CIB file changes cluster.toml as if it 
   }
 });
 
-Deno.test("pushing a batch file with edited XML changes only the edited values in cluster.toml", async () => {
+Deno.test("if values are edited in a saved CIB file, pcs cluster cib-push changes only those values in cluster.toml", async () => {
   for (const save of ["cluster cib f", "cluster cib f --config", "cluster cib"]) {
     const cluster = await editedBatch(
       save,

@@ -35,7 +35,7 @@ const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] 
   nodes: [localNodeView(), peerView(), peerView({ name: n3 })],
 });
 
-Deno.test("the DC's status names the nodes that a pending configuration waits for, and the remedy", async () => {
+Deno.test("if a configuration change is pending, the DC's status shows which nodes have not loaded it and the command to run", async () => {
   assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);
   assertEquals(nagiosResultOf(waiting).code, 1);
   const marked = UNREAD.replace("systemctl reload hb", "<code>$&</code>");
@@ -73,7 +73,7 @@ Deno.test("a node whose configuration is older than its peers' shows a critical 
   assertEquals(nagiosResultOf(document).code, 2);
 });
 
-Deno.test("the status distinguishes a quorum configuration mismatch from other mismatches", () => {
+Deno.test("if a peer's cluster.toml differs, the status warning shows whether the difference affects quorum", () => {
   const differing = (changes: Parameters<typeof peerView>[0]) =>
     statusDocumentOf({ nodes: [localNodeView(), peerView({ sameConfig: false, ...changes })] });
   assertEquals(texts(differing({ sameTerms: false })), [

@@ -197,7 +197,7 @@ const reload = ({ config }: HeartbeatPair) => ({
   text: "",
 } as const);
 
-Deno.test("both nodes switch to hb's native protocol and keep their groups once heartbeat3 is removed from both configurations", () => {
+Deno.test("if heartbeat3 is removed from both nodes' configurations, the nodes switch to hb's native protocol without moving any group", () => {
   const pair = started();
   pair.deliver(N1, reload(pair));
   pair.run(5000);
