@@ -19,7 +19,7 @@ const change = (more: Partial<ClusterShape>, base: ClusterShape = BASE): ConfigD
 const ETCD = (more: string) =>
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]\n${more}`;
 
-Deno.test("changes to votes, witnesses, links, quorum policy and the arbiter must be applied by all nodes together", () => {
+Deno.test("diffConfigs reports that all nodes must apply a change to votes, witnesses, links, quorum policy or the arbiter together", () => {
   const both = change({
     node: { n1: ["votes = 3"], n3: ["witness = true"] },
     interfaces: ["eth0", "eth1"],
@@ -76,7 +76,7 @@ Deno.test("diffConfigs reports a resource as redefined if its agent or parameter
   assertEquals(change(agent, base).redefined.size, 1);
 });
 
-Deno.test("removing fencing weakens the safety guarantees, while adding it can only make a guarantee conditional", () => {
+Deno.test("diffConfigs reports weaker guarantees if fencing is removed, but only new preconditions for guarantees if fencing is added", () => {
   const fenced = { ...BASE, more: ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'] };
   const lost = change({ more: [] }, fenced).weaker.map(({ after }) => after.fault);
   assertEquals(lost, ["hang", "vmPause", "stopFails", "slowStop"]);
@@ -85,7 +85,7 @@ Deno.test("removing fencing weakens the safety guarantees, while adding it can o
   assertEquals(change({ cluster: ["auto_failback = true"] }).weaker, []);
 });
 
-Deno.test("diffConfigs reports no weakening for a fault if the change prevents a split brain after that fault", () => {
+Deno.test("if fencing is added to a two-node cluster, diffConfigs reports a weaker guarantee only for a node crash", () => {
   const more = ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'];
   const { weaker } = change({ more }, { ...BASE, nodes: 2 });
   assertEquals(weaker.map(({ after }) => after.fault), ["crash"]);

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { parseVipRoutes } from "../../../src/config/mod.ts";
 
-Deno.test("a route's destination may follow its options, and the destination default uses the gateway's IP version", () => {
+Deno.test("a virtual IP's route may list its destination after its options, and a default route via an IPv6 gateway means ::/0", () => {
   const routes = parseVipRoutes(
     "src 10.0.0.9 to 10.1.0.0/16 dev eth1,\n default via fd00::1 table 7,",
   );

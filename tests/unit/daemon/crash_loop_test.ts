@@ -24,7 +24,7 @@ Deno.test("a failing start is retried immediately at first, then with exponentia
   assertEquals(waits(14, 200, "Cannot start"), [0, 0, 0, 0, 0, 0, 1, 2, 4, 8, 16, 30, 30, 30]);
 });
 
-Deno.test("a daemon that runs long enough before it fails or is killed always restarts immediately", () => {
+Deno.test("if the daemon runs for several seconds before each crash or kill, it always restarts without a backoff delay", () => {
   assertEquals(new Set(waits(30, 10_000, "hb has a bug")), new Set([0]));
   assertEquals(new Set(waits(30, 2500, null)), new Set([0]));
 });

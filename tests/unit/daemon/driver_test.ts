@@ -116,7 +116,7 @@ Deno.test("if 1,000 I/O results are queued, the engine receives them in order an
     assertEquals(received, results);
   }));
 
-Deno.test("the driver reuses one snapshot until the engine processes its next input", () =>
+Deno.test("the driver caches the status snapshot until the engine processes its next input", () =>
   withDriver(({ driver }) => {
     const first = driver.snapshotOfStep();
     assert(driver.snapshotOfStep() === first);
@@ -223,7 +223,7 @@ Deno.test("if the daemon stalls before it runs an agent operation and then cance
     ]);
   }));
 
-Deno.test("fencing and watchdog feeds that the engine requested before a daemon stall are not executed after it", () =>
+Deno.test("if the daemon stalls, it discards the fence operations and watchdog feeds that it had queued before the stall", () =>
   withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "feedWatchdog" },
@@ -318,7 +318,7 @@ Deno.test("an exception in the engine stops the driver immediately", () =>
     assertEquals(fixture.log, ["0 wake", "crash two holders"]);
   }));
 
-Deno.test("after the exit effect the engine receives no more inputs, and pending requests are rejected", () =>
+Deno.test("once the engine has requested an exit, the driver passes it no more inputs and rejects pending requests", () =>
   withDriver(async (fixture) => {
     const move = { kind: "move", unit: "web" as never, to: null } as const;
     const answer = fixture.driver.request(move, null);

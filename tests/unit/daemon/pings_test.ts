@@ -76,7 +76,7 @@ namespaceTest("a ping group is reachable if one of its addresses replies", async
 });
 
 namespaceTest(
-  "replies are no longer reported while a ping node is down, and resume when it recovers",
+  "the pinger reports no replies while a ping node is down, and reports replies again when that node recovers",
   async () => {
     await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
     await using one = new NamespaceChild(spaces, "one");

@@ -20,7 +20,7 @@ async function verdict(prefix: readonly string[], ...command: readonly string[])
 }
 
 namespaceTest(
-  "a preflight command is inconclusive if its private namespace or its mounts cannot be set up",
+  "if hb cannot set up the mount namespace for a configuration check such as nginx -t, the result is inconclusive",
   async () => {
     // A process in a user namespace without a UID mapping has no capabilities, so the nested
     // `unshare` fails.

@@ -82,7 +82,7 @@ Deno.test("the node that was active longer wins a split brain, and the configura
   assertEquals([first.node, first.rule], ["n1", "it comes first in the configuration"]);
 });
 
-Deno.test("the duration of a split brain is the second-longest time that a node was active", () => {
+Deno.test("the reported duration of a split brain is the time for which at least two nodes ran the resources", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 9000 }),
     copyOn("n2", { vip: 400, nginx: 300 }),

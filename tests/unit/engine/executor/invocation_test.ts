@@ -67,7 +67,7 @@ Deno.test("a probe runs as a monitor with interval 0, as ocf_is_probe expects", 
   assertEquals(env["OCF_RESKEY_CRM_meta_name"], "monitor");
 });
 
-Deno.test("notification variables and the expected role are passed to the agent", () => {
+Deno.test("an agent's environment has the clone notification variables for notify, and the resource's role for a monitor", () => {
   const meta = { clone: "1", notify_type: "pre", notify_master_uname: "n1 n2" };
   const notify = agentInvocationOf(operation("ocf:x:y", "notify", { meta }), HOST)!;
   assertEquals(notify.args, ["notify"]);

@@ -47,7 +47,7 @@ const order = (first: string, then: string, more = ""): string =>
 const DISK = '[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true';
 const VIP = ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24", interface = "eth0" }'];
 
-Deno.test("stops without a DC follow order constraints transitively, even across a stopped resource", () => {
+Deno.test("when a node stops resources without a DC, it obeys a chain of order constraints even if the middle resource is already stopped", () => {
   const chain = { alone: ["a", "b", "c", "x"], more: [order("a", "b"), order("b", "c")] };
   assertEquals(rounds(chain), ["stop c, stop x", "stop b", "stop a"]);
   assertEquals(rounds({ ...chain, probes: { b: 7 } }), ["stop c, stop x", "stop a"]);
@@ -91,7 +91,7 @@ Deno.test("an optional order constraint applies to stops without a DC unless it 
   assertEquals(rounds({ alone, more: [optional, order("a", "b")] }), ["stop b", "stop a"]);
 });
 
-Deno.test("without a DC, a resource's stop waits for a dependent resource whose probe is pending", () => {
+Deno.test("when a node stops resources without a DC, it first waits for the probe and the stop of a dependent resource", () => {
   const found = rounds({ alone: ["a", "b"], more: [order("a", "b")], probing: "b" });
   assertEquals(found, ["probe b", "stop b", "stop a"]);
 });

@@ -39,18 +39,18 @@ Deno.test("a successful fence call proves that the target is off if the device i
   assertEquals(proves([device("power")], { action: "reboot" }), true);
 });
 
-Deno.test("a failed, unfinished or power-on fence call does not prove that the target is off", () => {
+Deno.test("if a fence operation has failed, is still running or powers the node on, it does not prove that the node is off", () => {
   assertEquals(proves([device("power")], { state: "failed" }), false);
   assertEquals(proves([device("power")], { state: "underWay" }), false);
   assertEquals(proves([device("power")], { action: "on" }), false);
 });
 
-Deno.test("one fence device does not prove that a node is off if its fencing level has a second device for that node", () => {
+Deno.test("if a fencing level has two devices for a node, the success of one device does not prove that the node is off", () => {
   assertEquals(proves([device("power"), device("second")]), false);
   assertEquals(proves([device("power"), device("other", { targets: { [N2]: "n2" } })]), true);
 });
 
-Deno.test("with verify = true, only a fence device's status call proves that the target is off", () => {
+Deno.test("with verify = true, a node counts as off only after the fence device's status action confirms it", () => {
   assertEquals(proves([device("power", { verify: true })]), false);
   assertEquals(proves([device("power", { verify: true })], { action: "status" }), true);
 });

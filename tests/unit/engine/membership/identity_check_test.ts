@@ -56,7 +56,7 @@ function isVerified(
 const alive = (generation: number): Peer =>
   newAlivePeer(UNSEEN, generation, instant(900), instant(900));
 
-Deno.test("a restarted peer is trusted only if it acknowledges a recent message from this node's running daemon", () => {
+Deno.test("a node accepts a restarted peer's heartbeat only if that heartbeat acknowledges a recent message from the node's current daemon", () => {
   assertEquals(isVerified(newCheck()), true);
   assertEquals(isVerified(newCheck(), { fields: { hears: [] } }), false, "no echo");
   assertEquals(
@@ -88,7 +88,7 @@ Deno.test("a node acknowledges a peer's unverified generations for a limited tim
   assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
-Deno.test("a peer's new generation replaces a live one only if it names that one as its predecessor, and then needs no acknowledgement", () => {
+Deno.test("if a peer is still considered alive, its restarted daemon is accepted only if the heartbeat names the previous generation", () => {
   assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
   assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
@@ -97,7 +97,7 @@ Deno.test("a peer's new generation replaces a live one only if it names that one
   assertEquals(isVerified(newCheck(), { fields: deaf }), false, "the predecessor is unknown");
 });
 
-Deno.test("a restarted peer is trusted only if it acknowledges a message sent after its previous generation was accepted", () => {
+Deno.test("if a peer restarts twice, its newest daemon must acknowledge a message sent after this node accepted the previous daemon", () => {
   const identity = newCheck();
   assertEquals(isVerified(identity, { at: 1100 }), true);
   assertEquals(isVerified(identity, { at: 1200, generation: 2 }), false);
@@ -182,7 +182,7 @@ Deno.test("a node still knows when it sent an acknowledged message after it has 
   assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
 });
 
-Deno.test("the send time of an acknowledged message is unknown once the message has left the log of sent datagrams", () => {
+Deno.test("if a peer acknowledges a message older than the last 4,096 sent, the node no longer knows when it sent that message", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 10_000; seq += 1) identity.noteSent(seq, instant(1000 + seq));
   const dated = [10, 5904, 5905, 10_000].map((seq) =>

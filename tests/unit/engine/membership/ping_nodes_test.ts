@@ -67,7 +67,7 @@ Deno.test("sporadic replies do not make an unreachable ping node recover", () =>
   assertEquals(gate.reached, false);
 });
 
-Deno.test("a pause of this node does not count towards deadping", () => {
+Deno.test("if the local daemon is paused, the pause does not count towards a ping node's deadping timeout", () => {
   const gate = new Gate();
   gate.answers(1000);
   gate.pings.discountPause(60_000, instant(61_500));
@@ -75,7 +75,7 @@ Deno.test("a pause of this node does not count towards deadping", () => {
   assertEquals(gate.tick(71_000), ["gate false 10000"]);
 });
 
-Deno.test("a ping node keeps its state if it remains in a new configuration", () => {
+Deno.test("a configuration reload keeps the reachability state of each ping node that is still configured", () => {
   const gate = new Gate();
   gate.answers(1000);
   const other = { ...CONFIG[0]!, name: asPingNodeName("other") };

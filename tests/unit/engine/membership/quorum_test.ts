@@ -36,7 +36,7 @@ Deno.test("the survivor of two nodes has quorum", () => {
   assertEquals(hasQuorum({ here: 1, of: 2, survivor: true }), true);
 });
 
-Deno.test("the two-node rule applies only to two nodes with one vote each and no arbiter", () => {
+Deno.test("the two-node quorum rules apply only if the cluster has two nodes with one vote each and no arbiter", () => {
   assertEquals(isTwoNodeCluster(configWithVotes([1, 1])), true);
   assertEquals(isTwoNodeCluster(configWithVotes([1, 1], true)), false);
   assertEquals(isTwoNodeCluster(configWithVotes([2, 1])), false);

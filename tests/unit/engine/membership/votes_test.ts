@@ -82,7 +82,7 @@ Deno.test("a node's lease ends when the peers with unexpired acknowledgements no
   assertEquals(one.leaseEnd(5000), 1200 + LEASE);
 });
 
-Deno.test("an arbiter vote that a peer holds counts for the duration that the peer announces, up to one lease period", () => {
+Deno.test("if a peer has the arbiter's vote, that vote extends this node's lease for the time the peer reports, up to one lease", () => {
   // Three nodes and the arbiter have four votes, so two nodes are not a majority.
   for (const [lent, until] of [[null, 0], [700, 1700], [9000, 1000 + LEASE]] as const) {
     const one = new Voter(configWithVotes([1, 1, 1], true));
@@ -184,7 +184,7 @@ Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is 
   assertEquals(new Voter(config, left(-1)).membership.waitsFor, [N2]);
 });
 
-Deno.test("while wait_for_all is waiting for a node, the daemon saves no lease for its successor after a restart", () => {
+Deno.test("while wait_for_all is waiting for a node, the daemon saves no lease that a restarted daemon could use", () => {
   const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100);
   assertEquals(one.membership.inheritableLease, {

@@ -77,7 +77,7 @@ Deno.test("`cibadmin -Q` omits a create-if-absent ban that has not reached the o
   assertEquals(await constraints(), configured);
 });
 
-Deno.test("repeating a create-if-absent ban succeeds, but a different ban with the same id is refused", () => {
+Deno.test("if a ban must be created only when its id is unused, repeating the request succeeds, but a conflicting request is refused", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   assertEquals([submitRequest(rig, N2, onlyOn(N2)), submitRequest(rig, N2, onlyOn(N2))], [
     null,

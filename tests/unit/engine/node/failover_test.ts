@@ -224,7 +224,7 @@ for (const { name, make, fault, warning } of CASES) {
   });
 }
 
-Deno.test("a standby node on which a resource failed to start is shown as not ready until hb cleanup", async () => {
+Deno.test("if a resource failed to start on a standby, the status reports that failover is impossible until hb cleanup", async () => {
   const rig = cluster();
   failStartOn(rig, n2);
   const tracker = new FailoverTracker();

@@ -54,7 +54,7 @@ Deno.test("if a node cannot install the latest cluster.toml, another node become
   assertEquals([[n2, n3].includes(rig.snapshot(n1).coordinator!), starts(rig, n1)], [true, 0]);
 });
 
-Deno.test("the last surviving node takes over if the cluster.toml change that it could not install only adds a comment", () => {
+Deno.test("if a node failed to install a cluster.toml change that only adds a comment, it still takes over when its peer crashes", () => {
   const rig = RecordRig.of({ nodes: 2 });
   rig.shutDown(n1);
   rig.host(n1).isConfigReadOnly = true;

@@ -87,7 +87,7 @@ Deno.test("if a DRBD resource's clone is renamed, the ban from DRBD's fence-peer
   assertEquals([promotesSecondary(rig), banCounts(rig)], [true, [0, 0, 0]]);
 });
 
-Deno.test("if a partitioned node removes an old DRBD fence-peer ban, a newer ban stays in effect", async () => {
+Deno.test("if an isolated node removes an old ban from DRBD's fence-peer handler, a newer ban still applies after the partition heals", async () => {
   // Removing the ban takes two replicated updates. The first iteration isolates the secondary just
   // before it sends update 1. The second iteration does so just before update 2.
   for (const lost of [1, 2]) {

@@ -59,7 +59,7 @@ Deno.test("in a two-node cluster with slow stops, a node that resumes after a lo
   }
 });
 
-Deno.test("in a two-node cluster, a node that was paused for almost initdead stops its resources on resuming, because its offline peer may have started", () => {
+Deno.test("in a two-node cluster, a node that resumes after almost initdead stops its resources, because its peer may have booted meanwhile", () => {
   const rig = settled(2, 1);
   const pausedNode = activeNodeOf(rig);
   const other = rig.names.find((name) => name !== pausedNode)!;

@@ -32,7 +32,7 @@ Deno.test("a renamed resource keeps running, whichever node reloads cluster.toml
   }
 });
 
-Deno.test("if a renamed resource is not found running under its new name, it is stopped under the old name before it starts under the new one", () => {
+Deno.test("if a running resource is renamed and the probe under its new name finds nothing, hb stops the old resource before starting the new", () => {
   const rig = new ServiceRig(shape("db", n1)).boot();
   rig.agent = (node, { action, resource }) =>
     action === "start" && resource.id === "pg" && rig.runsOn(node).includes("db")

@@ -156,7 +156,7 @@ for (const after of [0, 300, 3000, 4900]) {
   });
 }
 
-Deno.test("if a returning peer stops hearing the restarted active node, that node stops its resources before the peer takes over", () => {
+Deno.test("if the active node's daemon restarts while its heartbeats cannot reach a rebooted peer, the peer takes over without a split brain", () => {
   const rig = survivor({}, "power loss");
   const doubles = rig.splitBrainsDuring(() => {
     restart(rig, 500);

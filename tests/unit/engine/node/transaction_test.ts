@@ -136,7 +136,7 @@ Deno.test("if two partitioned nodes commit different configuration changes, one 
   assertEquals(winner.revisions!.discarded, null);
 });
 
-Deno.test("the committed revision stays readable after a key rotation", () => {
+Deno.test("after a key rotation, the replicated copy of cluster.toml can be decrypted with the new key", () => {
   const cluster = new TransactionRig(2);
   cluster.change(n1, 1);
   const config = cluster.file(1);

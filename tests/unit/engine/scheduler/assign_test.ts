@@ -172,7 +172,7 @@ Deno.test("the scheduler records how much each constraint and stickiness add to 
   }]);
 });
 
-Deno.test("an active instance beyond clone-max is stopped, and the others stay on their nodes", () => {
+Deno.test("if more clone instances run than clone-max allows, the extra instance stops and the remaining instances stay on their nodes", () => {
   const facts = ["n1", "n2", "n3"].map((node) => aFact("r", node));
   const input = aCluster(THREE, [aClone("c", aPrimitive("r"), { cloneMax: 2 })], facts);
   assertEquals(places(assigned(input)), ["r:0 n1", "r:1 n2", "r:2 nowhere"]);

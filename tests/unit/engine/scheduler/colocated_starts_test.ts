@@ -62,7 +62,7 @@ Deno.test("a colocated resource waits while the group is still stopping on anoth
   assertEquals(planOf(tied("n1", "n2 standby: vip=busy stop")).starts, []);
 });
 
-Deno.test("a colocated resource is blocked permanently if the group failed to stop on another node", () => {
+Deno.test("if a group failed to stop on another node, a resource colocated with that group is blocked permanently", () => {
   const { starts, blocked } = planOf(tied("n1", "n2 standby: vip=stopFailed INFINITY"));
   assertEquals(starts, []);
   assertEquals(blocked.every((one) => !one.endsWith("…")), true);

@@ -38,7 +38,7 @@ const planThrough = (
   states.map((state) => planner.plan([state], () => nextScheduleInput(planner.last, state), now))
     .at(-1) as TransitionPlan;
 
-Deno.test("if plans repeat in a loop, planning pauses in the state with the most running resources and suggests hb cleanup", () => {
+Deno.test("if the plans form a loop, the planner pauses when the most resources are running, and suggests hb cleanup", () => {
   assert(planThrough([HALF, WHOLE, HALF]).actions.length > 0);
   const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
   assertEquals(actions, []);

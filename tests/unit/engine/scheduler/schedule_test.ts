@@ -214,7 +214,7 @@ Deno.test("plans stay valid and converge wherever their execution is interrupted
   );
 });
 
-Deno.test("in a healthy cluster, all members of a unit run on its target node and nowhere else", () => {
+Deno.test("after the plan for a healthy cluster is executed, each resource or group runs only on the node that the plan chose", () => {
   fc.assert(
     fc.property(arbitraryHealthyInput, (input) => {
       const plan = computePlan(input);

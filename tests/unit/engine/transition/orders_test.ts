@@ -93,7 +93,7 @@ Deno.test("the DC does not treat a result for another action, epoch or node as t
   assertEquals(unacknowledgedSerials(orders), [2]);
 });
 
-Deno.test("the DC stops waiting for an action once the node reports a newer action for the same resource", () => {
+Deno.test("if a node reports a newer action for a resource, the DC stops waiting for the older action", () => {
   const [later, newer] = [new InFlightActions(EPOCH), new InFlightActions(EPOCH)];
   begun(later, "start vip on n1");
   later.confirm(N1, report(9, false));
@@ -103,7 +103,7 @@ Deno.test("the DC stops waiting for an action once the node reports a newer acti
   assertEquals([...newer.underWay(N1)], []);
 });
 
-Deno.test("the DC can forget the pending actions of one node, and keeps those of other nodes", () => {
+Deno.test("if the DC discards one node's pending actions, it keeps the pending actions of the other nodes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1", "start db on n2");
   orders.drop(N1);

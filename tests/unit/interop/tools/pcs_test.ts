@@ -277,7 +277,7 @@ Deno.test("pcs listings show the ids that other pcs commands accept, and no secr
   assertNotMatch(await cluster.pcs("config"), /Level 2|interval=7s|g with/);
 });
 
-Deno.test("a pcs -f file may hold an incomplete configuration between commands, but the live configuration must stay valid", async () => {
+Deno.test("pcs -f accepts a temporarily invalid configuration in its file, but pcs refuses to make the live configuration invalid", async () => {
   const cluster = new Cluster();
   const create = (node: string): string =>
     `stonith create ipmi-${node} fence_x ip=${node} pcmk_host_list=${node}`;
@@ -472,7 +472,7 @@ Deno.test("pcs stonith create with port=NODE makes a device for that node only, 
   await cluster.refuses("stonith delete b", /Cannot fence n2/);
 });
 
-Deno.test("pcs stonith update with port=NODE restricts a device to that node if both nodes shared its plug", async () => {
+Deno.test("if a fence device maps both nodes to one plug, pcs stonith update port=NODE makes it fence only that node", async () => {
   const cluster = new Cluster();
   cluster.text += ["n1", "n2"].map((plug, at) =>
     `\n[[fence]]\nname = "p${plug}"\nagent = "fence_x"\nlevel = ${at + 1}\n` +
@@ -536,7 +536,7 @@ Deno.test("pcs lists and describes the installed agents", async () => {
   await cluster.refuses("stonith list ipmi", /No stonith agents matching/);
 });
 
-Deno.test("pcs cluster node and sync run hb's own commands", async () => {
+Deno.test("pcs cluster node add, node delete and reload corosync run hb node add, hb node remove and hb apply", async () => {
   const cluster = new Cluster();
   for (
     const [line = "", ...effects] of [

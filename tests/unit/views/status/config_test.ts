@@ -47,7 +47,7 @@ Deno.test("if a configuration change is pending, the DC's status shows which nod
   );
 });
 
-Deno.test("the warning about a pending configuration change names no node if no particular node delays it", () => {
+Deno.test("if a configuration change is pending because there is no DC, the warning gives that reason and names no node", () => {
   const awaited = [{ node: null, why: "this partition has no DC" }];
   assertEquals(texts(nextOf({ changes: ["votes"], awaited })), [
     "Configuration change pending (votes): this partition has no DC",

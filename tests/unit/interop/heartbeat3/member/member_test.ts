@@ -75,7 +75,7 @@ Deno.test("with auto_failback on, groups move back to their preferred node when 
   assertEquals(pair.splitBrains, []);
 });
 
-Deno.test("standby and move requests hand over groups, whichever node receives them", () => {
+Deno.test("in Heartbeat 3 mode, standby and move requests move groups to the other node, whichever node receives the request", () => {
   const pair = started();
   assertEquals(pair.ask(N1, { kind: "standby", node: N1, on: true }), null);
   assertMatch(
@@ -130,7 +130,7 @@ Deno.test("a node in Heartbeat 3 mode restarts a service that has died", () => {
   assertEquals([pair.activeNodes(), pair.splitBrains], [OWN, []]);
 });
 
-Deno.test("after a network partition heals, each node stops the groups that belong to its peer, and gratuitous ARP is sent for the virtual IP", () => {
+Deno.test("in Heartbeat 3 mode, after a network partition heals, each group runs only on its preferred node, which sends gratuitous ARP", () => {
   for (const legacy of [false, true]) {
     const pair = started({ legacy });
     pair.cut(true);
@@ -222,7 +222,7 @@ function nativeDatagram(from: NodeName, key = NATIVE_KEY): EngineInput {
   return { kind: "datagram", link: asLinkName("bcast:eth0"), bytes };
 }
 
-Deno.test("a node leaves Heartbeat 3 mode as soon as its configuration drops heartbeat3, if its peer already uses hb's native protocol", () => {
+Deno.test("if its peer already uses hb's native protocol, a node switches protocol as soon as heartbeat3 is removed from its configuration", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(300);
