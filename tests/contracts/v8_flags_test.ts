@@ -18,7 +18,7 @@ async function outputOf(flags: string, script: string): Promise<string> {
   return (await runCommand(argv)).output;
 }
 
-Deno.test("V8 runs incremental garbage collection marking between event loop tasks, so garbage does not accumulate", async () => {
+Deno.test("V8 runs incremental garbage collection between event loop tasks, so that garbage does not accumulate", async () => {
   const trace = await outputOf("--initial-old-space-size=16,--trace-incremental-marking", ALLOCATE);
   assertMatch(
     trace.match(/Step: origin: \w+/g)?.join() ?? "",

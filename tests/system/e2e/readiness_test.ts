@@ -33,7 +33,7 @@ const awaitStatus = (node: LabNode, pattern: RegExp): Promise<unknown> =>
   });
 
 scenario(
-  "a broken nginx.conf on the standby is reported and prevents planned moves",
+  "if nginx -t fails on the standby, the status warns, and hb move, standby, ban and drill are refused",
   {},
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];

@@ -101,7 +101,7 @@ bareHostScenario(
 );
 
 bareHostScenario(
-  "every host regains its address after a switch reboot, and no resource fails",
+  "after the network switch reboots, every host regains its own IP address, and no resource fails",
   async (lab) => {
     const [first, second] = lab.hosts as [BootedHost, BootedHost];
     const cable = `ip link add eth1 type veth peer name eth1 netns ${second.space.pid}`;

@@ -175,7 +175,7 @@ Deno.test("hb fence confirm fails if the node sends heartbeats again before the 
   assertStringIncludes(complaints.join(), "n2 is sending heartbeats again");
 });
 
-Deno.test("if the daemon does not report why a node counts as stopped, hb fence confirm succeeds once the node is offline", async () => {
+Deno.test("if the daemon's status omits whether a node was fenced, hb fence confirm succeeds as soon as that node is offline", async () => {
   const { code } = await type("fence confirm n2 --yes", { documents: [unclean(), offline()] });
   assertEquals(code, 0);
 });

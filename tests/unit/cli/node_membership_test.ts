@@ -157,7 +157,7 @@ Deno.test("hb node add resets a former member, but refuses a node of another clu
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
 });
 
-Deno.test("hb node remove warns if only one node remains, and hb node add does not warn that the removed node may still be running", async () => {
+Deno.test("removing one of two nodes warns that failover is impossible, and adding that node again prints no outdated removal warning", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
   await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));

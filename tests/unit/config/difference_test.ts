@@ -46,7 +46,7 @@ Deno.test("diffConfigs lists added and removed nodes, and reports a changed node
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
-Deno.test("changes to options, groups, attributes, monitors and the arbiter's timeout need no agreement between the nodes", () => {
+Deno.test("diffConfigs reports that each node can apply changes to options, groups, attributes, monitors and the arbiter's timeout independently", () => {
   const { together, atOnce } = change({
     groups: ["web: vip", "db: nginx"],
     cluster: ["batch_limit = 3"],
@@ -95,7 +95,7 @@ Deno.test("adding a third node to a two-node cluster weakens no guarantee", () =
   assertEquals(change({ nodes: 3 }, { ...BASE, nodes: 2 }).weaker, []);
 });
 
-Deno.test("diffConfigs reports a change that all nodes must apply together if and only if the quorum settings change", () => {
+Deno.test("diffConfigs requires all nodes to apply a change together exactly when the change affects quorum settings", () => {
   const isSilent = ({ problem, added, removed, together }: ConfigDifference) =>
     problem === null && [...added, ...removed, ...together].length === 0;
   fc.assert(

@@ -19,7 +19,7 @@ Deno.test("storage fencing alone cannot stop a hung node's resources, and cannot
   assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
 });
 
-Deno.test("adding a power fence device to storage fencing restores all guarantees only if both devices are on the same fencing level", () => {
+Deno.test("storage fencing plus power fencing prevents every split brain only if both devices are on the same fencing level", () => {
   assertEquals(guarantees(2, DISK, POWER), [ONE, ONE, ONE, ONE]);
   assertEquals(guarantees(2, DISK, `${POWER}\nlevel = 2`), [ONE, SPLIT, SPLIT, ONE]);
 });

@@ -347,7 +347,7 @@ Deno.test("the timer wakes the engine at each successive deadline", () =>
     assert(fixture.log.length >= 4);
   }));
 
-Deno.test("pings and resource readiness checks that were requested before a daemon stall still run after it", () =>
+Deno.test("if the daemon stalls, it still runs its queued pings and its checks that this node could start resources", () =>
   withDriver((fixture) => {
     stallBeforeEffects(fixture, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);

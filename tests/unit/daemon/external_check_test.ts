@@ -102,7 +102,7 @@ Deno.test("if a service's port is unreachable from the standby, every node warns
   assertEquals(pair.rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("a failed check from the standby causes no alert if the failure is brief or inconclusive, or if the active node's check fails too", async () => {
+Deno.test("if the standby's health check of a service fails briefly, is inconclusive, or also fails on the active node, no alert is sent", async () => {
   const pair = new Pair();
   await pair.run(8, FAILED, FAILED);
   await pair.run(1, PASSED, FAILED);
@@ -127,7 +127,7 @@ Deno.test("if a service is unreachable from the standby, moving the service to t
   assertStringIncludes(pair.nagios(n1), "Open 80 on n2");
 });
 
-Deno.test("maintenance suspends external checks", async () => {
+Deno.test("in maintenance mode, no alert is sent if the standby cannot reach a service through its virtual IP", async () => {
   for (const node of [n1, null]) {
     const pair = new Pair();
     assertEquals(pair.rig.sendRequest(n1, { kind: "maintenance", node, on: true }), null);

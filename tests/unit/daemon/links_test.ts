@@ -296,7 +296,7 @@ linksTest(
   },
 );
 
-Deno.test("if a link changes state before any listener exists, the first listener is notified exactly once", async () => {
+Deno.test("if a link goes down before an event listener is registered, the listener is still notified, exactly once", async () => {
   const links = new LinkManager();
   links.configure([bcast("nowhere0")], ONE);
   const states: string[] = [];

@@ -150,7 +150,7 @@ Deno.test("the failure reason is the agent's exit reason, or else its last line 
   assertEquals(interpret(OCF, "monitor", 190, "slow"), "running none degraded: slow");
 });
 
-Deno.test("a timeout is a soft failure", () => {
+Deno.test("if an agent operation times out, hb treats the timeout as a soft failure", () => {
   const outcome = { kind: "timedOut", after: 20_000, output: "" } as const;
   const { status, ...meaning } = interpretAgentOutcome(resource(OCF).agent, "stop", outcome);
   assertEquals(status, null);
@@ -163,7 +163,7 @@ Deno.test("a timeout is a soft failure", () => {
   });
 });
 
-Deno.test("a missing agent makes a probe report stopped, and every other action fail", () => {
+Deno.test("if an agent is not installed, a probe reports the resource as stopped, and monitor, start and stop fail", () => {
   const missing = (action: AgentAction) => {
     const outcome = { kind: "notSpawned", why: "no such file" } as const;
     const { verdict, severity, text } = interpretAgentOutcome(resource(OCF).agent, action, outcome);

@@ -53,7 +53,7 @@ Deno.test("when a node stops resources without a DC, it obeys a chain of order c
   assertEquals(rounds({ ...chain, probes: { b: 7 } }), ["stop c, stop x", "stop a"]);
 });
 
-Deno.test("without a DC, a node removes the virtual IP first, and demotes storage after its users stop", () => {
+Deno.test("when a node stops resources without a DC, it removes the virtual IP immediately, and demotes DRBD only after unmounting the file system", () => {
   assertEquals(
     rounds({
       alone: ["drbd"],

@@ -73,7 +73,7 @@ Deno.test("a node accepts a restarted peer's heartbeat only if that heartbeat ac
   assertEquals(isVerified(newCheck(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
-Deno.test("a node acknowledges a peer's unverified generations for a limited time, and keeps the highest one when more arrive", () => {
+Deno.test("a node temporarily acknowledges heartbeats from peer generations that may be replays, and always includes the highest generation", () => {
   const identity = newCheck();
   for (const generation of [5, 9, 4, 3, 2]) {
     isVerified(identity, { generation, fields: { hears: [] } });
@@ -131,7 +131,7 @@ Deno.test("if a peer acknowledges a message that this node never sent, this node
   assertEquals(admission.isRolledBack, false);
 });
 
-Deno.test("another host with this node's name is detected, and forgotten after a timeout", () => {
+Deno.test("if another host sends a heartbeat with this node's name, the node detects a duplicate name until a timeout passes", () => {
   const identity = newCheck();
   assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
   assertEquals(isVerified(identity, { from: N1, generation: 8 }), false);
@@ -152,7 +152,7 @@ const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> 
   ...known,
 });
 
-Deno.test("a peer that acknowledges nothing is trusted if a third node reports it alive, unless its heartbeat is a replay", () => {
+Deno.test("if a peer has not acknowledged this node, its latest heartbeat is still accepted when a third node reports that peer alive", () => {
   const deaf = (other: Peer, rest: Scenario = {}) =>
     isVerified(newCheck(), { others: [other], fields: { hears: [] }, ...rest });
   assertEquals(deaf(vouching()), true);
@@ -165,7 +165,7 @@ Deno.test("a peer that acknowledges nothing is trusted if a third node reports i
   assertEquals(deaf(vouching(), { known: alive(2) }), false, "another generation is alive");
 });
 
-Deno.test("a node does not mistake a replay of its own old heartbeat for a second host, even if a peer reports that generation alive", () => {
+Deno.test("a node does not treat a replay of its own old heartbeat as a second host with the same name", () => {
   const identity = newCheck();
   const others = [vouching({ node: N1 })];
   isVerified(identity, { from: N1, others, fields: { hears: [] } });

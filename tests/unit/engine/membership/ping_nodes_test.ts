@@ -31,7 +31,7 @@ class Gate {
   }
 }
 
-Deno.test("a ping node is unknown until its first reply, which causes no event", () => {
+Deno.test("a ping node's state is unknown until its first reply, which marks it reachable without logging an event", () => {
   const gate = new Gate();
   assertEquals(gate.tick(9999), []);
   assertEquals(gate.reached, undefined);

@@ -32,7 +32,7 @@ Deno.test("exactly half of the votes is not a quorum", () => {
   assertEquals(quorate(0, 0), false);
 });
 
-Deno.test("the survivor of two nodes has quorum", () => {
+Deno.test("in a two-node cluster, the surviving node has quorum with one of two votes", () => {
   assertEquals(hasQuorum({ here: 1, of: 2, survivor: true }), true);
 });
 

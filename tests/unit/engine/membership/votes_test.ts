@@ -124,7 +124,7 @@ Deno.test("with an arbiter, the survivor of two nodes has quorum only while it h
   assertEquals(one.membership.hasQuorumLease(instant(4000)), false);
 });
 
-Deno.test("a membership timer is set for the expiry of the arbiter's vote", () => {
+Deno.test("a node schedules a membership check for the moment when the arbiter's vote expires", () => {
   const one = new Voter(configWithVotes([1, 1], true));
   one.membership.setArbiter(instant(700));
   one.membership.tick(instant(600));
@@ -171,7 +171,7 @@ Deno.test("wait_for_all ends when a peer is a DC with quorum", () => {
   assertEquals(one.membership.waitsFor, []);
 });
 
-Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is still valid", () => {
+Deno.test("with wait_for_all, a restarted daemon waits for its peer unless the previous daemon's lease is still valid", () => {
   const config = configWithVotes([1, 1], false, WAIT_FOR_ALL);
   const left = (until: number) => ({
     generation: 6,

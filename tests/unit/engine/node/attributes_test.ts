@@ -220,7 +220,7 @@ Deno.test("saved or received attributes that exceed the size limit are dropped a
   assertEquals(rig.reports(N3).filter(({ kind }) => kind === "excess").length, 1);
 });
 
-Deno.test("a node's incremental report contains only the attribute that has changed", () => {
+Deno.test("if one node attribute changes, the node's next report contains only that attribute", () => {
   const rig = settled();
   for (let at = 0; at < 10; at++) setNamed(rig, N1, `x${at}`, "y".repeat(100));
   rig.run(1000);

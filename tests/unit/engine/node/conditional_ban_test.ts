@@ -33,7 +33,7 @@ const send = (rig: Rig, node: NodeName): void =>
 const allowed = (rig: Rig, node: NodeName): readonly NodeName[] | undefined =>
   engineOf(rig, node).snapshot(rig.now).bans?.[0]?.nodes;
 
-Deno.test("if two nodes concurrently request a create-if-absent ban with the same id, one wins and all nodes store the winner's ban", () => {
+Deno.test("if two nodes concurrently create different bans with the same id, only one request succeeds, and all nodes store that ban", () => {
   for (const [first, second] of [[N1, N2], [N2, N1], [N2, N3]] as const) {
     for (const gap of [0, 2]) {
       const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -50,7 +50,7 @@ Deno.test("if two nodes concurrently request a create-if-absent ban with the sam
   }
 });
 
-Deno.test("a create-if-absent ban stored only on an isolated node does not overwrite the majority's ban when the partition heals", () => {
+Deno.test("if an isolated node and the majority create different bans with the same id, the majority's ban remains after the partition heals", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const winners: NodeName[] = [];
   rig.onEffect = (node, effect) => {
@@ -68,7 +68,7 @@ Deno.test("a create-if-absent ban stored only on an isolated node does not overw
   for (const node of rig.names) assertEquals(allowed(rig, node), [N2]);
 });
 
-Deno.test("`cibadmin -Q` omits a create-if-absent ban that has not reached the other nodes", async () => {
+Deno.test("if the creation of a ban still needs the other nodes' agreement, cibadmin -Q does not show the ban", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const constraints = () => hb(rig, N3, "tool cibadmin -Ql -o constraints");
   const configured = await constraints();

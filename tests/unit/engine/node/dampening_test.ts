@@ -47,7 +47,7 @@ Deno.test("dampened attribute changes of several nodes reach the scheduler toget
   assertEquals(scheduled(rig), "0 - 1");
 });
 
-Deno.test("a flapping attribute postpones another node's dampened change by at most one more dampening delay", () => {
+Deno.test("if an attribute keeps changing on one node, another node's change still reaches the scheduler within twice the attrd_updater --delay", () => {
   const rig = connected();
   set(rig, N1, "0", DELAY);
   for (let second = 0; second < 10; second += 1) {
@@ -65,7 +65,7 @@ Deno.test("a delay of 0 applies a dampened attribute value immediately, even if 
   assertEquals(scheduled(rig), "1 0 1");
 });
 
-Deno.test("a new DC continues a running dampening delay, and drops the attributes of the dead DC", () => {
+Deno.test("if the DC crashes during an attrd_updater --delay, the new DC still applies the attribute change when the delay ends", () => {
   const rig = connected();
   set(rig, N3, "0", 4 * DELAY);
   rig.crash(N1);

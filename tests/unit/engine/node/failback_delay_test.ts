@@ -39,7 +39,7 @@ Deno.test("a node that fails again restarts failback_delay", () => {
   assertEquals(rig.during(MINUTE + 2000), FAILBACK);
 });
 
-Deno.test("a failover and a standby do not wait for failback_delay", () => {
+Deno.test("if the active node crashes or enters standby, its resources move without waiting for failback_delay", () => {
   const faults = [
     (rig: ServiceRig) => rig.crash(n2),
     (rig: ServiceRig) => rig.sendRequest(n2, { kind: "standby", node: n2, on: true }),

@@ -59,7 +59,7 @@ const coordinatorOf = (rig: Rig): NodeName =>
   rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
 
 for (const requireQuorum of [true, false]) {
-  Deno.test(`watchdog fencing waits while any member receives the target's heartbeats (require_quorum = ${requireQuorum})`, () => {
+  Deno.test(`watchdog fencing causes no split brain if some members still receive heartbeats from the node being fenced (require_quorum = ${requireQuorum})`, () => {
     const rig = partlyPartitioned(requireQuorum);
     rig.sendRequest(N1, { kind: "fence", node: N2, action: "off" });
     assertEquals(splitBrainsDuring(rig, 10_000), []);
@@ -71,7 +71,7 @@ for (const requireQuorum of [true, false]) {
   });
 }
 
-Deno.test("hb fence confirm is refused while any member is known to receive the node's heartbeats", () => {
+Deno.test("hb fence confirm is refused if any member still receives heartbeats from the node to be confirmed off", () => {
   const rig = partlyPartitioned(false);
   for (const name of [N1, N4]) {
     const problem = rig.sendRequest(name, { kind: "fenceConfirm", node: N2 });
@@ -111,7 +111,7 @@ Deno.test("watchdog fencing causes no split brain if the hung node's watchdog is
 
 for (const fencing of [[], ['[[fence]]\nname = "operator"\nagent = "manual"']]) {
   const variant = fencing.length === 0 ? "without fencing" : "with fencing";
-  Deno.test(`hb fence confirm works on a node that started after the target failed, ${variant}`, () => {
+  Deno.test(`hb fence confirm succeeds even on a node that booted after the confirmed node had crashed (${variant})`, () => {
     const rig = Rig.settled({ nodes: 3, ...WEB, more: fencing });
     for (const name of [N1, N2]) rig.crash(name);
     rig.run(5000);

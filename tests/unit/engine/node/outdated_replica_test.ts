@@ -52,7 +52,7 @@ function load(rig: Rig, shape: ClusterShape): void {
   rig.run(1500);
 }
 
-Deno.test("wait_for_all prevents the promotion of a DRBD secondary that was offline when the fence-peer handler banned it", async () => {
+Deno.test("if a DRBD secondary was banned while offline and then boots alone, wait_for_all prevents its promotion", async () => {
   for (const more of [[FENCING], [FENCING, ARBITER]]) {
     for (const waits of [false, true]) {
       const cluster = [`wait_for_all = ${waits}`];

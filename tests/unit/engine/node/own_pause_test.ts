@@ -111,7 +111,7 @@ function randomPausesAndLinkFailures(seed: number): readonly string[] {
   });
 }
 
-Deno.test("with three or more nodes and random pauses and link failures, no node starts a resource that an unpaused node is running", () => {
+Deno.test("under random daemon pauses and link failures in three or more nodes, no node starts a resource that an unpaused node runs", () => {
   for (let seed = 1; seed <= 60; seed += 1) {
     assertEquals(randomPausesAndLinkFailures(seed), [], `seed ${seed}`);
   }

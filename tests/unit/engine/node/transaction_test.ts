@@ -47,7 +47,7 @@ Deno.test("a refused configuration change is discarded, and a node that was offl
   assertEquals(cluster.versions, [2, 2, 2]);
 });
 
-Deno.test("a manual edit of one node's cluster.toml blocks unforced configuration changes, both before and after a reload", () => {
+Deno.test("if one node's cluster.toml was edited manually, configuration changes are refused unless forced, even after that node reloads the file", () => {
   const cluster = new TransactionRig();
   cluster.rig.host(n3).file = cluster.file(7);
   assertEquals(cluster.change(n1, 1), "refused");

@@ -75,7 +75,7 @@ for (
   });
 }
 
-Deno.test("a delayed unparsable message does not keep its sender alive", () => {
+Deno.test("if a peer's messages are both unparsable and increasingly late, the peer is declared dead", () => {
   const fakePeer = new FakePeer();
   for (let time = 0; time < 2 * DEADTIME; time += 200) {
     fakePeer.rig.run(200);

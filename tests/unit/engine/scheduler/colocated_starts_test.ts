@@ -58,7 +58,7 @@ Deno.test("a resource colocated with a group does not start on a node until the 
   });
 });
 
-Deno.test("a colocated resource waits while the group is still stopping on another node", () => {
+Deno.test("a resource colocated with a group does not start while that group is still stopping on another node", () => {
   assertEquals(planOf(tied("n1", "n2 standby: vip=busy stop")).starts, []);
 });
 

@@ -88,7 +88,7 @@ Deno.test("a pre-notification is sent once, and the operation waits for it", () 
   assertEquals(cluster.next(PROMOTION), ["promote db on n2"]);
 });
 
-Deno.test("a post-notification is sent even though the new plan no longer contains it", () => {
+Deno.test("after a clone instance is promoted, the DC sends the post-promote notification even though the next plan is empty", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);

@@ -46,7 +46,7 @@ Deno.test("unknown fields are ignored at every depth, so that a newer hb can add
   }));
 });
 
-Deno.test("a report with a list of unreachable nodes is decoded even if it has unknown fields from a newer hb", () => {
+Deno.test("a node's report that lists unreachable nodes is still decoded if a newer hb has added unknown fields", () => {
   fc.assert(fc.property(messages.report, (message) => {
     assert(message.kind === "report");
     const report = { ...message.report, unreachable: { n1: 3 } };

@@ -27,7 +27,7 @@ Deno.test("a simulated successful start or stop clears an earlier start failure"
   assertEquals(done("start"), [["started", null]]);
 });
 
-Deno.test("simulated fencing removes a node's resource states without changing the original history", () => {
+Deno.test("simulating a node's fencing clears its resource states in a copy of the CIB history, and leaves the original unchanged", () => {
   const { histories } = readSmallCib({
     resources: dummyPrimitiveXml("a"),
     status: onlineNodeXml(1, historyXml("a", { task: "start" })),

@@ -459,7 +459,7 @@ const devicesOf = ({ config }: Cluster): readonly string[] =>
     `${name} ${Object.entries(targets).map((pair) => pair.join(":"))} level ${level} from ${from}`
   );
 
-Deno.test("pcs stonith create with port=NODE makes a device for that node only, and the other nodes get manual fencing", async () => {
+Deno.test("pcs stonith create with port=NODE creates a device that fences only NODE, and adds manual fencing for nodes without a device", async () => {
   const cluster = new Cluster();
   assertMatch(await cluster.pcs("stonith create a fence_x port=n1"), /n2 has no fence device yet/);
   const first = "a n1:n1 level 1 from n1,n2";

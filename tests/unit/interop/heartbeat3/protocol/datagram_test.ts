@@ -45,7 +45,7 @@ function keysFor(bytes: Uint8Array): ParsedAuthkeysFile {
   return keysOf(METHODS[at] as HeartbeatAuthkeysEntry);
 }
 
-Deno.test("every captured datagram is parsed and re-encoded byte for byte", () => {
+Deno.test("every datagram captured from Heartbeat 3.0.6 can be parsed and re-encoded to identical bytes", () => {
   const forms = new Set<Heartbeat3DatagramFormat>();
   for (const [name, bytes] of CAPTURES) {
     const keys = keysFor(bytes);
