@@ -22,7 +22,7 @@ function verdict(
   return checker.check({ ...HEALTHY, ...change }, exclusion, lasts) ?? "safe";
 }
 
-Deno.test("a resource that runs on two nodes is a violation unless the mutual exclusion guarantee permits it", () => {
+Deno.test("SafetyChecker reports a resource that runs on two nodes as a split brain, unless hb's guarantees permit the overlap", () => {
   assertEquals(verdict({}, "strict", 50), "safe");
   assertMatch(verdict({ disk: BOTH }, "strict", 50), /Split brain: disk/);
   assertEquals(verdict({ disk: BOTH }, "slowStop", 50), "safe");

@@ -6,7 +6,7 @@ import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from 
 import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 
 hostScenario(
-  "hb install is idempotent, the installed units, manuals and completions work, and --uninstall is refused while hb runs",
+  "hb install produces working units, manuals and shell completions, and a second run changes nothing",
   {},
   async ({ n1 }) => {
     const again = await n1.hb("install");

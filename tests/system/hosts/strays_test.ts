@@ -10,7 +10,7 @@ import { awaitBothReportActive, hostScenario } from "./host_scenario.ts";
 const SOCKET = "[Socket]\nListenStream=127.0.0.1:7000\n[Install]\nWantedBy=sockets.target\n";
 
 hostScenario(
-  "a service, socket or virtual IP started manually on the standby causes a warning, and a move there restarts the service",
+  "if a service is started manually on the standby, hb warns, and restarts the service when its group moves to that node",
   {},
   async (hosts) => {
     const { n1, n2, probe } = hosts;

@@ -86,7 +86,7 @@ Deno.test("a changed health check is refused, with its result, if it fails or ca
   assertNotMatch(JSON.stringify(engineOf(rig, n2).snapshot(rig.now).revisions), /hunter2/);
 });
 
-Deno.test("a dry run tries the changed health check and changes nothing", async () => {
+Deno.test("hb set --dry-run runs a changed health check once, but does not change the configuration", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, `${setPort(8080)} --dry-run`), /^\[0\].*passed/s);
   assertMatch(await hb(rig, n2, `${setPort(8080)} --check`), /^\[2\].*passed/s);

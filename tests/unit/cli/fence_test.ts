@@ -143,7 +143,7 @@ Deno.test("hb fence confirm explains the consequences and sends nothing without 
   }
 });
 
-Deno.test("hb fence confirm waits until the cluster considers the node off", async () => {
+Deno.test("hb fence confirm returns only when the status shows that the node is no longer unclean", async () => {
   const { code, said, requests } = await type("fence confirm n2 --yes", {
     documents: [unclean(), unclean(), unclean(), clean],
   });

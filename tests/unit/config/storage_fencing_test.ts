@@ -14,7 +14,7 @@ function guarantees(nodes: number, ...more: string[]): readonly string[] {
     );
 }
 
-Deno.test("storage fencing alone cannot stop a hung node's resources, and cannot recover a resource whose stop failed", () => {
+Deno.test("with storage fencing alone, a hung node may cause a split brain, and a failed stop blocks recovery", () => {
   assertEquals(guarantees(2, DISK), [ONE, SPLIT, SPLIT, BLOCKED]);
   assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
 });

@@ -12,7 +12,7 @@ libc();
 const DAY = 86_400_000;
 const LIMIT = 30_000;
 
-Deno.test("CertificateCache finds a renewed certificate, and reports a failed read", async () => {
+Deno.test("CertificateCache picks up a TLS server's renewed certificate, and reports an error once the server is down", async () => {
   let now = 0;
   const cache = new CertificateCache(() => now as Instant);
   const server = { address: "127.0.0.1", port: 0, name: "localhost" };

@@ -20,7 +20,7 @@ function waits(runCount: number, duration: number, why: string | null): readonly
   return waited;
 }
 
-Deno.test("a failing start is retried immediately at first, then with exponential backoff up to 30 s", () => {
+Deno.test("if the daemon keeps failing to start, it retries immediately at first, then with exponential backoff up to 30 s", () => {
   assertEquals(waits(14, 200, "Cannot start"), [0, 0, 0, 0, 0, 0, 1, 2, 4, 8, 16, 30, 30, 30]);
 });
 
@@ -29,7 +29,7 @@ Deno.test("if the daemon runs for several seconds before each crash or kill, it 
   assertEquals(new Set(waits(30, 2500, null)), new Set([0]));
 });
 
-Deno.test("a daemon that is killed right after each start also backs off", () => {
+Deno.test("if the daemon is repeatedly killed just after it starts, its restarts are delayed with exponential backoff", () => {
   assertEquals(waits(8, 300, null), [0, 0, 0, 0, 0, 0, 1, 2]);
 });
 

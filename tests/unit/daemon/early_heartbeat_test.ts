@@ -124,7 +124,7 @@ Deno.test("if its node name, version or configuration path has changed, a restar
   }
 });
 
-Deno.test("a restarted daemon sends its startup heartbeat only if no other daemon has locked the state directory", () =>
+Deno.test("if another daemon has locked the state directory, a restarted daemon sends no heartbeat before it parses cluster.toml", () =>
   afterKill(({ room, speaks }) => {
     const other = lockStateDirectory(`${room}/state`);
     assert(other.ok);

@@ -73,7 +73,7 @@ class Pair {
   }
 }
 
-Deno.test("if a service's port is unreachable from the standby, every node warns and one alert is sent, but no failover happens", async () => {
+Deno.test("if the standby cannot reach a healthy service's port, every node warns, but the service does not fail over", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
   for (const name of [n1, n2]) {
@@ -136,7 +136,7 @@ Deno.test("in maintenance mode, no alert is sent if the standby cannot reach a s
   }
 });
 
-Deno.test("a health check runs from other nodes only if its target is a virtual IP", () => {
+Deno.test("the standby also runs a resource's health check, but only if the check connects to a virtual IP", () => {
   const ports = (check: string): readonly number[] =>
     externalCheckTargets(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) => endpoint.port);
   assertEquals(ports('http = "https://10.0.0.9/"'), [443]);

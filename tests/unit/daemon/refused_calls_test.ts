@@ -32,7 +32,7 @@ async function warningsOf(resource: string, ...calls: readonly string[]): Promis
   return warnings;
 }
 
-Deno.test("an agent's tool call that is refused repeatedly is logged once, with the command and the reason", async () => {
+Deno.test("if the daemon repeatedly refuses an agent's attrd_updater calls, it logs one warning with the command and the reason", async () => {
   assertEquals(await warningsOf("pg", "attrd_updater -n lsn -U 1", "attrd_updater -n lsn -U 2"), [
     "Agent call refused (pg): attrd_updater -n lsn -U 1 exited with 1: attrd_updater: no space",
   ]);

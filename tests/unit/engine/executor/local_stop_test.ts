@@ -66,13 +66,13 @@ Deno.test("when a node stops resources without a DC, it removes the virtual IP i
   );
 });
 
-Deno.test("stops without a DC follow ordered resource sets", () => {
+Deno.test("when a node stops resources without a DC, it obeys order constraints between resource sets", () => {
   const any = '{ resources = ["a", "b"], sequential = false, require_all = false }';
   const more = [`[[order]]\nsets = [${any}, ["c", "d"]]`];
   assertEquals(rounds({ alone: [..."abcd"], more }), ["stop d", "stop c", "stop a, stop b"]);
 });
 
-Deno.test("without a DC, a resource stops only after every local instance of a clone that depends on it", () => {
+Deno.test("when a node stops resources without a DC, it stops all instances of a dependent clone before the resource they depend on", () => {
   const clone = '[[clone]]\nname = "bs"\nof = "b"\nunique = true\nnode_max = 2';
   const more = [clone, order("a", "bs")];
   assertEquals(rounds({ alone: ["a", "b"], more }), ["stop b:0, stop b:1", "stop a"]);
@@ -85,7 +85,7 @@ Deno.test("when a node stops resources without a DC, it obeys an asymmetrical or
   assertEquals(by("a:stop", "b:stop"), ["stop a", "stop b"]);
 });
 
-Deno.test("an optional order constraint applies to stops without a DC unless it contradicts a mandatory one", () => {
+Deno.test("when a node stops resources without a DC, it obeys an optional order constraint unless a mandatory constraint contradicts it", () => {
   const [alone, optional] = [["a", "b"], order("b", "a", 'kind = "optional"')];
   assertEquals(rounds({ alone, more: [optional] }), ["stop a", "stop b"]);
   assertEquals(rounds({ alone, more: [optional, order("a", "b")] }), ["stop b", "stop a"]);

@@ -108,7 +108,7 @@ Deno.test("if a peer restarts twice, its newest daemon must acknowledge a messag
   );
 });
 
-Deno.test("a duplicate node name is reported once, after both hosts have proved to be alive", () => {
+Deno.test("if two hosts use the same node name, a peer reports the duplicate once, after it knows that both are alive", () => {
   const identity = newCheck();
   isVerified(identity, { known: alive(2), at: 1100 });
   assertEquals(identity.reportDuplicate(N2, instant(1050)), [], "the first may have gone since");
@@ -172,7 +172,7 @@ Deno.test("a node does not treat a replay of its own old heartbeat as a second h
   assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
 });
 
-Deno.test("a node still knows when it sent an acknowledged message after it has sent 20,000 more datagrams in bursts", () => {
+Deno.test("after sending 20,000 datagrams in bursts, a node can still look up when it sent an earlier message that a peer acknowledges", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 20_010; seq += 1) {
     identity.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));

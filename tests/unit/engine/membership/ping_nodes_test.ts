@@ -39,7 +39,7 @@ Deno.test("a ping node's state is unknown until its first reply, which marks it 
   assertEquals(gate.reached, true);
 });
 
-Deno.test("a ping node is unreachable if it does not reply within deadping of the start", () => {
+Deno.test("if a ping node sends no reply within deadping after the daemon starts, it is marked unreachable", () => {
   const gate = new Gate();
   assertEquals(gate.tick(10_000), ["gate false 10000"]);
   assertEquals(gate.reached, false);

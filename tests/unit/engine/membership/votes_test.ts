@@ -74,7 +74,7 @@ Deno.test("a node without a vote has a lease while peers with a majority of the 
   assertEquals(one.leaseEnd(5000), 1000 + LEASE, "n2 alone has one of three votes");
 });
 
-Deno.test("a node's lease ends when the peers with unexpired acknowledgements no longer give it a majority", () => {
+Deno.test("a node's lease ends when so many acknowledgements have expired that the remaining votes are not a majority", () => {
   const one = new Voter(configWithVotes([1, 1, 1, 2]));
   one.echoFrom(N2, 1000);
   one.echoFrom(asNodeName("n4"), 1200);
@@ -196,7 +196,7 @@ Deno.test("while wait_for_all is waiting for a node, the daemon saves no lease t
   });
 });
 
-Deno.test("wait_for_all applies again after a long pause", () => {
+Deno.test("with wait_for_all, a node whose daemon was paused for a long time waits for its peer again", () => {
   const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100);
   assertEquals(one.membership.waitsFor, []);

@@ -36,7 +36,7 @@ Deno.test("the scheduler never sees an attribute change that is undone within th
   assertEquals(rig.until(() => scheduled(rig) !== "1 1 1", 2 * DELAY), null);
 });
 
-Deno.test("dampened attribute changes of several nodes reach the scheduler together", () => {
+Deno.test("if several nodes change an attribute with attrd_updater --delay, the scheduler receives all the changes at the same time", () => {
   const rig = connected();
   set(rig, N1, "0", DELAY);
   rig.run(2000);
@@ -57,7 +57,7 @@ Deno.test("if an attribute keeps changing on one node, another node's change sti
   assertEquals(scheduled(rig), "0 11 1");
 });
 
-Deno.test("a delay of 0 applies a dampened attribute value immediately, even if another node sets it", () => {
+Deno.test("if an attribute change is delayed by attrd_updater --delay, setting the value again with delay 0 applies it immediately", () => {
   const rig = connected();
   set(rig, N2, "0", DELAY, N3);
   assertEquals(scheduled(rig), "1 1 1");

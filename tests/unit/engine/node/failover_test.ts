@@ -273,7 +273,7 @@ Deno.test("a ping node that both nodes have lost does not prevent a failover", (
   assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
 });
 
-Deno.test("a node on which the health check has failed is not ready until hb cleanup", () => {
+Deno.test("if a resource's health check has failed on a node, the status shows that node as not ready to take over until hb cleanup", () => {
   const nginx = [
     'agent = "ocf:heartbeat:Dummy"',
     'check = { http = "http://127.0.0.1/", interval = "1s" }',
@@ -324,7 +324,7 @@ for (const [name, shape, command] of QUIET) {
   });
 }
 
-Deno.test("failover readiness is not recomputed during a planned move, and no node warns", () => {
+Deno.test("during a planned move, hb keeps its earlier failover prediction, and no node warns that failover is impossible", () => {
   const rig = cluster();
   const trackers = rig.names.map((node) => [node, new FailoverTracker()] as const);
   for (const [node, tracker] of trackers) status(rig, node, tracker);
@@ -348,7 +348,7 @@ Deno.test("failover readiness is computed only once in an idle cluster", () => {
   assertStrictEquals(status(rig, n1, tracker).failover, failover);
 });
 
-Deno.test("only a lasting change of failover readiness raises an alert, and its end raises another", () => {
+Deno.test("if failover stays impossible for more than a few seconds, hb sends one alert, and another when failover is possible again", () => {
   const rig = cluster();
   const tracker = new FailoverTracker();
   const alerts = (on: boolean, seconds: number): readonly string[] => {

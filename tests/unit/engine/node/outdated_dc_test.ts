@@ -66,7 +66,7 @@ Deno.test("if a node failed to install a cluster.toml change that only adds a co
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("the last surviving node starts no resources while it cannot update its cluster.toml, and its status says why", () => {
+Deno.test("if a node cannot install the latest cluster.toml, it starts no resources when its peer crashes, and its status shows the reason", () => {
   const rig = withOutdatedN1(2);
   rig.startAll(n1);
   rig.crash(n2);

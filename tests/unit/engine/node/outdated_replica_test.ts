@@ -118,7 +118,7 @@ Deno.test("if an isolated node removes an old ban from DRBD's fence-peer handler
   }
 });
 
-Deno.test("only an administrator can lift the fence-peer ban while the DRBD primary is unreachable", async () => {
+Deno.test("if the DRBD primary is unreachable, DRBD's unfence handler cannot remove the secondary's ban, but hb clear can", async () => {
   const rig = Rig.settled(shapeOf("disk"));
   assertEquals(await fencePeer(rig), "[0] ");
   isolateNode(rig, PRIMARY);

@@ -69,7 +69,7 @@ Deno.test("on the active node, a running service or virtual IP is not a stray, b
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);
 });
 
-Deno.test("a scan for services outside hb's control reports nothing if a move happens during the scan", () => {
+Deno.test("if a resource moves while its old node is scanning for strays, the resource is not reported as a stray", () => {
   const rig = pair();
   for (const node of [n2, n1, n2]) {
     assertEquals(rig.sendRequest(n1, { kind: "move", unit: web, to: node }), null);

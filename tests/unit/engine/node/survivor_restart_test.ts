@@ -85,7 +85,7 @@ for (const name of ["no safeguards", "a ping node"]) {
 }
 
 for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fencing"]) {
-  Deno.test(`resources keep running if the daemon restarts around the time when its crashed peer is declared dead, with ${name}`, () => {
+  Deno.test(`a node keeps its resources if its daemon restarts at about the time when its crashed peer is declared dead (with ${name})`, () => {
     for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;
@@ -132,7 +132,7 @@ Deno.test("if the active node's heartbeats stop reaching its peer and its daemon
   }
 });
 
-Deno.test("the surviving node keeps its resources if its restarted daemon stalls for longer than a lease", () => {
+Deno.test("if a node's only peer is down, the node keeps its resources even when its restarted daemon stalls for longer than a lease", () => {
   const rig = survivor({});
   restart(rig, 500);
   rig.run(500);

@@ -21,7 +21,7 @@ Deno.test("every node shows a configuration revision's parent, user and originat
   assertEquals([parent, who, node], [first.digest, "alice as root (uid 0)", n2]);
 });
 
-Deno.test("of two concurrent configuration changes only one commits, and a change based on an outdated cluster.toml fails with a conflict", () => {
+Deno.test("if two configuration changes are based on the same cluster.toml, one commits and the other fails with a conflict", () => {
   const cluster = new TransactionRig();
   cluster.submit(n1, 1);
   assertEquals([cluster.change(n2, 2), cluster.outcome(n1)], ["committed", "conflict"]);
@@ -88,7 +88,7 @@ Deno.test("a reinstalled node receives the cluster's latest cluster.toml, whethe
   assertEquals([cluster.change(n3, 2), cluster.numbers], ["committed", [4, 4, 4]]);
 });
 
-Deno.test("if a majority accepts a configuration change and its proposer is then cut off, the next DC commits the change", () => {
+Deno.test("if a node is isolated after a majority has accepted its configuration change, the remaining nodes still commit the change", () => {
   const cluster = new TransactionRig();
   cluster.isolateOnAccept(n1);
   cluster.submit(n1, 1);

@@ -59,7 +59,7 @@ for (
     ["malformed", { kind: "keepalive" }],
   ] as const
 ) {
-  Deno.test(`a peer that sends only unparsable messages stays alive, and the messages are counted as ${reason} and logged once`, () => {
+  Deno.test(`if a peer sends only unparsable messages, it is not declared dead, and the messages are counted as ${reason}`, () => {
     const fakePeer = new FakePeer();
     for (let time = 0; time < 3 * DEADTIME; time += 200) {
       fakePeer.rig.run(200);

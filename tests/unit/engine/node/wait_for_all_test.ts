@@ -16,7 +16,7 @@ const running = (rig: Rig) => rig.names.filter((name) => rig.runsOn(name).length
 const waitsFor = (rig: Rig, name: NodeName) =>
   rig.daemons.get(name)?.node.snapshot(rig.now).quorum.waitsFor;
 
-Deno.test("two of three nodes wait for the third beyond initdead, and start resources when it joins", () => {
+Deno.test("with wait_for_all, two of three nodes start no resources until the third node joins, even after initdead", () => {
   const rig = rigOf(3);
   rig.start(N1);
   rig.start(N2);
@@ -28,7 +28,7 @@ Deno.test("two of three nodes wait for the third beyond initdead, and start reso
   assertEquals(waitsFor(rig, N1), []);
 });
 
-Deno.test("with wait_for_all, a node starts nothing until it has seen its peer, but then takes over if the peer crashes", () => {
+Deno.test("with wait_for_all, a node starts no resources until its peer has joined, but takes over if the peer crashes later", () => {
   const rig = rigOf(2);
   rig.start(N2);
   rig.run(30_000);

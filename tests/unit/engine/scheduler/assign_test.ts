@@ -63,7 +63,7 @@ Deno.test("when c is colocated with b and b with a, c's node preferences reach a
   assertEquals(scores(working, "c"), ["n1: 0", "n2: 1000", "n3: 100000"]);
 });
 
-Deno.test("a group's colocations with other resources score its first member, and other resources' colocations with the group score its last member", () => {
+Deno.test("if a group is colocated with a resource, its first member gets the score; in the reverse direction, its last member is used", () => {
   const input = withConstraints(
     aCluster(
       THREE,

@@ -63,7 +63,7 @@ Deno.test("if a node loss, a failure or an unplanned stop brings back an earlier
   }
 });
 
-Deno.test("the pause after a planning loop doubles with each retry, and an external change resets it", () => {
+Deno.test("if the plans keep forming a loop, the planner's pause doubles with each retry, and resets when a node goes offline", () => {
   const planner = new Planner();
   let now = instant(0);
   planThrough([WHOLE], planner);

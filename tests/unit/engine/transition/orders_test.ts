@@ -56,7 +56,7 @@ Deno.test("only actions without pending prerequisites are dispatched", () => {
   assertEquals(orders.unacknowledged(N1), []);
 });
 
-Deno.test("a resource has at most one dispatched action on a node at a time, even if the plan changes", () => {
+Deno.test("the DC sends a node no second action for a resource until the first action has finished, even if the plan changes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   assertEquals(begun(orders, "start vip on n1"), []);

@@ -94,7 +94,7 @@ Deno.test("XML output encodes newlines and tabs as character references", async 
   );
 });
 
-Deno.test("Object.prototype keys are not mistaken for attributes, options or tools", async () => {
+Deno.test("the Pacemaker tools do not mistake JavaScript property names such as toString for attributes, options or tools", async () => {
   for (const name of ["toString", "constructor", "__proto__", "hasOwnProperty"]) {
     for (
       const words of [`-n ${name} -G -q`, `-n ${name} -N n2 -l reboot`, `-n ${name} -l forever`]

@@ -118,7 +118,7 @@ class Cluster {
   }
 }
 
-Deno.test("pcs passes runtime commands and their options to hb", async () => {
+Deno.test("pcs commands such as node standby and resource move run the equivalent hb command with the equivalent options", async () => {
   const cluster = new Cluster();
   for (
     const [line = "", ...effects] of [
@@ -300,7 +300,7 @@ const COMMENTED = TOOL_CONFIG.replace(
   '[cluster] # a -- b --> --- -\\- ü\ndeadtime = "7s"',
 );
 
-Deno.test("pcs cluster cib-push keeps the comments, hb-specific keys and passwords in cluster.toml, whatever format the file has", async () => {
+Deno.test("pcs cluster cib-push keeps the comments, hb-specific keys and passwords of cluster.toml for every format of saved CIB file", async () => {
   const sources: readonly ((cluster: Cluster) => unknown)[] = [
     (cluster) => cluster.pcs("cluster cib f"),
     (cluster) => cluster.pcs("cluster cib f --config"),
@@ -397,7 +397,7 @@ Deno.test("if values are edited in a saved CIB file, pcs cluster cib-push change
   }
 });
 
-Deno.test("editing a batch file's XML can add, group and delete resources and constraints", async () => {
+Deno.test("pcs cluster cib-push applies XML edits that add, group or delete resources, or that change constraints", async () => {
   const dummy = (id: string): string =>
     `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy"/>`;
   const cluster = await editedBatch(

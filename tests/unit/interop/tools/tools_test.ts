@@ -125,7 +125,7 @@ Deno.test("crm_node prints node names, IDs, membership and quorum", async () => 
   assertEquals([alone.status, alone.said], [0, ["n1"]], "it knows that by itself");
 });
 
-Deno.test("crm_resource locates resources, reads attributes and sends control requests", async () => {
+Deno.test("crm_resource shows where a resource runs, reads its parameters, and sends start, stop and cleanup requests to the daemon", async () => {
   assertEquals(
     await outputOf("crm_resource --locate -r vip"),
     "resource vip is running on: n1 [0]",

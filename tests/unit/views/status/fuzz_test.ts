@@ -154,7 +154,7 @@ const ARGUMENTS = [
   "-q",
 ];
 
-Deno.test("the /tool endpoint for imitated Pacemaker commands returns 200 or 404 for arbitrary command names and arguments", async () => {
+Deno.test("the daemon's endpoint for Pacemaker tools returns 200 or 404 for any tool name and arguments", async () => {
   const calls = fc.tuple(
     fc.oneof(fc.constantFrom(...IMITATED_TOOL_NAMES), words),
     fc.constantFrom("n1", "", "constructor"),

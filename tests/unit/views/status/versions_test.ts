@@ -35,7 +35,7 @@ Deno.test("the text status matches its golden file during a rolling upgrade", as
   await assertGolden("mixed_version", about, statusTextOf(MIXED, {}, { zone: "UTC" }));
 });
 
-Deno.test("every view warns of mixed versions and lists the version of each node", async () => {
+Deno.test("if nodes run different hb versions, the status page, Nagios check, JSON status and metrics all report the mismatch", async () => {
   assertEquals(statusWarningsOf(MIXED), [{ severity: "warning", text: MIXED_WARNING }]);
   const page = renderStatusPageHtml(MIXED, "UTC");
   assertStringIncludes(page, MIXED_WARNING);

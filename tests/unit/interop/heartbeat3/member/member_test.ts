@@ -48,7 +48,7 @@ const ALL = (name: string) => ({ a: name, b: name, c: name });
 
 for (const legacy of [false, true]) {
   const way = legacy ? "auto_failback legacy" : "auto_failback off";
-  Deno.test(`${way}: each node runs its own groups, and all groups if the peer leaves or crashes`, () => {
+  Deno.test(`in Heartbeat 3 mode with ${way}, a node takes over its peer's groups if the peer shuts down or crashes`, () => {
     const pair = started({ legacy });
     assertEquals(pair.activeNodes(), OWN);
     pair.deliver(N1, { kind: "leave" });
