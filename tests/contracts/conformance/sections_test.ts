@@ -20,7 +20,7 @@ const text = (actions: readonly string[], state: string) =>
 const MONITOR = "  * Resource action: a               monitor on node1";
 const START = "  * Resource action: a               start on node1";
 
-Deno.test("the comparison ignores the order of actions, white space and dates", () => {
+Deno.test("the comparison with crm_simulate's output ignores the order of actions, white space and dates", () => {
   const one = parseSections(text([MONITOR, START], "Started node1"));
   const other = parseSections(text([START, MONITOR.replace(/ +/g, " ")], "Started node1 "));
   assertEquals(compareSections(one, other), { current: true, plan: true, revised: true });

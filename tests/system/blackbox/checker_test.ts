@@ -31,7 +31,7 @@ Deno.test("SafetyChecker reports a resource that runs on two nodes as a split br
   assertEquals(verdict({ vip: BOTH }, "none", SLOW_STOP_TOLERANCE_MS + 1), "safe");
 });
 
-Deno.test("a database without its mount is always a violation", () => {
+Deno.test("SafetyChecker reports an order violation if the database runs on a node that has not mounted its disk", () => {
   assertMatch(verdict({ disk: ["n2"] }, "none", 50), /Order violated/);
 });
 

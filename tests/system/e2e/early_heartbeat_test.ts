@@ -24,7 +24,7 @@ import { DatagramRecorder } from "../../support/lab/datagrams.ts";
 const PORT = 694;
 
 scenarioServedByN1(
-  "a restarted daemon sends a heartbeat before it reads its files, and keeps that heartbeat's generation number",
+  "a restarted daemon sends a heartbeat before it loads its configuration, and uses the same generation in later heartbeats",
   {
     nodes: 3,
   },

@@ -70,7 +70,7 @@ async function startCluster(lab: BootedLab, cluster: Partial<LabClusterOptions>)
 }
 
 bareHostScenario(
-  "a node that loses its own address or route hands the service over",
+  "if the active node loses its own IP address or its default route, the service moves to the other node",
   async (lab) => {
     const { n1, n2, probe, holding, serves, recovered } = await startCluster(lab, { more: PING });
 

@@ -120,7 +120,7 @@ Deno.test("a new health check that fails is accepted with a warning if the curre
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*does not pass either/s);
 });
 
-Deno.test("a changed health check is accepted with a warning if testing it gives no clear result, or if the resource is unmanaged", async () => {
+Deno.test("if a changed health check's test run is inconclusive, or the resource is unmanaged, hb accepts the change with a warning", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, setPort(83)), /^\[0\].*did not finish.*inconclusive/s);
   await hb(rig, n2, "unmanage web");
@@ -134,7 +134,7 @@ Deno.test("a changed health check of a stopped resource is applied untested, wit
   assertEquals(rig.triedOn, []);
 });
 
-Deno.test("a changed health check is test-run only if the change could make it fail, such as a shorter timeout", async () => {
+Deno.test("hb tests a changed health check before applying it only if the change could make it fail, such as a shorter timeout", async () => {
   const rig = cluster();
   await hb(rig, n2, setPort(8080));
   for (const setting of ["fall 3", "interval 2s", "timeout 1500ms", "timeout --unset"]) {
@@ -154,7 +154,7 @@ Deno.test("pcs refuses a shorter monitor interval if the health check then fails
   assertMatch(await hb(rig, n2, `${update} --force`), /^\[0\].*is forced/s);
 });
 
-Deno.test("a changed health check with role = promoted is tried only on the promoted instance", async () => {
+Deno.test("if a health check with role = promoted is changed, hb tests the new check only on the promoted instance's node", async () => {
   const more = ['[[clone]]\nname = "apps"\nof = "app"\npromotable = true'];
   const rig = cluster({ groups: [], alone: ["app"], more }, ', role = "promoted"');
   rig.sendRequest(n2, {

@@ -34,7 +34,7 @@ function fencing(changes: Partial<FencingView>, age = 0): StatusDocument {
 
 const before = fencing({});
 
-Deno.test("hb fence waits through failed attempts, and succeeds when the node is fenced and the request is no longer pending", async () => {
+Deno.test("hb fence keeps waiting after a failed fencing attempt, and succeeds when a later attempt fences the node", async () => {
   const { code, said, requests } = await type("fence n2 --action off", {
     documents: [
       before,

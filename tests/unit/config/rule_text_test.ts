@@ -83,7 +83,7 @@ Deno.test("a date in a rule can have a time and a time zone, and defaults to UTC
   });
 });
 
-Deno.test("adjacent ranges such as hours and weekdays form one date specification", () => {
+Deno.test("in a rule, consecutive ranges such as hours 9-16 weekdays 1-5 are parsed as one date_spec", () => {
   assertEquals(read("hours 9-16 weekdays 1-5"), {
     kind: "date",
     operation: "date_spec",

@@ -33,7 +33,7 @@ Deno.test("if the daemon is repeatedly killed just after it starts, its restarts
   assertEquals(waits(8, 300, null), [0, 0, 0, 0, 0, 0, 1, 2]);
 });
 
-Deno.test("a kill during the restart backoff counts as a failed run, but a run from an earlier boot does not", () => {
+Deno.test("if the daemon is killed during its restart backoff, the next delay is longer, but a reboot resets the delay", () => {
   const killed = { begun: instant(20_000), count: 9, why: null };
   assertEquals(daemonStartDelayAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
   assertEquals(

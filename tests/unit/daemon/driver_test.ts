@@ -138,7 +138,7 @@ Deno.test("effects are executed in the order that the engine returns them", () =
     assertEquals(fixture.log, ["0 wake", "report leaving", "cancel 3", "send 2 to n2"]);
   }));
 
-Deno.test("an input that arrives before the driver starts is processed after the engine's first wake input", () => {
+Deno.test("if a datagram arrives before the driver starts, the engine receives it after startup, following the first timer event", () => {
   const { driver, log } = new DriverFixture();
   driver.turn(datagram);
   assertEquals(log, []);
@@ -156,7 +156,7 @@ Deno.test("if a datagram arrives while the engine's timer is overdue, the engine
     assertEquals(fixture.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
   }));
 
-Deno.test("if the driver wakes the engine late, it also passes the datagrams that are waiting in the kernel", () =>
+Deno.test("if the engine's timer fires late, the driver also delivers the datagrams that are queued in the kernel", () =>
   withDriver((fixture) => {
     const heard: unknown[] = [];
     fixture.answers = (input) => {

@@ -111,7 +111,7 @@ const CHANGES: Readonly<Record<string, (scene: Scene) => void | Promise<void>>> 
 };
 
 for (const [what, change] of Object.entries(CHANGES)) {
-  Deno.test(`no early heartbeat is sent after ${what}`, () =>
+  Deno.test(`after ${what}, a restarted daemon sends no heartbeat before it parses cluster.toml`, () =>
     afterKill(async (scene) => {
       await change(scene);
       assertEquals(scene.speaks(), false);

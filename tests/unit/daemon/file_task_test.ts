@@ -26,12 +26,15 @@ function test(name: string, run: (path: string, files: () => unknown) => Promise
   });
 }
 
-test("discarding a staged cluster.toml removes the staged copy", async (path, files) => {
-  await runConfigFileTask(STAGE, path, LOADER);
-  assertEquals(files(), { f: "old", "f.staged": "new" });
-  await runConfigFileTask({ action: "discard" }, path, LOADER);
-  assertEquals(files(), { f: "old" });
-});
+test(
+  "if a configuration change is discarded, the temporary copy of the new cluster.toml is deleted",
+  async (path, files) => {
+    await runConfigFileTask(STAGE, path, LOADER);
+    assertEquals(files(), { f: "old", "f.staged": "new" });
+    await runConfigFileTask({ action: "discard" }, path, LOADER);
+    assertEquals(files(), { f: "old" });
+  },
+);
 
 test(
   "installing a new cluster.toml creates a backup, and preserves the file mode and a symbolic link",

@@ -63,7 +63,7 @@ Deno.test("if both nodes run the whole group after a split brain, the node that 
   assertEquals([kept.node, kept.rule], ["n2", "n1 was disconnected"]);
 });
 
-Deno.test("a disconnection before the split brain began does not affect which node keeps the resources", () => {
+Deno.test("if a node's disconnection preceded the split brain, it does not affect which node keeps the resources", () => {
   const kept = chooseSplitBrainWinner(WEB, [
     copyOn("n1", { vip: 90_000, nginx: 90_000 }, 5001),
     copyOn("n2", { vip: 5000, nginx: 5000 }),

@@ -96,7 +96,7 @@ Deno.test("when a node stops resources without a DC, it first waits for the prob
   assertEquals(found, ["probe b", "stop b", "stop a"]);
 });
 
-Deno.test("without a DC, a node demotes an instance that a pending probe finds promoted before it stops it", () => {
+Deno.test("when a node stops resources without a DC and a running probe finds an instance promoted, it demotes that instance first", () => {
   const found = rounds({ alone: ["drbd"], more: [DISK], probing: "drbd", probes: { drbd: 8 } });
   assertEquals(found, ["probe drbd", "demote drbd", "stop drbd"]);
 });

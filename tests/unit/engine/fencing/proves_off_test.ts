@@ -34,7 +34,7 @@ const attempt = (changes: Partial<FenceAttempt> = {}): FenceAttempt => ({
 const proves = (devices: readonly FenceDeviceConfig[], changes: Partial<FenceAttempt> = {}) =>
   provesTargetFenced({ ...DEFAULT_FENCING_CONFIG, devices }, attempt(changes));
 
-Deno.test("a successful fence call proves that the target is off if the device is the only one in its level", () => {
+Deno.test("if a fencing level has only one device, that device's successful off or reboot proves that the node is off", () => {
   assertEquals(proves([device("power"), device("spare", { level: 2 })]), true);
   assertEquals(proves([device("power")], { action: "reboot" }), true);
 });

@@ -65,7 +65,7 @@ Deno.test("a node with more than half of all votes has quorum alone", () => {
   assertEquals(one.membership.hasQuorumLease(instant(1e9)), true);
 });
 
-Deno.test("a node without a vote has a lease while peers with a majority of the votes acknowledge it", () => {
+Deno.test("a node with zero votes keeps its lease while the peers that acknowledge it have a majority of the votes", () => {
   const one = new Voter(configWithVotes([0, 1, 2]));
   one.echoFrom(N3, 1000);
   one.echoFrom(N2, 2000);
@@ -163,7 +163,7 @@ Deno.test("with wait_for_all, a node that starts without its only peer has no qu
   assertEquals(one.membership.hasQuorumLease(instant(6000)), false);
 });
 
-Deno.test("wait_for_all ends when a peer is a DC with quorum", () => {
+Deno.test("with wait_for_all, a node stops waiting for missing nodes once it receives a heartbeat from a DC that has quorum", () => {
   const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100, { members: [N2], quorum: false });
   assertEquals(one.membership.waitsFor, [N3]);

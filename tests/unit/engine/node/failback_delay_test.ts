@@ -27,7 +27,7 @@ Deno.test("a resource returns to its preferred node after failback_delay", () =>
   assertEquals(rig.during(5 * MINUTE), []);
 });
 
-Deno.test("a node that fails again restarts failback_delay", () => {
+Deno.test("if the preferred node crashes again during failback_delay, the delay starts over when the node returns", () => {
   const rig = failedOver();
   for (let round = 0; round < 3; round++) {
     rig.start(n1);

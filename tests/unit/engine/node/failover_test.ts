@@ -314,7 +314,7 @@ const QUIET: readonly (readonly [string, Partial<ClusterShape>, Request?])[] = [
 ];
 
 for (const [name, shape, command] of QUIET) {
-  Deno.test(`failover readiness raises no warning for ${name}`, () => {
+  Deno.test(`the status does not warn that failover is impossible for ${name}`, () => {
     const rig = cluster(shape);
     if (command) request(rig, command);
     const document = status(rig);
@@ -340,7 +340,7 @@ Deno.test("during a planned move, hb keeps its earlier failover prediction, and 
   assertEquals(states(status(rig, n1, trackers[0]![1])), ["web ready n1"]);
 });
 
-Deno.test("failover readiness is computed only once in an idle cluster", () => {
+Deno.test("while the cluster state does not change, the status reuses its prediction of whether a failover would succeed", () => {
   const rig = cluster();
   const tracker = new FailoverTracker();
   const { failover } = status(rig, n1, tracker);

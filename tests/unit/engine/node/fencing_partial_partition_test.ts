@@ -93,7 +93,7 @@ Deno.test("if hb fence confirm names a live node that the DC cannot reach but ot
   assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
-Deno.test("watchdog fencing causes no split brain if the hung node's watchdog is fed once more just before it expires", () => {
+Deno.test("if a hung node feeds its watchdog once more just before the timeout, watchdog fencing still prevents a split brain", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,

@@ -34,7 +34,7 @@ function scan(rig: Rig, name: NodeName, findings: readonly StrayResource[], time
   }
 }
 
-Deno.test("if a service or address runs outside hb's control on the standby, all nodes warn until it is gone, but hb stops nothing", () => {
+Deno.test("if the standby has a stray service or virtual IP, all nodes warn until the stray is gone, but hb stops nothing", () => {
   const cases = [
     [UNIT, "systemctl stop nginx.service"],
     [SOCKET, "systemctl stop nginx.socket"],

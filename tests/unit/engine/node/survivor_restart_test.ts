@@ -170,7 +170,7 @@ Deno.test("if the active node's daemon restarts while its heartbeats cannot reac
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("a lease that a node saved while alone in a two-node cluster is not valid after the cluster grows to three nodes", () => {
+Deno.test("if a two-node cluster grows to three nodes, a node cannot keep its resources with the lease it saved as the sole survivor", () => {
   const { lease } = survivor({}).host(N1).runtime;
   const rig = new LossyRig(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
   rig.host(N1).runtime.lease = lease;

@@ -63,7 +63,7 @@ Deno.test("if one node's cluster.toml was edited manually, configuration changes
   assertEquals(install?.backup, ".before-3");
 });
 
-Deno.test("a node that rejoins keeps its manually edited cluster.toml, and installs the cluster's version once the edit is undone", () => {
+Deno.test("if an offline node's cluster.toml was edited manually, the node installs the cluster's newer version only after the edit is undone", () => {
   const cluster = new TransactionRig();
   cluster.stop(n3);
   cluster.change(n1, 1);
@@ -76,7 +76,7 @@ Deno.test("a node that rejoins keeps its manually edited cluster.toml, and insta
   assertEquals(cluster.versions, [1, 1, 1]);
 });
 
-Deno.test("a reinstalled node receives the cluster's latest cluster.toml, whether that came from a configuration change or from a reload on all nodes", () => {
+Deno.test("a reinstalled node receives the latest cluster.toml, even if that version was edited and reloaded manually on every node", () => {
   const cluster = new TransactionRig();
   cluster.change(n1, 1);
   cluster.reinstall(n3, 0);

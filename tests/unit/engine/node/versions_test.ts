@@ -95,7 +95,7 @@ Deno.test("a node stops its resources if it receives only unparsable messages, b
   assertEquals(fakePeer.rig.runsOn(N1), []);
 });
 
-Deno.test("a peer without a common protocol level is logged and shown, but does not join", () => {
+Deno.test("if a peer supports none of this node's protocol versions, the node logs the incompatibility and does not let the peer join", () => {
   const fakePeer = new FakePeer();
   const nextGeneration = Date.UTC(2026, 1);
   const say = () =>
@@ -124,7 +124,7 @@ Deno.test("a node's status lists the hb version and the supported protocol versi
   assertEquals([level, ...nodes.map((node) => node.hb)], [PROTOCOL_LEVELS.highest, hb, hb, hb]);
 });
 
-Deno.test("a setting that only a newer hb knows is kept, saved and replicated", () => {
+Deno.test("a node saves and replicates an unknown runtime setting that a newer hb has written", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   const setting = { value: "n2", stamp: { counter: 9, by: N2 } };
   const { disk } = rig.host(N1);

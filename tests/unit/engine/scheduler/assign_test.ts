@@ -49,7 +49,7 @@ Deno.test("resources without preferences are spread evenly, with node names brea
   ]);
 });
 
-Deno.test("when c is colocated with b and b with a, c's node preferences reach a scaled by the score of the c-with-b colocation alone", () => {
+Deno.test("in a chain of colocations, the last resource's node preferences affect the first resource, scaled only by the last colocation's score", () => {
   const input = withConstraints(
     aCluster(THREE, ["a", "b", "c"].map((id) => aPrimitive(id)), []),
     {

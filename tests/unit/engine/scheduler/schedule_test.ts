@@ -191,7 +191,7 @@ function withFencesDone(input: ScheduleInput): ScheduleInput {
   return fences.length === 0 ? input : withFencesDone(after(input, [], ready));
 }
 
-Deno.test("plans stay valid and converge wherever their execution is interrupted", () => {
+Deno.test("if only part of each plan is executed, every new plan is valid, and the cluster eventually needs no more actions", () => {
   const rounds = fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 4 }), {
     minLength: 60,
     maxLength: 60,
@@ -232,7 +232,7 @@ Deno.test("after the plan for a healthy cluster is executed, each resource or gr
   );
 });
 
-Deno.test("the order of nodes and units does not affect the plan if there are no ties", () => {
+Deno.test("if no scores are tied, reversing the order of nodes and resources in the configuration produces the same plan", () => {
   const shortly = ({ actions, placements }: TransitionPlan) => ({
     actions: actions.map(({ id, after }) => `${id} after ${[...after].sort()}`).sort(),
     places: placements.map(({ unit, node }) => `${unit} on ${node}`).sort(),

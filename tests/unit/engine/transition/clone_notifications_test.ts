@@ -112,7 +112,7 @@ Deno.test("a clone's next action waits for its pending post-notifications", () =
   assertEquals(cluster.next(then), ["demote db on n2"]);
 });
 
-Deno.test("no post-notification is sent after a failed operation or to a clone instance that is gone", () => {
+Deno.test("the DC sends no clone post-notification if the operation failed, or if the instance to notify no longer exists", () => {
   const failed = new Cluster();
   failed.next(PROMOTION);
   failed.end(N1);
@@ -129,7 +129,7 @@ Deno.test("no post-notification is sent after a failed operation or to a clone i
   assertEquals(gone.next(plan()), []);
 });
 
-Deno.test("a clone's post-notification that is pending while the nodes are unreachable is sent once they report again", () => {
+Deno.test("if nodes become unreachable during a clone's promotion, the DC sends the post-promote notification once their reports arrive again", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);
@@ -155,7 +155,7 @@ Deno.test("a pre-notification is sent again if its content changes", () => {
   assertEquals(cluster.next(plan(other, ...rest)), ["notify pre-promote db on n1"]);
 });
 
-Deno.test("if a finished clone operation is planned again, its pre-notification is sent again", () => {
+Deno.test("if the DC plans a clone's promotion a second time, it sends the pre-promote notification again", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);

@@ -82,7 +82,7 @@ Deno.test("the DC tracks an action as unacknowledged until the node reports it, 
   assertEquals(unacknowledgedSerials(orders), [2], "the next has a serial of its own");
 });
 
-Deno.test("the DC does not treat a result for another action, epoch or node as the acknowledgement of an action", () => {
+Deno.test("the DC keeps an action unacknowledged if a reported result belongs to a different action, epoch or node", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, report(1, true));

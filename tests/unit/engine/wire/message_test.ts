@@ -97,7 +97,7 @@ Deno.test("a message with an unknown enum value is rejected, so adding a value r
   }));
 });
 
-Deno.test("a message is decoded only if its protocol level is supported", () => {
+Deno.test("a message is decoded only if the receiver supports its protocol version", () => {
   const known = { lowest: 2, highest: 4 };
   fc.assert(
     fc.property(

@@ -30,7 +30,7 @@ Deno.test("a joining node is pending and in standby", () => {
   assertEquals(node1(joining), { ...UP, pending: true, standby: true });
 });
 
-Deno.test("transient attributes put a node into shutdown or standby, or request its fencing", () => {
+Deno.test("a CIB's transient attributes shutdown, standby and terminate mark a node as shutting down, in standby and unclean", () => {
   assertEquals(node1(MEMBER, undefined, "shutdown=1700000000"), { ...UP, shutdown: true });
   assertEquals(node1(MEMBER, undefined, "standby=on"), { ...UP, standby: true });
   assertEquals(node1(MEMBER, undefined, "terminate=true"), {

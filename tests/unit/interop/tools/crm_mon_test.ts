@@ -136,7 +136,7 @@ Deno.test("a fence device is shown as failed only if it fails on every node", as
   assertEquals((await callTool("pcs stonith status")).said, ["NO stonith devices configured"]);
 });
 
-Deno.test("crm_mon reports a timeout as an action that could not be executed", async () => {
+Deno.test("crm_mon shows a monitor that timed out as 'could not be executed (Timed Out)'", async () => {
   const timeout = {
     status: null,
     meaning: "timed out",

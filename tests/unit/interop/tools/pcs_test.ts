@@ -182,7 +182,7 @@ Deno.test("a refused pcs command names the cause and changes nothing", async () 
   ) await cluster.refuses(line, message);
 });
 
-Deno.test("pcs stores parameter values as strings and keeps them out of the history", async () => {
+Deno.test("pcs resource create stores each parameter value as a literal string, and omits the values from the configuration history", async () => {
   for (
     const text of [`a "b" 'c' \\`, '"\n[[node]]\nname = "n3"', "true", "007", "{ a = 1 } # $&"]
   ) {
@@ -359,7 +359,7 @@ async function editedBatch(save: string, ...edits: readonly Substitution[]): Pro
 
 const APPENDED = '[[resource]]\nname = "new"\nagent = "ocf:test:App"\n';
 
-Deno.test("a sed substitution on a saved CIB file changes cluster.toml as if it had been applied to cluster.toml directly", async () => {
+Deno.test("if a saved CIB file is edited with sed, pcs cluster cib-push makes the same substitution in cluster.toml", async () => {
   const edits: readonly Substitution[] = [
     [/10\.0\.0\.100/g, "10.0.0.101"],
     [/10\.0\.0\.100\/24/g, "10.0.1.1/16"],
@@ -418,7 +418,7 @@ Deno.test("pcs cluster cib-push applies XML edits that add, group or delete reso
   assertEquals(outline(), "b,c,pg,vip c,b 0 g");
 });
 
-Deno.test("an XML edit that hb cannot convert is refused, and the error names the cause", async () => {
+Deno.test("if an edit of the CIB's XML cannot be converted to cluster.toml, pcs cluster cib-push fails and shows the reason", async () => {
   const cases: readonly (readonly [Substitution, RegExp])[] = [
     [['uname="n2"', 'uname="n3"'], /change of <nodes>/],
     [[/(id="prefer-vip-n1".*)n1/, "$1n2"], /prefer-vip-n1/],
@@ -432,7 +432,7 @@ Deno.test("an XML edit that hb cannot convert is refused, and the error names th
   }
 });
 
-Deno.test("pcs cluster cib names the settings that Pacemaker cannot express", async () => {
+Deno.test("pcs cluster cib warns about each cluster.toml setting that Pacemaker's CIB cannot express", async () => {
   const cluster = new Cluster();
   cluster.text = TOOL_CONFIG.replace('interface = "eth0" }', 'conflict = "refuse" }');
   assertMatch(

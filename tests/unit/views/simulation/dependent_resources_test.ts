@@ -68,7 +68,7 @@ Deno.test("with an optional order constraint, recovering the first resource rest
   assertEquals(restarted("ignore"), []);
 });
 
-Deno.test("a failure inside a container restarts the container unless on-fail overrides it", () => {
+Deno.test("if a resource with the container meta attribute fails, its container restarts too, unless on-fail is restart", () => {
   const runs = historyXml("vm", { task: "start" });
   const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const changes = (more: string) =>

@@ -54,7 +54,7 @@ Deno.test("if a configuration change is pending because there is no DC, the warn
   ]);
 });
 
-Deno.test("if no node is known to delay a configuration change, the DC reports it as imminent, and other nodes refer to the DC", () => {
+Deno.test("if a pending configuration change waits for no known node, the DC's status shows that the change is about to take effect", () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
     "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
     "nodes have not, run hb status on the DC, n2",
@@ -102,7 +102,7 @@ Deno.test("/metrics reports a pending and an outdated configuration", async () =
   assertStringIncludes(await metrics(behind), "\nhb_config_outdated 1\n");
 });
 
-Deno.test("a pending key rotation names the node that does not accept the new key", () => {
+Deno.test("if a key rotation is pending, the status warning names the node that does not accept the new key yet", () => {
   const document = statusDocumentOf({ config: { outdated: false, next: null, keyless: [n2] } });
   assertEquals(texts(document), [
     "Key rotation pending: n2 does not accept the new key yet, so messages are still " +

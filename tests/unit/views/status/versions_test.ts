@@ -76,7 +76,7 @@ Deno.test("the status of an older daemon without version fields is still rendere
   assertNotMatch(statusTextOf(document, { attributes: true, inactive: true }), /MIXED|undefined/);
 });
 
-Deno.test("a node without a common protocol level causes a critical warning", () => {
+Deno.test("if a peer supports none of this node's protocol versions, the status shows a critical warning", () => {
   const [first] = statusWarningsOf(APART);
   assertEquals(first, {
     severity: "critical",

@@ -97,7 +97,7 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
   });
 });
 
-Deno.test("the receiver acknowledges every tenth message, and the sender refuses to retransmit a message that it no longer stores", () => {
+Deno.test("in Heartbeat's protocol, a node acknowledges every tenth message, and refuses to retransmit a message that it no longer stores", () => {
   const [one, other] = [newExchange(N1), newExchange(N2)];
   const now = instant(0);
   const answers = Array.from(
