@@ -95,7 +95,7 @@ Deno.test("every module is listed in MODULES and has a mod.ts with a header comm
   assertEquals(wrong, []);
 });
 
-Deno.test("only host, daemon and the demo use Deno's API", () => {
+Deno.test("only the modules host and daemon, and the code of hb demo, use Deno's API", () => {
   const naming = sources.filter(({ path, code }) => !WITH_IO.test(path) && /\bDeno\./.test(code));
   assertEquals(paths(naming), []);
 });
@@ -227,7 +227,7 @@ Deno.test("tests take their random values from the shared seed", () => {
   assertEquals(paths(unseeded), []);
 });
 
-Deno.test("importing fast-check applies the shared seed", () => {
+Deno.test("importing fast-check configures it with the random seed that all tests share", () => {
   assertEquals(fc.readConfigureGlobal().seed, SEED);
 });
 

@@ -16,7 +16,7 @@ import {
 } from "./host_scenario.ts";
 
 hostScenario(
-  "systemctl daemon-reexec causes no failure; hb still detects a crash despite Restart=always; a masked service fails over",
+  "hb recovers a systemd service that is killed or masked, but does not treat systemctl daemon-reexec as a failure",
   {},
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;

@@ -94,7 +94,7 @@ Deno.test("banning the promoted role demotes the instance, while a crm_resource 
   );
 });
 
-Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --id lifts it", async () => {
+Deno.test("a ban with a custom ID stays in effect after hb clear, and is removed by hb clear --id", async () => {
   const rig = database();
   assertEquals(submitRequest(rig, N2, FENCE_PEER), null);
   assertEquals(

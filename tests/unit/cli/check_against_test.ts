@@ -88,7 +88,7 @@ Deno.test("a change of keepalive and deadtime is safe, applies cluster-wide and 
   assertEquals(/Resource actions|NOT safe/.test(compared), false, compared);
 });
 
-Deno.test("hb check --against groups the changes that take effect on each node's reload under one heading", async () => {
+Deno.test("hb check --against lists under one heading the changes that each node applies as soon as it reloads", async () => {
   const after = toml({ cluster: "auto_failback = true", nginx: 'monitor = "3s"' });
   const { code, compared } = await check(toml(), after);
   assertEquals([code, compared], [

@@ -199,7 +199,7 @@ Deno.test("a waiting command exits with 69 if the daemon stops", async () => {
   assertMatch(world.complaints.join(), /Cannot talk to it/);
 });
 
-Deno.test("hb takeover moves the named resources, or all on other nodes, to the local node", async () => {
+Deno.test("without a resource name, hb takeover moves all resources from other nodes to the local node", async () => {
   const all = await order("takeover --no-wait", { documents: [onN2] });
   assertEquals([all.code, all.requests], [0, [{ kind: "move", unit: web, to: n1 }]]);
   const named = await order("takeover nosuch --no-wait", { documents: [onN2], refusal: "no such" });

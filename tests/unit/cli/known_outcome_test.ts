@@ -32,7 +32,7 @@ Deno.test("hb standby reports a failed stop immediately", async () => {
   assertMatch(output, /The request remains in effect/);
 });
 
-Deno.test("a command fails promptly if the failed stop of a dependent resource blocks it", async () => {
+Deno.test("if a dependent resource fails to stop, hb stop, restart, move, takeover and ban fail without waiting for their timeout", async () => {
   for (const line of ["stop web", "restart web", "move web n2", "takeover web", "ban web"]) {
     const rig = Rig.settled(ORDERED);
     rig.host(n1).agentFaults.set("stop job", "fails");
@@ -65,7 +65,7 @@ Deno.test("hb move reports that no other instance can be promoted", async () => 
   assert(!output.includes("remains in effect"), output);
 });
 
-Deno.test("a command waits for a slow stop of a dependent resource", async () => {
+Deno.test("if a dependent resource is slow to stop, hb move keeps waiting and then succeeds", async () => {
   const rig = Rig.settled(ORDERED);
   rig.host(n1).duration = ({ action }) => action === "stop" ? 4000 : 10;
   assertMatch(await hb(rig, n2, "move web n2"), /^\[0\] web now runs on n2 after 8(\.\d)? s/);

@@ -91,7 +91,7 @@ Deno.test("if the two nodes receive conflicting commands during a partition, the
   }
 });
 
-Deno.test('a minority accepts commands with no_quorum = "ignore"', async () => {
+Deno.test("with no_quorum = ignore, a node in a minority partition accepts hb stop", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB, cluster: ['no_quorum = "ignore"'] });
   isolateNode(rig, N1);
   assertMatch(await hb(rig, N1, "stop web"), /^\[0\].*n2 and n3 is unknown/);

@@ -211,7 +211,7 @@ Deno.test("hb maintenance on NODE puts one node in maintenance", async () => {
   assertEquals(requests, [{ kind: "maintenance", on: true, node: n2 }]);
 });
 
-Deno.test("--for gives standby and maintenance an expiry, and rejects invalid use", async () => {
+Deno.test("hb standby and hb maintenance on accept a time limit with --for, and reject an invalid duration", async () => {
   const set = statusDocumentOf({
     maintenance: true,
     nodes: [localNodeView(), peerView({ standby: true })],

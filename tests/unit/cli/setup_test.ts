@@ -127,7 +127,7 @@ Deno.test("hb setup's timers detect a fault within 2 s, with the same split-brai
   }
 });
 
-Deno.test("hb setup refuses unsuitable hosts before it changes any", async () => {
+Deno.test("if a host fails a check, hb setup prints the reason and changes no host", async () => {
   const cases: readonly (readonly [string, string, ShellReplies?])[] = [
     ["setup node1 node2 --vip 10.9.9.9", "no interface is in the subnet of 10.9.9.9"],
     ["setup node1 node2 --vip 192.168.1.2", "already in use on this host"],

@@ -28,7 +28,7 @@ const errors = (service: string, vip = ""): string =>
   )
     .join("\n");
 
-Deno.test("a health check defaults to the monitor's interval, and is unchanged after it is printed and parsed again", () => {
+Deno.test("a health check's interval defaults to the resource's monitor interval", () => {
   const { config } = parse('check = { http = "http://192.0.2.9/", status = 204 }');
   assertEquals(config?.resources[0]?.check, {
     http: "http://192.0.2.9/",

@@ -32,7 +32,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a cancelled or refused virtual IP start does not affect the other addresses in the same batch",
+  "if several virtual IPs start together, a cancelled or failed start does not affect the other addresses",
   async () => {
     await using spaces = await TestNamespaces.open(["host"], LAN);
     await using host = new NamespaceChild(spaces, "host");

@@ -253,7 +253,7 @@ Deno.test("the status port accepts only known Host headers, and accepts local cl
   await endpoint.close();
 });
 
-Deno.test("this host may always use the status port, and other clients only if the allow list has them", () => {
+Deno.test("the status port accepts remote clients only if they are in the allow list, but always accepts local clients", () => {
   const allowed = ["10.0.0.0/24", "fd00::/8"].flatMap((text) => parseIpNetwork(text) ?? []);
   const peer = (remote: string, local = "10.0.0.1") => connectionLimitKeyOf(remote, local, allowed);
   for (const own of ["127.0.0.1", "127.9.9.9", "::1", "::ffff:127.0.0.1", "10.0.0.1"]) {

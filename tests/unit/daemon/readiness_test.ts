@@ -97,7 +97,7 @@ for (const [name, expected, properties, ...lines] of CASES) {
   });
 }
 
-Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", () => {
+Deno.test("a standby node counts as able to start a virtual IP only if an interface in that subnet is up", () => {
   const { resources } = clusterConfig({ nodes: 2, alone: ["vip"], resource: { vip: VIP } });
   const reason = (up: boolean, address: string): string =>
     verifyVipInterfaces(resources, asNodeName("n1"), [{

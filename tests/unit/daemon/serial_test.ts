@@ -40,7 +40,7 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
   );
 });
 
-Deno.test("a short serial datagram may interrupt a fragmented one, and a datagram that loses a fragment is dropped", () => {
+Deno.test("a serial link reassembles a fragmented datagram even if other datagrams arrive between its fragments", () => {
   fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
     const pieces = encodeSerialFrames(long, 20);
     const [whole] = encodeSerialFrames(short) as [Uint8Array];

@@ -64,7 +64,7 @@ Deno.test("an incremental report updates, adds and removes resources in the stor
   assertEquals(reports.of(N1)?.version, 5);
 });
 
-Deno.test("a report delta is not applied if its base version is missing", () => {
+Deno.test("an incremental report is not applied if the report version that it builds on has not arrived", () => {
   const reports = new PeerReportStore();
   assertEquals(reports.take(N1, 1, message(2, 3, { a: 0 })), false);
   assertEquals(reports.of(N1), null);

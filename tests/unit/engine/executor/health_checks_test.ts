@@ -100,7 +100,7 @@ Deno.test("a health check that reaches its `fall` threshold counts as one resour
   assertEquals([...rig.order("a", "stop").running.values()][0]?.resumesService, true);
 });
 
-Deno.test("a stop sends SIGCONT to a service whose health check has never passed, but not to a healthy service", () => {
+Deno.test("if a service has never passed its health check, stopping it also sends SIGCONT, in case it is frozen", () => {
   const resumes = (rig: ExecutorRig) =>
     rig.order("a", "stop").running.values().find(({ action }) => action === "stop")?.resumesService;
   const [waiting, failing] = [answer(starting(), FAIL), answer(starting().tick(5000), FAIL)];
@@ -142,7 +142,7 @@ Deno.test("maintenance mode suspends the health check and discards the result of
   assertEquals(summary(answer(rig.tick().end(OK), PASS)), ["started", 0, "passing"]);
 });
 
-Deno.test("a start stops waiting for a health check that is removed, and adding a check does not restart the resource", () => {
+Deno.test("if a health check is removed from the configuration while a start waits for it, the start completes", () => {
   const rig = starting().configure(dummyResource("a")).tick();
   assertEquals(summary(rig), ["started", 0, undefined]);
   assertEquals(summary(answer(rig.configure(A), PASS)), ["started", 0, "passing"]);

@@ -163,7 +163,7 @@ Deno.test("parameters that an agent declares private are listed as secrets", () 
   assertEquals(agentTraitsFromMetadata(metadata.value).secrets, ["pin"]);
 });
 
-Deno.test("agentTraitsFromInitScript finds the PID file in an init script's comments and variables", () => {
+Deno.test("hb finds the path of a service's PID file in the comments and variables of its init script", () => {
   const pidFilesIn = (...lines: readonly string[]) =>
     agentTraitsFromInitScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
   assertEquals(pidFilesIn("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [

@@ -58,7 +58,7 @@ Deno.test("a queued operation can be withdrawn, but a running one cannot", () =>
   assertEquals(begin(workload, 1), []);
 });
 
-Deno.test("a concurrency limit of 0 begins no operation, and an infinite limit begins all", () => {
+Deno.test("the operation queue runs no operation with a concurrency limit of 0, and every operation with an infinite limit", () => {
   const workload = submitted(work(1, "start"), work(2, "probe"), work(3, "monitor"));
   assertEquals(begin(workload, 0), []);
   assertEquals(begin(workload, Infinity), [1, 2, 3]);

@@ -132,7 +132,7 @@ Deno.test("calls to one fence device run in sequence, and calls to different dev
   assertEquals(harness.calls.at(-1), "ipmi off n3");
 });
 
-Deno.test("a fence device's status action succeeds only if the node is off, while off and reboot succeed if the agent does", () => {
+Deno.test("a fence agent's status call counts as successful only if the agent reports that the node is off", () => {
   const judged = (action: FenceOrder["action"], outcome: FenceAgentResult): string => {
     const harness = new ExecutorHarness([ipmi]);
     harness.order(1, { action });
@@ -147,7 +147,7 @@ Deno.test("a fence device's status action succeeds only if the node is off, whil
   assertEquals(judged("off", { kind: "isOff" }).slice(0, 8), "1 failed");
 });
 
-Deno.test("a fence order fails immediately with a reason if this node cannot use the device", () => {
+Deno.test("if a node cannot use the requested fence device, it fails the fence request immediately and gives the reason", () => {
   const harness = new ExecutorHarness([
     device("others", { from: [n2] }),
     device("hand", { agent: { kind: "manual" } }),
@@ -325,7 +325,7 @@ Deno.test("the number of queued calls to a fence device and the length of each f
   assert(attempts.every(({ because }) => because.length === 1000));
 });
 
-Deno.test("a node refuses a fence order if the device would switch a node other than the target", () => {
+Deno.test("a node refuses a fence request if the device's configuration maps the target to a different node", () => {
   const harness = new ExecutorHarness([device("ipmi", { targets: { [n1]: "n1", [n2]: "n1" } })]);
   harness.order(1);
   const [attempt] = harness.fenceExecutor.report.attempts;

@@ -50,7 +50,7 @@ Deno.test("if the target's daemon restarts during a fence call, the new daemon d
   assertEquals(cluster.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
-Deno.test("if the target's daemon restarts between the calls of two fence devices, only its earlier generation counts as fenced", () => {
+Deno.test("if a node's daemon restarts between the calls to two fence devices, the new daemon does not count as fenced", () => {
   const cluster = new FencingSimulation([pdu1, pdu2]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -205,7 +205,7 @@ Deno.test("the back-off between failed fencing rounds doubles up to a minute", (
   assertEquals(failures.length, 1);
 });
 
-Deno.test("when a node no longer needs fencing, no further fence device is called, but a call in progress can still complete the fencing", () => {
+Deno.test("if a node no longer needs fencing, hb makes no new fence calls, but still accepts the result of a running call", () => {
   const cluster = new FencingSimulation([device("slow", { delay: { [n2]: 5000 } })]);
   cluster.needs = [need(n2)];
   cluster.run(4000);
@@ -309,7 +309,7 @@ Deno.test("a new DC waits for the previous DC's running call before it uses the 
   assertEquals(cluster.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
 });
 
-Deno.test("while a manual fence device waits for confirmation, lower fencing levels are retried and higher levels are not tried", () => {
+Deno.test("while a manual fence device waits for confirmation, hb retries the earlier fencing levels and does not try the later levels", () => {
   const hand = device("hand", { level: 2, agent: { kind: "manual" } });
   const last = device("last", { level: 3 });
   const cluster = new FencingSimulation([ipmi, hand, last], () => fails("no route to host"));
@@ -347,7 +347,7 @@ Deno.test("watchdog fencing does not succeed if the target becomes reachable aga
   assertEquals(cluster.results, []);
 });
 
-Deno.test("watchdog fencing fails if the watchdog was not armed or the target is reachable", () => {
+Deno.test("watchdog fencing fails if the target node had no armed watchdog or is still reachable", () => {
   const dog = device("dog", { agent: { kind: "watchdog" } });
   for (
     const [silentSince, watchdogOf, why] of [

@@ -50,7 +50,7 @@ Deno.test("one of three nodes keeps its lease while one peer receives its heartb
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2], true)), null);
 });
 
-Deno.test("one of three nodes loses its lease ¾ deadtime after it sent the last acknowledged heartbeat", () => {
+Deno.test("in a three-node cluster, a node's lease expires ¾ of deadtime after it sent its last acknowledged heartbeat", () => {
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2, 3])), ONE_WAY_EXPIRY);
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2, 3], true)), TWO_WAY_EXPIRY);
 });
@@ -61,7 +61,7 @@ Deno.test("one of five nodes needs acknowledgements from two peers to keep its l
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([3, 4, 5], true)), TWO_WAY_EXPIRY);
 });
 
-Deno.test("one of two nodes loses its lease if its peer keeps sending heartbeats but no longer acknowledges any", () => {
+Deno.test("in a two-node cluster, a node loses its lease if its peer still sends heartbeats but stops acknowledging", () => {
   const after = leaseLostAfter(2, dropHeartbeatsTo([2]));
   assert(
     after !== null && after >= ONE_WAY_EXPIRY && after <= ONE_WAY_EXPIRY + KEEPALIVE,

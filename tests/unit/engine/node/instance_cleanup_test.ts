@@ -7,7 +7,7 @@ import { assertEquals } from "@std/assert";
 import { asNodeName, asResourceId } from "../../../../src/model/mod.ts";
 import { Rig } from "./rig.ts";
 
-Deno.test("a cleanup of a unique clone's resource clears the failed stops of its instances", () => {
+Deno.test("if instances of a globally unique clone failed to stop, a cleanup of the cloned resource clears those failures", () => {
   const n1 = asNodeName("n1");
   const clone = '[[clone]]\nname = "workers"\nof = "worker"\nunique = true\nmax = 2\nnode_max = 2';
   const rig = Rig.settled({ nodes: 1, alone: ["worker"], more: [clone] });

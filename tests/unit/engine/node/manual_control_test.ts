@@ -142,7 +142,7 @@ Deno.test("a node that loses quorum stops a resource that was moved to it manual
   assertEquals(nodesRunning(rig, "db"), [n1]);
 });
 
-Deno.test("a passive node in maintenance does not block a failover to another node", () => {
+Deno.test("if a node in maintenance runs no resources, it does not block a failover between two other nodes", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
   command(rig, maintenance(n3, true));
   rig.crash(n1);
@@ -152,7 +152,7 @@ Deno.test("a passive node in maintenance does not block a failover to another no
 
 for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
   for (const end of [[to], [to, from]]) {
-    Deno.test(`a resource that was moved manually from ${from} is not reported as a split brain when maintenance ends on ${end}`, () => {
+    Deno.test(`if a resource was moved manually off ${from} during maintenance, ending maintenance on ${end} records no split brain`, () => {
       const rig = Rig.settled({ nodes: 3, groups: [`data: db prefer ${from}`] });
       for (const node of rig.names) command(rig, maintenance(node, true));
       rig.host(from).running.delete(DB);

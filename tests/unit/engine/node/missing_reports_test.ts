@@ -30,7 +30,7 @@ Deno.test("a cluster starts its resources with an MTU of 1280", () => {
   assertEquals(rig.names.flatMap((name) => warnings(rig, name)), []);
 });
 
-Deno.test("every node warns about missing reports until they arrive", () => {
+Deno.test("if a node's reports do not reach the DC, every node shows a warning until the reports arrive", () => {
   const rig = started(1000, [N3, N1], [N3, N2]);
   rig.run(3000);
   const before = epoch(rig);

@@ -145,7 +145,7 @@ Deno.test("a missing report is requested only once it can no longer be in transi
   assertEquals([asked(1900), asked(2400), asked(2500)], [2, 2, 3], "another one");
 });
 
-Deno.test("a fast operation is reported only when it ends, and a slow one also when it begins", () => {
+Deno.test("a node reports an operation as pending only if the operation is slow", () => {
   const reportedPendingStops = (slowest: number): number => {
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);

@@ -103,7 +103,7 @@ Deno.test("a single change after a quiet period is planned immediately", () => {
   assert(planner.plan([2], () => MEDIUM, instantAfter(NOW, 5)) !== null);
 });
 
-Deno.test("a small cluster is planned immediately after every change", () => {
+Deno.test("in a small cluster, the planner computes a new plan immediately after every change", () => {
   const planner = new Planner();
   planner.plan([1], () => SMALL, NOW);
   assert(planner.plan([2], () => SMALL, NOW) !== null);

@@ -54,7 +54,7 @@ const attributeOnN2 = (rig: Rig) =>
   rig.daemons.get(N2)!.node.clusterState(rig.now).nodes.find(({ name }) => name === N1)?.attributes
     .a;
 
-Deno.test("a full report is sent only once, even if it is requested again while in transit", () => {
+Deno.test("if a peer requests a full report again while the report is in transit, the node does not send it twice", () => {
   const rig = missOneReport(250);
   assert(rig.messagesSentBy(N2).filter(({ kind }) => kind === "want").length > 2);
   assertEquals([fullReports(rig), attributeOnN2(rig)], [1, "30"]);

@@ -140,7 +140,7 @@ Deno.test("clock skew changes the expiry time of a standby only while the node o
   assertEquals(endOf(-10 * MINUTE, [N2]), MINUTE, "never longer than requested");
 });
 
-Deno.test("a runtime setting no longer expires after an older hb version has overwritten it", () => {
+Deno.test("if an older hb version overwrites a runtime setting that has a time limit, the time limit no longer applies", () => {
   const timed = setSettingTimeLimit(
     setNodeStandby({}, N3, true, N1, 1000),
     standbySettingKey(N3),

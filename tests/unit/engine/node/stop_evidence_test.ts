@@ -193,7 +193,7 @@ Deno.test("a daemon that restarts without quorum stops its resources, even if cl
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("a resource is not started elsewhere until the node that kept it after a split brain has been probed", () => {
+Deno.test("if a split brain left a resource on a node whose daemon then restarts, the resource does not start elsewhere during the probe", () => {
   const rig = Rig.settled({ ...SHAPE, nodes: 2 });
   isolate(rig, N1);
   rig.run(5000);
@@ -226,7 +226,7 @@ Deno.test("a standby that shuts down cleanly in maintenance mode does not block 
   assertEquals(hostsOf(rig), [N1]);
 });
 
-Deno.test("an unmanaged resource does not delay the failover of another", () => {
+Deno.test("if a node crashes, its unmanaged resource does not delay the failover of its managed resource", () => {
   const rig = cluster({ groups: [...SHAPE.groups, "web: vip prefer n1"] });
   command(rig, N2, manage(false));
   rig.crash(N1);

@@ -159,7 +159,7 @@ Deno.test("a node does not count as fenced just because its SCSI key is missing,
   assertEquals([keys(rig), rig.runsOn(N2)], [[], []]);
 });
 
-Deno.test("with storage fencing, a failed stop blocks the resource unless a fencing level has a power device", () => {
+Deno.test("with storage fencing, a resource that fails to stop is recovered elsewhere only if a power fence device is also configured", () => {
   for (const [more, expected] of [[[], []], [[`${POWER}\nlevel = 2`], ALL]] as const) {
     const rig = settled(2, [DISK, ...more]);
     failStops(rig, N1);
@@ -252,7 +252,7 @@ const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = 
   (rig) => rig.external.repair(),
 ];
 
-Deno.test("random faults never let two nodes write to the shared disk, and the cluster recovers", () => {
+Deno.test("with storage fencing, random faults never let two nodes write to the shared disk, and the cluster recovers afterwards", () => {
   for (let seed = 1; seed <= Number(Deno.env.get("FUZZ") ?? 6); seed++) {
     const rig = settled(2 + seed % 2, [DISK], [`wait_for_all = ${seed % 4 === 0}`], seed);
     const random = new Random(seed);

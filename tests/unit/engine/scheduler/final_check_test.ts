@@ -40,7 +40,7 @@ Deno.test("the planner's final safety check returns a safe plan unchanged", () =
   assertStrictEquals(withholdUnsafeActions(plan, liveSchedulerInput(MOVING), MOVING), plan);
 });
 
-Deno.test("a start that does not wait for the stop on the old node is removed from the plan, together with its dependent actions", () => {
+Deno.test("if a start does not wait for the resource's stop on its old node, the planner removes that start and its dependent actions", () => {
   const actions = computePlan(MOVING).actions
     .map((action) => action.id === "start vip on n2" ? { ...action, after: [] } : action);
   assertEquals(remaining(actions, MOVING), ["stop nginx on n1", "stop vip on n1"]);

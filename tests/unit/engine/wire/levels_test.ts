@@ -132,7 +132,7 @@ Deno.test("all nodes decode every heartbeat in any order of upgrades and downgra
   }));
 });
 
-Deno.test("a heartbeat that may be a replay can lower the negotiated protocol level, but only a verified one can raise it", () => {
+Deno.test("a heartbeat that may be a replay can lower the negotiated protocol level, but cannot raise it", () => {
   const own = { version: null, ...NEW };
   const common = new ProtocolLevelNegotiation(own, new Set([N2]));
   common.note(N2, NEW, false);

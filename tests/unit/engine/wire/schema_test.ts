@@ -23,7 +23,7 @@ for (const { kind, schema } of kinds) {
     ));
 }
 
-Deno.test("the golden schemas match the set of message kinds", () => {
+Deno.test("every message kind has a golden schema file, and every golden message schema has a message kind", () => {
   const known = goldenSchemas().filter((name) => name.startsWith("message_"));
   assertEquals(known, kinds.map(({ kind }) => `message_${kind}`).sort());
 });

@@ -43,7 +43,7 @@ Deno.test("Pacemaker's commands edit cluster.toml", async () => {
   );
 });
 
-Deno.test("a refused command names the cause and changes nothing", async () => {
+Deno.test("if hb refuses a crm or crm_resource command, it prints the cause and changes nothing", async () => {
   for (
     const [typed, expected, cause] of [
       ["crm configure property maintenance-mode=true zork=1", 1, "the property zork"],
