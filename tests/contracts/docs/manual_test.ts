@@ -26,7 +26,7 @@ function isBroken(target: string, page: string): boolean {
   return url.hash !== "" && !headingAnchors(Deno.readTextFileSync(url)).includes(url.hash.slice(1));
 }
 
-Deno.test("relative links and anchors resolve", () => {
+Deno.test("every relative link in the manual points to an existing file and anchor", () => {
   const broken = PAGES.flatMap((page) =>
     linkTargets(readPage(page)).filter((target) => isBroken(target, page))
       .map((target) => `${page}: ${target}`)

@@ -100,7 +100,7 @@ Deno.test("hb check --against lists under one heading the changes that each node
   ]);
 });
 
-Deno.test("adding a node is always safe, but removing one is safe only after hb has stopped on it", async () => {
+Deno.test("hb check --against reports adding a node as safe, and removing a node as safe only if hb is stopped there", async () => {
   const three = toml({ nodes: ["n1", "n2", "n3"] });
   const added = await check(toml(), three, running(statusDocumentOf()));
   assertEquals(added.code, 0);
@@ -230,7 +230,7 @@ Deno.test("hb check --against lists an earlier configuration change that is stil
   assertMatch(compared, /Pending change, .*\n {4}nodes\n {4}deadtime$/);
 });
 
-Deno.test("hb check --against names a stopped resource that is added or removed", async () => {
+Deno.test("hb check --against lists an added or removed resource even if its target role is stopped", async () => {
   const more = '[[resource]]\nname = "spare"\nagent = "systemd:spare"\ntarget_role = "stopped"';
   assertStringIncludes((await check(toml(), toml({ more }))).compared, "resource spare is added");
   assertStringIncludes((await check(toml({ more }), toml())).compared, "resource spare is removed");

@@ -52,7 +52,7 @@ Deno.test("hb check prints a short summary of split-brain protection after the w
   assertStringIncludes(fenced.text, "Split-brain protection: covers all 8 types of fault.");
 });
 
-Deno.test("hb check prints errors about this host before warnings, and then omits the split-brain summary", async () => {
+Deno.test("if hb check finds an error about this host, it prints the error before the warnings and omits the split-brain summary", async () => {
   const { text } = await check(toml(["a", "b"]), "--node", "n1");
   assertMatch(text, /^.*: error: .*\n(.*: warning: .*\n)+\/c\.toml: 1 error, \d warnings?$/);
 });
@@ -70,7 +70,7 @@ Deno.test("hb check --verbose shows the split-brain guarantee for a fault, with 
   assertEquals(invalid.text.includes("split brain possible"), false);
 });
 
-Deno.test("--verbose shows the worst-case failover time beside the last measured times", async () => {
+Deno.test("hb check --verbose shows the worst-case time of each failover step beside its last measured time", async () => {
   const started = { kind: "operation", resource: "vip", action: "start", good: true, took: 31 };
   const kept = [
     started,

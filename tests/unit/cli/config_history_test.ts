@@ -58,7 +58,7 @@ Deno.test("hb config history lists each revision and names those that are missin
   });
 });
 
-Deno.test("if two configuration revisions have the same number, the superseded one stays available under a label such as 2.2", async () => {
+Deno.test("if two configuration revisions have the same number, hb config history lists the superseded revision under a label such as 2.2", async () => {
   for (const next of [2, 3]) {
     const revisions: readonly Stored[] = [...stored(1), [
       revisionOf(2, { digest: "lost" }),

@@ -231,7 +231,7 @@ Deno.test("the preview of a new clone names the node that gets an instance", asy
   assertMatch(world.printed.join("\n"), /a:\d: start n1/);
 });
 
-Deno.test("hb clone remove drops the operations that need a promotable clone", async () => {
+Deno.test("hb clone remove also deletes the resource's operations that apply only to a promoted instance", async () => {
   const text = await after(
     `${EMPTY}${resource("db")}operation = [
   { name = "monitor", role = "promoted", interval = "9s" },

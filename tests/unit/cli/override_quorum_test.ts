@@ -39,7 +39,7 @@ Deno.test("if a lone node lacks quorum, hb fence confirm --override-quorum start
   }
 });
 
-Deno.test("--override-quorum waits for a daemon that has just started", async () => {
+Deno.test("if the daemon has just started, hb fence confirm --override-quorum waits and then starts the resources", async () => {
   const output = await hb(alone(10), n1, `${COMMAND} --yes`);
   assertMatch(output, /^\[0\] hb has just started.*web runs on n1/s);
 });

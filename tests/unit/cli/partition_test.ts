@@ -72,7 +72,7 @@ Deno.test("hb stop does not report success while an unfenced node may run the re
   }
 });
 
-Deno.test("if the two nodes receive conflicting commands during a partition, the later command wins once it heals", async () => {
+Deno.test("if two partitioned nodes accept conflicting commands, the later command wins after the network partition ends", async () => {
   for (
     const [earlier, later] of [["stop web", "start web"], ["ban web n1", "clear web"], [
       "unmanage web --no-wait",

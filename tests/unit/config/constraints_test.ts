@@ -48,7 +48,7 @@ Deno.test("a location with a node and a score gets a generated name and default 
   }]);
 });
 
-Deno.test("a location can use a rule, a score attribute and a role", () => {
+Deno.test("a location constraint can use a rule, a score attribute and a role", () => {
   const { locations } = read(`
 [[location]]
 name = "where-it-is-furthest"
@@ -120,7 +120,7 @@ Deno.test("a colocation's score defaults to INFINITY", () => {
   ]);
 });
 
-Deno.test("then_action defaults to start, even if the first action is promote and the second resource is not promotable", () => {
+Deno.test("an order constraint's second action defaults to start, even if its first action is promote", () => {
   const { orders } = read(`
 [[order]]
 first = "a"
@@ -191,7 +191,7 @@ score = 50
   );
 });
 
-Deno.test("an order that names a tag becomes an order between resource sets", () => {
+Deno.test("an order constraint that refers to a tag becomes an order constraint between resource sets", () => {
   const { orders, orderSets } = read('[[order]]\nfirst = "dbs:promote"\nthen = "both"\n');
   assertEquals(orders, []);
   assertEquals(
@@ -204,7 +204,7 @@ Deno.test("an order that names a tag becomes an order between resource sets", ()
   );
 });
 
-Deno.test("generated constraint names differ from each other and from the names set in the file", () => {
+Deno.test("each generated constraint name is unique, and avoids the names that cluster.toml sets", () => {
   const order = '[[order]]\nfirst = "a"\nthen = "b"\n';
   const { orders } = read(`${order}kind = "optional"\n${order}name = "order-a-then-b"\n${order}`);
   assertEquals(orders.map(({ id }) => id), [

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { acceptsTcpConnection, fetchText } from "../../../src/host/mod.ts";
 import { freePort } from "./free_port.ts";
 
-Deno.test("the client detects an open port, reads a body, and reports status 503 and a refused connection", async () => {
+Deno.test("the TCP and HTTP client helpers distinguish a successful request, status 503 and a refused connection", async () => {
   const port = freePort();
   const server = Deno.serve(
     { hostname: "127.0.0.1", port, onListen: () => {} },

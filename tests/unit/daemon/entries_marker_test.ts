@@ -20,7 +20,7 @@ const stateOf = (nodes: SavedState["nodes"]): SavedState => ({
   nodes,
 });
 
-Deno.test("a failed write of state.json invalidates the saved records of nodes until the next successful write", async () => {
+Deno.test("if a write of state.json fails, the next daemon ignores the file's outdated records of peer generations", async () => {
   const directory = await Deno.makeTempDir();
   const left = { [N1]: { generation: 5, ending: "left" } } as const;
   const returned = { [N1]: { generation: 6 } };

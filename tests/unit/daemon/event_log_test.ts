@@ -44,7 +44,7 @@ Deno.test("a write failure is reported once, and the events remain in memory", a
   assertEquals([warnings.length, log.list().length], [1, 2]);
 });
 
-Deno.test("the tail of the event log includes the events that could not be written to disk", async () => {
+Deno.test("if an event cannot be written to disk, EventLog.tail still returns it", async () => {
   const log = new EventLog("/nowhere", asNodeName("n1"), () => {});
   log.add({ kind: "left" }, 1);
   const { lines } = await log.tail();

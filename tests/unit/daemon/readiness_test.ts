@@ -92,7 +92,7 @@ const CASES: readonly (readonly [string, RegExp, string, ...string[]])[] = [
 ];
 
 for (const [name, expected, properties, ...lines] of CASES) {
-  Deno.test(`readiness verification gives the expected verdict for ${name}`, async () => {
+  Deno.test(`the check whether a standby node could start a resource: ${name}`, async () => {
     assertMatch(await verdict(properties, ...lines), expected);
   });
 }

@@ -57,7 +57,7 @@ Deno.test("a serial link reassembles a fragmented datagram even if other datagra
   }));
 });
 
-Deno.test("the frame reader recovers from noise and loses at most one datagram", () => {
+Deno.test("after noise on a serial link, the receiver loses at most one datagram", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
     const reader = new SerialFrameReader();
     reader.take(noise);

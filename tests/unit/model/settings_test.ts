@@ -44,7 +44,7 @@ Deno.test("mergeRuntimeSettings is commutative, associative and idempotent", () 
   }));
 });
 
-Deno.test("a new write to a setting wins over all earlier values that the writing node has seen, whatever the merge order", () => {
+Deno.test("a node's new value for a runtime setting wins over every value that the node already had, in any merge order", () => {
   fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
     const mine = withRuntimeSetting(seen, key, "on", asNodeName("n2"), wall);
@@ -88,7 +88,7 @@ Deno.test("dropInvalidOrExcessSettings drops invalid settings, and the oldest on
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 
-Deno.test("withRuntimeSetting caps the new timestamp at MAX_LOGICAL_TIMESTAMP if an existing timestamp is out of range", () => {
+Deno.test("if a runtime setting has an out-of-range timestamp, overwriting the setting caps the new timestamp at MAX_LOGICAL_TIMESTAMP", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
   const { stamp } = withRuntimeSetting(
     forged,

@@ -150,7 +150,7 @@ Deno.test("the stored fencing report is kept if a report delta omits it", () => 
   assertEquals(reports.of(N1)?.fencing, fencing);
 });
 
-Deno.test("a report delta merges node attributes, and a null value deletes an attribute", () => {
+Deno.test("an incremental report updates only the node attributes that it lists, and a null value deletes an attribute", () => {
   const reports = new PeerReportStore();
   const sendAttributes = (
     base: number,

@@ -107,7 +107,7 @@ Deno.test("if a service has never passed its health check, stopping it also send
   assertEquals([waiting, failing, started()].map(resumes), [true, true, undefined]);
 });
 
-Deno.test("with on_fail = ignore, a failed resource recovers when its health check passes, even without a monitor", () => {
+Deno.test("with on_fail = ignore and no monitor, a failed resource counts as started again once its health check passes", () => {
   const rig = started({ ...A, monitors: [], onFail: { monitor: "ignore" } });
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 0, "failing"]);
   assertEquals(summary(answer(rig, PASS)), ["started", 0, "passing"]);

@@ -241,7 +241,7 @@ Deno.test("the fencing history survives a restart, and an interrupted call count
   assertEquals(harness.calls, []);
 });
 
-Deno.test("the fencing report stays the same object until it changes", () => {
+Deno.test("the fence executor returns the same report object until the report's content changes", () => {
   const harness = new ExecutorHarness([ipmi]);
   const before = harness.fenceExecutor.report;
   harness.fenceExecutor.tick(harness.at());

@@ -135,7 +135,7 @@ Deno.test("a node that is alone in its partition fences itself only if an admini
   assertEquals(cluster.calls, ["n1: ipmi reboot n1"]);
 });
 
-Deno.test("a fence call counts as failed if the node that runs the fence agent is lost, even if the agent later succeeds", () => {
+Deno.test("if the node that runs a fence agent is lost, the fence call counts as failed even if the agent later succeeds", () => {
   const cluster = new FencingSimulation([{ ...ipmi, from: [n3], retries: 1 }]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -252,7 +252,7 @@ Deno.test("an administrator's fence request skips the delay", () => {
   assertEquals(cluster.calls, ["n1: slow off n2"]);
 });
 
-Deno.test("an administrator's fence request clears the error of earlier attempts", () => {
+Deno.test("if an administrator requests fencing, hb clears the error that earlier fencing attempts left", () => {
   const cluster = new FencingSimulation([ipmi], () => fails("no route to host"));
   const problem = () => cluster.fencer.progress[0]?.problem ?? null;
   cluster.needs = [need(n2)];

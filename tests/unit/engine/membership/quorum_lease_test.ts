@@ -55,7 +55,7 @@ Deno.test("in a three-node cluster, a node's lease expires ¾ of deadtime after 
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2, 3], true)), TWO_WAY_EXPIRY);
 });
 
-Deno.test("one of five nodes needs acknowledgements from two peers to keep its lease", () => {
+Deno.test("in a five-node cluster, a node needs acknowledgements from two peers to keep its lease", () => {
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([2, 3])), null);
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([2, 3, 4])), ONE_WAY_EXPIRY);
   assertEquals(leaseLostAfter(5, dropHeartbeatsTo([3, 4, 5], true)), TWO_WAY_EXPIRY);
@@ -69,7 +69,7 @@ Deno.test("in a two-node cluster, a node loses its lease if its peer still sends
   );
 });
 
-Deno.test("in a two-node cluster, a node keeps its lease after a two-way link failure, because its peer may be off", () => {
+Deno.test("in a two-node cluster, a node keeps its lease if the link fails in both directions, because its peer may be powered off", () => {
   assertEquals(leaseLostAfter(2, dropHeartbeatsTo([2], true)), null);
 });
 

@@ -10,7 +10,7 @@ const at = (minutes: number) => instant(minutes * MINUTE);
 const last = (gaps: RecentHeartbeatGaps, count: number, now: number) =>
   gaps.list(at(now)).slice(-count);
 
-Deno.test("the longest heartbeat gap of each minute is kept for an hour", () => {
+Deno.test("hb records the longest gap between heartbeats for each minute, and keeps the records for an hour", () => {
   const gaps = new RecentHeartbeatGaps();
   gaps.note(instant(1000), instant(2000));
   gaps.note(instant(2000), instant(4500));

@@ -23,7 +23,7 @@ const warnings = (rig: LossyRig, name: NodeName): readonly string[] =>
 const epoch = (rig: LossyRig): number | undefined =>
   rig.daemons.get(N1)!.node.snapshot(rig.now).epoch?.counter;
 
-Deno.test("a cluster starts its resources with an MTU of 1280", () => {
+Deno.test("if the network's MTU is 1280, the cluster starts its resources without a warning", () => {
   const rig = started(1280, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
   rig.run(8000);
   assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);

@@ -65,7 +65,7 @@ Deno.test("if the input changes while a large plan is being computed, the planne
   assert(planner.continuePlanning(NOW));
 });
 
-Deno.test("a change of quorum restarts the computation of a large plan, but only a limited number of times", () => {
+Deno.test("if quorum changes while a large plan is being computed, the planner starts over, but only a limited number of times", () => {
   const planner = new Planner();
   const gone = (round: number) => ({ ...LARGE, quorum: round % 2 === 0 });
   assertEquals(planner.plan([0], () => gone(0), NOW), null);
@@ -77,7 +77,7 @@ Deno.test("a change of quorum restarts the computation of a large plan, but only
   assert(planner.plan([5], () => gone(5), NOW) !== null);
 });
 
-Deno.test("the previous plan is reused if a change is reverted", () => {
+Deno.test("if the planner's input changes and then changes back, the planner reuses the previous plan", () => {
   const planner = new Planner();
   const { plan } = finish(planner, [1]);
   assertEquals(planner.plan([2], () => LARGE, instantAfter(LONG_AFTER, 1000)), null);
@@ -86,7 +86,7 @@ Deno.test("the previous plan is reused if a change is reverted", () => {
   assertEquals(planner.deadline(LONG_AFTER), NEVER);
 });
 
-Deno.test("changes within a few milliseconds of a plan are batched into one new plan", () => {
+Deno.test("if several changes arrive within a few milliseconds after a plan, the planner computes one new plan for all of them", () => {
   const planner = new Planner();
   const plan = planner.plan([1], () => MEDIUM, NOW);
   assertEquals(planner.plan([2], () => MEDIUM, instantAfter(NOW, 1)), null);
@@ -109,7 +109,7 @@ Deno.test("in a small cluster, the planner computes a new plan immediately after
   assert(planner.plan([2], () => SMALL, NOW) !== null);
 });
 
-Deno.test("continuous changes are planned at a limited rate", () => {
+Deno.test("if the cluster state changes continuously, the planner limits how often it computes a new plan", () => {
   const planner = new Planner();
   let plans = 0;
   let last: TransitionPlan | null = null;

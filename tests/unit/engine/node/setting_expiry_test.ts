@@ -116,7 +116,7 @@ function follower(settings: RuntimeSettingsByKey, ahead: number, members: readon
   return new RuntimeSettingExpirer(N2, { settings }, leadership, wall);
 }
 
-Deno.test("clock skew changes the expiry time of a standby only while the node on which it was requested is offline", () => {
+Deno.test("clock skew affects when a timed standby expires only if the node that accepted the command is offline", () => {
   const key = standbySettingKey(N3);
   const settings = setSettingTimeLimit(
     setNodeStandby({}, N3, true, N1, 1000),

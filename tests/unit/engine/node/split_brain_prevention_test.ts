@@ -89,7 +89,7 @@ Deno.test("a partitioned DC that regains contact with only a standby node causes
   }
 });
 
-Deno.test("a member's outdated claim that the active node is dead does not allow a takeover", () => {
+Deno.test("if the DC has a peer's outdated report that the active node is dead, it causes no split brain", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(memberRegainsActiveNode(silence), [], `after ${silence} ms`);
   }
@@ -132,7 +132,7 @@ function returnDuringPartition(outage: number): readonly string[] {
   });
 }
 
-Deno.test("a node that shut down and returned during a partition is not assumed to be offline", () => {
+Deno.test("if a node shuts down and restarts during a network partition, a peer that missed the restart causes no split brain", () => {
   for (const outage of [100, 200, 300, 400, 500, 600]) {
     assertEquals(returnDuringPartition(outage), [], `unreachable for ${outage} ms`);
   }

@@ -111,7 +111,7 @@ for (const [mode, begin, end] of MODES) {
     });
   }
 
-  Deno.test(`a resource that was moved manually during ${mode} is not started again`, () => {
+  Deno.test(`if a resource is moved manually to a node that becomes unreachable, ending ${mode} does not start a second instance`, () => {
     const rig = cluster();
     command(rig, N1, begin);
     rig.host(N1).running.delete(DB);
@@ -245,7 +245,7 @@ Deno.test("in maintenance mode, resources keep running if all daemons stop and o
 });
 
 for (const node of [null, N1]) {
-  Deno.test(`a daemon leaves its resources running if it loads a state that hb 0.1.0 saved during maintenance of ${node ?? "all"}`, () => {
+  Deno.test(`a daemon leaves its resources running if it loads a state file that hb 0.1.0 saved in maintenance mode (nodes: ${node ?? "all"})`, () => {
     const rig = cluster();
     command(rig, N2, maintenance(true, node));
     stopDaemons(rig, N1);
@@ -302,7 +302,7 @@ Deno.test("a new resource does not start before all nodes have probed it, even i
 });
 
 for (const outdated of [N2, N3]) {
-  Deno.test(`the status names ${outdated} if its older configuration delays a new resource`, () => {
+  Deno.test(`if a new resource cannot start because ${outdated} has not reloaded the configuration, the status names that node`, () => {
     const rig = cluster({ groups: ["web: vip"] });
     const file = clusterConfig({ ...SHAPE, groups: ["web: vip", ...SHAPE.groups] });
     for (const name of rig.names) if (name !== outdated) rig.reload(name, file);

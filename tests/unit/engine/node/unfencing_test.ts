@@ -114,7 +114,7 @@ Deno.test("a node that was cut off from storage stops its resources when it rejo
   assertEquals([rig.runsOn(N1), keys(rig), stops(rig, N2)], [[], [N1, N2], 0]);
 });
 
-Deno.test("a storage-fenced node that cannot stop its resources stays fenced", () => {
+Deno.test("if a node that was fenced from storage cannot stop its resources, it does not regain storage access", () => {
   const rig = settled(3);
   failStops(rig, N1);
   isolate(rig, N1);
@@ -209,7 +209,7 @@ Deno.test("if a node is cut off from storage during maintenance mode, its resour
   assertEquals(writers(rig), [N2]);
 });
 
-Deno.test("an administrator can unfence a node whose peer has shut down", () => {
+Deno.test("if the disk loses its SCSI keys after the peer has shut down, hb fence confirm restores the remaining node's storage access", () => {
   const rig = settled(2, [`${DISK}\nmonitor = "1s"`]);
   rig.sendInput(N2, { kind: "leave" });
   rig.run(3000);

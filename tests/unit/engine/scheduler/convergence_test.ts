@@ -110,7 +110,7 @@ function chainOfPromotions(): ScheduleInput {
   };
 }
 
-Deno.test("a resource is reported as blocked instead of being started if the next plan would stop it again", () => {
+Deno.test("if the next plan would stop a resource again, the planner does not start it and reports it as blocked", () => {
   const input = chainOfPromotions();
   const { actions, blocked } = computePlan(input);
   assertEquals(actions.map(({ id }) => id), []);

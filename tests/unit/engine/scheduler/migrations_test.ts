@@ -101,7 +101,7 @@ Deno.test("after a failed migrate_from, the resource stops on both nodes before 
   assertEquals(actions.at(-1), "start n2 after 2");
 });
 
-Deno.test("after a failed migration to a node that already runs the resource, each node gets one stop", () => {
+Deno.test("if a live migration fails and the target already runs the resource, the plan stops the resource once on each node", () => {
   const input = moved({ ...LEFT, state: "failed" }, RUNS);
   const kept = { ...input, kept: { [asUnitName("vm")]: N1 } };
   assertEquals(planViolations(computePlan(kept), kept), []);

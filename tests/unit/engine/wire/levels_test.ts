@@ -30,7 +30,7 @@ const anyLevels: fc.Arbitrary<SupportedProtocolLevels> = fc.tuple(
 )
   .map(([lowest, more]) => ({ lowest, highest: lowest + more }));
 
-Deno.test("the negotiated protocol level is the highest that all peers are known to read", () => {
+Deno.test("a node uses the highest protocol level that it and all its peers are known to support", () => {
   const heard = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
   fc.assert(fc.property(anyLevels, heard, (own, heartbeats) => {
     const peers = others(N1);

@@ -177,7 +177,7 @@ Deno.test("notify scripts keep their order, arguments, user and hosts", () => {
   assertEquals(notifyScripts.map(({ appendState }) => appendState), [false, true, true]);
 });
 
-Deno.test("virtual_server blocks are copied unchanged to a file for a cloned keepalived checker", () => {
+Deno.test("hb convert copies virtual_server blocks unchanged into a file for keepalived --check, which runs as a clone", () => {
   const server = (port: number): string =>
     `virtual_server 192.0.2.80 80 {\n real_server 192.0.2.3 ${port} {\n  regex "a{2} #"\n }\n}`;
   const { attachments: [file, unit], clones, colocations } = complete({
@@ -192,7 +192,7 @@ Deno.test("virtual_server blocks are copied unchanged to a file for a cloned kee
   assertStringIncludes(differing?.text ?? "", "@n2  real_server 192.0.2.3 82 {");
 });
 
-Deno.test("preempt_delay becomes failback_delay, unless keepalived ignores it", () => {
+Deno.test("hb convert turns preempt_delay into failback_delay, except with nopreempt or state MASTER, which make keepalived ignore it", () => {
   const delayOf = (lines: string) => complete({ vrrp_instance: lines }).failbackDelay;
   assertEquals(delayOf("preempt_delay 300"), 300_000);
   assertEquals(delayOf("state MASTER\npreempt_delay 300"), null);

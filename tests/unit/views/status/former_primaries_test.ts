@@ -50,7 +50,7 @@ Deno.test("the status does not advise resynchronizing while no node is promoted"
   );
 });
 
-Deno.test("the status does not advise resynchronizing a crashed PostgreSQL standby, a running instance or a MySQL resource", () => {
+Deno.test("hb status does not suggest pg_rewind for a crashed PostgreSQL standby, a running instance or a MySQL resource", () => {
   const history = [operationEntry({ action: "demote" }), operationEntry()];
   assertEquals(
     adviceFor(reportOnNode(n1, "stopped", { lastFailure: FAILED_MONITOR, history })),

@@ -78,7 +78,7 @@ Deno.test("IPv6 rings are converted; rings with host names or missing addresses 
   assertMatch(reported(converted("", partial)), /left ring1_addr/);
 });
 
-Deno.test("unsupported, unknown and invalid settings are reported at their line", () => {
+Deno.test("hb convert reports unsupported, unknown and invalid corosync.conf settings with their line numbers", () => {
   for (
     const [name, line, fate] of [
       ["quorum", "auto_tie_breaker: 1", "left"],
