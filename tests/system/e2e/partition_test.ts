@@ -28,7 +28,7 @@ const SEEN = 500;
 const TC = { tc: "iproute2" };
 
 scenarioServedByN1(
-  "a split brain ends with one active node, and is reported, after a partition is repaired",
+  "after a network partition ends, hb logs the split brain and leaves only one node active",
   {},
   async (stage) => {
     const { lab, n1, n2, probe, holding } = stage;
@@ -71,7 +71,7 @@ scenarioServedByN1(
 );
 
 scenarioServedByN1(
-  "a lost carrier is detected immediately, and the split brain ends when it returns",
+  "if a node's interface loses carrier, hb reports the link as down, and ends the split brain once carrier returns",
   {},
   async (stage) => {
     const { lab, n1, probe, holding } = stage;

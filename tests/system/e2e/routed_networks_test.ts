@@ -155,7 +155,7 @@ esac
 `;
 
 scenario(
-  "with floating-ip.toml, a failed cloud API call to claim the address is reported and retried, and causes no move",
+  "with floating-ip.toml, if the cloud API fails to assign the address, hb warns and retries without moving the resource",
   {
     networks: 2,
     needs: NGINX,

@@ -48,7 +48,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   return { code, output: [...world.printed, ...world.complaints].join("\n") };
 }
 
-Deno.test("hb config history lists each revision and names those that are missing on this node", async () => {
+Deno.test("hb config history lists the stored revisions, and the numbers of the revisions that this node lacks", async () => {
   const { output } = await hb("history", stored(2, 3, 7));
   assertMatch(output, /^3 +2023-11-1\d \d\d:\d\d:20 +alice \(uid 1001\) +n2 +change 3$/m);
   assertStringIncludes(output, "Revisions missing on this node: 1, 4-6\n");

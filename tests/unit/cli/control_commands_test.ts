@@ -109,7 +109,7 @@ Deno.test("hb move succeeds without a request if the resource already runs on th
   assertEquals([code, said, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);
 });
 
-Deno.test("hb move fails and prints the cause if the resource returns to its original node", async () => {
+Deno.test("if a resource fails on the target node and moves back, hb move fails and prints the cause", async () => {
   const failed = reportOnNode(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const back = statusDocumentOf({
     units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started"), failed))],
@@ -159,7 +159,7 @@ Deno.test("hb standby reports an unknown node and lists the known nodes", async 
   ]);
 });
 
-Deno.test("hb move reports what blocks it if it times out", async () => {
+Deno.test("if hb move times out, it prints why the resource is blocked", async () => {
   const blocked = statusDocumentOf({
     units: [unitViewOf(webResourcesOn(reportOnNode(n1, "started")), { blocked: "n2 is late" })],
   });

@@ -90,7 +90,7 @@ nodes = ["n1", "n2"]
   );
 });
 
-Deno.test("adding and removing groups and clones keeps their resources", async () => {
+Deno.test("adding or removing a group or clone does not delete the resources in it", async () => {
   const grouped = await after(
     ABC,
     "group add old c",

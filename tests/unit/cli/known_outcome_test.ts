@@ -49,7 +49,7 @@ Deno.test("hb start and hb restart report a start that fails on every node", asy
   }
 });
 
-Deno.test("hb move reports that no other instance can be promoted", async () => {
+Deno.test("if no other instance of a clone can be promoted, hb move fails without waiting for its timeout", async () => {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
   const rig = Rig.settled({ nodes: 2, alone: ["db"], more });
   rig.sendRequest(n1, {

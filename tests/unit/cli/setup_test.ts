@@ -70,7 +70,7 @@ Deno.test("the README's hb setup command prints its planned steps and changes no
   await expect(1, line, "add --yes\nNothing was changed");
 });
 
-Deno.test("hb setup adapts the generated configuration and its steps to the service and the hosts", async () => {
+Deno.test("hb setup generates resources, health checks and interface names that match its arguments and the hosts", async () => {
   const cases: readonly (readonly [string, string, ShellReplies?])[] = [
     [VIP, 'members = ["vip"]'],
     [WEB, 'interfaces = { "node2.example.com" = "eth2" }'],

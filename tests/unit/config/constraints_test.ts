@@ -150,7 +150,7 @@ kind = "serialize"
   ]);
 });
 
-Deno.test("an order can relate two different actions of the same clone", () => {
+Deno.test("an order constraint can order two actions of the same clone, such as start before promote", () => {
   const text = '[[order]]\nfirst = "dbs:start"\nthen = "dbs:promote"\n';
   assertEquals(read(text).orders[0]?.thenAction, "promote");
   const config = read(text);
@@ -244,7 +244,7 @@ kind = "optional"
   assertEquals(colocations.length, 5);
 });
 
-Deno.test("an order cycle through 1,000 resources is reported in one short message", () => {
+Deno.test("a cycle of 1,000 order constraints is reported in one short message", () => {
   const chain = Array.from(
     { length: 1000 },
     (_, index) =>

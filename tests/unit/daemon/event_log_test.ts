@@ -53,7 +53,7 @@ Deno.test("if an event cannot be written to disk, EventLog.tail still returns it
 });
 
 Deno.test(
-  "the tail of the event log spans the current and the rotated file, has each line once, and reports if it is truncated",
+  "EventLog.tail returns each line of the rotated and current files once, and indicates if it omitted older lines",
   OPEN,
   async () => {
     const directory = await Deno.makeTempDir();

@@ -112,7 +112,7 @@ Deno.test("a standby node counts as able to start a virtual IP only if an interf
   assertMatch(reason(true, "192.0.2.10/24"), /no interface on this host is in the subnet/);
 });
 
-Deno.test("readiness verification is requested at startup and every minute until shutdown", () => {
+Deno.test("the daemon schedules the check whether its node could start each resource at startup and then every minute", () => {
   const timers = new Map<number, () => void>();
   using _set = stubProperty(globalThis, "setInterval", (callback: () => void, interval: number) => {
     timers.set(interval, callback);

@@ -159,7 +159,8 @@ Deno.test("a link with a missing serial device is reported as down and counts se
 });
 
 Deno.test({
-  name: "a delayed daemon reads queued serial data before it sends its next heartbeat",
+  name:
+    "a serial link can return received datagrams synchronously, even while the event loop is blocked",
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>

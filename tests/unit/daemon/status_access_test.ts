@@ -59,7 +59,7 @@ async function ask(
   return [answer.status, await answer.text()];
 }
 
-Deno.test("the status requires the token, but health endpoints answer without it", () =>
+Deno.test("if a token is configured, the status page, API and metrics require it, but the health check endpoints do not", () =>
   withPort(async (port) => {
     assertMatch((await ask(port, "/", `Bearer ${TOKEN}`))[1], /Cluster Summary/);
     assertMatch((await ask(port, "/", `Basic ${btoa(`any:${TOKEN}`)}`))[1], /Cluster Summary/);

@@ -21,7 +21,7 @@ const CLIENT = `import { openRootShell } from ${JSON.stringify(MODULE)};
 console.log((await openRootShell("localhost")).ok);`;
 
 for (const [signal, target] of [["SIGINT", "group"], ["SIGKILL", "process"]] as const) {
-  Deno.test(`${signal} to the ${target} removes the SSH control directory`, async () => {
+  Deno.test(`if a command's ${target} receives ${signal}, the command's SSH control directory is removed`, async () => {
     const bin = await Deno.makeTempDir();
     try {
       await Deno.writeTextFile(`${bin}/ssh`, SSH, { mode: 0o755 });

@@ -103,7 +103,7 @@ Deno.test("a report is ignored if its node or generation differs from the sender
   assertEquals(reports.of(N1), null);
 });
 
-Deno.test("a stored report is not current if its generation differs from the requested one, or if its version is lower", () => {
+Deno.test("a peer's stored report counts as outdated if it has a different generation or a lower version than required", () => {
   const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);
@@ -137,7 +137,7 @@ Deno.test("after incremental reports are lost or reordered, one full report brin
   }));
 });
 
-Deno.test("the stored fencing report is kept if a report delta omits it", () => {
+Deno.test("if an incremental report omits the fencing state, the receiver keeps the fencing state that it has stored", () => {
   const reports = new PeerReportStore();
   const fencing = {
     attempts: [],

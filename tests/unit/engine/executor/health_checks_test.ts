@@ -127,7 +127,7 @@ Deno.test("a restarted daemon adopts a frozen service, and marks it failed when 
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
 });
 
-Deno.test("if the daemon restarts during a resource's start, the health check still has the start timeout in which to pass", () => {
+Deno.test("if the daemon restarts while a resource is starting, failed health checks do not count until the start timeout has passed", () => {
   const rig = new ExecutorRig([A], starting().executor.saved()).tick().end(OK);
   assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 0, "pending"]);
   assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);

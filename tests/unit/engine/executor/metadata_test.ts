@@ -104,7 +104,7 @@ Deno.test("a timeout comes from cluster.toml, else from the agent, else defaults
   assertEquals(actionTimeoutOf(nginx, "stop", agents), 20_000);
 });
 
-Deno.test("PID files come from a parameter or the agent's default, followed by the usual paths in /run", () => {
+Deno.test("hb searches for a PID file at the configured or agent's default path first, then at the usual paths in /run", () => {
   const parameter = (name: string, usual: string) =>
     `<parameter name="${name}"><content type="string" default="${usual}"/></parameter>`;
   const traits = agentTraitsFromMetadata(metadata(

@@ -15,7 +15,7 @@ import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_r
 const VM = dummyResource("vm");
 const changed = (params: Record<string, string>) => dummyResource("vm", { params });
 
-Deno.test("a resource is reported as reloadable only if every changed parameter is reloadable", () => {
+Deno.test("a node offers to reload a changed resource only if the agent can reload every changed parameter", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   assertEquals(rig.of("vm").definition, '["vm",{}]');
   assertEquals(rig.of("vm").reloadsTo, '["vm",{"reloadable":"1"}]');
@@ -52,7 +52,7 @@ Deno.test("reload-agent applies the parameters marked `reloadable`, and the olde
   assertEquals(agent("start"), null);
 });
 
-Deno.test("a change of agent is never reloadable", () => {
+Deno.test("if a resource's agent changes, hb cannot apply the change with a reload action", () => {
   const agents = new Map([
     ["lsb:x", {
       timeouts: {},
@@ -63,7 +63,7 @@ Deno.test("a change of agent is never reloadable", () => {
   assertEquals(canReloadDefinition(resource("lsb:y"), resource("lsb:x"), agents), false);
 });
 
-Deno.test("the source and the target both report a live migration until it completes", () => {
+Deno.test("during a live migration, the source and target nodes each include the migration in their report until their part ends", () => {
   const source = ExecutorRig.busy(VM);
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   source.order("vm", "migrate_to", undefined, 1, meta).end(OK).tick(99_999);

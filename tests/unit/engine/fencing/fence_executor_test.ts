@@ -199,7 +199,7 @@ Deno.test("the fencing history keeps only 24 attempts, yet a repeated older fenc
   assertEquals(harness.calls.length, 50);
 });
 
-Deno.test("identical fencing failures share one history entry, so that other entries are kept", () => {
+Deno.test("repeated identical fencing failures share one entry in the fencing history, so they do not displace other entries", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.order(1);
   harness.end(DONE);
@@ -212,7 +212,7 @@ Deno.test("identical fencing failures share one history entry, so that other ent
   assertEquals(harness.calls.length, 2000);
 });
 
-Deno.test("a new DC's fence requests run even if they reuse old serial numbers, and the previous DC's requests are then ignored", () => {
+Deno.test("a node executes a new DC's fence requests even if they reuse the serial numbers of the previous DC's requests", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 1100; serial += 1) {
     harness.order(serial);

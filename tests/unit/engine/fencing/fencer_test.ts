@@ -93,7 +93,7 @@ Deno.test("a reboot through several fence devices counts as done once all have c
   assertEquals(cluster.results.length, 1);
 });
 
-Deno.test("a fence device with action = off is not powered on again with the other devices of its level", () => {
+Deno.test("if a node is rebooted through several fence devices, a device with action = off does not restore the power", () => {
   const cluster = new FencingSimulation([pdu1, { ...pdu2, action: "off" }]);
   cluster.needs = [need(n2)];
   cluster.run(9000);
@@ -292,7 +292,7 @@ Deno.test("nodes are fenced concurrently unless they share a device", () => {
   assertEquals(shared.calls, ["n1: ipmi reboot n2", "n3: ipmi reboot n1"]);
 });
 
-Deno.test("a new DC waits for the previous DC's running call before it uses the device", () => {
+Deno.test("if the previous DC's call to a fence device is still running, a new DC waits before it calls that device", () => {
   const cluster = new FencingSimulation([ipmi]);
   const id = { serial: 4, epoch: { counter: 0, node: n3, generation: 1 } };
   const ordered = { serial: 4, target: n2, targetGeneration: 1, device: ipmi.name };

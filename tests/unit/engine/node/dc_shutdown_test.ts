@@ -15,7 +15,7 @@ function stopDc(rig: Rig, members: readonly NodeName[]): readonly NodeName[] {
   return members.filter((name) => name !== dc);
 }
 
-Deno.test("a planned stop of the DC is a loss of quorum only if too few nodes remain", () => {
+Deno.test("if the DC shuts down cleanly, the other nodes log a loss of quorum only if too few nodes remain", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const two = stopDc(rig, rig.names);
   rig.run(5000);
@@ -25,7 +25,7 @@ Deno.test("a planned stop of the DC is a loss of quorum only if too few nodes re
   assertEquals(one.map((name) => quorumChanges(rig, name)), [[false]]);
 });
 
-Deno.test("a loss of quorum is reported if the election after a planned stop fails", () => {
+Deno.test("if the DC shuts down cleanly and the remaining nodes cannot elect a new DC, they log a loss of quorum", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const [first, second] = stopDc(rig, rig.names) as [NodeName, NodeName];
   rig.network.cut(first, second);

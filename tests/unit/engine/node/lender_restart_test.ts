@@ -13,7 +13,7 @@ const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]'
 const PLACEMENTS = [["n1", "n2"], ["n1", "n1"], ["n2", "n2"]];
 
 for (const role of ["lender", "borrower"]) {
-  Deno.test(`if two nodes share the arbiter's vote, no resource stops when the ${role}'s daemon restarts`, () => {
+  Deno.test(`if two nodes both need the arbiter's vote for quorum, restarting either daemon stops no resource (restarted: the vote's ${role})`, () => {
     for (
       const [[web, mail], downtime] of PLACEMENTS.flatMap((one) =>
         [50, 900].map((ms) => [one, ms] as const)

@@ -49,7 +49,7 @@ const STOPS: Readonly<Record<string, (rig: Rig) => void>> = {
 
 for (const [dependency, shape, expected] of DEPENDENCIES) {
   for (const [stop, begin] of Object.entries(STOPS)) {
-    Deno.test(`${stop} leaves ${expected.join(" and ")} running if db is unmanaged in ${dependency}`, () => {
+    Deno.test(`if db is unmanaged and ${dependency} starts it after fs, ${stop} leaves ${expected.join(" and ")} running`, () => {
       const rig = Rig.settled({ nodes: 3, ...shape });
       command(rig, { kind: "manage", name: "db", on: false });
       rig.afterStep = () => assert(nodesRunning(rig, "fs").length < 2);

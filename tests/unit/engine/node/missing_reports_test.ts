@@ -49,7 +49,7 @@ Deno.test("if a node's reports do not reach the DC, every node shows a warning u
   assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);
 });
 
-Deno.test("a node that has all reports replaces a DC that receives none", () => {
+Deno.test("if the DC receives no reports, a node that receives all reports becomes the DC and starts the resources", () => {
   // The DC is elected while the third node is off, and starts nothing because of maintenance mode.
   const rig = new LossyRig(clusterConfig({ nodes: 3, alone: RESOURCES }));
   for (const name of [N1, N2]) rig.start(name);
@@ -69,7 +69,7 @@ Deno.test("a node that has all reports replaces a DC that receives none", () => 
   assertEquals(epoch(rig), settled);
 });
 
-Deno.test("if every node misses the report of some peer, the DC stays DC but starts no resources", () => {
+Deno.test("if no node receives the reports of all its peers, the DC does not change and starts no resources", () => {
   const rig = started(1000, [N1, N3], [N2, N3], [N3, N1], [N3, N2]);
   rig.run(3000);
   const before = epoch(rig);

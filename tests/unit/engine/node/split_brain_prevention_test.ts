@@ -83,7 +83,7 @@ function flapLinks(seed: number): readonly string[] {
   });
 }
 
-Deno.test("a partitioned DC that regains contact with only a standby node causes no split brain", () => {
+Deno.test("if an isolated DC regains contact with a standby node but not with the active node, no split brain occurs", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(coordinatorComesBack(silence), [], `after ${silence} ms`);
   }

@@ -96,7 +96,7 @@ for (const [mode, begin, end] of MODES) {
   }
 
   for (const then of ["nothing", "a kill", "a shutdown"]) {
-    Deno.test(`the majority still takes over if a node without quorum gets the ${mode} command and then ${then}`, () => {
+    Deno.test(`if an isolated node accepts the ${mode} command, the majority still takes over its resource (after the command: ${then})`, () => {
       const rig = cluster();
       isolate(rig, N1);
       command(rig, N1, begin);
@@ -208,7 +208,7 @@ Deno.test("if a split brain left a resource on a node whose daemon then restarts
   rig.run(5000);
 });
 
-Deno.test("fencing an unreachable node allows a failover after maintenance ends", () => {
+Deno.test("if the active node is unreachable when maintenance mode ends, power fencing lets its resource fail over", () => {
   const rig = cluster({ more: POWER });
   command(rig, N2, maintenance(true));
   isolate(rig, N1);
@@ -289,7 +289,7 @@ for (const first of ["the DC", "its host"]) {
   });
 }
 
-Deno.test("a new resource does not start before all nodes have probed it, even if one probe fails", () => {
+Deno.test("if a new resource's probe fails on one node, hb still waits for the other nodes' probes before starting it", () => {
   const rig = cluster({ groups: ["web: vip"] });
   const dc = snapshot(rig, N1).coordinator!;
   const host = rig.names.find((name) => name !== dc)!;

@@ -132,7 +132,7 @@ Deno.test("a node without quorum does not unfence itself", () => {
   assertEquals([keys(rig), writers(rig)], [[N2, N3], [N2]]);
 });
 
-Deno.test("a failed unfencing is reported and retried, and resources start elsewhere", () => {
+Deno.test("if a node cannot be unfenced, hb warns, starts the resources on another node and retries the unfencing", () => {
   const rig = start(2);
   rig.external.devices.unreachable.add("disk<n1");
   rig.run(6000);
@@ -151,7 +151,7 @@ Deno.test("a restarted daemon keeps its storage access and its resources", () =>
   assertEquals([writers(rig), stops(rig, N1), warnings(rig, N1)], [[N1], 0, "[]"]);
 });
 
-Deno.test("a node does not count as fenced just because its SCSI key is missing, if the disk has lost all keys", () => {
+Deno.test("if the shared disk has lost all SCSI keys, a node's missing key does not count as proof that it is fenced", () => {
   const rig = settled(2);
   rig.external.disk.keys.clear();
   rig.pause(N1);
@@ -186,7 +186,7 @@ Deno.test("with storage fencing, hb fence makes a reachable node stop its resour
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
-Deno.test("adding a storage fence device restarts the resources once, after unfencing", () => {
+Deno.test("if a storage fence device is added, hb unfences the nodes and restarts the resources once", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
   for (const name of rig.names) rig.reload(name, config);

@@ -33,7 +33,7 @@ const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
  */
 const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
 
-Deno.test("plans converge if each is executed completely", () => {
+Deno.test("if every plan is executed completely, the planner eventually produces a plan with no actions", () => {
   fc.assert(fc.property(cluster, (seed) => assertConverges(seed, [])), fuzzRuns(100));
 });
 

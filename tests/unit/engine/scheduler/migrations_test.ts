@@ -114,13 +114,13 @@ Deno.test("if the migration target is lost, the resource stops on the source and
   assertEquals(actions[1]?.startsWith("start "), true, actions.join());
 });
 
-Deno.test("a migrated resource is stopped on the source if the target has since stopped it", () => {
+Deno.test("if the target of a live migration has already stopped the resource again, the plan still stops it on the source", () => {
   const here = { ...LEFT, instruction: instruction(1) };
   const there = { ...STOPPED, instruction: instruction(3) };
   assertEquals(plan(moved(here, there))[0], "stop n1");
 });
 
-Deno.test("a resource is restarted instead of live-migrated if a resource that must start first needs its capacity", () => {
+Deno.test("if live migration would keep capacity from a resource that must start first, hb stops and starts the migrating resource instead", () => {
   const input = moved(RUNS, STOPPED);
   const story = parseScheduleScenario([
     "resource vm",

@@ -47,7 +47,7 @@ Deno.test("the oldest sequence number inside the replay window is accepted, and 
   assertEquals(window.accept(50_000 - ReplayWindow.SIZE), false);
 });
 
-Deno.test("the replay window rejects all sequence numbers up to the one that it was created with", () => {
+Deno.test("a new replay window rejects every sequence number up to and including its initial sequence number", () => {
   const window = new ReplayWindow(900);
   assertEquals([window.accept(900), window.accept(1), window.accept(901)], [false, false, true]);
 });

@@ -107,7 +107,7 @@ Deno.test("hb convert drops no keyword of vrrp_script, vrrp_track_process or tra
   assertEquals(dropped, []);
 });
 
-Deno.test("misplaced lines, extra words and differences between hosts are reported", () => {
+Deno.test("hb convert reports misplaced keepalived directives, extra arguments and settings that differ between hosts", () => {
   const cases: readonly Parameters<typeof converted>[] = [
     [{ top: "virtual_routes { 192.0.2.0/24 dev eth0 }" }],
     [{ vrrp_sync_group: "virtual_ipaddress { 192.0.2.7 }" }],
@@ -136,7 +136,7 @@ Deno.test("unicast peers may have a prefix length or be IPv6", () => {
   assertEquals(addresses("2001:db8::1", "2001:db8:0::2"), ["2001:db8::1", "2001:db8::2"]);
 });
 
-Deno.test("a cluster of three hosts ignores quorum, as VRRP does", () => {
+Deno.test("hb convert sets no_quorum = ignore for three keepalived hosts, because VRRP has no quorum", () => {
   assertEquals([complete({}).noQuorum, complete({}, {}, {}).noQuorum], ["stop", "ignore"]);
 });
 

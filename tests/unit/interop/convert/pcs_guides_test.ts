@@ -107,7 +107,7 @@ Deno.test("cloning a resource twice fails with the message that Ansible expects"
   assertMatch(refusal("resource clone store", text), /store is already a clone resource/);
 });
 
-Deno.test("a location with a regexp applies to all matching resources and is removed by its single id", () => {
+Deno.test("a pcs location constraint with a regexp applies to all matching resources, and one constraint remove command deletes it", () => {
   const lines = [
     ...RESOURCES,
     "resource create health-az ocf:test:App",

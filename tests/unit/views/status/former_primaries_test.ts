@@ -43,7 +43,7 @@ Deno.test("the status advises resynchronizing a demoted or locked PostgreSQL pri
   }
 });
 
-Deno.test("the status does not advise resynchronizing while no node is promoted", () => {
+Deno.test("if no node is promoted, hb status does not suggest resynchronizing a former PostgreSQL primary", () => {
   assertMatch(
     adviceFor(reportOnNode(n1, "stopped", LOCKED), false),
     /^Former primary locked: .* only if /,
