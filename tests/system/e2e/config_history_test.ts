@@ -9,7 +9,7 @@ async function hb(node: LabNode, ...args: readonly string[]): Promise<string> {
 }
 
 scenario(
-  "a configuration edit can be rolled back from another node, and hb report omits the edited text",
+  "hb config rollback undoes an edit made on another node, and hb report does not include the edit's text",
   { cluster: { nodes: ["n1", "n2"], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
     const nodes = [lab.node(1), lab.node(2)] as const;

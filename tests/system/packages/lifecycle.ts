@@ -48,7 +48,7 @@ systemctl enable --now hb@two`;
 
 for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
   bareHostScenario(
-    `${manager.name}: the package replaces the last release, upgrades, downgrades and is removed`,
+    `${manager.name}: the package can be installed over the last release, upgraded, downgraded and removed`,
     async (lab) => {
       const [n1, n2] = lab.hosts as Pair;
       const [probe, holding] = [lab.probe(SERVICE_ADDRESS), lab.watchHolding()];

@@ -57,7 +57,7 @@ Deno.test("banning a group or one of its members moves the group, and hb move ca
   }
 });
 
-Deno.test("hb ban warns if no node is left for the resource, and bans survive daemon restarts and expire on time", async () => {
+Deno.test("if bans exclude every node, hb warns, and the resource stays stopped across daemon restarts until a ban expires", async () => {
   const rig = web();
   await hb(rig, N1, "ban web n2");
   await hb(rig, N1, "tool crm_resource -B -r web -N n3 --lifetime PT10S");
@@ -120,7 +120,7 @@ Deno.test("a ban with a custom ID stays in effect after hb clear, and is removed
   );
 });
 
-Deno.test("a node that runs an older hb prevents new bans and causes a warning about existing bans", () => {
+Deno.test("if a node runs an hb version that does not support bans, hb refuses new bans and warns about existing bans", () => {
   const rig = database();
   submitRequest(rig, N1, FENCE_PEER);
   const current = engineOf(rig, N1).snapshot(rig.now);

@@ -74,7 +74,7 @@ Deno.test("hb check --against reports no difference for an identical file", asyn
   assertEquals([code, compared], [0, "No difference from /old.toml."]);
 });
 
-Deno.test("a change of keepalive and deadtime is safe, applies cluster-wide and stops no resource", async () => {
+Deno.test("hb check --against reports that a change of keepalive and deadtime applies cluster-wide without downtime", async () => {
   const after = toml().replace('deadtime = "10s"', 'deadtime = "5s"\nkeepalive = "500ms"');
   const { code, compared } = await check(toml(), after, running(statusDocumentOf()));
   assertEquals(code, 0);
@@ -174,7 +174,7 @@ Deno.test("hb check --against does not print parameter values, which may be secr
   assertEquals(text.includes("hunter22"), false);
 });
 
-Deno.test("hb check --against names a stopped resource whose agent or parameters change", async () => {
+Deno.test("hb check --against lists a change to a resource's agent or parameters even if its target role is stopped", async () => {
   const stopped = (more: string): string => toml({ nginx: `target_role = "stopped"\n${more}` });
   const before = stopped('params = { a = "1", b = "2" }');
   const changes = {
@@ -215,7 +215,7 @@ Deno.test("hb check --against fails if the daemon is stopped or either configura
   assertEquals((await check(toml(), "[clutser]\n")).code, 78);
 });
 
-Deno.test("hb check --against predicts no resource action merely because a node is offline", async () => {
+Deno.test("if a node is offline, hb check --against lists no resource actions for a change that affects no resource", async () => {
   const down = statusDocumentOf({
     nodes: [localNodeView(), peerView({ name: n2, standing: "offline", because: "silent" })],
   });

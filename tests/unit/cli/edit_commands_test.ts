@@ -121,7 +121,7 @@ ${ABC}`,
   assertEquals(namesIn(await after(text, "resource remove b")), "c");
 });
 
-Deno.test("generated constraint names stay valid after a similar constraint is removed", async () => {
+Deno.test("if one of two similar constraints is removed, the remaining constraint keeps its generated name", async () => {
   const location = (score: number): string =>
     `[[location]]\nresource = "a"\nnode = "n1"\nscore = ${score}\n`;
   const text = await after(
@@ -223,7 +223,7 @@ Deno.test("a new parameter that the agent does not know causes a warning", async
   assertMatch(output, /warning: .*colour/);
 });
 
-Deno.test("the preview of a new clone names the node that gets an instance", async () => {
+Deno.test("if a resource becomes a clone, hb check --against shows the node on which a new instance would start", async () => {
   const before = `${EMPTY}${resource("a")}prefer = ["n2"]\n`;
   const files = { "/old.toml": before, "/new.toml": await after(before, "clone add a") };
   const world = fakeWorld({ files });

@@ -44,14 +44,14 @@ Deno.test("if the daemon has just started, hb fence confirm --override-quorum wa
   assertMatch(output, /^\[0\] hb has just started.*web runs on n1/s);
 });
 
-Deno.test("--override-quorum fails if a resource cannot start, and reports that it stays in effect", async () => {
+Deno.test("if a resource cannot start, hb fence confirm --override-quorum fails and prints that quorum is still overridden", async () => {
   const rig = alone(6000);
   await hb(rig, n1, "standby n1 --force --no-wait");
   const output = await hb(rig, n1, `${COMMAND} --yes`);
   assertMatch(output, /^\[1\].*has quorum, but web is not running.*quorum is overridden/s);
 });
 
-Deno.test("hb fence confirm accepts several nodes, and overrides quorum only on request", async () => {
+Deno.test("without --override-quorum, hb fence confirm marks several nodes as off but does not give the remaining node quorum", async () => {
   const rig = alone(6000);
   const output = await hb(rig, n1, "fence confirm n2 n3 --yes");
   assertMatch(output, /^\[0\] n2, n3 are confirmed off.*n1 has no quorum/);

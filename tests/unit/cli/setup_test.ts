@@ -93,7 +93,7 @@ Deno.test("hb setup generates resources, health checks and interface names that 
   for (const [line, text, node2] of cases) await expect(0, `${line} --dry-run`, text, node2);
 });
 
-Deno.test("hb setup's timers detect a fault within 2 s, with the same split-brain guarantees as the defaults", () => {
+Deno.test("the timeouts that hb setup writes detect a fault within 2 s, and keep the default split-brain guarantees", () => {
   const members = [1, 2, 3].map((number): InitialConfigNode => ({
     name: `node${number}`,
     interface: "eth0",

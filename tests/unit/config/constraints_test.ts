@@ -70,7 +70,7 @@ discovery = "never"
   }]);
 });
 
-Deno.test("a location on a tag or template expands to one constraint for each member", () => {
+Deno.test("a location constraint on a tag or resource template expands to one constraint for each member", () => {
   const { locations } = read(`
 [[location]]
 resource = "both"

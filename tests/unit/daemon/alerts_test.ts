@@ -146,7 +146,7 @@ Deno.test("a webhook request times out without a response, and is not retried af
 
 const onListen = () => {};
 
-Deno.test("a flood of resource alerts does not push a node alert out of the queue", async () => {
+Deno.test("if resource alerts have filled the alert queue, a node alert is still delivered", async () => {
   const directory = await Deno.makeTempDir();
   const [program, file] = [`${directory}/agent`, `${directory}/kinds`];
   await Deno.writeTextFile(program, `#!/bin/sh\necho $CRM_alert_kind >>${file}\n`, { mode: 0o755 });

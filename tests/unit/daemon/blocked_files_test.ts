@@ -23,7 +23,7 @@ const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 
 for (const [name, check] of Object.entries(CHECKS)) {
-  Deno.test(`blocked file accesses do not accumulate: ${name}`, async () => {
+  Deno.test(`if the file system hangs, repeated checks share one pending file access: ${name}`, async () => {
     const blocked = Promise.withResolvers<never>();
     let accesses = 0;
     using _stat = stubProperty(Deno, "stat", () => {

@@ -109,7 +109,7 @@ const sockets = (): number =>
 
 testInOwnProcess(
   import.meta,
-  "unfinished TLS handshakes are evicted, so they leak no descriptors and block no client",
+  "the status port closes excess connections with unfinished TLS handshakes, so they leak no file descriptors and block no client",
   () =>
     withPort(async (port) => {
       const before = sockets();

@@ -56,7 +56,7 @@ const known = (reports: PeerReportStore) =>
     Object.entries(reports.of(N1)?.resources ?? {}).map(([id, { failcount }]) => [id, failcount]),
   );
 
-Deno.test("an incremental report updates, adds and removes resources in the stored report", () => {
+Deno.test("an incremental report updates, adds and removes resources in the receiver's copy of the node's report", () => {
   const reports = new PeerReportStore();
   assertEquals(reports.take(N1, 1, message(0, 3, { a: 0, b: 0 })), true);
   assertEquals(reports.take(N1, 1, message(3, 5, { b: 2, c: 0 }, ["a"])), true);
@@ -81,7 +81,7 @@ Deno.test("a report that is older than the stored one is ignored", () => {
   assertEquals(known(reports), { a: 5 });
 });
 
-Deno.test("an incremental report is applied even if it is based on an older version than the stored report", () => {
+Deno.test("an incremental report is applied even if it builds on an earlier version than the receiver has stored", () => {
   const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);
@@ -170,7 +170,7 @@ Deno.test("an incremental report updates only the node attributes that it lists,
   assertEquals(known(), { d: "4" }, "a full report replaces all attributes");
 });
 
-Deno.test("a report delta that arrives out of order is applied once the missing delta arrives", () => {
+Deno.test("if an incremental report arrives out of order, it is applied once the preceding report arrives", () => {
   const reports = new PeerReportStore();
   reports.take(N1, 1, message(0, 1, { a: 1 }));
   assertEquals(reports.take(N1, 1, message(2, 3, { b: 3 })), false);

@@ -43,7 +43,7 @@ const summary = (
   rig: ExecutorRig,
 ) => [rig.state("a"), rig.of("a").failcount, rig.of("a").check?.state];
 
-Deno.test("a start completes after `rise` consecutive passes of the health check", () => {
+Deno.test("a resource's start completes only after its health check has passed `rise` times in a row", () => {
   const rig = answer(starting({ ...A, check: { ...check, rise: 2 } }), FAIL, PASS, FAIL, PASS);
   assertEquals([rig.of("a").busy, rig.of("a").instruction?.finished], ["start", false]);
   assertEquals(summary(answer(rig, PASS)), ["started", 0, "passing"]);
@@ -81,7 +81,7 @@ Deno.test("a stop does not wait for a running health check, and the check's late
   }
 });
 
-Deno.test("health checks that pass, or fail only once in a row, cause no new report, disk write or event", () => {
+Deno.test("isolated health check failures between passing checks cause no new report, disk write or event", () => {
   const rig = started();
   const { version, savedVersion } = rig.executor;
   answer(rig, PASS, FAIL, PASS, FAIL, PASS);
@@ -148,7 +148,7 @@ Deno.test("if a health check is removed from the configuration while a start wai
   assertEquals(summary(answer(rig.configure(A), PASS)), ["started", 0, "passing"]);
 });
 
-Deno.test("a health check for the promoted role delays the promotion but not the start", () => {
+Deno.test("if a health check applies only to the promoted role, a promotion waits for it to pass, but a start does not", () => {
   const clone = {
     unique: false,
     notify: false,
@@ -170,7 +170,7 @@ Deno.test("if many health checks are due at once, they begin in batches of 16", 
   assertEquals([0, 0, 10, 20].map((now) => rig.tick(now).running.size), [16, 16, 32, 40]);
 });
 
-Deno.test("the report includes the TLS certificate that a passing health check saw, and is updated after a renewal", () => {
+Deno.test("a node's report contains the validity dates of the TLS certificate from the latest passing health check", () => {
   const rig = started();
   for (const notAfter of [1000, 2000]) {
     const certificate = { notBefore: 0, notAfter };

@@ -79,7 +79,7 @@ Deno.test("during a live migration, the source and target nodes each include the
   assertEquals(target.begun, ["migrate_from vm", "monitor vm"]);
 });
 
-Deno.test("a failed migrate_from fails the resource on the target without increasing the fail count", () => {
+Deno.test("if migrate_from fails, the target node marks the resource as failed but does not increase its fail count", () => {
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   const rig = ExecutorRig.idle(VM).order("vm", "migrate_from", undefined, 1, meta).end(NOT_RUNNING);
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);

@@ -187,7 +187,7 @@ Deno.test("a fence request from a new DC cancels the previous DC's queued fence 
   assertEquals(harness.states, ["1 done", "1 underWay"]);
 });
 
-Deno.test("the fencing history keeps only 24 attempts, yet a repeated older fence request is not executed again", () => {
+Deno.test("a node does not execute a repeated fence request again, even after the request has dropped out of the fencing history", () => {
   const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 50; serial += 1) {
     harness.order(serial);
@@ -297,7 +297,7 @@ Deno.test("successful fencing marks a device as working, but failed fencing does
   assertEquals(harness.fenceExecutor.report.devices[0]?.state, "works");
 });
 
-Deno.test("a removed fence device finishes its running call, and a changed one loses its health state", () => {
+Deno.test("if a fence device is removed, its running call still finishes; if its parameters change, its state becomes unknown", () => {
   const harness = new ExecutorHarness([ipmi, device("pdu")]);
   harness.order(1);
   harness.configure([device("pdu")]);
@@ -315,7 +315,7 @@ Deno.test("a removed fence device finishes its running call, and a changed one l
   assertEquals(harness.fenceExecutor.report.devices[0]?.state, "unknown");
 });
 
-Deno.test("the number of queued calls to a fence device and the length of each fencing reason are limited", () => {
+Deno.test("a node queues at most 64 calls per fence device, and truncates each request's reason to 1,000 characters", () => {
   const harness = new ExecutorHarness([device("ipmi")]);
   for (let serial = 1; serial <= 100; serial++) {
     harness.order(serial, { because: "x".repeat(5000) });

@@ -19,7 +19,7 @@ const ipmi = device("ipmi");
 const pdu1 = device("pdu1", { level: 2 });
 const pdu2 = device("pdu2", { level: 2 });
 
-Deno.test("a fencing result names the device and the target's known generation", () => {
+Deno.test("a fencing result records the fence device and the generation of the fenced node's daemon", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.generations.set(n2, 7);
@@ -149,7 +149,7 @@ Deno.test("if the node that runs a fence agent is lost, the fence call counts as
   );
 });
 
-Deno.test("with verify, fencing succeeds only if a status call confirms that the node is off", () => {
+Deno.test("if a fence device has verify = true, fencing succeeds only after a status call confirms that the node is off", () => {
   const verified = { ...ipmi, verify: true, action: "off" as const };
   const good = new FencingSimulation([verified]);
   good.needs = [need(n2)];
@@ -241,7 +241,7 @@ Deno.test("fencing waits for the sum of the requested, configured and random del
   assert(new Set(drawn).size > 1, drawn.join());
 });
 
-Deno.test("an administrator's fence request skips the delay", () => {
+Deno.test("if an administrator requests fencing, hb skips the fence device's fixed and random delays", () => {
   const cluster = new FencingSimulation([
     device("slow", { delay: { [n2]: 5000 }, randomDelay: 3000 }),
   ]);
@@ -396,7 +396,7 @@ Deno.test("the next fencing level is tried if an agent never returns", () => {
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
-Deno.test("the next fencing level is tried if the calling node never reports a result", () => {
+Deno.test("if the node that runs a fence agent never reports a result, the DC tries the next fencing level", () => {
   const cluster = new FencingSimulation([{ ...ipmi, from: [n3] }, pdu1]);
   cluster.unresponsive = [n3];
   cluster.needs = [need(n2)];

@@ -104,7 +104,7 @@ Deno.test("orders from the DC that exceed one message are split across several m
   assertEquals(said.length > 1, true);
 });
 
-Deno.test("an oversized report is sent without its history, and is logged if it still does not fit", () => {
+Deno.test("if a report exceeds the message size limit, the node omits the operation history, and logs an event if that is not enough", () => {
   const enough = limitedOutbox(5000);
   enough.made.sendFullReport(OWN_STATE, null, NOW);
   assertEquals(enough.said.length, 1);
@@ -133,7 +133,7 @@ Deno.test("when twenty nodes start simultaneously, a node does not send a separa
   assert(rig.messagesSentBy(N1).length < 80, `${rig.messagesSentBy(N1).length} messages`);
 });
 
-Deno.test("a missing report is requested only once it can no longer be in transit", () => {
+Deno.test("a node requests a peer's missing report only after waiting long enough for a report in transit to arrive", () => {
   const { said, made } = limitedOutbox(500, 600);
   const asked = (at: number): number => {
     made.noteMissingReport(N2, 200, instant(at));

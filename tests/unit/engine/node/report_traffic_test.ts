@@ -65,7 +65,7 @@ Deno.test("a lost full report is sent again", () => {
   assertEquals([fullReports(rig), attributeOnN2(rig)], [2, "30"]);
 });
 
-Deno.test("a node sends no report before a peer can accept it", () => {
+Deno.test("while a node has no peer online, it sends only heartbeats and no reports", () => {
   const rig = new Rig(config(3));
   rig.start(N1);
   rig.run(3000);

@@ -85,7 +85,7 @@ Deno.test("a timed standby expires on time after all daemons restart", () => {
   assertEquals(standbyOf(rig, N1), [false, false, false]);
 });
 
-Deno.test("a later command replaces the time limit of an earlier one", () => {
+Deno.test("repeating a standby or maintenance command replaces or removes the time limit of the earlier command", () => {
   const rig = settled();
   const maintenance = (lasts?: number): Request => ({
     kind: "maintenance",

@@ -47,7 +47,7 @@ function stopDaemons(rig: Rig, ...names: NodeName[]) {
 }
 
 for (const after of [0, 5, 50]) {
-  Deno.test(`a daemon that is stopped ${after} ms after its restart stops its resources`, () => {
+  Deno.test(`if a restarted daemon is shut down after only ${after} ms, it still stops its resources`, () => {
     const rig = cluster();
     rig.host(N1).slowness = 10;
     rig.kill(N1);
@@ -172,7 +172,7 @@ for (const outage of [10, 6000]) {
   });
 }
 
-Deno.test("maintenance mode does not prevent a failover if it was enabled during a link failure and the standby never acknowledged it", () => {
+Deno.test("if the active node enables maintenance mode during a link failure and its peer never acknowledges it, the resource still fails over", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
   rig.external.unreachablePings.add("10.0.0.1<n2");

@@ -90,7 +90,7 @@ for (const nodes of [2, 3]) {
   });
 }
 
-Deno.test("a storage-fenced node that reboots during the partition starts resources only after hb fence confirm", () => {
+Deno.test("if a node is fenced from storage and reboots while still partitioned, it starts resources only after hb fence confirm", () => {
   const rig = settled(2, [N2_WINS], ["wait_for_all = false"]);
   isolate(rig, N1);
   rig.run(6000);
@@ -178,7 +178,7 @@ Deno.test("rebooting a node with both a storage and a power fence device does no
   assertEquals(keys(rig), [N1]);
 });
 
-Deno.test("with storage fencing, hb fence makes a reachable node stop its resources and then unfence itself", () => {
+Deno.test("if hb fence revokes a reachable node's storage access, the node detects the loss, stops its resources and then regains access", () => {
   const rig = settled(2);
   assertEquals(rig.sendRequest(N2, { kind: "fence", node: N1, action: "reboot" }), null);
   rig.run(8000);
@@ -194,7 +194,7 @@ Deno.test("if a storage fence device is added, hb unfences the nodes and restart
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
 });
 
-Deno.test("if a node is cut off from storage during maintenance mode, its resources start elsewhere only after hb fence confirm", () => {
+Deno.test("if a node is fenced from storage during maintenance mode, its resources start elsewhere only after hb fence confirm", () => {
   const rig = settled(3);
   assertEquals(rig.sendRequest(N1, { kind: "maintenance", node: null, on: true }), null);
   rig.run(1000);

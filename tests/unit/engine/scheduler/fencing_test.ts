@@ -68,7 +68,7 @@ Deno.test("no instance is promoted until the node with the promoted instance is 
   assertEquals(plan(cluster(DB, [["offline", {}], ...others])), ["promote db on n3"]);
 });
 
-Deno.test("during fencing, clone instances on other nodes keep running and no instance starts", () => {
+Deno.test("while a node waits to be fenced, clone instances on other nodes keep running and no new instance starts", () => {
   const input = cluster(DB, [
     ["unclean", {}],
     ["online", { db: PROMOTED }],
@@ -89,7 +89,7 @@ Deno.test("a clone with max = 1 starts its instance only after every node has re
   assertEquals(plan(told), ["start db on n2"]);
 });
 
-Deno.test("resources ordered after a clone keep running while a new instance waits for fencing", () => {
+Deno.test("while a clone's new instance waits for a node to be fenced, resources that depend on the clone keep running", () => {
   const config = clusterConfig({
     nodes: 3,
     alone: ["lock", "disk"],
@@ -128,7 +128,7 @@ Deno.test("hb simulate shows fencing in a running cluster in crm_simulate's form
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");
 });
 
-Deno.test("a failed stop fences the node, unless the agent could not be executed", () => {
+Deno.test("if a resource fails to stop, its node is fenced, unless the node could not execute the agent at all", () => {
   const failed = (status: number, meaning: string, notExecuted: boolean): ResourceReport => {
     const stop = { action: "stop", interval: 0, role: null, reason: "", wall: 0, took: 1 } as const;
     return {

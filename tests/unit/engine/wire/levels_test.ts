@@ -46,7 +46,7 @@ Deno.test("a node uses the highest protocol level that it and all its peers are 
   }));
 });
 
-Deno.test("two versions agree on whether they share a protocol level", () => {
+Deno.test("haveCommonProtocolLevel is true only if two ranges of protocol levels overlap, in either argument order", () => {
   fc.assert(fc.property(anyLevels, anyLevels, (one, other) => {
     const shared = [1, 2, 3, 4, 5, 6, 7].some((level) =>
       [one, other].every(({ lowest, highest }) => lowest <= level && level <= highest)
@@ -118,7 +118,7 @@ Deno.test("a new protocol level is used only after all nodes have advertised it"
   assertEquals(cluster.levels, [2, 2, 2]);
 });
 
-Deno.test("all nodes decode every heartbeat in any order of upgrades and downgrades", () => {
+Deno.test("every node can decode every heartbeat, regardless of the order in which nodes are upgraded and downgraded", () => {
   const restart = fc.record({ who: fc.constantFrom(N1, N2, N3), own: fc.constantFrom(OLD, NEW) });
   fc.assert(fc.property(fc.array(restart, { maxLength: 12 }), (restarts) => {
     const cluster = new CodecCluster({ n1: OLD, n2: OLD, n3: OLD });

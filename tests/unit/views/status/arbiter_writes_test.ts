@@ -12,7 +12,7 @@ async function metricOf(document: StatusDocument): Promise<string | undefined> {
   return /^hb_arbiter_writable (.*)/m.exec(await response.text())?.[1];
 }
 
-Deno.test("an unwritable arbiter appears in the status, Nagios output and metrics", async () => {
+Deno.test("if hb cannot write to the arbiter, the status, the Nagios output and the metrics show the problem", async () => {
   const unknown = statusDocumentOf({ arbiter: ARBITER });
   const healthy = { ...unknown, arbiterWriteCheck: { problem: null } };
   const full = { ...unknown, arbiterWriteCheck: { problem: "no space" } };
