@@ -63,7 +63,7 @@ Deno.test("in a chain of colocations, the last resource's node preferences affec
   assertEquals(scores(working, "c"), ["n1: 0", "n2: 1000", "n3: 100000"]);
 });
 
-Deno.test("if a group is colocated with a resource, its first member gets the score; in the reverse direction, its last member is used", () => {
+Deno.test("colocating a group with a resource applies to the group's first member, but colocating a resource with a group applies to its last member", () => {
   const input = withConstraints(
     aCluster(
       THREE,
