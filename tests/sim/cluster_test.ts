@@ -32,7 +32,7 @@ const [N1, N2, N3] = settled().names as [
   SimulatedCluster["names"][number],
 ];
 
-Deno.test("simulator: the transport classifies datagrams and can replay the last heartbeat of a daemon that shut down", () => {
+Deno.test("simulator: the simulated network identifies each datagram's message kind, and can replay a daemon's shutdown message", () => {
   const cluster = settled();
   const kinds = new Set<string>();
   cluster.transport.onArrival = ({ kind }) => kinds.add(kind);

@@ -155,7 +155,7 @@ fencingScenario("a crashed node's virtual IP is taken over only after the node h
 });
 
 fencingScenario(
-  "with a working fence device, a takeover needs only deadtime and the fencing call",
+  "if the active node crashes, its peer takes over as soon as deadtime has passed and fencing has succeeded",
   {
     device: 'action = "off"',
   },
@@ -286,23 +286,27 @@ fencingScenario("hb fence powers a healthy node off and on again", {}, async (
   assertEquals([acts.at(-1), new Set(acts)], ["on", new Set(["off", "on"])]);
 });
 
-fencingScenario("hb fence reboots the DC at most twice, and the node rejoins", {}, async (
-  { lab, n1, power },
-) => {
-  const name = await until("there is a coordinator", EVENTUAL_TIMEOUT_MS, () => coordinator(n1));
-  const other = lab.nodes.find((node) => node.name !== name) ?? n1;
-  const { code, output } = await other.hb("fence", name);
-  assertEquals([code, output.split(" after ")[0]], [
-    0,
-    `${name} is fenced (reboot) by power on ${other.name}`,
-  ]);
-  const isBack = async () => (await nodeView(other, name))?.standing === "online";
-  await until(`${name} is back`, EVENTUAL_TIMEOUT_MS, isBack);
-  const back = labNow();
-  await until("all has come to rest", EVENTUAL_TIMEOUT_MS, () => labNow() - back > 5 * DEADTIME);
-  assertEquals(await isBack(), true);
-  assertLessOrEqual(power.calls.filter(({ action }) => action === "reboot").length, 2);
-});
+fencingScenario(
+  "if hb fence targets the DC, that node is rebooted at most twice and then rejoins the cluster",
+  {},
+  async (
+    { lab, n1, power },
+  ) => {
+    const name = await until("there is a coordinator", EVENTUAL_TIMEOUT_MS, () => coordinator(n1));
+    const other = lab.nodes.find((node) => node.name !== name) ?? n1;
+    const { code, output } = await other.hb("fence", name);
+    assertEquals([code, output.split(" after ")[0]], [
+      0,
+      `${name} is fenced (reboot) by power on ${other.name}`,
+    ]);
+    const isBack = async () => (await nodeView(other, name))?.standing === "online";
+    await until(`${name} is back`, EVENTUAL_TIMEOUT_MS, isBack);
+    const back = labNow();
+    await until("all has come to rest", EVENTUAL_TIMEOUT_MS, () => labNow() - back > 5 * DEADTIME);
+    assertEquals(await isBack(), true);
+    assertLessOrEqual(power.calls.filter(({ action }) => action === "reboot").length, 2);
+  },
+);
 
 withSwitch(
   "without wait_for_all, a node that starts alone fences its peer and then starts the resources",

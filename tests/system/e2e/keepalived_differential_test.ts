@@ -257,26 +257,30 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   return [...before, ...await routes()];
 }
 
-scenario("hb delays the failback and gratuitous ARP, and moves routes, like keepalived", {
-  needs: { keepalived: "keepalived" },
-  rootOnly: true,
-}, async (lab) => {
-  const files = [150, 100].map(delayedFile);
-  const reference = await Lab.open({ hb: HB, nodes: 2 });
-  try {
-    const clusters = [
-      await keepalivedCluster(reference, { files }),
-      await hbCluster(lab, { files }),
-    ];
-    const [expected, actual] = await Promise.all(clusters.map(observeFailback));
-    assertEquals(actual, expected);
-    assertEquals(actual?.map((routes) => routes.includes("10.1.0.0/16")), [
-      false,
-      true,
-      true,
-      false,
-    ]);
-  } finally {
-    await reference.close();
-  }
-});
+scenario(
+  "with a converted configuration, hb matches keepalived's failback delay, gratuitous ARP delay and route changes",
+  {
+    needs: { keepalived: "keepalived" },
+    rootOnly: true,
+  },
+  async (lab) => {
+    const files = [150, 100].map(delayedFile);
+    const reference = await Lab.open({ hb: HB, nodes: 2 });
+    try {
+      const clusters = [
+        await keepalivedCluster(reference, { files }),
+        await hbCluster(lab, { files }),
+      ];
+      const [expected, actual] = await Promise.all(clusters.map(observeFailback));
+      assertEquals(actual, expected);
+      assertEquals(actual?.map((routes) => routes.includes("10.1.0.0/16")), [
+        false,
+        true,
+        true,
+        false,
+      ]);
+    } finally {
+      await reference.close();
+    }
+  },
+);

@@ -103,7 +103,7 @@ for (const medium of [...NETWORKS, LINE]) {
   );
 }
 
-scenario("any single remaining link keeps both nodes online and can carry a move", {
+scenario("if all links but one fail, both nodes stay online and a resource can still be moved", {
   rootOnly: true,
   networks: NETWORKS.length,
 }, async (lab) => {

@@ -223,7 +223,7 @@ Deno.test("if a node is offline, hb check --against lists no resource actions fo
   assertEquals(/Resource actions/.test(compared), false, compared);
 });
 
-Deno.test("hb check --against lists an earlier configuration change that is still pending", async () => {
+Deno.test("hb check --against also lists an earlier configuration change that the cluster has not applied yet", async () => {
   const next = { changes: ["nodes", "deadtime"], awaited: [] };
   const waiting = statusDocumentOf({ config: { outdated: false, next, keyless: [] } });
   const { compared } = await check(toml(), toml(), running(waiting));

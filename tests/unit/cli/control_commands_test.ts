@@ -188,7 +188,7 @@ Deno.test("hb cleanup waits until the failures are cleared, then prints the reso
   assertEquals(requests, [{ kind: "cleanup", resource: asResourceId("nginx"), node: n2 }]);
 });
 
-Deno.test("a waiting command exits with 69 if the daemon stops", async () => {
+Deno.test("if the daemon stops while hb move waits for the result, the command exits with 69", async () => {
   const world = fakeWorld({ documents: [onN1] });
   let asked = 0;
   const request: typeof world.request = (...args) =>

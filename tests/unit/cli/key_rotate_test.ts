@@ -93,7 +93,7 @@ Deno.test("hb key rotate resumes after an interruption at any step, and every no
   }
 });
 
-Deno.test("hb key rotate changes nothing unless every node is ready", async () => {
+Deno.test("if a node is offline, is unreachable over SSH or has an invalid keys file, hb key rotate changes nothing", async () => {
   const hosts = new Hosts(cluster());
   const refuses = async (scene: Parameters<Hosts["rotate"]>[0], reason: RegExp): Promise<void> => {
     assertMatch(await hosts.rotate(scene), new RegExp(`^\\[1\\].*${reason.source}`, "s"));

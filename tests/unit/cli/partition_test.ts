@@ -44,7 +44,7 @@ Deno.test("an isolated node refuses commands before and after it detects the par
   }
 });
 
-Deno.test("an isolated node accepts commands for itself and warns that the others' state is unknown", async () => {
+Deno.test("an isolated node accepts commands that affect only itself, and warns that the state of its peers is unknown", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   isolateNode(rig, N1);
   for (const line of ["standby", "online", "cleanup --node n1", "tool crm_standby -v on"]) {

@@ -37,7 +37,7 @@ function read(text: string): ClusterConfig {
   return config;
 }
 
-Deno.test("a location with a node and a score gets a generated name and default options", () => {
+Deno.test("a location constraint with only a resource, node and score gets a generated name and default options", () => {
   const { locations } = read('[[location]]\nresource = "web"\nnode = "n1"\nscore = 100\n');
   assertEquals(locations, [{
     id: "location-web-n1",

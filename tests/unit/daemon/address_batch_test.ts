@@ -57,7 +57,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "a virtual IP without a prefix length inherits that of its resource's first address",
+  "if a virtual IP resource lists several addresses, an address without a prefix length uses the first address's prefix length",
   async () => {
     await using spaces = await TestNamespaces.open(["host"], LAN);
     await using host = new NamespaceChild(spaces, "host");

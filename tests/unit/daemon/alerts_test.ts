@@ -64,7 +64,7 @@ Deno.test("an alert program that fails, hangs or is missing causes one warning p
   assertMatch(problems[3]!, /other: exit status 1/);
 });
 
-Deno.test("sendmail receives one complete message for all addresses", async () => {
+Deno.test("a mail alert with several recipients is passed to sendmail as one message with headers and a body", async () => {
   const directory = await Deno.makeTempDir();
   const [sendmail, file] = [`${directory}/sendmail`, `${directory}/mail`];
   const script = `#!/bin/sh\n{ echo "$*"; cat; } >${file}.new; mv ${file}.new ${file}\n`;

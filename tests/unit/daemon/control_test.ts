@@ -210,7 +210,7 @@ function readBytewise(text: string): ReturnType<typeof parseHttpResponse> {
   });
 }
 
-Deno.test("a status port that is in use is reported once, and another port can be configured", async () => {
+Deno.test("if the status port is already in use, hb reports the error once, and listens after another port is configured", async () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = taken.addr as Deno.NetAddr;
   const problems: string[] = [];
@@ -230,7 +230,7 @@ Deno.test("a status port that is in use is reported once, and another port can b
   assertEquals(endpoint.address(), null);
 });
 
-Deno.test("the status port accepts only known Host headers, and accepts local clients that are not in the allow list", async () => {
+Deno.test("the status port serves a local client that is not in the allow list, but rejects an unknown Host header", async () => {
   const endpoint = new StatusEndpoint(app.fetch, (problem) => assertEquals(problem, ""));
   const listen = { hostname: "0.0.0.0", port: 0 };
   await endpoint.configure({ listen, hosts: ["Status.Example.org"], allow: ["192.0.2.0/24"] }, [

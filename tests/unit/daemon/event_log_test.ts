@@ -35,7 +35,7 @@ Deno.test(
   },
 );
 
-Deno.test("a write failure is reported once, and the events remain in memory", async () => {
+Deno.test("if the event log cannot be written, hb warns once and keeps the events in memory", async () => {
   const warnings: string[] = [];
   const log = new EventLog("/nowhere", asNodeName("n1"), (text) => warnings.push(text));
   log.add({ kind: "left" }, 1);

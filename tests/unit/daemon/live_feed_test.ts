@@ -93,7 +93,7 @@ Deno.test("the status stream sends each status change once, and only keep-alive 
     listener.close();
   }));
 
-Deno.test("if only elapsed times change, the status stream delays the update until the next keep-alive event", () =>
+Deno.test("if only the elapsed times in the status change, the status stream delays the update until its next keep-alive event", () =>
   withFeed(async (fixture) => {
     const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("status") === 1, "the status");
@@ -119,7 +119,7 @@ Deno.test("the status is rendered once for all clients of the status stream, and
     }, "nothing is made any more");
   }));
 
-Deno.test("the server closes one status stream to admit a request at its connection limit, and closes all streams when it stops", () =>
+Deno.test("if the status server is at its connection limit, it closes one status stream to accept a new request", () =>
   withFeed(async (fixture) => {
     const listeners = [await Listener.open(fixture.port), await Listener.open(fixture.port)];
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");

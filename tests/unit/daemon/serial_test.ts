@@ -111,7 +111,8 @@ const sendText = ({ link }: End, said: string, says: OutgoingMessageKind = "repo
   link.send(new TextEncoder().encode(said), null, says);
 
 Deno.test({
-  name: "at 9600 baud, the latest heartbeat overtakes queued reports and replaces older heartbeats",
+  name:
+    "on a slow serial link, the newest heartbeat is sent before queued reports, and older queued heartbeats are dropped",
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>

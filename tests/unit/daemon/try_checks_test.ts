@@ -21,7 +21,7 @@ Deno.test("testRunHealthChecks returns the results in the order in which the che
   assertEquals(results[1]?.detail, "exit status 2: no database");
 });
 
-Deno.test("a test run retries a failed health check only if the check's `fall` count is greater than 1", async () => {
+Deno.test("testRunHealthChecks retries a failed health check only if the check's `fall` count is greater than 1", async () => {
   const directory = await Deno.makeTempDir();
   try {
     const failsOnce = (name: string) => ["sh", "-c", '! mkdir "$0"', `${directory}/${name}`];

@@ -61,7 +61,7 @@ Deno.test("a virtual IP without a configured prefix length uses that of the inte
   assertEquals(added("172.16.0.1"), [32, null]);
 });
 
-Deno.test("with source = true, the first IPv4 address in a virtual IP's list becomes the source address", () => {
+Deno.test("with source = true, a virtual IP resource uses the first IPv4 address in its list as the source address", () => {
   const read = readVipParams({ address: "fd00::5/64 10.0.0.5  10.0.0.6/24", source: "true" }, "n1");
   const told = read.ok ? read.value.map((vip) => [vip.version, vip.prefix, vip.isSource]) : [];
   assertEquals(told, [[6, 64, false], [4, null, true], [4, 24, false]]);

@@ -17,7 +17,7 @@ const PLAIN = { address: "10.9.0.100/24", interface: "eth0" };
 const ROUTED = { ...PLAIN, routes: "blackhole 10.3.0.0/16" };
 const EMFILE = 24;
 
-Deno.test("removing routes reports an error if the interface list is unreadable, but not if the route's interface is missing", () => {
+Deno.test("removing a virtual IP's route ignores a missing interface, but reports an error if hb cannot list the interfaces", () => {
   const routes = parseVipRoutes("10.2.0.0/16 dev hb-absent");
   assert(routes.ok);
   assertEquals(removeVipRoutes(routes.value), []);

@@ -96,7 +96,7 @@ Deno.test("the first report after a peer's daemon restarts must be a full report
   assertEquals(known(reports), { b: 1 });
 });
 
-Deno.test("a report is ignored if its node or generation differs from the sender's", () => {
+Deno.test("a report is ignored if the node name or generation in it does not match its sender", () => {
   const reports = new PeerReportStore();
   assertEquals(reports.take(asNodeName("n2"), 1, message(0, 1, { a: 0 })), true);
   assertEquals(reports.take(N1, 2, message(0, 1, { a: 0 })), true);

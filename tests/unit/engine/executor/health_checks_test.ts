@@ -50,7 +50,7 @@ Deno.test("a resource's start completes only after its health check has passed `
   assertEquals(rig.of("a").instruction?.finished, true);
 });
 
-Deno.test("a start whose health check keeps failing completes after the start timeout, and is not repeated", () => {
+Deno.test("if a health check fails throughout the start timeout, hb counts one failure but leaves the resource started", () => {
   const rig = answer(starting().tick(4900), FAIL);
   assertEquals(rig.of("a").busy, "start");
   assertEquals(summary(answer(rig, FAIL)), ["started", 1, "failing"]);

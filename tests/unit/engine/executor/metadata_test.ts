@@ -85,7 +85,7 @@ Deno.test("parseAgentMetadataXml reads an agent's name, descriptions and paramet
   assertMatch(longdesc, /clone-node-max >= 2 && more\.$/);
 });
 
-Deno.test("recommended timeouts are parsed in any time unit, and the lowest-depth monitor's is used", () => {
+Deno.test("hb reads the timeouts in an agent's meta-data in any time unit, and uses the monitor with the lowest depth", () => {
   assertEquals(agentTraitsFromMetadata(metadata(NGINX)).timeouts, {
     start: 40_000,
     stop: 60_000,

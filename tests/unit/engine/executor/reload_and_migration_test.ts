@@ -37,7 +37,7 @@ Deno.test("a reload applies the new parameters without a restart, and a failed r
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);
 });
 
-Deno.test("reload-agent applies the parameters marked `reloadable`, and the older reload action those not marked `unique`", () => {
+Deno.test("reload-agent can change only parameters marked `reloadable`; the older reload action can change only parameters not marked `unique`", () => {
   const agent = (action: string) => {
     const parsed = parseAgentMetadataXml(`<resource-agent name="x"><parameters>
       <parameter name="a" unique="1" reloadable="1"/><parameter name="b" unique="0"/>

@@ -166,7 +166,7 @@ Deno.test("if a node cannot use the requested fence device, it fails the fence r
   ]);
 });
 
-Deno.test("a fence call times out without a result, and a late result is ignored", () => {
+Deno.test("if a fence agent does not finish in time, the call fails and the agent's late result is ignored", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.order(1);
   harness.wake();
@@ -287,7 +287,7 @@ Deno.test("a failed fence device is monitored every minute, and its failure and 
   ]);
 });
 
-Deno.test("successful fencing marks a device as working, but failed fencing does not mark it as failed", () => {
+Deno.test("a successful fence call marks the fence device as working, but a failed call leaves the device's state unknown", () => {
   const harness = new ExecutorHarness([ipmi]);
   harness.order(1);
   harness.end(BROKEN);

@@ -41,7 +41,7 @@ Deno.test("a node that still needs fencing after it was fenced successfully is f
   assertEquals(cluster.calls.length, 2);
 });
 
-Deno.test("if the target's daemon restarts during a fence call, the new daemon does not count as fenced", () => {
+Deno.test("if a node's daemon restarts while the node is being fenced, the new daemon does not count as fenced", () => {
   const cluster = new FencingSimulation([ipmi]);
   cluster.needs = [need(n2)];
   cluster.run(500);
@@ -74,7 +74,7 @@ Deno.test("the next fencing level is tried if a device of the current level fail
   assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name, pdu2.name]]);
 });
 
-Deno.test("a reboot through several fence devices counts as done once all have cut the power, and power is restored afterwards", () => {
+Deno.test("a reboot through several fence devices succeeds once every device has cut the power, even if restoring the power fails", () => {
   const cluster = new FencingSimulation(
     [pdu1, pdu2],
     ({ action }) => action === "on" ? fails("stuck") : done(),

@@ -45,7 +45,7 @@ const ONE_WAY_EXPIRY = LEASE + 1 - KEEPALIVE;
  */
 const TWO_WAY_EXPIRY = ONE_WAY_EXPIRY - KEEPALIVE;
 
-Deno.test("one of three nodes keeps its lease while one peer receives its heartbeats", () => {
+Deno.test("in a three-node cluster, a node keeps its lease as long as one peer receives its heartbeats", () => {
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2])), null);
   assertEquals(leaseLostAfter(3, dropHeartbeatsTo([2], true)), null);
 });

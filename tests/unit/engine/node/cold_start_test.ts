@@ -7,7 +7,7 @@ import { assertEquals, assertLess } from "@std/assert";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
-Deno.test("a cold start of 16 nodes needs only a few report requests and reports per node", () => {
+Deno.test("if 16 nodes start simultaneously, they send on average fewer than 8 report requests and 20 reports each", () => {
   const nodes = 16;
   const rig = new Rig(clusterConfig({ nodes, groups: ["web: vip nginx"] }));
   for (const name of rig.names) rig.start(name);

@@ -10,7 +10,7 @@ import { LossyRig } from "./lossy_rig.ts";
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "3s"';
 
 for (const downtime of [50, 300]) {
-  Deno.test(`a daemon that restarts within ${downtime} ms keeps the arbiter's vote`, () => {
+  Deno.test(`if the active node's daemon restarts within ${downtime} ms during a network partition, it keeps the arbiter's vote`, () => {
     const config = clusterConfig({ nodes: 2, groups: ["web: vip"], more: [ARBITER] });
     const rig = LossyRig.started(config, 5000);
     rig.partition("n1", "n2");
@@ -26,7 +26,7 @@ for (const downtime of [50, 300]) {
   });
 }
 
-Deno.test("a clean shutdown leaves no lease, so wait_for_all applies at the next start", () => {
+Deno.test("after a clean shutdown, the next daemon inherits no lease, so wait_for_all keeps it from starting resources alone", () => {
   const config = clusterConfig({
     nodes: 2,
     groups: ["web: vip"],

@@ -71,7 +71,7 @@ Deno.test("if a group member fails to stop, the members before it keep running e
   assertEquals(rig.names.map((name) => rig.runsOn(name)), [["fs", "db"], [], []]);
 });
 
-Deno.test("the cleanup after a daemon crash does not stop an unmanaged resource or the resources that it depends on", () => {
+Deno.test("when hb stops the resources that a crashed daemon left running, it skips unmanaged resources and their dependencies", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   command(rig, { kind: "manage", name: "db", on: false });
   rig.kill(n1);
@@ -169,7 +169,7 @@ for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
   }
 }
 
-Deno.test("a second running instance of a resource is stopped if the first runs on a node in maintenance", () => {
+Deno.test("if a resource runs on two nodes and one node is in maintenance, hb stops the resource on the other node", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
   for (const node of [n1, n3]) command(rig, maintenance(node, true));
   rig.host(n3).running.add(DB);
@@ -177,7 +177,7 @@ Deno.test("a second running instance of a resource is stopped if the first runs 
   assertEquals(nodesRunning(rig, "db"), [n1]);
 });
 
-Deno.test("a resource that is stopped manually in maintenance is not started elsewhere", () => {
+Deno.test("if an administrator manually stops a resource on a node in maintenance, hb does not start it on another node", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
   for (const node of [n1, n3]) command(rig, maintenance(node, true));
   rig.host(n1).running.delete(DB);

@@ -89,7 +89,7 @@ const OWN_STATE = {
 const ordersOf = (message: Message): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
 
-Deno.test("orders from the DC that exceed one message are split across several messages, in sequence", () => {
+Deno.test("if the DC's actions for a node do not fit in one message, it sends several messages in sequence", () => {
   const { said, made } = limitedOutbox(500);
   const order = (serial: number): DispatchedAction => ({
     serial,
@@ -126,7 +126,7 @@ Deno.test("if a report exceeds the message size limit, the node omits the operat
   }]);
 });
 
-Deno.test("when twenty nodes start simultaneously, a node does not send a separate reply to each peer", () => {
+Deno.test("if twenty nodes start simultaneously, a node sends fewer than 80 messages in the first 300 ms", () => {
   const rig = new Rig(clusterConfig({ nodes: 20 }));
   for (const name of rig.names) rig.start(name);
   rig.run(300);

@@ -77,7 +77,7 @@ const MODES = [["maintenance", maintenance(true), maintenance(false)], [
 
 for (const [mode, begin, end] of MODES) {
   for (const [safeguard, more] of [["no fencing", []], ["watchdog fencing", WATCHDOG]] as const) {
-    Deno.test(`no failover happens if ${mode} ends while the active node is unreachable, with ${safeguard}`, () => {
+    Deno.test(`with ${safeguard}, if ${mode} ends while the active node is unreachable, its resource does not start elsewhere`, () => {
       const rig = cluster({ more });
       command(rig, N2, begin);
       isolate(rig, N1);
@@ -124,7 +124,7 @@ for (const [mode, begin, end] of MODES) {
 }
 
 for (const issuer of [N1, N2]) {
-  Deno.test(`the service keeps running if timed maintenance from ${issuer} expires in a partition`, () => {
+  Deno.test(`if timed maintenance mode, requested on ${issuer}, expires while the active node is isolated, the resource keeps running there`, () => {
     const rig = cluster();
     command(rig, issuer, { ...maintenance(true), lasts: 8000 });
     isolate(rig, N1);
@@ -135,7 +135,7 @@ for (const issuer of [N1, N2]) {
 
 for (const count of [2, 3]) {
   for (const node of [null, N1]) {
-    Deno.test(`in a ${count}-node cluster, rebooted peers remember that a node shut down with resources running (maintenance: ${node ?? "all"})`, () => {
+    Deno.test(`if a daemon in maintenance mode exits and leaves resources running, rebooted peers do not start them (${count} nodes, maintenance: ${node ?? "all"})`, () => {
       const rig = cluster({ nodes: count });
       const others = rig.names.slice(1);
       command(rig, N2, maintenance(true, node));
@@ -183,7 +183,7 @@ Deno.test("if the active node enables maintenance mode during a link failure and
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("a daemon that restarts without quorum stops its resources, even if cluster.toml was meanwhile changed to managed = false", () => {
+Deno.test("if a daemon restarts without quorum, it stops its resources even if its cluster.toml now has managed = false", () => {
   const rig = cluster();
   isolate(rig, N1);
   rig.kill(N1);
@@ -216,7 +216,7 @@ Deno.test("if the active node is unreachable when maintenance mode ends, power f
   assertEquals(hostsOf(rig), [N2]);
 });
 
-Deno.test("a standby that shuts down cleanly in maintenance mode does not block a later start on the other node", () => {
+Deno.test("if the standby node shuts down cleanly in maintenance mode, the active node can still restart its resource after a reboot", () => {
   const rig = cluster({ nodes: 2 });
   command(rig, N1, maintenance(true));
   stopDaemons(rig, N2);
@@ -274,7 +274,7 @@ Deno.test("a failed stop still blocks the resource after its node becomes unreac
 });
 
 for (const first of ["the DC", "its host"]) {
-  Deno.test(`a running service that is added to the configuration is adopted without a restart if ${first} reloads first`, () => {
+  Deno.test(`if a running service is added to the configuration and ${first} reloads first, hb adopts the service without restarting it`, () => {
     const rig = cluster({ groups: ["web: vip"] });
     const dc = snapshot(rig, N1).coordinator!;
     const host = rig.names.find((name) => name !== dc)!;

@@ -77,7 +77,7 @@ Deno.test("while a node waits to be fenced, clone instances on other nodes keep 
   assertEquals(plan(input), ["fence n1"]);
 });
 
-Deno.test("a clone with max = 1 starts its instance only after every node has reported it stopped", () => {
+Deno.test("a clone with max = 1 starts only after every node has reported that it runs no instance", () => {
   const config = clusterConfig({
     nodes: 2,
     alone: ["db"],

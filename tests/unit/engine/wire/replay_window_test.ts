@@ -28,7 +28,7 @@ Deno.test("the replay window agrees with a reference implementation on any seque
   }));
 });
 
-Deno.test("the replay window reports a conflict only for a different datagram with the same sequence number", () => {
+Deno.test("the replay window reports a conflict only if two different datagrams have the same sequence number", () => {
   const markOf = (seq: number) => seq % 7919;
   fc.assert(fc.property(fc.array(seqs), (arrivals) => {
     const window = new ReplayWindow();

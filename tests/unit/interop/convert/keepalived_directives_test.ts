@@ -140,7 +140,7 @@ Deno.test("hb convert sets no_quorum = ignore for three keepalived hosts, becaus
   assertEquals([complete({}).noQuorum, complete({}, {}, {}).noQuorum], ["stop", "ignore"]);
 });
 
-Deno.test("address lifetimes, ARP refresh and per-host interfaces are converted", () => {
+Deno.test("hb convert keeps keepalived's preferred_lft, its garp_master_refresh and each host's interface name", () => {
   const shared = { vip: "2001:db8::80", global_defs: "vrrp_garp_master_refresh 9" };
   const { resources, links } = complete(shared, { ...shared, nic: "ens192" });
   assertEquals(resources[0]?.params, {

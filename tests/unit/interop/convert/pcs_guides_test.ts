@@ -49,7 +49,7 @@ const RESOURCES = [
   "resource create front ocf:test:App",
 ];
 
-Deno.test("pcs constraint colocation add accepts a role given both before the resource and as with-rsc-role, if they agree", () => {
+Deno.test("pcs constraint colocation add accepts a role both as a keyword and as with-rsc-role, but only if the two values match", () => {
   const add = "constraint colocation add front with";
   for (const [word, option] of [["promoted", "Promoted"], ["master", "Master"]]) {
     const { config } = run(

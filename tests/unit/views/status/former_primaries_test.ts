@@ -34,7 +34,7 @@ function adviceFor(former: ResourceStatusOnNode, promoted = true, agent = "pgsql
     .filter((text) => text.startsWith("Former primary")).join("\n");
 }
 
-Deno.test("the status advises resynchronizing a demoted or locked PostgreSQL primary", () => {
+Deno.test("if a former PostgreSQL primary was demoted or is locked against starting, hb status suggests pg_rewind", () => {
   for (const report of [DEMOTED, LOCKED]) {
     assertMatch(
       adviceFor(reportOnNode(n1, "stopped", report)),
