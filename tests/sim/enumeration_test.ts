@@ -23,7 +23,7 @@ Deno.test("enumeration: a two-node cluster with fencing passes all checks on a s
   assertEquals(failuresIn(results), []);
 });
 
-Deno.test("enumeration: no cluster setup violates a rule in random sequences of four faults or commands", () => {
+Deno.test("enumeration: every simulated cluster setup passes all checks in random sequences of four faults or commands", () => {
   const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
     Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );

@@ -34,6 +34,6 @@ Deno.test("simulator: a resource whose starts failed everywhere recovers without
   assertEquals(violationAfterFailedStarts(true), null);
 });
 
-Deno.test("simulator: without retries, a resource whose starts failed everywhere is reported as unavailable", () => {
+Deno.test("simulator: with retries disabled, the simulator detects a resource that needs a cleanup after failing to start on every node", () => {
   assertEquals(violationAfterFailedStarts(false)?.endsWith("needed a cleanup"), true);
 });

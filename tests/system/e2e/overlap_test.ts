@@ -27,7 +27,7 @@ function begin(node: LabNode, service: string, line: string): void {
 }
 
 scenarioServedByN1(
-  "with overlap = true, the client does not wait for a slow service to start during a move",
+  "with overlap = true, a slow service keeps serving clients on the old node while it starts on the new node",
   {
     needs: { nginx: "nginx-light" },
     cluster: {

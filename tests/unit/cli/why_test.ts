@@ -66,7 +66,7 @@ Deno.test("hb why selects the incident nearest a time, or the last one of a grou
   ]);
 });
 
-Deno.test("hb why on a node that was not the DC takes group and node names from the saved events", async () => {
+Deno.test("hb why finds a group's events in the history file of a node that was not the DC", async () => {
   const operation = { kind: "operation", resource: "nginx", good: true, meaning: "ok", reason: "" };
   const kept = (at: number, action: string, unit: string) =>
     JSON.stringify({ at, node: "web-1", event: { ...operation, action, took: 20 }, units: [unit] });

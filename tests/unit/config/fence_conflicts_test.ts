@@ -64,7 +64,7 @@ Deno.test("a fence plug's name matches a node name regardless of case and domain
   );
 });
 
-Deno.test("allow_shared_plug changes the configuration digest only if it is set", () => {
+Deno.test("if allow_shared_plug is unset, the configuration digest is the same as in hb versions without that key", () => {
   const digests = new ConfigDigests([{ id: "1", secret: new Uint8Array(32) }]);
   const config = configOf("fence_gce");
   const older = JSON.parse(

@@ -25,7 +25,7 @@ Deno.test("revisions survive a restart and only their owner can read them", asyn
   assertEquals([modes, rig.warnings], [[0o700, 0o600], []]);
 });
 
-Deno.test("saving a revision number again updates its entry if the text is the same, and adds a second entry if the text differs", async () => {
+Deno.test("if a revision number is saved twice, the configuration history keeps both entries only if the configuration text differs", async () => {
   using rig = new HistoryRig();
   const history = rig.open();
   history.record(revisionOf(1), "a");
@@ -58,7 +58,7 @@ Deno.test("if saving a configuration revision fails, hb logs the error and retri
   assertEquals(await record(rig.open(), []), [1, 2, 3]);
 });
 
-Deno.test("a corrupt file is reported and does not hide other revisions", async () => {
+Deno.test("if one file in the configuration history is corrupt, hb reports the file and still lists the remaining revisions", async () => {
   using rig = new HistoryRig();
   await record(rig.open(), [1, 2]);
   Deno.truncateSync(`${rig.directory}/2.json`, 40);

@@ -139,7 +139,7 @@ Deno.test("notify scripts receive BACKUP before MASTER even if the resource star
   assertEquals(await fixture.finish(), "BACKUP 120, MASTER 120, STOP 120");
 });
 
-Deno.test("a restarted daemon does not repeat a notify script", async () => {
+Deno.test("after a daemon restart, hb does not run a notify script again if the resource's state is unchanged", async () => {
   const fixture = new Fixture();
   fixture.start();
   await fixture.play(["started", UP]);

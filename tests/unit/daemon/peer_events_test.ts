@@ -30,7 +30,7 @@ Deno.test("fetching a peer's events retries lost messages, and measures the peer
   assertLess(Math.abs(history.value.clockOffset + 90_000), 100);
 });
 
-Deno.test("two concurrent fetches of one peer's events both complete, and report no offset if the clocks are equal", async () => {
+Deno.test("if a peer's event log is fetched twice concurrently, each fetch returns its own result", async () => {
   const { fetch } = connect(0, () => false);
   const results = await Promise.all([fetch(), fetch()]);
   assertEquals(

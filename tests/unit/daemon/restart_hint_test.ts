@@ -71,14 +71,14 @@ Deno.test("a restart hint from another version of hb is ignored and deleted", ()
     assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), null);
   }));
 
-Deno.test("unknown fields in a restart hint are ignored", () =>
+Deno.test("if the file that a daemon leaves for its successor has unknown fields, the successor ignores those fields", () =>
   inDirectory((directory) => {
     const more = { ...LEFT, more: [1], config: { ...MARK, more: 1 } };
     writeEarlyHeartbeatData(directory, more);
     assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), LEFT);
   }));
 
-Deno.test("a corrupt restart hint is ignored and deleted", () =>
+Deno.test("if the file that a daemon leaves for its successor is corrupt, the successor ignores and deletes the file", () =>
   inDirectory((directory) => {
     const whole = JSON.stringify(LEFT);
     const broken = [

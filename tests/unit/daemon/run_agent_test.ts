@@ -92,7 +92,8 @@ Deno.test({
 });
 
 Deno.test({
-  name: "AgentTraitsCache reads timeouts from real agents' meta-data, and reports a missing agent",
+  name:
+    "hb reads operation timeouts from the meta-data of installed agents, and reports an agent that is not installed",
   ignore: !HAS_AGENTS,
   fn: () =>
     onHost(async (host) => {
@@ -165,7 +166,7 @@ testInOwnProcess(
 
 testInOwnProcess(
   import.meta,
-  "an inline shell script has no OOM protection, and keeps its arguments and line numbers",
+  "a script run with sh -c does not inherit the daemon's OOM protection, and keeps its arguments and line numbers",
   async () => {
     const text = 'echo "$0 $1 $(umask) $PWD $(cat /proc/self/oom_score_adj)"\nno-such-program';
     Deno.umask(0o077);

@@ -80,7 +80,7 @@ Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", 
     assertEquals((await pending).cause, "cancelled");
   }));
 
-Deno.test("an HTTPS check closes its connection during an unanswered handshake", () =>
+Deno.test("if an HTTPS health check is cancelled while the TLS handshake hangs, the check closes its connection", () =>
   withCertificate(async ({ certificate: caFile }) => {
     using listener = Deno.listen(LOOPBACK);
     const controller = new AbortController();

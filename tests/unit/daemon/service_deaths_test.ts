@@ -18,32 +18,36 @@ echo $! >${pidFile}
 // The sanitizers are off because the thread that watches for exits runs until the process ends.
 const LASTING = { sanitizeOps: false, sanitizeResources: false };
 
-Deno.test("the exit of the process in a PID file is reported once", LASTING, async () => {
-  const dir = await Deno.makeTempDir();
-  const pidFile = `${dir}/service.pid`;
-  const pidFiles = [`${dir}/missing.pid`, pidFile];
-  await Deno.writeTextFile(`${dir}/service`, SCRIPT(pidFile), { mode: 0o755 });
-  const died: string[] = [];
-  const ended = Promise.withResolvers<void>();
-  let finished = Promise.withResolvers<void>();
-  const runner = new AgentRunner(
-    { ...HOST, stateDir: dir, initDir: dir },
-    () => finished.resolve(),
-    (id) => {
-      died.push(id);
-      ended.resolve();
-    },
-  );
-  for (const action of ["start", "monitor"] as const) {
-    finished = Promise.withResolvers<void>();
-    runner.run(operation("lsb:service", action, { pidFiles }));
-    await finished.promise;
-  }
-  Deno.kill(Number(await Deno.readTextFile(pidFile)), "SIGKILL");
-  await ended.promise;
-  assertEquals(died, ["r1"]);
-  await Deno.remove(dir, { recursive: true });
-});
+Deno.test(
+  "if the process named in a service's PID file is killed, hb reports its exit exactly once",
+  LASTING,
+  async () => {
+    const dir = await Deno.makeTempDir();
+    const pidFile = `${dir}/service.pid`;
+    const pidFiles = [`${dir}/missing.pid`, pidFile];
+    await Deno.writeTextFile(`${dir}/service`, SCRIPT(pidFile), { mode: 0o755 });
+    const died: string[] = [];
+    const ended = Promise.withResolvers<void>();
+    let finished = Promise.withResolvers<void>();
+    const runner = new AgentRunner(
+      { ...HOST, stateDir: dir, initDir: dir },
+      () => finished.resolve(),
+      (id) => {
+        died.push(id);
+        ended.resolve();
+      },
+    );
+    for (const action of ["start", "monitor"] as const) {
+      finished = Promise.withResolvers<void>();
+      runner.run(operation("lsb:service", action, { pidFiles }));
+      await finished.promise;
+    }
+    Deno.kill(Number(await Deno.readTextFile(pidFile)), "SIGKILL");
+    await ended.promise;
+    assertEquals(died, ["r1"]);
+    await Deno.remove(dir, { recursive: true });
+  },
+);
 
 Deno.test("a service process that exits right after a successful monitor is reported once", async () => {
   const process = new Deno.Command("true").spawn();

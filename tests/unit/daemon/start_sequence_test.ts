@@ -33,7 +33,7 @@ function probedSequence() {
   return run;
 }
 
-Deno.test("consecutive starts share one cutoff time, so hb does not restart a systemd service that an earlier start pulled in", () => {
+Deno.test("if starting one resource also starts a second systemd service, hb does not restart that service when its turn comes", () => {
   const run = probedSequence();
   assertEquals(run(5000, "app", "start", "done"), 5000);
   assertEquals(run(9000, "db", "start", "done"), 5000);

@@ -172,7 +172,7 @@ Deno.test("all of many rapid saves complete, and the last state is on the disk",
     await next.close();
   }));
 
-Deno.test("a state that is saved while the store closes still reaches the disk", () =>
+Deno.test("if the daemon saves its state while the state store is closing, that state is still written to disk", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     const first = store.save(STATE);

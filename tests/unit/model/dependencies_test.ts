@@ -41,7 +41,7 @@ Deno.test("a dependency on a group member includes the earlier members, but not 
   assertEquals(disabledDependency("app", "php"), null);
 });
 
-Deno.test("a disabled dependency is found through indirect dependencies", () => {
+Deno.test("if a resource depends indirectly on a disabled resource, hb finds the disabled resource", () => {
   assertEquals(disabledDependency("last", "dbs"), "dbs");
   assertEquals(disabledDependency("front", "nginx"), "nginx");
 });

@@ -63,7 +63,7 @@ Deno.test("a node acquires a released arbiter vote immediately, and the previous
   assertEquals([holder, held, leaseFor, problem], ["n2", false, null, null]);
 });
 
-Deno.test("after the owner of the arbiter's vote crashes, a peer acquires it once the store's lease and a further ttl have run out", () => {
+Deno.test("if the node with the arbiter's vote crashes, a peer acquires the vote one ttl after the etcd lease expires", () => {
   const contest = wonByFirst();
   const [n1, n2] = contest.nodes;
   contest.crash(n1!);

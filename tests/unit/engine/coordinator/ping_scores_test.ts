@@ -27,7 +27,7 @@ function settled(): DampenedPingCounts {
 
 const numbers = (reach: DampenedPingCounts) => [reach.of(N1), reach.of(N2)];
 
-Deno.test("a ping score is unknown until all results are in and have been stable for deadtime", () => {
+Deno.test("a node's count of reachable ping targets is unknown until every target has a result that is stable for deadtime", () => {
   const reach = new DampenedPingCounts(CONFIG);
   reach.note(N1, { [GATE]: true }, instant(0));
   reach.tick(instant(2000));

@@ -162,7 +162,7 @@ Deno.test("when a node stops all its resources without a DC, it cancels monitors
   assertEquals(rig.stopLocally([A.id]), true);
 });
 
-Deno.test("a removed resource is reported as gone once it has stopped", () => {
+Deno.test("once a resource that was removed from the configuration has stopped, the node's report lists it as deleted", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.configure(B);
   const version = rig.executor.version;
@@ -212,7 +212,7 @@ Deno.test("without a DC, a node still demotes a resource that was deleted from t
   assertEquals([rig.stopLocally(), rig.begun], [false, ["demote a"]]);
 });
 
-Deno.test("a repeated monitor result changes neither the operation history nor the node's report", () => {
+Deno.test("if a monitor returns the same result as before, the operation history and the node's report do not change", () => {
   const monitors = [1, 2, 3, 4].map((depth) => ({ interval: depth * 1000, depth, role: null }));
   const rig = ExecutorRig.busy(dummyResource("a", { monitors }));
   const { version, savedVersion } = rig.executor;

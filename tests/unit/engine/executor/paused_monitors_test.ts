@@ -36,7 +36,7 @@ Deno.test("a resource that stopped while its monitors were paused is probed afte
   assertEquals(rig.begun, ["probe a"]);
 });
 
-Deno.test("monitors resume at their interval if the probe after a pause finds the resource running", () => {
+Deno.test("after monitoring is paused and resumed, recurring monitors continue if a probe finds the resource running", () => {
   const rig = ExecutorRig.busy(A);
   rig.executor.pauseMonitors(all);
   rig.executor.pauseMonitors(none);

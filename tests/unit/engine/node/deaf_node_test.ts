@@ -74,7 +74,7 @@ for (const [setup, more] of Object.entries(SETUPS)) {
     assertEquals(rig.names.flatMap((name) => rig.effects(name, "runFence")), []);
   });
 
-  Deno.test(`the standby takes over from an isolated active node, with ${setup}`, () => {
+  Deno.test(`with ${setup}, the standby takes over if the active node receives no packets`, () => {
     const rig = pair(...more);
     dropInput(rig, N1);
     takesOver(rig, N2, DEADTIME + 200);
@@ -82,7 +82,7 @@ for (const [setup, more] of Object.entries(SETUPS)) {
   });
 }
 
-Deno.test("if one of two nodes receives no packets, the other never loses quorum, whichever node is the DC", () => {
+Deno.test("if one of two nodes receives no packets, its peer keeps quorum, regardless of which node is the DC", () => {
   for (const [isolated, peer] of [[N1, N2], [N2, N1]] as const) {
     const rig = pair(PING);
     dropInput(rig, isolated);

@@ -229,7 +229,7 @@ Deno.test("a manual fence off that times out is not followed by a reboot", () =>
   assertEquals([rig.host(N1).powered, rig.runsOn(N2)], [false, WEB_RESOURCES]);
 });
 
-Deno.test("with no_quorum = ignore, the last node fences each of the others once", () => {
+Deno.test("with no_quorum = ignore, the only surviving node fences each crashed node exactly once", () => {
   const rig = fenced(3, "n2", ['no_quorum = "ignore"']);
   rig.crash(N2);
   rig.crash(N3);

@@ -17,7 +17,7 @@ function ordersTo(rig: Rig, from: NodeName, to: NodeName): readonly Uint8Array[]
   ).map(({ datagram }) => datagram);
 }
 
-Deno.test("a node that rejoins ignores a start that the DC ordered before the node was declared dead", () => {
+Deno.test("if a start action from the DC arrives after the node was declared dead and rejoined, the node ignores the action", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const target = rig.names.find((name) => name !== coordinator && rig.runsOn(name).length === 0)!;

@@ -40,7 +40,7 @@ Deno.test("each late engine timer halves the agent concurrency limit, which reco
   ], [1, 2, 4]);
 });
 
-Deno.test("late timers that peers may notice are logged at most once a minute, with the longest delay", () => {
+Deno.test("if timers fire late enough for peers to notice, hb logs the longest delay at most once a minute", () => {
   const throttle = new LoadThrottle(2);
   assertEquals(note(throttle, 100, 1000), []);
   assertEquals(note(throttle, 101, 2000), [101]);

@@ -45,7 +45,7 @@ for (const nodes of [2, 3]) {
       assertEquals([rig.fenced, rig.active.length], [[n1], 1]);
     });
 
-    Deno.test(`in a cluster of ${nodes} nodes, a node that was confirmed off still counts as offline after ${how}`, () => {
+    Deno.test(`with ${nodes} nodes, a node that hb fence confirm declared off stays offline after its peers go through ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: MANUAL });
       rig.crashPermanently(n1);
       rig.settle();
@@ -108,7 +108,7 @@ Deno.test("a node that rejoined after a clean shutdown is fenced if it hangs, ev
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("even if its peers cannot save their state, a node that rejoins after a shutdown gets resources, and is fenced if it hangs", () => {
+Deno.test("if a node rejoins after a shutdown while its peers' disks are full, it is still fenced when it later hangs", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
@@ -116,7 +116,7 @@ Deno.test("even if its peers cannot save their state, a node that rejoins after 
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("a rejoining node gets no resources until a peer has saved its return to disk", () => {
+Deno.test("a rejoining node runs no resources until a peer has recorded on disk that the node is back", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   rig.host(n2).disk.busyUntil = instantAfter(rig.now, 60_000);
@@ -186,7 +186,7 @@ Deno.test("an added node that has never started is not fenced, even after restar
   assertEquals([rig.snapshot(n1).nodes.length, rig.fenced, rig.active], [3, [], [n1]]);
 });
 
-Deno.test("wait_for_all skips a peer that was confirmed off after a daemon restart, but waits for it again after a reboot", () => {
+Deno.test("with wait_for_all, hb fence confirm of the peer stays valid across a daemon restart, but not across a reboot", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = true"], more: MANUAL });
   rig.crashPermanently(n1);
   rig.settle();

@@ -167,7 +167,7 @@ Deno.test("a quorum override does not resume if quorum returns and is lost again
   assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
-Deno.test("if one absent node returns without restoring quorum, the quorum override continues for the other absent nodes only", () => {
+Deno.test("if one node returns but the majority is still missing, forced quorum continues and no longer lists that node as off", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);
@@ -228,7 +228,7 @@ Deno.test("a node that loses contact with the DC keeps its resources if it still
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("contact with a separate majority ends the quorum override and the split brain", () => {
+Deno.test("if a node with forced quorum reconnects to a majority, it gives up the forced quorum and the split brain ends", () => {
   const rig = overridden(THREE);
   const repairs = [N2, N3].map((peer) => rig.partition(N1, peer));
   for (const name of [N2, N3]) rig.start(name);

@@ -79,7 +79,7 @@ Deno.test("a failed readiness check and its repair appear in the status, the met
   assertEquals(alerts(rig), ["not ready (syntax error)", "ok"]);
 });
 
-Deno.test("a readiness check with an unchanged result sends no report", () => {
+Deno.test("if a node rechecks whether it could start its resources and the result is unchanged, it sends no report", () => {
   const rig = cluster({}, n2);
   rig.steps.length = 0;
   assertEquals(verify(rig).effects(n2, "verifyReadiness").length, 1);
@@ -118,7 +118,7 @@ Deno.test("a readiness check that is pending or unsupported causes no warning an
   }
 });
 
-Deno.test("a ban from DRBD's fence-peer handler is accepted even if the other node failed its readiness check", () => {
+Deno.test("hb accepts a ban from DRBD's fence-peer handler even if it predicts that the remaining node cannot start the resource", () => {
   assertEquals(command(cluster({}, n2), { ...BAN, id: "drbd-fence" }), "accepted");
 });
 
@@ -171,7 +171,7 @@ Deno.test("a running resource does not move when its node fails a readiness chec
   assertEquals([rig.runsOn(n1), stops(rig, n1)], [ALL, 0]);
 });
 
-Deno.test("a failback waits until the rebooted node passes its readiness check", () => {
+Deno.test("resources fail back to a rebooted node only after a check shows that the node could start them", () => {
   const rig = cluster({ nodes: 3, ...FAILBACK });
   rig.crash(n1);
   rig.run(6000);

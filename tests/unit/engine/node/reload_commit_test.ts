@@ -191,7 +191,7 @@ Deno.test("a cluster.toml that is too large to distribute is still loaded, and t
   assertMatch(story.warnings(), /not committed.* too large/);
 });
 
-Deno.test("a cluster-wide change logs no configuration mismatch, but reloading a changed file on only one node logs one", () => {
+Deno.test("nodes log a configuration mismatch if only one node reloads a changed cluster.toml, but not during a cluster-wide change", () => {
   const story = new Rollout();
   const { rig } = story;
   const mismatches = () =>
@@ -202,7 +202,7 @@ Deno.test("a cluster-wide change logs no configuration mismatch, but reloading a
   assertEquals(mismatches().length, 4);
 });
 
-Deno.test("adding a third vote while the peer is offline causes a warning until the peer has the change", () => {
+Deno.test("if a third node is added while one of two nodes is offline, hb warns of split brain until that node returns", () => {
   const cluster = new ReconfigurationRig(
     { ...WEB, nodes: 3 },
     2,

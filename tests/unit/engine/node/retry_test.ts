@@ -35,7 +35,7 @@ function failOn(
 const failing = (shape: ClusterShape) => failOn(new ServiceRig(shape), [n1, n2]).boot();
 const starts = (actions: readonly string[]) => actions.filter((one) => /^start nginx/.test(one));
 
-Deno.test("a resource that has failed on all nodes starts on whichever is repaired", () => {
+Deno.test("if a resource has failed to start on every node, it starts on the first node that is repaired", () => {
   for (const [repaired, broken] of [[n1, n2], [n2, n1]] as const) {
     const rig = failing(WEB);
     rig.during(10 * MINUTE);

@@ -66,7 +66,7 @@ function join(rig: LossyRig, name: NodeName, node: Node, running: Iterable<never
   return clone;
 }
 
-Deno.test("a cloned host with the active node's name is not admitted, runs nothing, and causes warnings", () => {
+Deno.test("if a cloned host uses the active node's name, hb warns about the duplicate name and starts no resources on that host", () => {
   const rig = started();
   const coordinator = rig.leader;
   const activeNode = rig.names.find((name) => name !== coordinator)!;

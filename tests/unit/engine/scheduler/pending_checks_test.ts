@@ -84,7 +84,7 @@ for (const rule of ["chk eq 0", "chk ne 1"]) {
     assertEquals(vipActions(rule, ["0", "1"], null), ["start vip on n2"]);
   });
 
-  Deno.test(`a plan forecast treats a health check that has no result yet as passing (location rule "${rule}")`, () => {
+  Deno.test(`when hb predicts future actions, it assumes that a health check without a result will pass (location rule "${rule}")`, () => {
     const { outcome } = forecastPlan(cluster(rule, ["stopped", "stopped"], null));
     assertEquals(outcome.nodes[0]?.resources?.[asResourceId("vip")]?.state, "started");
   });

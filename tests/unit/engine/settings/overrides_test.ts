@@ -46,7 +46,7 @@ Deno.test("standby can be set and cleared for one node", () => {
   assertEquals(isNodeInStandby(setNodeStandby(on, N2, false, N1, 5), N2), false);
 });
 
-Deno.test("a move is pending until it is cleared", () => {
+Deno.test("a move request stays in the runtime settings until it is cleared", () => {
   const asked = requestMove({}, WEB, null, N1, 5);
   assertEquals(pendingMoves(asked), [{ unit: WEB, to: null }]);
   const chosen = requestMove(asked, WEB, N2, N1, 0);

@@ -233,7 +233,7 @@ Deno.test("the codec trusts only the peer generation that it was last told to tr
   assertEquals([isVerified(earlier), isVerified(later)], [true, false]);
 });
 
-Deno.test("reading a message for another node or generation returns its timestamp but not its content", () => {
+Deno.test("if a message is addressed to another node or generation, the codec returns its timestamp but not its content", () => {
   const receiver = receiverTrustingA();
   const sender = codecOf();
   const recipients = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
@@ -248,7 +248,7 @@ Deno.test("reading a message for another node or generation returns its timestam
   assertEquals(results, [[WANT, 7], [null, 7], [null, 7]]);
 });
 
-Deno.test("a signed message that cannot be decoded is still accepted as a sign of life", () => {
+Deno.test("if a message has a valid signature but cannot be decoded, it still shows that its sender is alive", () => {
   const read = (receiver: MessageCodec, text: string, seq: number) => {
     const body = new TextEncoder().encode(text);
     const envelope = { cluster: "web", from: A, generation: 1, seq, part: 0, parts: 1, body };
@@ -281,7 +281,7 @@ Deno.test("a relayed datagram yields its hop count and the original message", ()
   assertEquals(problem(receiver, once), "replayed");
 });
 
-Deno.test("a node ignores its own datagrams, and marks those from another generation of itself as possible replays", () => {
+Deno.test("a node ignores its own datagrams, and treats datagrams from an earlier run of its daemon as possible replays", () => {
   const self = codecOf();
   assertEquals(self.read(one(self), ETH0), { ok: true, value: null });
   assertEquals(self.read(wrapForRelay(one(self)), ETH0), { ok: true, value: null });

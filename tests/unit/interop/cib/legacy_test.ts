@@ -14,7 +14,7 @@ Deno.test("legacy properties become resource defaults, and underscores in their 
   assertEquals(resources[0]?.defaults, { stickiness: 100 });
 });
 
-Deno.test("legacy failure stickiness and an operation's requires become meta attributes", () => {
+Deno.test("in an old CIB, resource-failure-stickiness becomes migration-threshold, and an operation's requires attribute moves to its resource", () => {
   const operation =
     '<operations><op id="o" name="start" interval="0" requires="nothing"/></operations>';
   const [a] = readSmallCib({

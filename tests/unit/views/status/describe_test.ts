@@ -498,7 +498,7 @@ const TABLE: EventDescriptionCases = {
 };
 
 for (const [kind, cases] of Object.entries(TABLE)) {
-  Deno.test(`the event "${kind}" has the expected log level and one-line message`, () => {
+  Deno.test(`the event "${kind}" is logged as one line, with the level and text that the test's table lists`, () => {
     for (const [fields, level, text] of cases) {
       assertEquals(describeEvent({ kind, ...fields } as Event), { level, text });
       assertMatch(text, /^[^\n]+[^.\n]$/);

@@ -120,7 +120,7 @@ Deno.test("Nagios reports CRITICAL for a failed unmanaged resource", () => {
   assertEquals(code, 2);
 });
 
-Deno.test("the health endpoints return 503 with the reason for a disabled or unmanaged group, or maintenance", async () => {
+Deno.test("the HTTP health endpoints return 503 and the reason if a group is disabled, unmanaged or in maintenance", async () => {
   const stopped = unitViewOf(
     webResourcesOn(reportOnNode(n1, "stopped"), reportOnNode(n2, "stopped")).map((one) => ({
       ...one,
