@@ -15,7 +15,7 @@ Deno.test("every patch that simulates a future hb version matches exactly one pl
   assertEquals(unmatched, []);
 });
 
-Deno.test("the patches that simulate a future hb version add imports of src/model/unknown_fields.ts only", () => {
+Deno.test("the patches that simulate a future hb version import no module other than src/model/unknown_fields.ts", () => {
   const found = FUTURE_PATCHES.flatMap(({ file, put }) =>
     [...put.matchAll(/from "(\.[^"]+)"/g)].map(([, path = ""]) =>
       new URL(path, `file:///${file}`).pathname

@@ -10,7 +10,7 @@ import {
 } from "./scenario.ts";
 
 scenario(
-  "a removed virtual IP is restored without a resource failure, unless it is removed too often",
+  "if another program deletes a virtual IP, hb re-adds it without counting a failure, unless this happens too often",
   {
     nodes: 1,
   },

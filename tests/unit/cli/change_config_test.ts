@@ -52,7 +52,7 @@ async function run(
   return { code, sent, errors: world.complaints.join("\n") };
 }
 
-Deno.test("hb set retries its edit on the new configuration after a conflict", async () => {
+Deno.test("if another change is committed first, hb set applies its edit again to the new configuration", async () => {
   const { code, sent } = await run(SET, ["conflict", "committed"]);
   assertEquals(code, 0);
   assertEquals(sent.map(({ base }) => base), [BEFORE, CONCURRENT].map(hashOfConfigText));

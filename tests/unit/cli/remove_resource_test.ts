@@ -25,7 +25,7 @@ for (
     assertEquals(rig.runsOn(n1), ["vip"]);
   });
 
-  Deno.test(`hb ${line} fails if the stop fails`, async () => {
+  Deno.test(`hb ${line} exits with an error if the removed resource fails to stop`, async () => {
     const rig = cluster();
     rig.host(n1).agentFaults.set("stop nginx", "fails");
     assertMatch(await hb(rig, n2, line), /^\[1\].*Cannot stop removed resources: nginx on n1/s);

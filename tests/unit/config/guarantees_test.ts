@@ -126,7 +126,7 @@ Deno.test("a resource with requires = quorum does not wait for fencing, so fenci
   assertEquals(guaranteeFor(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
 });
 
-Deno.test("fencing never weakens a guarantee of at most one active node", () => {
+Deno.test("adding a fence device to a configuration never makes a split brain possible for any fault", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const without = { ...config, fencing: { ...config.fencing, devices: [] } };
     for (const { fault, atMostOne } of guaranteesOf(without)) {

@@ -40,7 +40,7 @@ Deno.test("the first path component that other users can modify is reported with
   );
 });
 
-Deno.test("a sticky directory is trusted if root owns both the directory and the file", () => {
+Deno.test("a file in a world-writable sticky directory is trusted if root owns both the directory and the file", () => {
   assertEquals(judged("/tmp 1777 0:0", "/tmp/a 755 0:0"), null);
   assertEquals(
     judged("/tmp 1777 0:0", "/tmp/a 755 9:0"),

@@ -22,7 +22,7 @@ function check(...tables: readonly string[]): { warnings: string[]; condition: s
 
 const count = (...tables: readonly string[]): number => check(...tables).warnings.length;
 
-Deno.test("without fencing, a database that stops slowly causes a warning, and the guarantee for network partitions holds only if it stops in time", () => {
+Deno.test("without fencing, hb warns that a database with a long stop timeout may not stop in time during a network partition", () => {
   const { warnings, condition } = check(resource("orders", "systemd:mariadb", "5m"));
   assertMatch(warnings.join(), /orders has 5s to stop.*\[\[fence\]\]/);
   assertMatch(condition, /stops orders within 5s/);

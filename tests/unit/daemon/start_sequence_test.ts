@@ -39,7 +39,7 @@ Deno.test("if starting one resource also starts a second systemd service, hb doe
   assertEquals(run(9000, "db", "start", "done"), 5000);
 });
 
-Deno.test("after a long pause or a stop, the next start gets a new cutoff time for restarting services that already run", () => {
+Deno.test("if a start follows a stop or a long idle period, hb restarts a systemd service that is already running outside its control", () => {
   const run = probedSequence();
   run(5000, "app", "start", "done");
   assertEquals(run(60_000, "db", "start", "done"), 60_000);
@@ -47,7 +47,7 @@ Deno.test("after a long pause or a stop, the next start gets a new cutoff time f
   assertEquals(run(64_000, "db", "start", "done"), 64_000);
 });
 
-Deno.test("a repeated start never restarts a service that hb has started or adopted", () => {
+Deno.test("if hb starts a systemd service that it has already started or adopted, it does not restart the service", () => {
   const run = probedSequence();
   run(5000, "app", "start", "done");
   assertEquals(run(60_000, "app", "start", "done"), undefined);

@@ -98,7 +98,7 @@ Deno.test("a device that cannot be opened is reported once and retried every ten
   assertEquals(fixture.takeLog(), ["open /dev/watchdog", "fed", ARMED]);
 });
 
-Deno.test("a device that rejects the timeout is disarmed, and its current timeout is reported", () => {
+Deno.test("if the watchdog device rejects the configured timeout, hb disarms the device and reports the device's current timeout", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.limit = 5;
   fixture.watchdog.feed();
@@ -144,7 +144,7 @@ Deno.test("a watchdog driver with nowayout causes one warning when hb arms it, a
   assertMatch(String(warning), /^Cannot disarm watchdog Dog: .* within 10 s unless/);
 });
 
-Deno.test("a device that disarms itself when hb exits causes a warning", () => {
+Deno.test("hb warns if the watchdog device would be disarmed when the daemon exits or crashes", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.traits.survivesClose = false;
   fixture.watchdog.feed();

@@ -94,7 +94,7 @@ Deno.test("a node keeps the arbiter's vote without a gap if the store expires it
   assertEquals(gaps, 0);
 });
 
-Deno.test("the vote expires ¾ ttl after the last successful request if the store stops responding", () => {
+Deno.test("if etcd stops responding, a node stops counting the arbiter's vote ¾ ttl after its last successful request", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   const until = n1!.lease.until!;
@@ -137,7 +137,7 @@ Deno.test("under random faults, a node counts the arbiter's vote no sooner than 
   });
 });
 
-Deno.test("a node that needs the vote acquires it within 3 ttl after the faults end", () => {
+Deno.test("once random faults end, exactly one of the competing nodes acquires the arbiter's vote within a bounded time", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(
     fc.property(seeds, (seed) => {

@@ -41,7 +41,7 @@ Deno.test("a node's count of reachable ping targets is unknown until every targe
   assertEquals(reach.deadline(), Infinity);
 });
 
-Deno.test("ping scores stay equal if two nodes detect a dead ping node at slightly different times", () => {
+Deno.test("if two nodes lose the same ping target at slightly different times, their counts of reachable targets drop together", () => {
   const reach = settled();
   const dead = { [GATE]: false, [DNS]: true };
   reach.note(N1, dead, instant(3000));

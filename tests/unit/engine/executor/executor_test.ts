@@ -280,7 +280,7 @@ Deno.test("for any input, a resource runs one operation at a time, operation ids
   );
 });
 
-Deno.test("an operation lists the parameters that its agent declares private", () => {
+Deno.test("an operation carries the names of the parameters that the agent's meta-data marks as private", () => {
   const rig = new ExecutorRig([A]).tick();
   assertEquals([...rig.running.values()].map(({ secrets }) => secrets), [["pin"]]);
 });

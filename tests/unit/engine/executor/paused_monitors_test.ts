@@ -46,7 +46,7 @@ Deno.test("after monitoring is paused and resumed, recurring monitors continue i
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
-Deno.test("after its monitors resume, a stopped resource has the state unknown until it is probed", () => {
+Deno.test("after monitoring is paused and resumed, a stopped resource has the state unknown until it is probed", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.executor.pauseMonitors(none);

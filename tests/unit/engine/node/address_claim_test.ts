@@ -36,14 +36,14 @@ Deno.test("a node may not restore or announce a virtual IP once it has begun to 
   assertEquals(rig.until(() => mayClaim(rig), 1000), null);
 });
 
-Deno.test("a node without quorum may not restore or announce a virtual IP", () => {
+Deno.test("a node without quorum may not re-add a virtual IP or send gratuitous ARP for it", () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   for (const peer of [n2, n3]) rig.network.cut(n1, peer);
   assert(rig.until(() => !mayClaim(rig), 10_000) !== null);
   assertEquals([n1, n2, n3].map((node) => rig.runsOn(node).includes(VIP)), [true, false, false]);
 });
 
-Deno.test("a daemon that was paused for too long may not restore or announce a virtual IP, even before it processes any input", () => {
+Deno.test("a daemon that resumes from a long pause may not re-add a virtual IP or send gratuitous ARP, even before processing input", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals(mayClaim(rig, n1, rig.config.deadtime), false);
   rig.crash(n2);

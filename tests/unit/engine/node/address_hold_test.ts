@@ -150,7 +150,7 @@ Deno.test("after a daemon restart, the surviving node keeps its resources and ca
   assertEquals(running(rig, N2), ALL);
 });
 
-Deno.test("a node that finds a group running without its virtual IP stops only that group's service, regardless of ping replies", () => {
+Deno.test("if a restarted daemon finds a group's service running without its virtual IP, it stops that service and no other resource", () => {
   for (const answers of [false, true]) {
     const rig = pair();
     rig.external.virtualIpsAnswer = answers;

@@ -179,7 +179,7 @@ Deno.test("if the peer and the ping node fail together, the remaining node takes
   keepsServing(rig, N2);
 });
 
-Deno.test("a rebooted node delays its takeover while the active node sends heartbeats but receives none", () => {
+Deno.test("a rebooted standby does not take over while the active node still sends heartbeats, even if the active node receives none", () => {
   const rig = pair();
   dropInput(rig, N1);
   keepsServing(rig, N1);

@@ -61,7 +61,7 @@ Deno.test("removed resources stop in the order of their former group and constra
   assertEquals(load(rig, EMPTY), ["stop app", "done", "stop db", "done", "stop disk", "done"]);
 });
 
-Deno.test("a new resource does not inherit the runtime settings of a removed one", () => {
+Deno.test("if a resource is removed and added again under the same name, its earlier runtime settings no longer apply", () => {
   for (const online of [[N1, N2], [N1]]) {
     const rig = Rig.settled(DB);
     assertEquals(rig.sendRequest(N1, { kind: "target", name: "db", role: "stopped" }), null);

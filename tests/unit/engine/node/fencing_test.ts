@@ -124,7 +124,7 @@ Deno.test("every node reports an unreachable node as unclean until it is confirm
   assertEquals([told(N2), told(N3)], [[], []]);
 });
 
-Deno.test("hb fence confirm replaces fencing, but is refused for a node that sends heartbeats", () => {
+Deno.test("hb fence confirm lets the peer take over if fencing fails, but is refused while the target node sends heartbeats", () => {
   const rig = fenced(2);
   behaviour(rig, "fails");
   assert(

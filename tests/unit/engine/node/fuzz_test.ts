@@ -125,7 +125,7 @@ const KNOWN_NAMES = [
   "cleanup/vip/n1",
 ];
 
-Deno.test("a node stays healthy after any correctly signed message", async () => {
+Deno.test("a node keeps working if it receives malformed messages that have a valid signature", async () => {
   let [sent, read] = [0, 0];
   const data = fc.oneof(
     { weight: 4, arbitrary: anySample.chain((one) => mutatedData(one, KNOWN_NAMES)) },

@@ -24,7 +24,7 @@ Deno.test("a node that stops its resources without a DC has no concurrency limit
   assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
 });
 
-Deno.test("each late engine timer halves the agent concurrency limit, which recovers when the timers are on time again", () => {
+Deno.test("if timers fire late, hb halves the number of concurrent agents, and raises it again once timers are on time", () => {
   const throttle = new LoadThrottle(2);
   note(throttle, 60, 1000);
   assertEquals(concurrencyLimit(throttle, 1000), 2);

@@ -29,7 +29,7 @@ for (const nodes of [2, 3]) {
   for (const [how, restart] of Object.entries(RESTARTS)) {
     if (nodes === 2 && how === "a power loss") continue;
 
-    Deno.test(`with ${nodes} nodes, one node's clean shutdown is still remembered after the other nodes go through ${how}`, () => {
+    Deno.test(`with ${nodes} nodes, a node that shut down cleanly is not fenced after its peers go through ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: FENCING });
       rig.shutDown(n1);
       restart(rig, rig.names.slice(1));

@@ -135,7 +135,7 @@ Deno.test("a quorum override is refused while a node that it names as powered of
   }
 });
 
-Deno.test("a quorum override ends when the arbiter returns", () => {
+Deno.test("if an administrator forced quorum while the arbiter was down, forced quorum ends when the arbiter is reachable again", () => {
   const rig = overridden(WITH_ARBITER);
   rig.external.arbiter.repair();
   rig.run(20_000);
@@ -154,7 +154,7 @@ Deno.test("if absent nodes return and end a quorum override, a running node keep
   assertUndisturbed(rig);
 });
 
-Deno.test("a quorum override does not resume if quorum returns and is lost again", () => {
+Deno.test("if a node with forced quorum regains a majority and then loses it, the forced quorum does not apply again", () => {
   const rig = overridden(THREE);
   rig.start(N2);
   rig.run(1000);
@@ -178,7 +178,7 @@ Deno.test("if one node returns but the majority is still missing, forced quorum 
   assertUndisturbed(rig);
 });
 
-Deno.test("a reboot, a clean shutdown and a long stall each end a quorum override", () => {
+Deno.test("if the node with forced quorum reboots, shuts down cleanly or stalls for a long time, it loses quorum", () => {
   const ends: readonly ((rig: LossyRig) => void)[] = [
     (rig) => rig.crash(N1),
     (rig) => rig.sendInput(N1, { kind: "leave" }),
@@ -240,7 +240,7 @@ Deno.test("if a node with forced quorum reconnects to a majority, it gives up th
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 
-Deno.test("in a two-node cluster, a quorum override stops the wait for the peer (wait_for_all), but does not add the peer's vote", () => {
+Deno.test("with two nodes and wait_for_all, forcing quorum ends the wait for the peer without adding the peer's vote", () => {
   const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });

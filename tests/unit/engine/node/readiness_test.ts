@@ -191,7 +191,7 @@ function unplug(rig: Rig, node: NodeName): Rig {
   return rig;
 }
 
-Deno.test("a standby whose network interface has no carrier does not count as ready", () => {
+Deno.test("if a standby's network interface has no carrier, the Nagios output reports that its ability to take over is unknown", () => {
   assertMatch(
     nagiosResultOf(status(unplug(cluster({}), n2))).line,
     /Readiness unknown: n2 .*no carrier/,

@@ -90,7 +90,7 @@ Deno.test("reloading the same cluster.toml node by node creates one revision and
   assertEquals([story.numbers, story.committed(), story.installs], [[3, 3, 3], 3, []]);
 });
 
-Deno.test("a reloaded file reaches an offline node and a reinstalled node", () => {
+Deno.test("if a node was offline or reinstalled, it receives the cluster.toml that its peers reloaded", () => {
   const story = new Rollout();
   story.stop(n3);
   story.reload(1, n1, n2);
@@ -101,7 +101,7 @@ Deno.test("a reloaded file reaches an offline node and a reinstalled node", () =
   assertEquals([story.versions, story.numbers], [[2, 2, 2], [3, 3, 3]]);
 });
 
-Deno.test("restarting each node with the same new cluster.toml creates one revision", () => {
+Deno.test("if each node restarts with the same new cluster.toml, hb creates only one configuration revision", () => {
   const story = new Rollout(2);
   for (const name of [n1, n2]) {
     story.stop(name);
@@ -164,7 +164,7 @@ Deno.test("a file that is reloaded without quorum is committed when quorum retur
   assertEquals([story.versions, story.numbers], [[1, 1, 1], [2, 2, 2]]);
 });
 
-Deno.test("a full disk delays the commit of a reloaded cluster.toml but not the reload itself", () => {
+Deno.test("if a node's disk is full, all nodes reload cluster.toml, but the new revision is committed only once there is space", () => {
   const story = new Rollout();
   story.rig.host(n2).disk.writeError = "no space left on device";
   story.reload(1, n1, n2, n3);

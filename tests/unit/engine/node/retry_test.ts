@@ -129,7 +129,7 @@ Deno.test("after a failed probe, hb retries the probe instead of starting the re
   ]);
 });
 
-Deno.test("after a failed start, hb checks whether the node could start the resource, and clears the failure once it could", () => {
+Deno.test("after a failed start, hb clears the failure as soon as a check shows that the node could start the resource", () => {
   const rig = new ServiceRig(LONE).boot();
   rig.readiness.enable();
   rig.during(1000);
@@ -143,7 +143,7 @@ Deno.test("after a failed start, hb checks whether the node could start the reso
   assertMatch(rig.nagios(), /^CLUSTER OK/);
 });
 
-Deno.test("a failed probe on the standby is cleared once that node is ready to start the resource again", () => {
+Deno.test("hb clears a failed probe on the standby once a check shows that the standby could start the resource", () => {
   const shape = { ...LONE, cluster: ["retry_failed = false"] };
   const rig = failOn(new ServiceRig(shape), [n2], "probe", MISSING).boot();
   const repair = rig.readiness.breakOn(n2, "nginx");

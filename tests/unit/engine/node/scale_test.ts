@@ -103,7 +103,7 @@ Deno.test("a discarded datagram does not make the engine iterate over its resour
   assertEquals(visits, 0);
 });
 
-Deno.test("an incremental report before the first probe contains no resources", () => {
+Deno.test("before the first probe, an incremental report omits the resources that have not changed since the previous report", () => {
   const { executor } = new ExecutorRig([dummyResource("a")]);
   assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
   assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});

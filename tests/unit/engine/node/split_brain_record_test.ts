@@ -132,7 +132,7 @@ Deno.test("two promoted instances are recorded as a split brain", () => {
   assertNear(recordsOn(rig, n1)[0]?.duration ?? 0, 13_000, 1500);
 });
 
-Deno.test("a split brain of 30 resources is stored in only 17 records, which hb acknowledge clears", async () => {
+Deno.test("if 30 resources had a split brain, hb stores only 17 split brain records, and hb acknowledge clears them all", async () => {
   const alone = Array.from({ length: 30 }, (_, at) => `r${at}`);
   const rig = partition(settled({ nodes: 2, alone }));
   const units = recordsOn(rig, n2).map(({ unit }) => unit);

@@ -128,7 +128,7 @@ Deno.test("an optional or asymmetrical order does not restart the dependent", ()
   }
 });
 
-Deno.test("a resource ordered after an unassigned resource does not start, and stops if it is running", () => {
+Deno.test("if a resource is ordered after a resource that has no node to run on, it stops or stays stopped", () => {
   const orders = [order("a", "b")];
   const stopped = plan(cluster([a, b], orders, []), { b: "n1" });
   assertEquals(steps(stopped), []);

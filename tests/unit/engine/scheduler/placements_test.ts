@@ -42,7 +42,7 @@ Deno.test("a virtual IP moves to a node with carrier, and stays if no node has c
   assertEquals(placeWithout("n1", "n2"), "n1");
 });
 
-Deno.test("a virtual IP prefers a node with a default route, then one without a route, then one without carrier", () => {
+Deno.test("a virtual IP prefers a node that has a default route, and ranks a node without carrier last", () => {
   const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWith = (...attributes: readonly Record<string, string>[]) =>
     computePlan({

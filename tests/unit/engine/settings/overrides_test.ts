@@ -74,7 +74,7 @@ Deno.test("a cleanup of all resources on all nodes is a single setting", () => {
   assertEquals(pendingCleanupsForNode(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
-Deno.test("describeSetting gives a log message for standby, moves, cleanups and unknown settings, but not for a finished move", () => {
+Deno.test("describeSetting returns a log message for standby, move, cleanup and unknown runtime settings, but none for a finished move", () => {
   const described = (settings: ReturnType<typeof requestMove>) =>
     Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
   assertEquals(described(setNodeStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);

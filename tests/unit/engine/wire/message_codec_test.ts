@@ -220,7 +220,7 @@ Deno.test("the codec marks a peer's datagrams as possible replays until it is to
   assertEquals(problem(receiver, first), "unproven", "earlier datagrams are rejected");
 });
 
-Deno.test("the codec trusts only the peer generation that it was last told to trust, even if an earlier one had a higher number", () => {
+Deno.test("the codec accepts only the most recently trusted generation of a peer, even if a previously trusted generation had a higher number", () => {
   const receiver = codecOf(B);
   const [earlier, later] = [codecOf(A, 1), codecOf(A, 2)];
   const isVerified = (sender: MessageCodec) => {

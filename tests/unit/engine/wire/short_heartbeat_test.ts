@@ -81,7 +81,7 @@ Deno.test("an unchanged heartbeat is sent in short form and decoded as a full on
   }));
 });
 
-Deno.test("a heartbeat is sent in full after a change, periodically, and if the caller requires it", () => {
+Deno.test("a heartbeat includes all fields if its content changed, if the periodic refresh is due, or if the caller requires it", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   const full = lengthOf(pair.send(message));

@@ -16,7 +16,7 @@ const TAGS = '<tags><tag id="tag"><obj_ref id="b"/><obj_ref id="c"/></tag></tags
 const constraintsOf = (constraints: string, status = "") =>
   readSmallCib({ resources: RESOURCES, sections: TAGS, constraints, status }).constraints;
 
-Deno.test("a location on a template or tag applies to each of its resources", () => {
+Deno.test("a location constraint on a resource template or a tag applies to every resource that uses the template or has the tag", () => {
   const { locations } = constraintsOf(
     '<rsc_location id="l" rsc="T" node="node1" score="5"/>' +
       '<rsc_location id="m" rsc="tag" node="node2" score="-INFINITY"/>',
@@ -92,7 +92,7 @@ Deno.test("an order with score 0 is optional, and an order on a template becomes
   );
 });
 
-Deno.test("a constraint on a cloned primitive applies to the clone only if the primitive has an operation history", () => {
+Deno.test("if a constraint names the primitive inside a clone, it applies to the clone only if the primitive has an operation history", () => {
   const location = '<rsc_location id="l" rsc="i" node="node1" score="5"/>';
   const named = (status: string) =>
     constraintsOf(location, status).locations.map(({ resource }) => resource);

@@ -258,7 +258,7 @@ Deno.test("Nagios reports OK for a resource that is stopped because it depends o
   );
 });
 
-Deno.test("the status gives the remedy for a resource that a node's unknown state blocks", () => {
+Deno.test("if a resource is blocked because its state on a node is unknown, the status shows how to unblock it", () => {
   const why = "the state of nginx on n2 is not known yet";
   const blockedWarnings = (node: Parameters<typeof peerView>[0]) =>
     statusWarningsOf(statusDocumentOf({

@@ -28,7 +28,7 @@ function converted(name: string, text: string): string | null {
 
 const names = [...Deno.readDirSync(FOLDER)].map(({ name }) => name);
 for (const name of names.filter((name) => name.endsWith(".xml")).toSorted()) {
-  Deno.test(`${name} and its crm text convert to configurations with the same plan as the CIB`, () => {
+  Deno.test(`converting the CIB ${name}, or its crmsh equivalent, gives a cluster.toml with the same plan as the CIB`, () => {
     const xml = Deno.readTextFileSync(new URL(name, FOLDER));
     const crm = Deno.readTextFileSync(new URL(name.replace(".xml", ".crm"), FOLDER));
     const plan = planOfCib(xml);
