@@ -123,7 +123,7 @@ async function took(stage: Stage, by: string, from: number, bound: number): Prom
 }
 
 arbitrated(
-  "no node holds the arbiter's vote in a healthy cluster, so the surviving node gets it immediately after a crash",
+  "if the active node crashes, the survivor acquires the arbiter's vote immediately, because a healthy cluster leaves the vote free",
   async (stage) => {
     await until(
       "etcd is reported as writable",

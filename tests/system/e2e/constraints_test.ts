@@ -193,7 +193,7 @@ with = "nets"
 ${LAYERS.map((id) => dummy(id)).join("")}`;
 
 scenario(
-  "a live migration needs no stop and start, and a reloadable parameter needs no restart",
+  "hb uses live migration to move a resource that allows it, and applies a reloadable parameter without a restart",
   WANTED,
   async (lab) => {
     const tables = dummy("vm", "allow_migrate = true", `, fake = "one"`);

@@ -28,7 +28,7 @@ const runs = async (host: BootedHost, mark: number): Promise<boolean> =>
   (await host.run("pgrep", "-f", `^[a-z/]+ ${mark}$`)).code === 0;
 
 hostScenario(
-  "a slow systemd service may use its own stop timeout, and a service that fails to start after a move goes back",
+  "hb honours a slow systemd service's stop timeout, and moves a service back if it fails to start on the new node",
   {},
   async ({ n1, n2 }) => {
     await n1.shell("mkdir -p /opt && cp /bin/sleep /opt/app");

@@ -38,7 +38,7 @@ Deno.test("two nodes without fencing fail over after a crash, but a partition ca
   assertEquals(summaryOf(pair, "powerUp"), "split brain possible");
 });
 
-Deno.test("the guarantees of a two-node cluster explain its limits during one-way link faults, with and without ping nodes", () => {
+Deno.test("for two nodes, the guarantee table explains the risks of a one-way link failure, with and without ping nodes", () => {
   const plain = guaranteeFor(cluster({ nodes: 2 }), "oneWayCut");
   assertMatch(plain.because, /cannot decide.*even if clients cannot reach it/);
   assertMatch(plain.provided ?? "", /ARP keeps working.*does not boot.*split brain/);
@@ -111,7 +111,7 @@ Deno.test("without fencing, the no_quorum policies freeze and ignore can cause a
   assertEquals(safe, [true, true, true, true, true]);
 });
 
-Deno.test("a failed stop blocks the resource without fencing, and leads to a failover with fencing", () => {
+Deno.test("if a stop fails, hb guarantees a failover with fencing, but only the absence of split brain without fencing", () => {
   assertEquals(summaryOf(cluster({ nodes: 3 }), "stopFails"), "at most one");
   assertEquals(summaryOf(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
 });

@@ -104,7 +104,7 @@ etcdTest(
 );
 
 etcdTest(
-  "a lease lasts while it is renewed, and its last owner is still known after it expires",
+  "the arbiter's vote stays valid while its etcd lease is renewed, and etcd still names the last owner after expiry",
   () =>
     withStore(async (store) => {
       const held = assertHeld(await store.ask(acquire()));

@@ -91,7 +91,7 @@ Deno.test("a named hb instance does not use an older release's state directory i
   assertMatch(ambiguous.log.join(), /Ambiguous state directory.*cluster\.toml/);
 });
 
-Deno.test("an hb instance ignores the legacy state directory if systemd is new enough or the instance already has its own state", async () => {
+Deno.test("a named hb instance ignores an older release's state directory if systemd is recent or the instance has its own state", async () => {
   using host = new Host({ web: WEB });
   assertEquals([await host.inherits("web", false), await host.inherits("web")], [false, false]);
 });

@@ -200,7 +200,7 @@ Deno.test("two daemons cannot use the same state directory", () =>
 
 testInOwnProcess(
   import.meta,
-  "closing the store releases its lock, even if a forked child still shares the descriptor",
+  "closing the state store unlocks the state directory, even if a forked child still shares the lock's descriptor",
   () =>
     inDirectory(async (directory) => {
       const { store } = await open(directory);

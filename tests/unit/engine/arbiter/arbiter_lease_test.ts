@@ -72,7 +72,7 @@ Deno.test("if the node with the arbiter's vote crashes, a peer acquires the vote
   assert(took >= TTL * 1.25 && took <= TTL * 1.5 + 300, `${took}`);
 });
 
-Deno.test("a node that crashed with the vote reacquires it immediately after a restart", () => {
+Deno.test("if a node crashes while it has the arbiter's vote, it reacquires the vote immediately after a restart", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   contest.crash(n1!);
@@ -81,7 +81,7 @@ Deno.test("a node that crashed with the vote reacquires it immediately after a r
   assert(untilHeldBy(contest, "n1") <= SOON);
 });
 
-Deno.test("a node keeps the arbiter's vote without a gap if the store expires its lease early", () => {
+Deno.test("if etcd expires a lease early, the node that has the arbiter's vote keeps the vote without interruption", () => {
   const contest = wonByFirst();
   const [, n2] = contest.nodes;
   contest.want(n2!, true);
@@ -130,7 +130,7 @@ function violationOf(seed: number, fault: PlantedArbiterBug | null): string | nu
   return contest.violations[0] ?? null;
 }
 
-Deno.test("under random faults, a node counts the arbiter's vote no sooner than a quarter of ttl after another node last did", () => {
+Deno.test("under random faults, a quarter of ttl or more passes between two different nodes counting the arbiter's vote", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,
@@ -161,7 +161,7 @@ const FAULTS: readonly PlantedArbiterBug[] = [
   "releasesAnything",
 ];
 for (const fault of FAULTS) {
-  Deno.test(`the arbiter simulation detects a planted bug: ${fault}`, () => {
+  Deno.test(`the arbiter simulation detects the deliberately injected bug ${fault}`, () => {
     const found = Array.from({ length: 60 }, (_, seed) => violationOf(seed, fault))
       .some((violation) => violation !== null);
     assert(found);

@@ -70,7 +70,7 @@ Deno.test("a ping outage shorter than deadtime does not change the scores", () =
   assertEquals(numbers(reach), [2, 2]);
 });
 
-Deno.test("a node that leaves loses its ping score at once, and the other node's score stays unchanged", () => {
+Deno.test("if a node leaves, its count of reachable ping targets is cleared immediately and its peer's count is unchanged", () => {
   const reach = settled();
   reach.forget(N2);
   assertEquals(reach.deadline(), Infinity);

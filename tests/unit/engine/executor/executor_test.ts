@@ -55,7 +55,7 @@ Deno.test("the exit of a service's process during a probe causes a monitor", () 
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
-Deno.test("the exit of a service's process during a stop or a start causes no monitor", () => {
+Deno.test("if a service's process exits during a stop or a start, hb runs no extra monitor action", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
   rig.executor.noteProcessExit(A.id, instant(0));
   rig.end(OK).executor.noteProcessExit(A.id, instant(0));
@@ -141,7 +141,7 @@ Deno.test("without a DC, a node removes a virtual IP immediately, before the res
   assertEquals([rig.stopLocally(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
 });
 
-Deno.test("without a DC, a node continues with the other stops after a failed stop, and does not retry it", () => {
+Deno.test("if one stop fails while a node stops its resources without a DC, the node skips that resource and stops the rest", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.stopLocally([A.id, B.id]);
   rig.end(ERROR);
@@ -185,7 +185,7 @@ Deno.test("a resource that is removed before its probe ends is still probed and 
   assertEquals(rig.begun.filter((each) => each.startsWith("stop")).length, 9);
 });
 
-Deno.test("a new resource is probed, and a changed one keeps its old definition until it restarts", () => {
+Deno.test("after a configuration change, hb probes new resources, and a changed resource keeps its old parameters until it restarts", () => {
   const rig = ExecutorRig.busy(A);
   const changed = dummyResource("a", { params: { x: "1" } });
   rig.configure(changed, B);

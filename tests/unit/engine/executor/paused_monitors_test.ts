@@ -55,7 +55,7 @@ Deno.test("after monitoring is paused and resumed, a stopped resource has the st
   assertEquals(rig.state("a"), "started");
 });
 
-Deno.test("a resource that is starting when its monitors resume is not probed", () => {
+Deno.test("if paused monitoring resumes while a resource is starting, hb does not probe that resource", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.order("a", "start");

@@ -51,7 +51,7 @@ Deno.test("a daemon that resumes from a long pause may not re-add a virtual IP o
   assertEquals([mayClaim(rig), mayClaim(rig, n1, rig.config.initdead)], [true, false]);
 });
 
-Deno.test("a node may not restore or announce a virtual IP that is unmanaged or in maintenance", () => {
+Deno.test("if a virtual IP is unmanaged or in maintenance, the node may not re-add it or send gratuitous ARP for it", () => {
   for (
     const request of [
       { kind: "manage", name: "web", on: false },

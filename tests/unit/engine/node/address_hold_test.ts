@@ -75,7 +75,7 @@ Deno.test("a node that missed the start of maintenance mode boots alone without 
   assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
 });
 
-Deno.test("the takeover begins within seconds after the virtual IP's last ping reply", () => {
+Deno.test("a node that booted alone takes over within seconds after the peer's virtual IP stops answering pings", () => {
   const rig = held();
   rig.crash(N1);
   takesOver(rig, 4300);
@@ -128,7 +128,7 @@ Deno.test("a node that reaches its peer soon after booting does not delay a late
   assertEquals(holds(rig), []);
 });
 
-Deno.test("after a daemon restart, the surviving node keeps its resources and can restart them, even while a virtual IP answers pings", () => {
+Deno.test("after a daemon restart, the surviving node keeps and can restart its resources, even if a virtual IP answers pings", () => {
   const rig = pair();
   rig.crash(N1);
   takesOver(rig, LONG);
@@ -183,7 +183,7 @@ Deno.test("if two nodes boot one after the other and cannot exchange heartbeats,
   assertEquals([running(rig, N1), running(rig, N2)], [ALL, []]);
 });
 
-Deno.test("if two nodes boot at the same instant with blocked heartbeats, at least one starts the resources", () => {
+Deno.test("if two nodes boot simultaneously and cannot exchange heartbeats, they do not both stay idle (split brain is possible)", () => {
   const rig = new Rig(clusterConfig(SHAPE));
   rig.external.virtualIpsAnswer = true;
   blockHeartbeats(rig);
@@ -201,7 +201,7 @@ const WITHOUT_PINGS: Readonly<Record<string, Partial<ClusterShape>>> = {
 };
 
 for (const [setup, shape] of Object.entries(WITHOUT_PINGS)) {
-  Deno.test(`a lone node pings no virtual IP with ${setup}`, () => {
+  Deno.test(`with ${setup}, a node that boots alone does not ping virtual IPs to detect an active peer`, () => {
     const rig = new Rig(clusterConfig({ ...SHAPE, ...shape }));
     rig.start(N2);
     rig.run(LONG);

@@ -23,7 +23,7 @@ function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
 const logOf = (rig: Rig, name: NodeName): string =>
   rig.reports(name).map((event) => describeEvent(event).text).join("\n");
 
-Deno.test("if a group member fails to stop at shutdown, it and the members before it are left running", () => {
+Deno.test("if a group member fails to stop at shutdown, hb leaves that member and all earlier members running", () => {
   for (const nodes of [2, 3]) {
     const rig = Rig.settled({ nodes, groups: ["web: vip app proxy prefer n1"] });
     rig.host(n1).agentFaults.set("stop app", "fails");
@@ -92,7 +92,7 @@ Deno.test("the last node stops a resource at shutdown even if the DC cannot sati
   assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [0]);
 });
 
-Deno.test("a shutdown stops a failed resource that the DC leaves alone because of on_fail = block", () => {
+Deno.test("at shutdown, a node stops a failed resource even if on_fail = block keeps the DC from stopping it", () => {
   const blocks = 'operation = [{ name = "monitor", interval = "1s", on_fail = "block" }]';
   const rig = Rig.settled({ nodes: 2, alone: ["app"], resource: { app: [...ON_N1, blocks] } });
   rig.host(n1).running.delete(asResourceId("app"));

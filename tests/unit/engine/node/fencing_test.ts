@@ -203,7 +203,7 @@ Deno.test("a manual fence off causes an immediate failover, and fence on brings 
   ]);
 });
 
-Deno.test("a manual fence off that times out is not followed by a reboot", () => {
+Deno.test("if an administrator's request to power off a node times out, hb does not reboot that node instead", () => {
   const more = [
     '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]',
     "retries = 0\nverify = true",

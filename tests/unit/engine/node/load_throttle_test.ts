@@ -20,7 +20,7 @@ Deno.test("the concurrency limit is twice the number of processors, unless node_
   assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
 });
 
-Deno.test("a node that stops its resources without a DC has no concurrency limit", () => {
+Deno.test("if a node must stop its resources without a DC, it does not limit the number of concurrent agents", () => {
   assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
 });
 

@@ -111,7 +111,7 @@ Deno.test("a quorum override must name every unreachable node, except a witness 
   assertMatch(override(heavy, [N2]) ?? "", /must also name n3/);
 });
 
-Deno.test("a quorum override is refused while a node that it names as powered off may be running", () => {
+Deno.test("hb refuses to force quorum if a node that the administrator lists as powered off may still be running", () => {
   assertMatch(override(afterPowerLoss(THREE, [N1], 500)) ?? "", /repeat the command in 2 s/);
   const five = afterPowerLoss({ nodes: 5 }, [N1, N2]);
   assertMatch(override(five, [N2, N3, N4, N5]) ?? "", /n2 is not powered off/);
@@ -216,7 +216,7 @@ Deno.test("after quorum is overridden on one node, another node runs resources o
   }
 });
 
-Deno.test("a node that loses contact with the DC keeps its resources if it still reaches the node on which quorum was overridden", () => {
+Deno.test("a node that cannot reach the DC keeps its resources while it reaches the node on which quorum was forced", () => {
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);

@@ -64,7 +64,7 @@ const alerts = (rig: Rig): readonly (string | undefined)[] =>
   rig.reports(n2).filter(({ kind }) => kind === "readiness")
     .map((event) => alertForEvent(event, status(rig).snapshot)?.facts["desc"]);
 
-Deno.test("a failed readiness check and its repair appear in the status, the metrics and the alerts", () => {
+Deno.test("if a standby would fail to start a resource, the status, the metrics and an alert report this, and later the repair", () => {
   const rig = cluster({});
   const repair = rig.readiness.breakOn(n2, "nginx");
   verify(verify(rig));
@@ -88,7 +88,7 @@ Deno.test("if a node rechecks whether it could start its resources and the resul
 
 for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
   for (const node of [n1, n2]) {
-    Deno.test(`if the target node is not ready, ${node} accepts ${JSON.stringify(request)} only with force`, () => {
+    Deno.test(`if the target node would fail to start the resource, ${node} accepts ${JSON.stringify(request)} only with force`, () => {
       const rig = cluster({});
       rig.readiness.breakOn(n2, "nginx");
       assertMatch(command(rig, request, node), REFUSAL);
@@ -108,7 +108,7 @@ Deno.test("a move succeeds immediately after the cause of a failed readiness che
   assertEquals([command(rig, MOVE), rig.runsOn(n2)], ["accepted", ALL]);
 });
 
-Deno.test("a readiness check that is pending or unsupported causes no warning and does not block hb standby", () => {
+Deno.test("if it is unknown whether the peer could start the resources, hb does not warn and still accepts hb standby", () => {
   for (const verifying of [[n1], [n1, n2]]) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
     rig.readiness.duration = 60_000;
@@ -127,7 +127,7 @@ const COLOCATED = {
   more: ['[[colocation]]\nresource = "web"\nwith = "front"\nscore = "INFINITY"'],
 };
 
-Deno.test("readiness: a move is refused if a colocated resource is not ready", () => {
+Deno.test("a move is refused if the target node would fail to start a colocated resource", () => {
   assertMatch(command(cluster(COLOCATED, n2), { ...MOVE, unit: asUnitName("front") }), REFUSAL);
 });
 

@@ -122,7 +122,7 @@ Deno.test("a returning node keeps a newer cluster.toml that was copied to it whi
   assertEquals([story.versions, story.numbers, story.warnings()], [[2, 2, 2], [3, 3, 3], ""]);
 });
 
-Deno.test("if a node's cluster.toml is reverted while a reloaded version is being committed, the commit does not overwrite it", () => {
+Deno.test("if an administrator reverts one node's cluster.toml while the cluster commits a newer revision, hb does not overwrite the reverted file", () => {
   const story = new Rollout();
   const { rig } = story;
   story.reload(1, n1, n2);

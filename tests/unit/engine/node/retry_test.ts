@@ -64,14 +64,14 @@ Deno.test("hb does not retry a failed start while the resource runs elsewhere, b
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 });
 
-Deno.test("a retry that must move a running service happens only after the long retry delay", () => {
+Deno.test("if retrying a failed start would move a running group member, hb waits several minutes before that retry", () => {
   const rig = failing({ nodes: 2, groups: ["web: db nginx prefer n1"] });
   assertEquals(new Set(rig.during(4 * MINUTE)), new Set(["start nginx n2", "stop nginx n2"]));
   failOn(rig, [n2]).during(2 * MINUTE);
   assertEquals(rig.runsOn(n1), ["db", "nginx"]);
 });
 
-Deno.test("retry_failed = false, on_fail and a ban each prevent retries", () => {
+Deno.test("hb does not retry a failed start if retry_failed = false, if on_fail = stop, or if the resource is banned", () => {
   const onFail = [AGENT, '[[resource.operation]]\nname = "start"\non_fail = "stop"'];
   const banned = failing(LONE);
   const scope = { nodes: [n1, n2], except: false, promoted: false };

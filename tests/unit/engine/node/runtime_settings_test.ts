@@ -73,7 +73,7 @@ Deno.test("hb start and hb manage are refused for a member of a disabled or unma
   assertEquals(overridesOn(rig, N1)?.managed, {});
 });
 
-Deno.test("start and manage override target_role and managed in the file", () => {
+Deno.test("hb start and hb manage take precedence over target_role and managed in cluster.toml", () => {
   const more = ["[[group]]", 'name = "idle"', 'members = ["one"]', 'target_role = "stopped"'];
   const rig = Rig.settled({
     nodes: 2,
@@ -309,7 +309,7 @@ Deno.test("cluster properties have a size limit, and reaching it does not block 
   assertEquals(properties["p1"]?.length, 4000);
 });
 
-Deno.test("oversized settings in a correctly signed report are rejected and logged once", () => {
+Deno.test("if a peer's signed report contains oversized runtime settings, the node rejects them and logs this once", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   for (const name of [N1, N2]) rig.start(name);
   rig.run(3000);

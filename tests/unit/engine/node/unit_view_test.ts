@@ -46,7 +46,7 @@ function activeNodesFor(
 
 const cloned = (...lines: readonly string[]) => ['[[clone]]\nname = "webs"\nof = "web"', ...lines];
 
-Deno.test("a node is active for a group if all members are started there and none is stopping", () => {
+Deno.test("a node counts as a group's active node only if it runs every member and is stopping none of them", () => {
   assertEquals(activeNodesFor([], { n1: { vip: {} }, n2: { vip: {}, nginx: {} } }), "n2");
   assertEquals(activeNodesFor([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
 });

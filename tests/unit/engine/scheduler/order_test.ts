@@ -120,7 +120,7 @@ Deno.test("with a mandatory order, a dependent stops before its prerequisite res
   );
 });
 
-Deno.test("an optional or asymmetrical order does not restart the dependent", () => {
+Deno.test("if an order constraint is optional or asymmetrical, restarting the first resource does not restart the second resource", () => {
   const facts = [onOne("a", redefined), onOne("b")];
   for (const changes of [{ kind: "optional" as const }, { symmetrical: false }]) {
     const working = plan(cluster([a, b], [order("a", "b", changes)], facts), { a: "n1", b: "n1" });
@@ -161,7 +161,7 @@ Deno.test("if a clone instance restarts, a dependent clone restarts on every nod
   assertEquals(told(false).filter((step) => step.endsWith("n2")), ["stop b n2", "start b n2"]);
 });
 
-Deno.test("with require-all = false, one runnable clone instance is enough to start the dependent", () => {
+Deno.test("with require-all = false, a resource ordered after a clone starts if any instance of the clone can run", () => {
   const clones = [clone("A", a, { cloneMax: 2 }), b];
   const places = { "a:0": "n1", b: "n2" };
   const told = (requireAll: boolean) =>

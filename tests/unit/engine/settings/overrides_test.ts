@@ -91,7 +91,7 @@ Deno.test("describeSetting returns a log message for standby, move, cleanup and 
   assertEquals(describeSetting("pinned/web", null), `${later} not set`);
 });
 
-Deno.test("each override is read back as written, and a null value removes it", () => {
+Deno.test("target role, managed, restart and maintenance settings are read back as written, and writing null removes them", () => {
   const all = withOverrides(
     {},
     { kind: "target", name: "web", value: "stopped" },
@@ -145,7 +145,7 @@ Deno.test("setting values from a newer hb version are ignored", () => {
   );
 });
 
-Deno.test("setting or removing an override has the expected log text", () => {
+Deno.test("the log message describes which target role, managed flag, restart or maintenance setting was set or removed", () => {
   const described = (override: RuntimeOverride) =>
     Object.entries(withOverrides({}, override)).map(([key, { value }]) =>
       describeSetting(key, value)
@@ -172,7 +172,7 @@ Deno.test("setting or removing an override has the expected log text", () => {
   );
 });
 
-Deno.test("setting keys and values keep the format that every hb version reads", () => {
+Deno.test("the keys and values of runtime settings keep the stored format that every hb version can read", () => {
   const n1 = { node: N1, generation: 7 };
   const described = { kind: "attribute", node: N2, name: "a/b", value: "x" } as const;
   const facts = [

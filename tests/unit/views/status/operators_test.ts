@@ -165,7 +165,7 @@ Deno.test("the HTTP health endpoints return 503 and the reason if a group is dis
   );
 });
 
-Deno.test("the notice of a time-limited setting shows the remaining time", () => {
+Deno.test("if maintenance or standby has a time limit, the status warning shows the remaining time", () => {
   const document = statusDocumentOf({
     maintenance: true,
     wishes: { ...NO_RUNTIME_RESOURCE_OVERRIDES, maintenance: true },
