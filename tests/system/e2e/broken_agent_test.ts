@@ -36,7 +36,7 @@ const warnings = async (node: LabNode): Promise<string> =>
   (await node.status())?.snapshot.warnings.join("\n") ?? "";
 
 scenario(
-  "an agent that cannot be executed bans only its own node, and causes no fencing",
+  "if a node cannot execute an agent, the resource is banned from that node only, and no node is fenced",
   {},
   async (
     lab,

@@ -75,29 +75,33 @@ const FAULTS: Readonly<Record<string, string>> = {
   "a restart without keys": `rm /etc/hb/keys; ${KILL}`,
 };
 
-hostScenario("resources stop if the daemon does not come back", CLUSTER, async (hosts) => {
-  const { n1, n2, holding } = hosts;
-  for (const host of [n1, n2]) await host.shell("cp -p /etc/hb/keys /root/keys");
-  let [active, standby] = [n1, n2];
-  for (const [fault, command] of Object.entries(FAULTS)) {
-    await active.shell(command);
-    await standby.sees(GROUP_NAME, standby.name, EVENTUAL_TIMEOUT_MS);
-    assert(!(await active.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`), fault);
-    // Wait for nginx separately, because it can take longer than deadtime to stop if removing the
-    // virtual IP has interrupted a request.
-    await until(
-      `nginx has stopped after ${fault}`,
-      NGINX_STOP_LIMIT,
-      async () => (await active.run("pgrep", "-x", "nginx")).code === 1,
-    );
-    await active.shell(
-      `cp -p /root/keys /etc/hb/keys; ${override("RestartSec=0")}; systemctl restart hb`,
-    );
-    await awaitBothReportActive(hosts, standby.name);
-    [active, standby] = [standby, active];
-  }
-  assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
-});
+hostScenario(
+  "under systemd, a node's resources stop if its daemon ends and cannot be started again",
+  CLUSTER,
+  async (hosts) => {
+    const { n1, n2, holding } = hosts;
+    for (const host of [n1, n2]) await host.shell("cp -p /etc/hb/keys /root/keys");
+    let [active, standby] = [n1, n2];
+    for (const [fault, command] of Object.entries(FAULTS)) {
+      await active.shell(command);
+      await standby.sees(GROUP_NAME, standby.name, EVENTUAL_TIMEOUT_MS);
+      assert(!(await active.shell("ip -o address")).includes(` ${SERVICE_ADDRESS}/`), fault);
+      // Wait for nginx separately, because it can take longer than deadtime to stop if removing the
+      // virtual IP has interrupted a request.
+      await until(
+        `nginx has stopped after ${fault}`,
+        NGINX_STOP_LIMIT,
+        async () => (await active.run("pgrep", "-x", "nginx")).code === 1,
+      );
+      await active.shell(
+        `cp -p /root/keys /etc/hb/keys; ${override("RestartSec=0")}; systemctl restart hb`,
+      );
+      await awaitBothReportActive(hosts, standby.name);
+      [active, standby] = [standby, active];
+    }
+    assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
+  },
+);
 
 async function assertReloadFails(host: BootedHost, warning: string, hb = HB): Promise<void> {
   assertEquals((await host.run("systemctl", "reload", "hb")).code, 1);

@@ -46,7 +46,7 @@ Deno.test("cibadmin refuses a duplicate ban and an outdated patch, but allows de
   }
 });
 
-Deno.test("cibadmin waits for a new DC, and retries until its timeout", async () => {
+Deno.test("if the DC is unreachable, cibadmin retries until a new DC is elected or its timeout expires", async () => {
   const rig = cluster();
   const dc = engineOf(rig, N2).snapshot(rig.now).coordinator!;
   const member = dc === N2 ? N3 : N2;

@@ -26,7 +26,7 @@ const refused = (...devices: readonly string[]): string =>
   fenceConflicts(configOf(...devices).fencing).map(({ device, target }) => `${device}:${target}`)
     .join(" ");
 
-Deno.test("a fence plug that two nodes share is refused for each of them, unless the plug is named after that node", () => {
+Deno.test("if two nodes share a fence plug, hb refuses the plug for both, except for a node that the plug is named after", () => {
   assertEquals(refused('fence_apc nodes = { n1 = "1,3", n2 = "2, 3" }'), "d1:n1 d1:n2");
   assertEquals(refused('fence_gce nodes = { n1 = "n1", n2 = "n1" }'), "d1:n2");
   assertEquals(refused('fence_gce nodes = { n1 = "n2", n2 = "n1" }'), "d1:n1 d1:n2");

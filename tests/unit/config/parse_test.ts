@@ -63,7 +63,7 @@ Deno.test("the defaults of a fence device's verify and monitor keys depend on it
   assertEquals(["manual", "watchdog"].map(asked), [[false, 0], [false, 0]]);
 });
 
-Deno.test("a single fence delay applies to all targets, and a zero delay is omitted", () => {
+Deno.test("a fence delay given as one duration applies to every target node, and a per-node delay of zero is dropped", () => {
   const delay = (text: string) => {
     const device = parseConfig(`${BASE}${IPMI}delay = ${text}\n`, "").config?.fencing.devices[0];
     return device?.delay as unknown;
@@ -105,7 +105,7 @@ Deno.test("a resource's unset keys come from [defaults], and then from the built
   assertEquals(nginx?.timeouts, { start: 60_000, stop: 30_000 });
 });
 
-Deno.test("a monitor without a depth sets the timeout of the default monitor, while a monitor with a depth is added as a second one", () => {
+Deno.test("a monitor operation without depth configures the default monitor, and a monitor operation with depth adds a second monitor", () => {
   const text = `${BASE}
 [[resource]]
 name = "db"

@@ -33,7 +33,7 @@ Deno.test("with fencing, a database that stops slowly causes no warning, and the
   assertEquals([warnings, condition.includes("orders")], [[], false]);
 });
 
-Deno.test("the slow stop warning recognizes storage and databases by their agent, their name, or a promotable clone", () => {
+Deno.test("the warning about slow stops applies to resources whose agent, name or promotable clone suggests storage or a database", () => {
   for (const agent of ["ocf:heartbeat:LVM-activate", "systemd:srv.mount", "lsb:postgresql-15"]) {
     assertEquals(count(resource("a", agent)), 1, agent);
   }

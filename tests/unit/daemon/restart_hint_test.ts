@@ -53,7 +53,7 @@ function inDirectory(act: (directory: string) => void): void {
   }
 }
 
-Deno.test("a restart hint can be used only once, and only its owner may read the file", () =>
+Deno.test("the file that a daemon leaves for its successor has mode 0600 and is deleted when it is read", () =>
   inDirectory((directory) => {
     assertEquals(readAndDeleteEarlyHeartbeatData(directory, VERSION), null);
     writeEarlyHeartbeatData(directory, { ...LEFT, generation: 7 });

@@ -154,7 +154,7 @@ supervisorTest(
 );
 
 supervisorTest(
-  "a restarted daemon stops its predecessor's programs before it starts its own",
+  "a restarted daemon stops the [[run]] programs that the previous daemon left running before it starts them again",
   async (fixture) => {
     const { life, file, read } = fixture;
     const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}

@@ -49,7 +49,7 @@ Deno.test(
   },
 );
 
-Deno.test("a service process that exits right after a successful monitor is reported once", async () => {
+Deno.test("if a service's process exits right after a successful monitor action, hb reports the exit exactly once", async () => {
   const process = new Deno.Command("true").spawn();
   await process.status;
   const pidFile = await Deno.makeTempFile();

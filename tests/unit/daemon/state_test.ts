@@ -118,7 +118,7 @@ Deno.test("every start has a greater generation, even if the clock was set back"
     }
   }));
 
-Deno.test("a reserved generation number is saved to disk, so a daemon that starts without the reservation skips that number", () =>
+Deno.test("if a daemon reserves a generation number for its successor, a later daemon that starts normally skips that number", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     assertEquals(await store.reserveNextGeneration(), WALL + 1);
@@ -131,7 +131,7 @@ Deno.test("a reserved generation number is saved to disk, so a daemon that start
     await next.store.close();
   }));
 
-Deno.test("a daemon that has already sent a heartbeat keeps its generation when it opens the state directory and loads the saved state", () =>
+Deno.test("if a daemon sent a heartbeat before it loaded its saved state, it keeps the generation of that heartbeat", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     const generation = await first.store.reserveNextGeneration();

@@ -39,7 +39,7 @@ Deno.test("a socket name that begins with @ is treated as abstract, not as a fil
   assertEquals(sendToUnixSocket("@hb-test-nobody-listens", "x")?.name, "ECONNREFUSED");
 });
 
-Deno.test("syslog gets facility, severity, time, program and one line", async () => {
+Deno.test("a syslog message contains the facility, severity, time and program name, with the text joined into one line", async () => {
   const datagram = await received((path) =>
     sendToSyslog("local0", new Date(2026, 2, 5, 7, 8, 9).getTime(), "warning", "a\nb", path)
   );

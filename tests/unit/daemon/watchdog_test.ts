@@ -64,7 +64,7 @@ class WatchdogFixture {
 
 const ARMED = { armed: true, timeout: 10_000, problem: null };
 
-Deno.test("the first feed arms the watchdog, which is reported once", () => {
+Deno.test("hb arms the watchdog when it first feeds the device, and reports this only once", () => {
   const fixture = new WatchdogFixture().configure();
   assertEquals(fixture.takeLog(), []);
   fixture.watchdog.feed();
@@ -116,7 +116,7 @@ Deno.test("a device with a fixed timeout is used if that timeout equals the conf
   assertEquals(fixture.takeLog(), ["open /dev/watchdog", "fed", expectedState]);
 });
 
-Deno.test("a failed feed is reported, and feeding continues until the device recovers", () => {
+Deno.test("if feeding the watchdog fails, hb reports the error and keeps feeding until the device recovers", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.watchdog.feed();
   fixture.broken = true;
@@ -216,15 +216,18 @@ function softdogTest(name: string, run: (softdog: Softdog) => Promise<void>): vo
   });
 }
 
-softdogTest("a softdog is configured and fed, and magic close disarms it", async (softdog) => {
-  await using feeder = new Feeder(softdog);
-  await feeder.send(`configure ${softdog.path} 1000`);
-  assertEquals(await feeder.send("feed"), [{ armed: true, timeout: 1000, problem: null }]);
-  assertEquals(await feeder.send("feed"), []);
-  assertEquals(await feeder.send("disarm"), []);
-  await softdog.until((events) => events.includes("stopped"));
-  assertEquals(softdog.events, ["serving", "open", "set", "fed", "fed", "magic", "stopped"]);
-});
+softdogTest(
+  "hb arms and feeds a softdog device, and disarms it with the magic close character",
+  async (softdog) => {
+    await using feeder = new Feeder(softdog);
+    await feeder.send(`configure ${softdog.path} 1000`);
+    assertEquals(await feeder.send("feed"), [{ armed: true, timeout: 1000, problem: null }]);
+    assertEquals(await feeder.send("feed"), []);
+    assertEquals(await feeder.send("disarm"), []);
+    await softdog.until((events) => events.includes("stopped"));
+    assertEquals(softdog.events, ["serving", "open", "set", "fed", "fed", "magic", "stopped"]);
+  },
+);
 
 softdogTest("a softdog resets the host if it is no longer fed", async (softdog) => {
   await using feeder = new Feeder(softdog);
@@ -271,7 +274,7 @@ softdogTest(
   },
 );
 
-Deno.test("a watchdog that disarms whenever it is closed counts as armed only if its driver has nowayout set", () => {
+Deno.test("if a watchdog driver lacks magic close, hb reports the watchdog as armed only if nowayout is set", () => {
   for (const nowayout of [false, true]) {
     const fixture = new WatchdogFixture().configure();
     Object.assign(fixture.traits, { survivesClose: false, nowayout });

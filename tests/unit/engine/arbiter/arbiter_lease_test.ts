@@ -38,7 +38,7 @@ function untilHeldBy(contest: ArbiterSimulation, name: string): number {
   return contest.time - from;
 }
 
-Deno.test("a node keeps the arbiter's vote for as long as it needs it, even if a peer competes", () => {
+Deno.test("a node keeps the arbiter's vote for as long as it needs the vote, even if a peer also requests it", () => {
   const contest = wonByFirst();
   const [, n2] = contest.nodes;
   contest.want(n2!, true);

@@ -48,7 +48,7 @@ Deno.test("a monitor is repeated once if the service's process exits while the m
   assertEquals(rig.begun, ["monitor a", "monitor a"]);
 });
 
-Deno.test("the exit of a service's process during a probe causes a monitor", () => {
+Deno.test("if a service's process exits during a probe, hb runs the monitor action immediately after the probe", () => {
   const rig = new ExecutorRig([A]).tick();
   rig.executor.noteProcessExit(A.id, instant(0));
   rig.end(OK).tick(1);
@@ -106,7 +106,7 @@ Deno.test("a stop cancels a running start, and the resource counts as failed unt
   assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", 0]);
 });
 
-Deno.test("a start waits for a running stop instead of cancelling it", () => {
+Deno.test("if a start is requested while a stop is running, hb lets the stop finish and then starts the resource", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
   assertEquals(rig.cancelled, []);
   rig.end(OK).end(OK);
@@ -236,7 +236,7 @@ const ORDERS = [
   "migrate_from",
 ] as const;
 
-Deno.test("for any input, a resource runs one operation at a time, operation ids are unique and a tick leaves no overdue work", () => {
+Deno.test("under random input, the executor never runs two operations of one resource concurrently or reuses an operation id", () => {
   const command = fc.oneof(
     fc.record({ kind: fc.constant("order"), id: fc.constantFrom("a", "b"), serial: fc.nat(30) }),
     fc.record({ kind: fc.constant("end"), which: fc.nat(), outcome: fc.nat(3) }),

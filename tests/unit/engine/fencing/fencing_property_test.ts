@@ -164,7 +164,7 @@ function play(
   return cluster;
 }
 
-Deno.test("a node counts as fenced only after every device of one level has confirmed it", () => {
+Deno.test("a node counts as fenced only after every device of one fencing level has confirmed the fencing", () => {
   let proofs = 0;
   fc.assert(
     fc.property(

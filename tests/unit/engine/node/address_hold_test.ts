@@ -59,7 +59,7 @@ function takesOver(rig: Rig, within: number): void {
   assertEquals(running(rig, N2), ALL);
 }
 
-Deno.test("a node that missed the start of maintenance mode boots alone without starting resources, and later rejoins its peer", () => {
+Deno.test("if a node boots alone while its peer's resources still run in maintenance mode, it does not start them a second time", () => {
   const rig = pair();
   rig.crash(N2);
   rig.run(2 * DEADTIME);
@@ -115,7 +115,7 @@ Deno.test("a node that boots alone takes over after initdead if no virtual IP an
   assertEquals(holds(rig), []);
 });
 
-Deno.test("a node that reaches its peer soon after booting does not delay a later failover to ping the virtual IP", () => {
+Deno.test("if a node reaches its peer soon after booting, a later failover starts without first pinging the virtual IP", () => {
   const rig = pair();
   rig.crash(N2);
   blockHeartbeats(rig);

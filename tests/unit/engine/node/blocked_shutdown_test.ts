@@ -54,7 +54,7 @@ Deno.test("a shutdown leaves a resource running if the stop of its dependent res
   assertEquals([rig.runsOn(n1), rig.runsOn(n2)], [["disk", "app"], ["cron"]]);
 });
 
-Deno.test("a shutdown waits for a slow stop on another node that must come first", () => {
+Deno.test("at shutdown, a node waits for a dependent resource on another node to stop, even if that stop is slow", () => {
   const rig = Rig.settled({
     nodes: 2,
     groups: ["storage: disk prefer n1", "service: app prefer n2"],

@@ -145,7 +145,7 @@ Deno.test("a network outage of less than half of deadtime stops nothing", () => 
   keepsServing(rig, N1);
 });
 
-Deno.test("ping nodes do not delay a failover, even if both nodes have lost them", () => {
+Deno.test("configured ping nodes do not delay a failover, even if neither cluster node can reach them", () => {
   for (const [ping, lostFor] of [[PING, 0], [RARE_PING, 0], [PING, 2500], [PING, LONG]] as const) {
     const rig = pair(ping);
     if (lostFor > 0) losePing(rig, N1, N2);

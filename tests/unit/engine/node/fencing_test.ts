@@ -67,7 +67,7 @@ Deno.test("an unreachable node is fenced before its resources are taken over", (
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("a rebooted node is not fenced again if other nodes see it before the DC does", () => {
+Deno.test("if a fenced node reboots and reaches another node before it reaches the DC, it is not fenced again", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,
@@ -140,7 +140,7 @@ Deno.test("hb fence confirm lets the peer take over if fencing fails, but is ref
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("without quorum, hb fence confirm is forgotten when the daemon that received it restarts", () => {
+Deno.test("if hb fence confirm is run without quorum and that node's daemon then restarts, the confirmation is lost", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   rig.crash(N1);
@@ -190,7 +190,7 @@ Deno.test("a fence device that reports success without effect is detected, and n
   assertEquals(rig.runsOn(N2), []);
 });
 
-Deno.test("a manual fence off causes an immediate failover, and fence on brings the node back", () => {
+Deno.test("if an administrator powers off a node by fencing, resources fail over immediately, and the node rejoins when powered on", () => {
   const rig = fenced(2);
   assertEquals(rig.sendRequest(N2, { kind: "fence", node: N1, action: "off" }), null);
   rig.run(1500);

@@ -159,7 +159,7 @@ Deno.test("a node keeps working if it receives malformed messages that have a va
   assert(read > sent / 4, `of ${sent} messages only ${read} were well-formed`);
 });
 
-Deno.test("any saved state is either rejected or starts a healthy node", async () => {
+Deno.test("if the saved state is corrupted at random, hb either rejects the state or starts and works normally", async () => {
   const rig = settled();
   rig.sendRequest(N1, {
     kind: "attribute",

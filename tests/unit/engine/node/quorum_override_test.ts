@@ -68,7 +68,7 @@ for (const [name, base] of Object.entries(SHAPES)) {
     "wait_for_all": { ...base, cluster: ["wait_for_all = true"] },
   };
   for (const [variant, shape] of Object.entries(variants)) {
-    Deno.test(`a quorum override lasts across daemon restarts until quorum returns: ${name}, ${variant}`, () => {
+    Deno.test(`forced quorum survives daemon restarts and ends when a majority returns: ${name}, ${variant}`, () => {
       const rig = overridden(shape);
       for (const pause of [500, 3000, 20_000]) {
         restart(rig);

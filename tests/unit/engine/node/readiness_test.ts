@@ -131,7 +131,7 @@ Deno.test("a move is refused if the target node would fail to start a colocated 
   assertMatch(command(cluster(COLOCATED, n2), { ...MOVE, unit: asUnitName("front") }), REFUSAL);
 });
 
-Deno.test("a failover chooses a node that failed its readiness check only if no ready node is left", () => {
+Deno.test("a failover chooses a node that is predicted to fail the start only if no other node remains", () => {
   for (const shape of [{ groups: ["web: vip nginx prefer n1 n2"] }, COLOCATED]) {
     for (const [broken, expected] of [[[n2], n3], [[n2, n3], n2]] as const) {
       const rig = cluster({ nodes: 3, ...shape }, ...broken);
@@ -215,7 +215,7 @@ const NO_ALARM: Readonly<Record<string, Partial<ClusterShape>>> = {
 };
 
 for (const [name, shape] of Object.entries(NO_ALARM)) {
-  Deno.test(`a failed readiness check causes no Nagios warning and no alert for ${name}`, () => {
+  Deno.test(`in the case of ${name}, a predicted start failure on the standby causes no Nagios warning and no alert`, () => {
     const rig = cluster(shape, n2);
     assertEquals([nagiosResultOf(status(rig)).code, alerts(rig)], [0, []]);
   });

@@ -56,7 +56,7 @@ Deno.test("the delay between retries of a failed start doubles from 2 s to one m
   assertEquals(seconds, [0, 2, 6, 14, 30, 62, 122, 182]);
 });
 
-Deno.test("hb does not retry a failed start while the resource runs elsewhere, but uses that node if no other remains", () => {
+Deno.test("if a start failed on one node, hb retries there only when no other node can run the resource", () => {
   const rig = failOn(new ServiceRig({ ...WEB, cluster: ["auto_failback = true"] }), [n1]).boot();
   assertEquals(failOn(rig, []).during(10 * MINUTE), []);
   rig.crash(n2);

@@ -4,7 +4,7 @@ import { computePlan } from "../../../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { parseScheduleScenario } from "./story.ts";
 
-Deno.test('a [[location]] named "move" is not mistaken for an administrator\'s move', () => {
+Deno.test('if a [[location]] constraint is named "move", the node scores do not show it as the result of hb move', () => {
   const story = parseScheduleScenario(["resource web", "n1: web", "n2:"]);
   const { placements } = computePlan({
     ...story,

@@ -50,7 +50,7 @@ const ids = (input: ScheduleInput): readonly string[] => {
   return transition.actions.map(({ id }) => id);
 };
 
-Deno.test("a resource that was stopped to free capacity does not take that capacity back", () => {
+Deno.test("if a resource was stopped to free a node's capacity for another resource, the next plan does not start it again", () => {
   const whole = ids(crowded("n1: chat big"));
   assertEquals(whole.toSorted(), ["start fresh on n1", "stop big on n1", "stop chat on n1"]);
   const rest = ids(crowded("n1: big", "last chat n1", "last big n1"));

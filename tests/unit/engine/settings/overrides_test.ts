@@ -54,7 +54,7 @@ Deno.test("a move request stays in the runtime settings until it is cleared", ()
   assertEquals(pendingMoves(clearPendingMove(chosen, WEB, N1, 0)), []);
 });
 
-Deno.test("a cleanup is due once per request, and only on its target node", () => {
+Deno.test("a cleanup request is carried out only once, and only on the node that it names", () => {
   const asked = requestCleanup({}, [VIP], N1, N2, 5);
   assertEquals(pendingCleanupsForNode(asked, N2, {}), []);
   const [due] = pendingCleanupsForNode(asked, N1, {});
@@ -132,7 +132,7 @@ Deno.test("repeating a command gives its runtime setting a newer timestamp, even
   assertEquals([once, twice].map((one) => one["target/web"]?.stamp.counter), [5, 6]);
 });
 
-Deno.test("setting values from a newer hb version are ignored", () => {
+Deno.test("if a runtime setting has a value that only a newer hb version knows, the setting is ignored", () => {
   const stamp = { counter: 1, by: N1 };
   const strange = (value: string) => ({ value, stamp });
   assertEquals(

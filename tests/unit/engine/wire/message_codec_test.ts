@@ -270,7 +270,7 @@ Deno.test("if a message has a valid signature but cannot be decoded, it still sh
   );
 });
 
-Deno.test("a relayed datagram yields its hop count and the original message", () => {
+Deno.test("if a datagram was relayed through other nodes, the codec returns the original message and the number of hops", () => {
   const receiver = receiverTrustingA();
   const datagram = one(codecOf());
   const once = wrapForRelay(datagram);
@@ -401,7 +401,7 @@ Deno.test("a datagram is rejected if its generation or sequence number is out of
   }
 });
 
-Deno.test("a cloned host is detected by two different datagrams with the same sequence number", () => {
+Deno.test("if two different datagrams have the same sender and sequence number, the codec reports a cloned host", () => {
   const receiver = receiverTrustingA();
   const [one, other] = [codecOf(), codecOf()];
   const first = written(one, WANT)[0] as Uint8Array;

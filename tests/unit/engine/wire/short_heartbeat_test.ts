@@ -95,7 +95,7 @@ Deno.test("a heartbeat includes all fields if its content changed, if the period
   assertLess(full / 2, lengthOf(unreferred ?? []));
 });
 
-Deno.test("a short heartbeat triggers the retransmission of a lost full one, and then decodes", () => {
+Deno.test("if a full heartbeat is lost, the next abbreviated heartbeat makes the receiver request the missing datagram", () => {
   fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
     const pair = new Pair();
     const full = pair.send(message);
@@ -120,7 +120,7 @@ Deno.test("an outdated short heartbeat that arrives after a newer full heartbeat
   assertEquals([heartbeat, lacks, first], [null, [], true]);
 });
 
-Deno.test("short heartbeats are not sent while a peer's protocol version is unknown", () => {
+Deno.test("while a peer's protocol version is unknown, heartbeats do not omit their unchanged fields", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, asNodeName("c")]), false);

@@ -4,7 +4,7 @@ import { dummyPrimitiveXml, metaAttributesXml, readSmallCib } from "./small_cib.
 
 const SCHEMA = { schema: "pacemaker-1.2" };
 
-Deno.test("legacy properties become resource defaults, and underscores in their names are accepted", () => {
+Deno.test("in an old CIB, default-resource-stickiness becomes a resource default, and property names may use underscores", () => {
   const { options, resources } = readSmallCib({
     ...SCHEMA,
     properties: "stonith_enabled=false no_quorum_policy=freeze default-resource-stickiness=100",
