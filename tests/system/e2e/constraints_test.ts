@@ -33,7 +33,7 @@ const fileOf = (lab: Lab, tables: string): string =>
   labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] }) + tables;
 
 scenario(
-  "groups obey colocation, anti-colocation and order, and hb simulate predicts the failover",
+  "groups obey colocation, anti-colocation and order constraints, and hb simulate predicts where they run after a failover",
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, GROUPS));

@@ -94,7 +94,7 @@ function assertOverlapsOnlyInPauses(
 
 for (const nodes of [2, 3]) {
   scenario(
-    `with ${nodes} nodes, a resumed daemon stops its stale resources before it sends a heartbeat`,
+    `with ${nodes} nodes, a daemon that resumes from a long pause stops its resources before it sends a heartbeat`,
     {
       nodes,
       cluster: ALONE,

@@ -85,7 +85,7 @@ Deno.test("hb set warns that its change may be superseded if the only peer is un
   }
 });
 
-Deno.test("hb set fails if a node reloads a different cluster.toml in place of the committed revision", async () => {
+Deno.test("hb set fails if a node loads a different cluster.toml instead of the revision that hb set committed", async () => {
   const { code, errors } = await run(SET, ["committed"], "replaced");
   assertEquals(code, 1);
   assertMatch(errors, /Revision 2 is committed, but.*n1 has loaded a different cluster.toml/);

@@ -26,7 +26,7 @@ const cibadmin = (rig: Rig, node: NodeName, options: string, xml: string): Promi
 const allowed = (rig: Rig): readonly string[] | undefined =>
   engineOf(rig, N3).snapshot(rig.now).bans?.[0]?.nodes;
 
-Deno.test("cibadmin refuses a duplicate ban and an outdated patch, but allows deleting a ban twice", async () => {
+Deno.test("cibadmin refuses to create a ban twice or to apply an outdated patch, but allows deleting a ban twice", async () => {
   const rig = cluster();
   const original = onlyOn(N1, N2, "backup.example.com");
   const patch = (node: NodeName) =>

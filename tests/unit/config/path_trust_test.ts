@@ -25,7 +25,7 @@ Deno.test("a file is trusted if only root can write to it and to its parent dire
   assertEquals(judged("/a 775 0:0", "/a/b 770 0:0"), null, "the group root is root's");
 });
 
-Deno.test("the first path component that other users can modify is reported with a fix", () => {
+Deno.test("if other users can modify a file or a parent directory, hb names the first such path and the command that fixes it", () => {
   assertEquals(
     judged("/srv 777 0:0", "/srv/a 755 1000:0"),
     "/srv is world-writable (mode 0777); chmod o-w /srv",

@@ -37,7 +37,7 @@ Deno.test("if a revision number is saved twice, the configuration history keeps 
   ]);
 });
 
-Deno.test("the history is bounded by count and size, but keeps the latest revision", async () => {
+Deno.test("the configuration history drops old revisions beyond its count and size limits, but always keeps the latest revision", async () => {
   using rig = new HistoryRig();
   const history = rig.open({ revisions: 3, bytes: 10_000 });
   assertEquals(await record(history, [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]), [8, 9, 10]);

@@ -76,7 +76,7 @@ Deno.test("if a host has several hb instances, only the instance that wrote the 
   }
 });
 
-Deno.test("an hb instance keeps using an older release's state directory, even with an invalid configuration and a newer systemd", async () => {
+Deno.test("once a named hb instance uses an older release's state directory, it keeps that directory despite an invalid configuration or newer systemd", async () => {
   using host = new Host({ web: WEB, copy: WEB });
   assert(await host.inherits("web"));
   host.write("etc", "web.toml", "[");

@@ -64,7 +64,7 @@ Deno.test("the file that a daemon leaves for its successor has mode 0600 and is 
     assertEquals([...Deno.readDirSync(directory)], []);
   }));
 
-Deno.test("a restart hint from another version of hb is ignored and deleted", () =>
+Deno.test("if the file that a daemon leaves for its successor comes from another hb version, the successor ignores and deletes the file", () =>
   inDirectory((directory) => {
     writeEarlyHeartbeatData(directory, LEFT);
     assertEquals(readAndDeleteEarlyHeartbeatData(directory, "1.2.4"), null);

@@ -96,7 +96,7 @@ Deno.test("if an HTTPS health check is cancelled while the TLS handshake hangs, 
     assertEquals(await awaitWithTimeout(timeout, readToEnd()), "closed");
   }));
 
-Deno.test("a slow, endless response body does not extend the timeout", async () => {
+Deno.test("an HTTP health check times out even if the server keeps sending a slow, endless response body", async () => {
   const body = (): ReadableStream<Uint8Array> => {
     let timer: ReturnType<typeof setInterval>;
     return new ReadableStream({
@@ -188,7 +188,7 @@ Deno.test("resumeSuspendedService sends SIGCONT only to the stopped processes of
 });
 
 namespaceTest(
-  "a health check of a virtual IP that is not on this node tests the local service instead",
+  "if a health check targets a virtual IP that this node does not have, the check tests the local service instead",
   async () => {
     await using namespaces = await TestNamespaces.open(
       ["a"],

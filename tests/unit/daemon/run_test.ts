@@ -188,7 +188,7 @@ supervisorTest(
   Deno.uid() !== 0,
 );
 
-Deno.test("the restart delay doubles up to five minutes", () => {
+Deno.test("if a [[run]] program keeps exiting, the delay before its restart doubles up to five minutes", () => {
   assertEquals(
     [1, 2, 3, 9, 10, 2000].map(restartDelayAfterExits),
     [1, 2, 4, 256, 300, 300].map((s) => s * 1000),

@@ -154,7 +154,7 @@ Deno.test("hb warns if the watchdog device would be disarmed when the daemon exi
   );
 });
 
-Deno.test("a reload disarms a replaced or removed device, and leaves an unchanged one armed", () => {
+Deno.test("a reload disarms a watchdog device that was replaced or removed, and leaves an unchanged device armed", () => {
   const fixture = new WatchdogFixture().configure();
   fixture.watchdog.feed();
   fixture.takeLog();

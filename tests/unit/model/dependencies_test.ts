@@ -28,7 +28,7 @@ const disabledDependency = (unit: string, ...stopped: readonly string[]): string
     targetRoles: Object.fromEntries(stopped.map((name) => [name, "stopped" as const])),
   })(asUnitName(unit));
 
-Deno.test("a unit depends on its colocation target, but not the reverse", () => {
+Deno.test("if resource A is colocated with resource B, A depends on B but B does not depend on A", () => {
   assertEquals(disabledDependency("web", "dbs"), "dbs");
   assertEquals(disabledDependency("web", "db"), "db");
   assertEquals(disabledDependency("dbs", "web"), null);

@@ -104,7 +104,7 @@ Deno.test("if etcd stops responding, a node stops counting the arbiter's vote ¾
   assertMatch(n1!.lease.view(contest.clockOf(n1!)).problem ?? "", /no answer/);
 });
 
-Deno.test("after a daemon pause, a node does not count the arbiter's vote until the store confirms that it still has it", () => {
+Deno.test("after a daemon pause, a node does not count the arbiter's vote until etcd confirms that the node still owns the vote", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   n1!.lease.resetAfterPause(contest.clockOf(n1!));

@@ -12,7 +12,7 @@ const all = () => true;
 const none = () => false;
 const only = (id: ResourceId) => (one: ResourceId) => one === id;
 
-Deno.test("a resource whose monitors are paused runs none and schedules no timer", () => {
+Deno.test("while a resource's monitoring is paused, hb runs no monitor action for it and schedules no timer", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.executor.pauseMonitors(only(A.id));
   rig.tick(10_000);

@@ -11,7 +11,7 @@ const mayClaim = (rig: Rig, node = n1, delay = 0): boolean =>
     instantAfter(rig.host(node).clock.at(rig.now), delay),
   );
 
-Deno.test("only the active node may restore or announce a virtual IP, and it regains that right after a daemon restart", () => {
+Deno.test("only the active node may re-add a virtual IP or send gratuitous ARP, and may do so again after a daemon restart", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   assertEquals([mayClaim(rig), mayClaim(rig, n2)], [true, false]);
   rig.kill(n1);
@@ -20,7 +20,7 @@ Deno.test("only the active node may restore or announce a virtual IP, and it reg
   assert(rig.until(() => mayClaim(rig), 1000) !== null);
 });
 
-Deno.test("a node may not restore or announce a virtual IP once it has begun to stop that resource", () => {
+Deno.test("once a node has begun to stop a virtual IP, it may not re-add the address or send gratuitous ARP for it", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   rig.sendInput(n1, {
     kind: "request",

@@ -82,7 +82,7 @@ Deno.test("a node that booted alone takes over within seconds after the peer's v
   assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
 });
 
-Deno.test("a fence confirmation allows the takeover and ends the pings, although the virtual IP still answers", () => {
+Deno.test("after hb fence confirm, a node that booted alone takes over even if the virtual IP still answers pings", () => {
   const rig = held();
   assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   takesOver(rig, 500);

@@ -65,7 +65,7 @@ Deno.test("at shutdown, a node waits for a dependent resource on another node to
   assertEquals(rig.effects(n1, "report").filter(({ event }) => event.kind === "releasing"), []);
 });
 
-Deno.test("the last node stops a resource at shutdown even if the DC cannot satisfy its order constraints", () => {
+Deno.test("when the last node shuts down, it stops a resource even if order constraints keep the DC from stopping that resource", () => {
   const rig = Rig.settled({
     nodes: 2,
     alone: ["db", "front"],

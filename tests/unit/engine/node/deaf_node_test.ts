@@ -98,7 +98,7 @@ Deno.test("a disconnected active node stops before the standby takes over", () =
   takesOver(rig, N2, DEADTIME + 200);
 });
 
-Deno.test("the active node keeps its resources if the standby cannot reach the ping node, and much later receives no packets at all", () => {
+Deno.test("if the standby first loses the ping node and much later receives no packets at all, the active node keeps its resources", () => {
   const rig = pair(PING);
   losePing(rig, N2);
   rig.run(LONG);

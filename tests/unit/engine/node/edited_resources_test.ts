@@ -107,7 +107,7 @@ Deno.test("running resources are not restarted when they are grouped or cloned, 
   }
 });
 
-Deno.test("adding a resource disturbs no other resource while the nodes reload cluster.toml one by one", () => {
+Deno.test("while nodes reload cluster.toml one at a time to add a resource, hb does not stop or restart existing resources", () => {
   const clone = '[[clone]]\nname = "all"\nof = "g"';
   const cases: readonly (readonly [Partial<ClusterShape>, Partial<ClusterShape>])[] = [
     [{}, { groups: ["g: a b c"] }],

@@ -165,7 +165,7 @@ Deno.test("a node is fenced if a stop fails on it", () => {
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("a node that fences the DC for a failed stop does not fence it again as the new DC", () => {
+Deno.test("if a node fences the DC after a failed stop and becomes the new DC, it does not fence the old DC again", () => {
   const rig = fenced(2, "n2");
   const [coordinator] = rig.names.filter((name) => rig.daemons.get(name)?.node.lastPlan);
   assertEquals(coordinator, N2);
@@ -176,7 +176,7 @@ Deno.test("a node that fences the DC for a failed stop does not fence it again a
   assertEquals(rig.runsOn(N1), WEB_RESOURCES);
 });
 
-Deno.test("a fence device that reports success without effect is detected, and nothing is taken over", () => {
+Deno.test("if a fence device reports success but the target node keeps running, hb reports this and does not fail over", () => {
   const rig = fenced(2);
   rig.external.devices.planCall = () => ({
     actsAfter: null,
@@ -288,7 +288,7 @@ Deno.test("a hanging device monitor does not delay fencing", () => {
   assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
-Deno.test("every node reports the pending fencing target and the device's error", () => {
+Deno.test("if fencing fails, every node's status shows the node that awaits fencing and the fence device's error", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   stopsFail(rig, N1);

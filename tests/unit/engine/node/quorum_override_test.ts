@@ -100,7 +100,7 @@ Deno.test("a minority does not gain quorum when an administrator confirms that a
   assertEquals(quorumOf(rig), { held: false, votes: 1, of: 3, waitsFor: [] });
 });
 
-Deno.test("a quorum override must name every unreachable node, except a witness whose vote is not needed", () => {
+Deno.test("to force quorum, an administrator must list every unreachable node, except a witness whose vote is not needed", () => {
   assertMatch(override(afterPowerLoss(THREE), [N2]) ?? "", /must also name n3/);
   const rig = afterPowerLoss({ ...WITNESS, cluster: ["wait_for_all = true"] });
   assertMatch(override(rig, [N3]) ?? "", /must also name n2/);
@@ -143,7 +143,7 @@ Deno.test("if an administrator forced quorum while the arbiter was down, forced 
   assertUndisturbed(rig);
 });
 
-Deno.test("if absent nodes return and end a quorum override, a running node keeps its resources even if their heartbeats reach it late", () => {
+Deno.test("if returning nodes end forced quorum, the active node keeps its resources even if their heartbeats reach it late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
@@ -195,7 +195,7 @@ Deno.test("if the node with forced quorum reboots, shuts down cleanly or stalls 
   }
 });
 
-Deno.test("after quorum is overridden on one node, another node runs resources only while it has a lease from that node", () => {
+Deno.test("if quorum was forced on one node, a second node runs resources only while the first node renews its lease", () => {
   for (const isConcurrent of [false, true]) {
     const rig = afterPowerLoss({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
     assertEquals(override(rig), null);

@@ -99,7 +99,7 @@ for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
   }
 }
 
-Deno.test("a move succeeds immediately after the cause of a failed readiness check is repaired", () => {
+Deno.test("once the cause of a predicted start failure on the target node is fixed, hb immediately accepts a move", () => {
   const rig = cluster({});
   const repair = rig.readiness.breakOn(n2, "nginx");
   verify(rig).readiness.enable();
@@ -142,7 +142,7 @@ Deno.test("a failover chooses a node that is predicted to fail the start only if
   }
 });
 
-Deno.test("a failover chooses a node that failed its readiness check if the ready node has no spare capacity", () => {
+Deno.test("a failover chooses a node that is predicted to fail the start if the only other node has no spare capacity", () => {
   const rig = cluster({
     nodes: 3,
     groups: [],
@@ -159,14 +159,14 @@ Deno.test("a failover chooses a node that failed its readiness check if the read
   assertEquals([rig.runsOn(n2), rig.runsOn(n3)], [["nginx"], ["job"]]);
 });
 
-Deno.test("a move without a target node chooses a node that passed its readiness check", () => {
+Deno.test("a move without a target node avoids a node that is predicted to fail the start", () => {
   for (const request of [{ ...MOVE, to: null }, STANDBY]) {
     const rig = cluster({ nodes: 3, groups: ["web: vip nginx prefer n1 n2"] }, n2);
     assertEquals([command(rig, request), rig.runsOn(n3)], ["accepted", ALL]);
   }
 });
 
-Deno.test("a running resource does not move when its node fails a readiness check", () => {
+Deno.test("a running resource stays on its node even if a check predicts that a new start would fail there", () => {
   const rig = cluster(FAILBACK, n1);
   assertEquals([rig.runsOn(n1), stops(rig, n1)], [ALL, 0]);
 });
@@ -198,7 +198,7 @@ Deno.test("if a standby's network interface has no carrier, the Nagios output re
   );
 });
 
-Deno.test("resources fail over to an unready node if the active node's network interface loses its carrier", () => {
+Deno.test("if the active node's interface loses its carrier, resources fail over even to a node that is predicted to fail the start", () => {
   assertEquals(unplug(cluster({}, n2), n1).runsOn(n2), ALL);
 });
 
@@ -221,6 +221,6 @@ for (const [name, shape] of Object.entries(NO_ALARM)) {
   });
 }
 
-Deno.test("a failed readiness check causes a warning if it fails on the node that has the shared storage mounted", () => {
+Deno.test("hb warns of a predicted start failure if it occurs on the node that has the shared storage mounted", () => {
   assertEquals(nagiosResultOf(status(cluster(NO_ALARM["unmounted shared storage"]!, n1))).code, 1);
 });

@@ -153,7 +153,7 @@ Deno.test("if an older cluster.toml is restored and reloaded while the peer is o
   assertEquals([story.versions, story.numbers], [[0, 0], [3, 3]]);
 });
 
-Deno.test("a file that is reloaded without quorum is committed when quorum returns", () => {
+Deno.test("if cluster.toml is reloaded without quorum, it becomes the cluster's configuration when quorum returns", () => {
   const story = new Rollout();
   story.stop(n2, n3);
   story.reload(1, n1);
@@ -182,7 +182,7 @@ Deno.test("copies of cluster.toml that differ only in a comment are not overwrit
   assertMatch(story.warnings(), /not committed.* not identical on n2$/);
 });
 
-Deno.test("a cluster.toml that is too large to distribute is still loaded, and the status reports it", () => {
+Deno.test("if cluster.toml is too large to send to other nodes, hb still loads the file and warns in the status", () => {
   const story = new Rollout(2);
   for (const name of [n1, n2]) {
     story.reloadWithComment(name, "#\n".repeat(MAX_HTTP_REQUEST_BODY_BYTES / 2));

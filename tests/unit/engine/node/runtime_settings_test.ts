@@ -91,7 +91,7 @@ Deno.test("hb start and hb manage take precedence over target_role and managed i
   assertEquals(overridesOn(rig, N1)?.targetRoles, { idle: "stopped" });
 });
 
-Deno.test("an unknown name is refused with a suggestion", () => {
+Deno.test("if a command names an unknown resource or node, hb refuses the command and suggests valid names", () => {
   const rig = settled();
   assertEquals(
     rig.sendRequest(N1, stop("nginy")),

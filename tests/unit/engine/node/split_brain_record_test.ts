@@ -73,7 +73,7 @@ function promoted(shape: ClusterShape): Rig {
   return rig;
 }
 
-Deno.test("a healed split brain is a warning on all nodes, with its nodes, time and duration", () => {
+Deno.test("after a split brain ends, the nodes keep a warning that shows the affected nodes, the start time and the duration", () => {
   const rig = settled({ nodes: 2, ...WEB });
   const cutAt = rig.now;
   partition(rig);

@@ -110,7 +110,7 @@ const [a, b, c] = [aPrimitive("a"), aPrimitive("b"), aPrimitive("c")];
 const onOne = (id: string, changes: Partial<ResourceStateOnNode> = {}) => aFact(id, "n1", changes);
 const redefined = { definition: "restart" as const };
 
-Deno.test("with a mandatory order, a dependent stops before its prerequisite restarts and starts after it", () => {
+Deno.test("with a mandatory order constraint, restarting the first resource stops the second resource beforehand and starts it afterwards", () => {
   const facts = [onOne("a", redefined), onOne("b")];
   const working = plan(cluster([a, b], [order("a", "b")], facts), { a: "n1", b: "n1" });
   assertEquals(steps(working), ["stop b n1", "stop a n1", "start a n1", "start b n1"]);
@@ -172,7 +172,7 @@ Deno.test("with require-all = false, a resource ordered after a clone starts if 
   assertEquals(steps(nowhere), []);
 });
 
-Deno.test("running instances are notified before and after another instance starts", () => {
+Deno.test("with notify = true, running clone instances are notified before and after another instance starts", () => {
   const input = cluster([clone("A", a, { notify: true })], [], [onOne("a")]);
   const working = plan(input, { "a:0": "n1", "a:1": "n2" });
   assertEquals(steps(working), [

@@ -68,7 +68,7 @@ Deno.test("a cleanup request is carried out only once, and only on the node that
   );
 });
 
-Deno.test("a cleanup of all resources on all nodes is a single setting", () => {
+Deno.test("a cleanup of all resources on all nodes is stored as a single runtime setting", () => {
   const asked = requestCleanup({}, null, null, N1, 5);
   assertEquals(Object.keys(asked).length, 1);
   assertEquals(pendingCleanupsForNode(asked, N2, {}).map(({ resource }) => resource), [null]);

@@ -196,7 +196,7 @@ Deno.test("a duplicate datagram on a second link is accepted once, but its messa
   assertEquals(problem(receiver, datagram, ETH1), "replayed");
 });
 
-Deno.test("the codec marks a peer's datagrams as possible replays until it is told to trust the peer's generation", () => {
+Deno.test("the codec marks a peer's datagrams as possible replays until the peer's current generation is trusted", () => {
   const receiver = codecOf(B);
   const sender = codecOf();
   const first = one(sender);

@@ -128,7 +128,7 @@ Deno.test("while a peer's protocol version is unknown, heartbeats do not omit th
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
-Deno.test("a short heartbeat can refer to a full heartbeat that arrived before the sender was verified", () => {
+Deno.test("an abbreviated heartbeat is decoded even if the preceding full heartbeat arrived before the sender's generation was trusted", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);

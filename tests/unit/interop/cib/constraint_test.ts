@@ -69,7 +69,7 @@ Deno.test("a colocation constraint with resource sets or tags expands to pairs o
   ]);
 });
 
-Deno.test("an order with score 0 is optional, and an order on a template becomes a set order", () => {
+Deno.test("an order constraint with score 0 is optional, and an order constraint on a resource template expands to resource sets", () => {
   const { orders, orderSets } = constraintsOf(
     '<rsc_order id="o" first="a" first-action="stop" then="b" score="0"/>' +
       '<rsc_order id="s" first="T" then="c" kind="Serialize"/>',

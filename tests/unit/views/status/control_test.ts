@@ -50,7 +50,7 @@ Deno.test("each POST route of the control socket turns its JSON body into the ma
   }
 });
 
-Deno.test("an invalid body returns 400 with the expected form", async () => {
+Deno.test("if a request body is invalid, the control socket returns 400 and describes the required JSON fields", async () => {
   for (
     const body of [
       "",

@@ -139,7 +139,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
 ];
 
 for (const [name, document, state, sentence] of CASES) {
-  Deno.test(`the page's headline and state are correct for ${name}`, () => {
+  Deno.test(`the status page's headline and overall state describe the cluster in this case: ${name}`, () => {
     const page = renderStatusPageHtml(document, "UTC");
     const heading = /<h1>(.*?)<\/h1>/.exec(page)?.[1]?.replace(/<[^>]+>/g, "");
     assertEquals(heading, sentence);

@@ -194,7 +194,7 @@ Deno.test("a time-limited runtime setting is shown as expired until the cluster 
   ]);
 });
 
-Deno.test("the page shows clones, disabled groups and the maintenance banner as the text status does", () => {
+Deno.test("the HTML status page shows clones, disabled groups and the maintenance banner in the same words as the text status", () => {
   const page = renderStatusPageHtml(
     statusDocumentOf({ nodes: THREE_NODE_VIEWS, units: CLONE_VIEWS, maintenance: true }),
     "UTC",
