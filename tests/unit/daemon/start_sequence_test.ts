@@ -33,7 +33,7 @@ function probedSequence() {
   return run;
 }
 
-Deno.test("if starting one resource also starts a second systemd service, hb does not restart that service when its turn comes", () => {
+Deno.test("if one resource's start also starts a second systemd service, hb's subsequent start of the second service does not restart it", () => {
   const run = probedSequence();
   assertEquals(run(5000, "app", "start", "done"), 5000);
   assertEquals(run(9000, "db", "start", "done"), 5000);

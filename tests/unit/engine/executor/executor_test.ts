@@ -141,7 +141,7 @@ Deno.test("without a DC, a node removes a virtual IP immediately, before the res
   assertEquals([rig.stopLocally(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
 });
 
-Deno.test("if one stop fails while a node stops its resources without a DC, the node skips that resource and stops the rest", () => {
+Deno.test("if a stop fails while a node stops its resources without a DC, the node stops the remaining resources without retrying", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.stopLocally([A.id, B.id]);
   rig.end(ERROR);

@@ -202,7 +202,7 @@ Deno.test("nodes log a configuration mismatch if only one node reloads a changed
   assertEquals(mismatches().length, 4);
 });
 
-Deno.test("if a third node is added while one of two nodes is offline, hb warns of split brain until that node returns", () => {
+Deno.test("if a third node is added while the peer is offline, hb warns of split brain until the peer receives the new configuration", () => {
   const cluster = new ReconfigurationRig(
     { ...WEB, nodes: 3 },
     2,
