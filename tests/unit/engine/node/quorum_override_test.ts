@@ -68,7 +68,7 @@ for (const [name, base] of Object.entries(SHAPES)) {
     "wait_for_all": { ...base, cluster: ["wait_for_all = true"] },
   };
   for (const [variant, shape] of Object.entries(variants)) {
-    Deno.test(`forced quorum survives daemon restarts and ends when a majority returns: ${name}, ${variant}`, () => {
+    Deno.test(`a quorum override survives daemon restarts and ends when a majority returns: ${name}, ${variant}`, () => {
       const rig = overridden(shape);
       for (const pause of [500, 3000, 20_000]) {
         restart(rig);
@@ -100,7 +100,7 @@ Deno.test("a minority does not gain quorum when an administrator confirms that a
   assertEquals(quorumOf(rig), { held: false, votes: 1, of: 3, waitsFor: [] });
 });
 
-Deno.test("to force quorum, an administrator must list every unreachable node, except a witness whose vote is not needed", () => {
+Deno.test("to override quorum, an administrator must list every unreachable node, except a witness whose vote is not needed", () => {
   assertMatch(override(afterPowerLoss(THREE), [N2]) ?? "", /must also name n3/);
   const rig = afterPowerLoss({ ...WITNESS, cluster: ["wait_for_all = true"] });
   assertMatch(override(rig, [N3]) ?? "", /must also name n2/);
@@ -111,7 +111,7 @@ Deno.test("to force quorum, an administrator must list every unreachable node, e
   assertMatch(override(heavy, [N2]) ?? "", /must also name n3/);
 });
 
-Deno.test("hb refuses to force quorum if a node that the administrator lists as powered off may still be running", () => {
+Deno.test("hb refuses to override quorum if a node that the administrator lists as powered off may still be running", () => {
   assertMatch(override(afterPowerLoss(THREE, [N1], 500)) ?? "", /repeat the command in 2 s/);
   const five = afterPowerLoss({ nodes: 5 }, [N1, N2]);
   assertMatch(override(five, [N2, N3, N4, N5]) ?? "", /n2 is not powered off/);
@@ -135,7 +135,7 @@ Deno.test("hb refuses to force quorum if a node that the administrator lists as 
   }
 });
 
-Deno.test("if an administrator forced quorum while the arbiter was down, forced quorum ends when the arbiter is reachable again", () => {
+Deno.test("if an administrator overrode quorum while the arbiter was down, the override ends when the arbiter is reachable again", () => {
   const rig = overridden(WITH_ARBITER);
   rig.external.arbiter.repair();
   rig.run(20_000);
@@ -143,7 +143,7 @@ Deno.test("if an administrator forced quorum while the arbiter was down, forced 
   assertUndisturbed(rig);
 });
 
-Deno.test("if returning nodes end forced quorum, the active node keeps its resources even if their heartbeats reach it late", () => {
+Deno.test("if returning nodes end a quorum override, the active node keeps its resources even if their heartbeats reach it late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
@@ -154,7 +154,7 @@ Deno.test("if returning nodes end forced quorum, the active node keeps its resou
   assertUndisturbed(rig);
 });
 
-Deno.test("if a node with forced quorum regains a majority and then loses it, the forced quorum does not apply again", () => {
+Deno.test("if a node with a quorum override regains a majority and then loses it, the override does not apply again", () => {
   const rig = overridden(THREE);
   rig.start(N2);
   rig.run(1000);
@@ -167,7 +167,7 @@ Deno.test("if a node with forced quorum regains a majority and then loses it, th
   assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
-Deno.test("if one node returns but the majority is still missing, forced quorum continues and no longer lists that node as off", () => {
+Deno.test("if one node returns but the majority is still missing, a quorum override continues and no longer lists that node as off", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);
@@ -178,7 +178,7 @@ Deno.test("if one node returns but the majority is still missing, forced quorum 
   assertUndisturbed(rig);
 });
 
-Deno.test("if the node with forced quorum reboots, shuts down cleanly or stalls for a long time, it loses quorum", () => {
+Deno.test("if the node with a quorum override reboots, shuts down cleanly or stalls for a long time, it loses quorum", () => {
   const ends: readonly ((rig: LossyRig) => void)[] = [
     (rig) => rig.crash(N1),
     (rig) => rig.sendInput(N1, { kind: "leave" }),
@@ -228,7 +228,7 @@ Deno.test("a node that cannot reach the DC keeps its resources while it reaches 
   assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
-Deno.test("if a node with forced quorum reconnects to a majority, it gives up the forced quorum and the split brain ends", () => {
+Deno.test("if a node with a quorum override reconnects to a majority, it gives up the override and the split brain ends", () => {
   const rig = overridden(THREE);
   const repairs = [N2, N3].map((peer) => rig.partition(N1, peer));
   for (const name of [N2, N3]) rig.start(name);
@@ -240,7 +240,7 @@ Deno.test("if a node with forced quorum reconnects to a majority, it gives up th
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 
-Deno.test("with two nodes and wait_for_all, forcing quorum ends the wait for the peer without adding the peer's vote", () => {
+Deno.test("with two nodes and wait_for_all, overriding quorum ends the wait for the peer without adding the peer's vote", () => {
   const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });
