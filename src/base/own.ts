@@ -14,4 +14,5 @@ export const getOwnProperty = <Value>(
  * a key. In some versions of Deno, objects have no `__proto__`, but assigning to it still has an
  * effect.
  */
-export const isPrototypeKey = (name: string): boolean => name === "__proto__" || name in {};
+export const isObjectPrototypeProperty = (name: string): boolean =>
+  name === "__proto__" || name in {};

@@ -2,13 +2,13 @@
 import { describeBug } from "../base/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 /** Prints the error and asks for a bug report. Returns the exit status. */
 export function printInternalError(
   error: unknown,
   args: readonly string[],
-  world: World,
+  world: CliIo,
 ): ExitCode {
   world.printError([
     `Cannot finish hb ${args.map(quoted).join(" ")}: hb has a bug: ${describeBug(error)}`,

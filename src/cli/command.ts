@@ -1,5 +1,5 @@
 /** The definition of an hb command: its help text, options and implementation. */
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 /** The default path of the configuration file. */
 export const DEFAULT_CONFIG_PATH = "/etc/hb/cluster.toml";
@@ -56,7 +56,7 @@ export interface Command {
    */
   readonly run: (
     given: ParsedArgs,
-    world: World,
+    world: CliIo,
     commands: CommandRegistry,
   ) => number | Promise<number>;
 }
@@ -71,7 +71,7 @@ export interface CommandRegistry {
   /** Loads all commands, in the order in which the help lists them. */
   readonly all: () => Promise<readonly CommandWithHeading[]>;
   /** Runs `args` as if they were typed after `hb`. @returns the exit status. */
-  readonly run: (args: readonly string[], world: World) => Promise<number>;
+  readonly run: (args: readonly string[], world: CliIo) => Promise<number>;
 }
 
 /** The parsed and validated arguments of a command. */

@@ -5,13 +5,13 @@ import type { ClusterConfig } from "../model/mod.ts";
 import type { ParsedArgs } from "./command.ts";
 import { type CommandFailure, fetchConfigText } from "./daemon_client.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 /**
  * Reads the text of a cluster.toml. If `file` is a CIB saved by `pcs cluster cib`, returns the
  * cluster.toml that the CIB represents.
  */
-export async function readConfigText(file: string, world: World): Promise<Result<string, string>> {
+export async function readConfigText(file: string, world: CliIo): Promise<Result<string, string>> {
   const content = await world.readFile(file);
   if (!content.ok || !content.value.startsWith("<")) return content;
   const batch = (await import("../interop/cib/mod.ts")).parsePcsBatchFile(content.value);
@@ -33,7 +33,7 @@ export async function readConfigText(file: string, world: World): Promise<Result
 
 export async function readAndParseConfigFile(
   file: string,
-  world: World,
+  world: CliIo,
 ): Promise<Result<ClusterConfig, CommandFailure<TextLines>>> {
   const text = await readConfigText(file, world);
   if (!text.ok) return failWithBadConfigExitCode(`Cannot read ${file}: ${text.problem}`);
@@ -49,7 +49,7 @@ export async function readAndParseConfigFile(
  */
 export async function fetchActiveConfig(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<ClusterConfig | null, CommandFailure>> {
   const text = await fetchConfigText(given, world);
   return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;

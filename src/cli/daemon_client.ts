@@ -9,7 +9,7 @@ import {
 } from "../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 const DEFAULT_SOCKET = "/run/hb/hb.sock";
 
@@ -34,7 +34,7 @@ export interface CommandFailure<Text extends TextLines = string> {
 /** Fetches the daemon's full status document. */
 export async function fetchDaemonStatus(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   path = "/api/v1/status",
 ): Promise<Result<StatusDocument, CommandFailure>> {
   const body = await fetchDaemonText(path, given, world);
@@ -57,7 +57,7 @@ export async function fetchDaemonStatus(
  */
 export async function fetchConfigText(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   which: "inForce" | "loaded" = "inForce",
 ): Promise<Result<string, CommandFailure>> {
   const body = await fetchDaemonText(CONFIG_URL_PATH, given, world);
@@ -78,7 +78,7 @@ export async function fetchConfigText(
  */
 export async function fetchPlannerClusterState(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<ClusterState | null, CommandFailure>> {
   const body = await fetchDaemonText(CLUSTER_STATE_URL_PATH, given, world);
   if (!body.ok) return body;
@@ -104,7 +104,7 @@ export function parseStatusDocument(json: string): StatusDocument | null {
 export async function fetchDaemonText(
   path: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<string, CommandFailure>> {
   const socket = controlSocketPath(given, world);
   const answer = await world.request(socket, "GET", path);
@@ -123,7 +123,7 @@ export async function fetchDaemonJson<Body>(
   what: string,
   path: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<Body, CommandFailure>> {
   const answer = await world.request(controlSocketPath(given, world), "GET", path);
   if (!answer.ok) return refuse(failureOf(answer.problem));
@@ -146,7 +146,7 @@ export async function postToDaemon(
   path: string,
   body: unknown,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<null, CommandFailure>> {
   const socket = controlSocketPath(given, world);
   const answer = await world.request(socket, "POST", path, body);
@@ -172,12 +172,12 @@ const sentence = (what: string, problem: string): string =>
   problem.startsWith("Cannot ") ? problem : `Cannot ${what}: ${problem.replace(/^There/, "there")}`;
 
 /** Prints a failure and returns its exit status. */
-export function printCommandFailure(failure: CommandFailure<TextLines>, world: World): ExitCode {
+export function printCommandFailure(failure: CommandFailure<TextLines>, world: CliIo): ExitCode {
   world.printError(failure.text);
   return failure.code;
 }
 
-export const controlSocketPath = (given: ParsedArgs, world: World): string =>
+export const controlSocketPath = (given: ParsedArgs, world: CliIo): string =>
   given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
 
 /** Converts an error of the control socket connection into a `CommandFailure`. */

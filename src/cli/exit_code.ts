@@ -1,5 +1,5 @@
 import type { CommandOption } from "./command.ts";
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 /** The exit statuses of hb's commands. Those from 64 to 78 follow sysexits(3). */
 export const ExitCode = {
@@ -22,13 +22,13 @@ export const ExitCode = {
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
-export const CHECK_FOR_CHANGES_OPTION: CommandOption = {
+export const DRY_RUN_WITH_EXIT_STATUS_OPTION: CommandOption = {
   name: "check",
   help: `Like --dry-run, but exit with status ${ExitCode.wouldChange} if anything would change`,
 };
 
 /** Prints a usage error with a pointer to the help, and returns the exit status. */
-export function printUsageError(command: string, why: string, world: World): ExitCode {
+export function printUsageError(command: string, why: string, world: CliIo): ExitCode {
   world.printError([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
   return ExitCode.usage;
 }

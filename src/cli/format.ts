@@ -7,7 +7,7 @@ import type { UnitView } from "../engine/node/mod.ts";
 export const jsonLines = (data: unknown): readonly string[] => toEscapedJson(data, 2).split("\n");
 
 /** Formats a duration, e.g. `40 ms`, `0.4 s` or `12 s`. */
-export function formatElapsed(length: Millis): string {
+export function formatDurationAsMsOrSeconds(length: Millis): string {
   if (length < 100) return `${Math.round(length)} ms`;
   const digits = length < 10_000 ? 1 : 0;
   return `${(length / 1000).toFixed(digits).replace(/\.0$/, "")} s`;
@@ -20,11 +20,11 @@ export function formatElapsed(length: Millis): string {
 export const describeNewResourceLocation = (unit: UnitView, holder: NodeName): string =>
   unit.clone?.promotable
     ? `${unit.name} is now promoted on ${holder}`
-    : `${unit.name} now runs on ${holder}${groupMembersSuffix(unit)}`;
+    : `${unit.name} now runs on ${holder}${formatGroupMembersInParentheses(unit)}`;
 
 /**
  * Lists a group's members as a suffix, e.g. ` (vip, nginx)`. Returns an empty string for other
  * units.
  */
-export const groupMembersSuffix = (unit: UnitView): string =>
+export const formatGroupMembersInParentheses = (unit: UnitView): string =>
   unit.isGroup && unit.clone === null ? ` (${unit.resources.map(({ id }) => id).join(", ")})` : "";

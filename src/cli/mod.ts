@@ -20,7 +20,7 @@
  *
  * Invariants
  * - Usage, help and argument validation come from one table of commands, so they always agree.
- * - Commands do their I/O through `World`. `hb demo` is the exception.
+ * - Commands do their I/O through `CliIo`. `hb demo` is the exception.
  * - Results go to standard output and errors to standard error.
  * - The exit status identifies the cause of a failure (`exit_code.ts`).
  *
@@ -33,8 +33,8 @@ import { printInternalError } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
 import { ExitCode, printUsageError } from "./exit_code.ts";
 import { formatCommandHelp, formatHelpOverview } from "./help/help.ts";
-import { productionSystemIo } from "./real_world.ts";
-import { type UnescapedCliIo, withEscapedOutput, type World } from "./world.ts";
+import { productionCliIo } from "./real_world.ts";
+import { type CliIo, type UnescapedCliIo, withControlCharsEscapedInOutput } from "./world.ts";
 
 const help: Command = {
   name: "help",
@@ -87,7 +87,7 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     simulate: async () => (await import("./inspect/simulate.ts")).simulateCommand,
     failcount: async () => (await import("./inspect/failcount.ts")).failcountCommand,
     check: async () => (await import("./check/check.ts")).checkCommand,
-    report: async () => (await import("./report/report.ts")).reportCommand,
+    report: async () => (await import("./report/report.ts")).diagnosticReportCommand,
     agent: async () => (await import("./check/agent.ts")).agentCommand,
     "node list": async () => (await import("./inspect/list.ts")).nodeListCommand,
     "resource list": async () => (await import("./inspect/list.ts")).resourceListCommand,
@@ -121,7 +121,7 @@ const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
     "config rollback": async () =>
       (await import("./config/config_history.ts")).configRollbackCommand,
     apply: async () => (await import("./config/apply.ts")).applyCommand,
-    set: async () => (await import("./config/apply.ts")).setCommand,
+    set: async () => (await import("./config/apply.ts")).setConfigValueCommand,
     "node add": async () => (await import("./setup/node_add.ts")).nodeAddCommand,
     "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemoveCommand,
     "resource add": async () => (await import("./config/edit_resources.ts")).resourceAddCommand,
@@ -166,9 +166,9 @@ const commandOf = (name: string): Promise<Command> | undefined =>
 /** The entry point of the executable. Runs the command line and returns the exit status. */
 export async function main(
   args: readonly string[],
-  outside: UnescapedCliIo = productionSystemIo,
+  outside: UnescapedCliIo = productionCliIo,
 ): Promise<number> {
-  const world = withEscapedOutput(outside);
+  const world = withControlCharsEscapedInOutput(outside);
   try {
     return await runCommand(await withCalledName(args, world), world);
   } catch (error) {
@@ -183,7 +183,7 @@ export async function main(
  */
 async function withCalledName(
   args: readonly string[],
-  { calledAs }: World,
+  { calledAs }: CliIo,
 ): Promise<readonly string[]> {
   if (/^(hb|deno)\b/.test(calledAs)) return args;
   const { IMITATED_TOOL_NAMES } = await import("../interop/tools/mod.ts");
@@ -191,7 +191,7 @@ async function withCalledName(
 }
 
 /** Parses the arguments, runs the named hb command and returns its exit status. */
-async function runCommand(args: readonly string[], world: World): Promise<number> {
+async function runCommand(args: readonly string[], world: CliIo): Promise<number> {
   const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {
     world.printError(await overview());
@@ -247,7 +247,7 @@ const overview = async (): Promise<readonly string[]> =>
     (await import("../interop/tools/mod.ts")).IMITATED_TOOL_NAMES,
   );
 
-async function explain(name: string | undefined, world: World): Promise<number> {
+async function explain(name: string | undefined, world: CliIo): Promise<number> {
   if (name === undefined) {
     world.print(await overview());
     return ExitCode.done;
@@ -259,7 +259,7 @@ async function explain(name: string | undefined, world: World): Promise<number> 
   return ExitCode.done;
 }
 
-function refuseName(name: string, world: World): number {
+function refuseName(name: string, world: CliIo): number {
   const meant = name === "uninstall"
     ? "install --uninstall"
     : findClosestSpelling(name, Object.keys(COMMANDS));

@@ -4,11 +4,11 @@ import type { AgentNameAndMetadata, PcsAgentsByName } from "../interop/convert/m
 import { CHILD_PROCESS_PATH_DIRS } from "../host/mod.ts";
 import { asNodeName, parseAgentRef } from "../model/mod.ts";
 import { installedAgents, resourceConfigForAgentTest } from "./check/agent.ts";
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 const UNIT_LISTING_BYTES = 1024 * 1024;
 
-export async function listAgents(world: World): Promise<readonly string[]> {
+export async function listResourceAndFenceAgents(world: CliIo): Promise<readonly string[]> {
   const directories = await Promise.all(CHILD_PROCESS_PATH_DIRS.map((path) => world.namesIn(path)));
   const programs = directories.flatMap((names) => names.ok ? names.value : []);
   const units = await world.runTool(
@@ -26,7 +26,7 @@ export async function listAgents(world: World): Promise<readonly string[]> {
 
 export async function resolvePcsAgents(
   names: readonly string[],
-  world: World,
+  world: CliIo,
 ): Promise<PcsAgentsByName> {
   const agents = new Map<string, readonly AgentNameAndMetadata[]>();
   for (const typed of new Set(names)) {
@@ -45,7 +45,7 @@ export async function resolvePcsAgents(
   return agents;
 }
 
-async function metadataOf(name: string, world: World): Promise<AgentNameAndMetadata["metadata"]> {
+async function metadataOf(name: string, world: CliIo): Promise<AgentNameAndMetadata["metadata"]> {
   const fenceAgent = /^stonith:(fence_[\w-]+)$/.exec(name)?.[1];
   if (fenceAgent !== undefined) {
     return await world.queryFenceMetadata(fenceAgent, METADATA_QUERY_TIMEOUT);

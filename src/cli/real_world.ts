@@ -3,11 +3,11 @@ import { writeSync } from "node:fs";
 import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
 import {
-  buildAgentHostSettings,
-  buildFenceAgentHostConfig,
-  checkSbd,
-  queryAgent,
-  queryFenceMetadata,
+  buildAgentExecutionEnvironment,
+  buildFenceAgentPathsAndNames,
+  checkSbdLazily,
+  queryFenceAgentMetadataLazily,
+  runAgentMetadataOrValidationLazily,
   runAgentOperationLazily,
   runDaemon,
   runFenceOperationLazily,
@@ -22,7 +22,7 @@ import {
   describeReadError,
   detectTerminal,
   diagnoseExecFailure,
-  fetchText,
+  fetchUrlAsText,
   hostname,
   installFileAtomically,
   listDirectoryNames,
@@ -38,7 +38,7 @@ import { asNodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { UnescapedCliIo } from "./world.ts";
 
-export const productionSystemIo: UnescapedCliIo = {
+export const productionCliIo: UnescapedCliIo = {
   print,
   printError: (text) => console.error(text),
   colour: detectTerminal().color,
@@ -78,7 +78,7 @@ export const productionSystemIo: UnescapedCliIo = {
   runTool: (argv, keptBytes) => runHostUtilityLazily(argv, undefined, keptBytes),
   createDraft: createEditableTempFile,
   openRootShell,
-  getText: (url) => fetchText(url, 5000),
+  getText: (url) => fetchUrlAsText(url, 5000),
   // Time out after 500 ms, before TCP retransmits a lost SYN at 1 s. A lost SYN then counts as a
   // failed connection attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
@@ -90,16 +90,23 @@ export const productionSystemIo: UnescapedCliIo = {
   hostFacts: collectHostFacts,
   request: sendControlRequest,
   runDaemon,
-  agentHost: (node) => buildAgentHostSettings("test", node, null),
+  agentHost: (node) => buildAgentExecutionEnvironment("test", node, null),
   runOperation: runAgentOperationLazily,
-  queryAgent,
+  queryAgent: runAgentMetadataOrValidationLazily,
   whyNotRun: async (file) =>
     (await diagnoseExecFailure(file, CHILD_PROCESS_PATH_DIRS.join(":")))?.why ?? null,
   queryFenceMetadata: (name, timeout) =>
-    queryFenceMetadata(name, buildFenceAgentHostConfig("test", asNodeName(hostname())), timeout),
-  checkSbd,
+    queryFenceAgentMetadataLazily(
+      name,
+      buildFenceAgentPathsAndNames("test", asNodeName(hostname())),
+      timeout,
+    ),
+  checkSbd: checkSbdLazily,
   runFence: (operation, cluster) =>
-    runFenceOperationLazily(operation, buildFenceAgentHostConfig(cluster, asNodeName(hostname()))),
+    runFenceOperationLazily(
+      operation,
+      buildFenceAgentPathsAndNames(cluster, asNodeName(hostname())),
+    ),
 };
 
 /** Shortens common write errors, whose messages would name internal temporary files. */

@@ -3,7 +3,7 @@
  * status, and queries its state.
  */
 import {
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   type NodeName,
   stripInstanceSuffix,
   type UnitName,
@@ -54,7 +54,7 @@ export function nodesRunningResourceOperand(
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
   return possiblyActiveNodesOf(target, snapshot).filter((node) =>
-    groups.some((group) => isUnitFullyActive(resourceReportsOnNode(group, node), false))
+    groups.some((group) => isUnitFullyActiveOnNode(resourceReportsOnNode(group, node), false))
   );
 }
 

@@ -3,11 +3,11 @@ import {
   AGENT_CALL_QUERY_STRING,
   type ConfigEditToApply,
   didToolCallFailWithMessage,
+  FAILED_TOOL_CALL_URL_PATH,
   type HbCommandsToRun,
   IMITATED_TOOL_NAMES,
+  type ImitatedToolDependencies,
   runImitatedTool,
-  TOOL_REFUSAL_CONTROL_PATH,
-  type ToolDependencies,
 } from "../interop/tools/mod.ts";
 import { ok, refuse, type Result } from "../base/mod.ts";
 import { asNodeName } from "../model/mod.ts";
@@ -20,7 +20,7 @@ import {
 } from "./daemon_client.ts";
 import { ExitCode, printUsageError } from "./exit_code.ts";
 import { wrapWords } from "./help/help.ts";
-import type { World } from "./world.ts";
+import type { CliIo } from "./world.ts";
 
 export const toolCommand: Command = {
   name: "tool",
@@ -58,25 +58,25 @@ export const toolCommand: Command = {
 async function emulateForAgent(
   resource: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   commands: CommandRegistry,
 ): Promise<number> {
   const errors: string[] = [];
-  const printError: World["printError"] = (lines) => {
+  const printError: CliIo["printError"] = (lines) => {
     errors.push(...[lines].flat());
     world.printError(lines);
   };
   const status = await emulate(given, { ...world, printError }, commands);
   if (status !== DISCONNECTED && didToolCallFailWithMessage(status, errors)) {
     const call = { resource, command: given.operands, status, errors };
-    await postToDaemon("log the refusal", TOOL_REFUSAL_CONTROL_PATH, call, given, world);
+    await postToDaemon("log the refusal", FAILED_TOOL_CALL_URL_PATH, call, given, world);
   }
   return status;
 }
 
 async function emulate(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   commands: CommandRegistry,
 ): Promise<number> {
   const [name, ...args] = given.operands;
@@ -93,15 +93,15 @@ async function emulate(
 async function runInstead(
   outcome: HbCommandsToRun | ConfigEditToApply,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   { run }: CommandRegistry,
 ): Promise<number> {
   const commands = "hb" in outcome ? outcome.hb : outcome.afterwards ?? [];
   const steps = commands.map((words) => () => run(words, world));
   if ("edit" in outcome) {
-    const { changeConfig } = await import("./config/change_config.ts");
+    const { editConfigOnAllNodes } = await import("./config/change_config.ts");
     const forceChecks = given.operands.some((word) => word === "--force" || word === "-F");
-    steps.unshift(() => changeConfig({ ...outcome, forceChecks }, given, world));
+    steps.unshift(() => editConfigOnAllNodes({ ...outcome, forceChecks }, given, world));
   }
   for (const step of steps) {
     const status = await step();
@@ -121,9 +121,9 @@ const DISCONNECTED = 102;
  */
 const toolWorld = (
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   commands: CommandRegistry,
-): ToolDependencies => ({
+): ImitatedToolDependencies => ({
   print: (line) => world.tabulate([line]),
   printError: world.printError,
   environment: world.environment,
@@ -156,7 +156,7 @@ const toolWorld = (
     readFile: (path) => world.readFile(path, MAX_BATCH),
     writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
     findAgents: async (names) => (await import("./pcs_agents.ts")).resolvePcsAgents(names, world),
-    listAgents: async () => (await import("./pcs_agents.ts")).listAgents(world),
+    listAgents: async () => (await import("./pcs_agents.ts")).listResourceAndFenceAgents(world),
     administer: async (request) =>
       request.action === "setup"
         ? (await import("./setup/pcs_setup.ts")).runPcsClusterSetup(request, world)

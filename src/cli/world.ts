@@ -3,8 +3,8 @@ import type {
   AgentExecutionEnvironment,
   AgentMetadata,
   AgentQueryAction,
-  Operation,
   RawAgentRunResult,
+  ResourceAgentOperation,
 } from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
 import type { FenceAgentOperation, FenceAgentResult } from "../engine/fencing/mod.ts";
@@ -27,9 +27,10 @@ import {
 import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../model/mod.ts";
 
 /**
- * The I/O that commands use. It escapes control characters in all output; see `withEscapedOutput`.
+ * The I/O that commands use. It escapes control characters in all output; see
+ * `withControlCharsEscapedInOutput`.
  */
-export interface World extends UnescapedCliIo {
+export interface CliIo extends UnescapedCliIo {
   readonly print: (lines: TextLines) => void;
   readonly printError: (lines: TextLines) => void;
   /**
@@ -140,7 +141,7 @@ export interface UnescapedCliIo {
   readonly runDaemon: (options: DaemonOptions) => Promise<number>;
   readonly agentHost: (node: NodeName) => AgentExecutionEnvironment;
   readonly runOperation: (
-    operation: Operation,
+    operation: ResourceAgentOperation,
     host: AgentExecutionEnvironment,
   ) => Promise<RawAgentRunResult>;
   /**
@@ -179,7 +180,7 @@ const printableInColumns = (line: string): string =>
  * Escapes control characters in all output. Names, values and reasons come from agents, peers,
  * files and users, and a terminal would execute any escape sequence in them.
  */
-export const withEscapedOutput = (outside: UnescapedCliIo): World => ({
+export const withControlCharsEscapedInOutput = (outside: UnescapedCliIo): CliIo => ({
   ...outside,
   print: (lines) => outside.print(escapeUnprintableLines(lines).join("\n")),
   printError: (lines) => outside.printError(escapeUnprintableLines(lines).join("\n")),

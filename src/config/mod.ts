@@ -41,7 +41,7 @@ export { explainInvalidAttributeName } from "./schema/constraint_values.ts";
 export {
   type ChangedHealthCheck,
   changedHealthChecks,
-  virtualIpsOf,
+  configuredVipAddresses,
 } from "./change/changed_checks.ts";
 export {
   changedQuorumTomlKeys,
@@ -50,13 +50,13 @@ export {
   reasonToRefuseLiveConfigChange,
 } from "./change/difference.ts";
 export {
+  clusterKeyFingerprintOf,
   ConfigDigests,
   digestOfQuorumConfig,
   digestOfResourceDefinition,
-  keyFingerprintOf,
 } from "./change/digest.ts";
 export type { ConfigTextTransform } from "./change/config_edit.ts";
-export { setConfigValueByDottedPath, setConfigValueFromText } from "./change/set_typed.ts";
+export { setConfigValueByDottedPath, setConfigValueFromUserInput } from "./change/set_typed.ts";
 export {
   decryptConfigText,
   digestOfEncryptedText,
@@ -83,7 +83,7 @@ export {
   parseIpNetwork,
 } from "./schema/address.ts";
 export { isOnFailValidForAction } from "./build/monitors.ts";
-export { parseConfig, type ParsedConfig } from "./parse.ts";
+export { type ConfigParseResult, parseConfig } from "./parse.ts";
 export {
   FAILURE_SCENARIO_DESCRIPTIONS,
   FAILURE_SCENARIO_KINDS,
@@ -113,7 +113,7 @@ export {
   configuredVipInterface,
   parseGarpRefresh,
   parseIpv6PreferredLifetime,
-  splitListParam,
+  splitSpaceSeparatedParam,
   VIP_PARAMS,
 } from "./schema/vip_params.ts";
 export { parseVipRoutes, type VipRoute } from "./schema/vip_routes.ts";
@@ -122,7 +122,7 @@ export { type ConfigProblem, formatConfigProblem, type LineAndColumn } from "./t
 export { parseRule } from "./rule/rule_text.ts";
 export { explainAgentNeedsCorosync } from "./check/corosync_agents.ts";
 export { HEARTBEAT_TIMER_LIMITS, LOG_FACILITIES } from "./schema/cluster_schema.ts";
-export { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts";
+export { heartbeatTimingWithDefaults, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts";
 export { encodeScoreAsToml, parseDurationMillis } from "./schema/values.ts";
 export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
 export { tomlSpansOf } from "./toml/spans.ts";
@@ -147,22 +147,22 @@ export {
   removeCloneFromConfig,
   replaceResourcesInConstraints,
 } from "./change/clones.ts";
-export { resourceAddressesOf } from "./check/addresses.ts";
+export { ipAddressesAddedByResource } from "./check/addresses.ts";
 export {
-  buildFirewallCmdInvocation,
-  clientFirewallZones,
-  FIREWALL_RULE_SETS,
+  buildFirewallCmdArgv,
+  firewallCmdPortArguments,
+  FIREWALLD_RULE_SET_NAMES,
   type FirewalldRules,
-  firewallPortOptions,
+  type FirewalldRuleSetName,
   type FirewallProtocol,
-  type FirewallRuleSet,
   firewallRuleSetsBlockingPort,
   type FirewallZone,
   type FirewallZonePort,
+  firewallZonesForClientTraffic,
   heartbeatFirewallPorts,
 } from "./host/firewall_zones.ts";
 export {
-  addManualFencing,
+  addManualFenceDevice,
   addNodeToConfig,
   nameOfNeededManualFenceDevice,
   type NodeLinkAddress,

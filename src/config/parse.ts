@@ -4,10 +4,10 @@
 import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
 import { checkAlerts } from "./check/alerts.ts";
-import { checkDuplicateAddresses, checkVipParams } from "./check/addresses.ts";
+import { checkVipParams, rejectDuplicateIpAddresses } from "./check/addresses.ts";
 import { checkNotifyScripts } from "./check/notify.ts";
 import { checkHeartbeat3Compatibility } from "./check/compat.ts";
-import { checkClones } from "./check/clones.ts";
+import { validateCloneTables } from "./check/clones.ts";
 import {
   checkColocationConstraints,
   checkLocationConstraints,
@@ -26,23 +26,27 @@ import { warnOfUnsafeClusterConfig } from "./check/safety.ts";
 import { checkTargetRoles, checkUtilizationFitsNodes } from "./check/settings.ts";
 import { checkTomlTableCountLimits } from "./check/sizes.ts";
 import { checkResourceTags, checkResourceTemplates } from "./check/templates.ts";
-import { checkGroupMembers, checkPreferredNodes, checkUniqueNames } from "./check/units.ts";
+import {
+  checkGroupMembers,
+  checkPreferredNodes,
+  rejectDuplicateConfigObjectNames,
+} from "./check/units.ts";
 import { validateHeartbeatTimingConfig } from "./check/times.ts";
-import { checkVotes } from "./check/votes.ts";
+import { validateVotesAndWitnesses } from "./check/votes.ts";
 import { ConfigValidationContext, type ConfigValidationRule } from "./check/checking.ts";
 import { type ConfigProblem, ConfigProblemList, type LineAndColumn } from "./toml/problem.ts";
-import { decodeConfigFile } from "./schema/cluster_schema.ts";
+import { decodeClusterTomlTables } from "./schema/cluster_schema.ts";
 import { parseTomlWithRecovery } from "./toml/syntax.ts";
 import { sourcePositionOf, type TomlPath } from "./toml/tree.ts";
 
 const CHECKS: readonly ConfigValidationRule[] = [
   validateHeartbeatTimingConfig,
   checkHasNodes,
-  checkVotes,
+  validateVotesAndWitnesses,
   checkHeartbeatLinks,
-  checkUniqueNames,
+  rejectDuplicateConfigObjectNames,
   checkGroupMembers,
-  checkClones,
+  validateCloneTables,
   checkResourceTemplates,
   checkResourceTags,
   checkPreferredNodes,
@@ -55,7 +59,7 @@ const CHECKS: readonly ConfigValidationRule[] = [
   checkPlacementIsPossible,
   checkOrderConstraintCycles,
   checkVipParams,
-  checkDuplicateAddresses,
+  rejectDuplicateIpAddresses,
   checkFencing,
   checkWatchdogConfig,
   checkArbiterConfig,
@@ -66,7 +70,7 @@ const CHECKS: readonly ConfigValidationRule[] = [
   checkHeartbeat3Compatibility,
 ];
 
-export interface ParsedConfig {
+export interface ConfigParseResult {
   /** Null if the file has any error. */
   readonly config: ClusterConfig | null;
   /** The errors and warnings, sorted by position in the file. */
@@ -82,13 +86,13 @@ export interface ParsedConfig {
  * Parses the text and runs every check that does not depend on the host. `file` is used only in
  * messages.
  */
-export function parseConfig(text: string, file: string): ParsedConfig {
+export function parseConfig(text: string, file: string): ConfigParseResult {
   const list = new ConfigProblemList(file);
   const root = parseTomlWithRecovery(text, list);
   if (root === null) {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
-  const draft = decodeConfigFile(root, { what: "this file", problems: list });
+  const draft = decodeClusterTomlTables(root, { what: "this file", problems: list });
   const locate = (path: TomlPath) => sourcePositionOf(root, path);
   if (draft === undefined || !checkTomlTableCountLimits(draft, root, list)) {
     return { config: null, problems: list.inOrder(), locate };

@@ -4,7 +4,7 @@ import {
   type ConfigKeySchema,
   type ConfigValueHelp,
   encodeTomlValue,
-  type TableSchema,
+  type TomlTableSchema,
 } from "./schema/decode.ts";
 import { formatTomlValue, type TomlValue } from "./toml/toml_text.ts";
 
@@ -63,7 +63,7 @@ export function buildConfigKeyReference(): readonly ConfigTableDocumentation[] {
 }
 
 const tablesIn = (
-  schema: TableSchema = {},
+  schema: TomlTableSchema = {},
   before: string,
   refer: (
     form: ConfigValueHelp,

@@ -43,18 +43,18 @@ export {
   sendControlRequest,
 } from "./http/control_client.ts";
 export {
-  buildAgentHostSettings,
-  buildFenceAgentHostConfig,
+  buildAgentExecutionEnvironment,
+  buildFenceAgentPathsAndNames,
   type DaemonOptions,
 } from "./core/paths.ts";
 export { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./agent/client_directory.ts";
 export {
-  checkSbd,
-  queryAgent,
-  queryFenceMetadata,
+  checkSbdLazily,
+  findActiveOrEnabledUnitsLazily,
+  queryFenceAgentMetadataLazily,
+  runAgentMetadataOrValidationLazily,
   runAgentOperationLazily,
   runFenceOperationLazily,
-  scanSystemdUnits,
 } from "./on_demand.ts";
 export { NODE_NAME_FILE } from "./core/paths.ts";
 export { runDaemon } from "./core/run_daemon.ts";

@@ -8,17 +8,20 @@ import type * as units from "./checks/strays/units.ts";
 export const runAgentOperationLazily: typeof agents.runAgentOperation = async (...args) =>
   await (await import("./agent/run_agent.ts")).runAgentOperation(...args);
 
-export const queryAgent: typeof agents.runAgentMetadataOrValidation = async (...args) =>
-  await (await import("./agent/run_agent.ts")).runAgentMetadataOrValidation(...args);
+export const runAgentMetadataOrValidationLazily: typeof agents.runAgentMetadataOrValidation =
+  async (...args) =>
+    await (await import("./agent/run_agent.ts")).runAgentMetadataOrValidation(...args);
 
 export const runFenceOperationLazily: typeof fences.runFenceOperation = async (...args) =>
   await (await import("./fence/run_fence.ts")).runFenceOperation(...args);
 
-export const queryFenceMetadata: typeof fenceAgents.queryFenceMetadata = async (...args) =>
-  await (await import("./fence/agents.ts")).queryFenceMetadata(...args);
+export const queryFenceAgentMetadataLazily: typeof fenceAgents.queryFenceMetadata = async (
+  ...args
+) => await (await import("./fence/agents.ts")).queryFenceMetadata(...args);
 
-export const checkSbd: typeof sbd.checkSbd = async (...args) =>
+export const checkSbdLazily: typeof sbd.checkSbd = async (...args) =>
   await (await import("./fence/sbd_check.ts")).checkSbd(...args);
 
-export const scanSystemdUnits: typeof units.findActiveOrEnabledSystemdUnits = async (...args) =>
-  await (await import("./checks/strays/units.ts")).findActiveOrEnabledSystemdUnits(...args);
+export const findActiveOrEnabledUnitsLazily: typeof units.findActiveOrEnabledSystemdUnits = async (
+  ...args
+) => await (await import("./checks/strays/units.ts")).findActiveOrEnabledSystemdUnits(...args);

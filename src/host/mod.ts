@@ -31,11 +31,11 @@ export {
   readTextFileWithLossyDecoding,
   readTextOrBzip2,
 } from "./file/text_file.ts";
-export { acceptsTcpConnection, fetchText } from "./net/client.ts";
+export { acceptsTcpConnection, fetchUrlAsText } from "./net/client.ts";
 export { createEditableTempFile, type EditableTempFile } from "./process/editor.ts";
 export { diagnoseExecFailure } from "./process/exec_problem.ts";
 export type { HostUtilityResult } from "./process/run_tool.ts";
-export type { RootShell, ShellScriptInput, ShellScriptResult } from "./process/root_shell.ts";
+export type { RootShell, ShellScriptResult, ShellScriptStdin } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export {
   closedLinkPorts,

@@ -13,8 +13,8 @@ export const runFirewallCmdLazily: typeof firewalld.runFirewallCmd = async (...a
 export const readFirewalldRulesLazily: typeof firewalld.readFirewalldRules = async (...args) =>
   await (await import("./facts/firewalld.ts")).readFirewalldRules(...args);
 
-export const closedLinkPorts: typeof linkPorts.closedLinkPorts = async (...args) =>
-  await (await import("./facts/closed_link_ports.ts")).closedLinkPorts(...args);
+export const closedLinkPorts: typeof linkPorts.warnOfFirewalledHeartbeatPorts = async (...args) =>
+  await (await import("./facts/closed_link_ports.ts")).warnOfFirewalledHeartbeatPorts(...args);
 
 export const openRootShell: typeof shells.openRootShell = async (...args) =>
   await (await import("./process/root_shell.ts")).openRootShell(...args);

@@ -20,7 +20,7 @@ export function digestListsOverlap(one: string, other: string): boolean {
  *
  * @param definitions the digest of each configured resource.
  */
-export const possibleNewIdsOfResource = (
+export const candidateIdsOfRenamedResource = (
   id: string,
   digest: string | null | undefined,
   definitions: Readonly<Record<string, string>>,

@@ -9,13 +9,13 @@ import type {
   ResourceId,
   UnitName,
 } from "./names.ts";
-import type { UnionByKind } from "../base/mod.ts";
+import type { DiscriminatedUnionOnKind } from "../base/mod.ts";
 import type { HbReleaseInfo } from "./version.ts";
 import type { AgentAction } from "./state/report.ts";
 import type { Millis } from "./time.ts";
 import type { StrayResource } from "./state/stray.ts";
 
-export type Event = UnionByKind<Events>;
+export type Event = DiscriminatedUnionOnKind<Events>;
 
 /** Why a resource's failures were cleared. */
 export type FailureClearReason =

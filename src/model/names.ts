@@ -50,14 +50,14 @@ export const carrierLossAttributeName = (address: ResourceId): string => `cable-
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
-export const isConnectivityAttribute = (name: string): boolean => /^(cable|route)-/.test(name);
+export const isVipConnectivityAttribute = (name: string): boolean => /^(cable|route)-/.test(name);
 
 /**
  * The levels of a virtual IP's network connectivity on a node, from best to worst: all clients,
  * only the local subnet, or none.
  */
-export const CONNECTIVITY_LEVELS = ["full", "subnet", "none"] as const;
-export type VirtualIpConnectivity = typeof CONNECTIVITY_LEVELS[number];
+export const VIP_CONNECTIVITY_LEVELS = ["full", "subnet", "none"] as const;
+export type VirtualIpConnectivity = typeof VIP_CONNECTIVITY_LEVELS[number];
 
 export function virtualIpConnectivityOf(
   address: ResourceId,
@@ -71,7 +71,7 @@ export function virtualIpConnectivityOf(
  * Returns the node attribute values that publish a virtual IP's connectivity level. A null value
  * deletes the attribute.
  */
-export const connectivityAttributes = (
+export const vipConnectivityAttributeUpdates = (
   address: ResourceId,
   connectivity: VirtualIpConnectivity,
 ): readonly { readonly name: string; readonly value: string | null }[] => [
@@ -80,7 +80,7 @@ export const connectivityAttributes = (
 ];
 
 /** The message text for each kind of connectivity loss. It follows "the network interface …". */
-export const CONNECTIVITY_LOSS_TEXTS = {
+export const VIP_CONNECTIVITY_LOSS_TEXTS = {
   subnet: "has lost its default route",
   none: "has no carrier or has lost the host's address",
 } as const;

@@ -6,10 +6,10 @@ import type { ResourceBan } from "./state/ban.ts";
 import type { NoQuorumPolicy } from "./config/cluster.ts";
 import type { NodeName, ResourceId, UnitName } from "./names.ts";
 import type { Millis, WallTime } from "./time.ts";
-import type { UnionByKind } from "../base/mod.ts";
+import type { DiscriminatedUnionOnKind } from "../base/mod.ts";
 import type { NodeState } from "./state/node_state.ts";
 
-export type Reason =
+export type ClusterDecisionReason =
   | UncleanReason
   | StartOrPromoteWaitReason
   | NodeExclusionReason
@@ -17,7 +17,7 @@ export type Reason =
   | NoDcReason;
 
 /** Why a node must be fenced. */
-export type UncleanReason = UnionByKind<UncleanReasons>;
+export type UncleanReason = DiscriminatedUnionOnKind<UncleanReasons>;
 
 interface UncleanReasons {
   /** The node has sent no heartbeat for deadtime. */
@@ -38,7 +38,7 @@ interface UncleanReasons {
 }
 
 /** Why a start or promotion has to wait. */
-export type StartOrPromoteWaitReason = UnionByKind<WaitingReasons>;
+export type StartOrPromoteWaitReason = DiscriminatedUnionOnKind<WaitingReasons>;
 
 interface WaitingReasons {
   /** An operation of the resource is in progress. */
@@ -53,7 +53,7 @@ interface WaitingReasons {
   /** The node must be fenced first. */
   unclean: {
     node: NodeName;
-    because: Reason | null;
+    because: ClusterDecisionReason | null;
     /** Why fencing has failed so far, or null if it has not. */
     problem: string | null;
   };
@@ -70,9 +70,14 @@ interface WaitingReasons {
   /** Another action in progress must finish first. */
   before: { action: string };
   stopAll: null;
-  nowhere: { what: string; objections: readonly Reason[] };
+  nowhere: { what: string; objections: readonly ClusterDecisionReason[] };
   /** The resource is assigned to a node, but a prerequisite action is unrunnable. */
-  unrunnable: { resource: string; role: "started" | "promoted"; node: string; because: Reason };
+  unrunnable: {
+    resource: string;
+    role: "started" | "promoted";
+    node: string;
+    because: ClusterDecisionReason;
+  };
   waitsUntil: { resource: string; role: string };
   /** The resource must be colocated with a unit that does not run on the node. */
   alone: { resource: ResourceId; without: UnitName; node: NodeName };
@@ -91,7 +96,7 @@ interface WaitingReasons {
 }
 
 /** Why a resource cannot run on a node. */
-export type NodeExclusionReason = UnionByKind<ExclusionReasons>;
+export type NodeExclusionReason = DiscriminatedUnionOnKind<ExclusionReasons>;
 
 interface Retried {
   /** When hb will try the node again. Absent if no attempt is planned. */
@@ -115,7 +120,7 @@ interface ExclusionReasons {
 }
 
 /** Why an action is in a plan. */
-export type ActionReason = UnionByKind<ActionReasons>;
+export type ActionReason = DiscriminatedUnionOnKind<ActionReasons>;
 
 interface ActionReasons {
   noQuorum: { policy: NoQuorumPolicy };
@@ -147,7 +152,7 @@ interface ActionReasons {
 }
 
 /** Why a node has no DC. */
-export type NoDcReason = UnionByKind<NoDcReasons>;
+export type NoDcReason = DiscriminatedUnionOnKind<NoDcReasons>;
 
 interface NoDcReasons {
   started: null;

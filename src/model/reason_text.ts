@@ -1,13 +1,15 @@
 /** Formats a reason as a clause that can follow "because" or a colon. */
 import { describeBan, formatClearBanCommand } from "./state/ban.ts";
-import type { Reason } from "./reason.ts";
+import type { ClusterDecisionReason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 
-export const formatReasonClause = (reason: Reason): string =>
-  (FORMATTERS[reason.kind] as (reason: Reason) => string)(reason);
+export const formatReasonClause = (reason: ClusterDecisionReason): string =>
+  (FORMATTERS[reason.kind] as (reason: ClusterDecisionReason) => string)(reason);
 
 const FORMATTERS: {
-  readonly [Kind in Reason["kind"]]: (reason: Extract<Reason, { kind: Kind }>) => string;
+  readonly [Kind in ClusterDecisionReason["kind"]]: (
+    reason: Extract<ClusterDecisionReason, { kind: Kind }>,
+  ) => string;
 } = {
   silent: () => "it stopped sending heartbeats",
   unheard: () => "no heartbeat has arrived from it since this node started",

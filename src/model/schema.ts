@@ -10,7 +10,7 @@ import {
   MAX_VALUE_OR_MESSAGE_LENGTH,
   truncateWithEllipsis,
 } from "./config/bounds.ts";
-import { isPrototypeKey } from "../base/mod.ts";
+import { isObjectPrototypeProperty } from "../base/mod.ts";
 
 /** The deeply readonly output type of a schema. */
 export type Infer<Schema extends v.GenericSchema> = ReadOnly<v.InferOutput<Schema>>;
@@ -22,12 +22,17 @@ type ReadOnly<Data> = Data extends string | number | boolean | null | undefined 
  * Narrows a schema's type beyond what it validates, for example to a branded string or a union of
  * literals.
  */
-export const narrowSchemaType = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
+export const castSchemaType = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;
 
-export const NAME_SCHEMA = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME_LENGTH));
+export const LENGTH_LIMITED_NAME_SCHEMA = v.pipe(
+  v.string(),
+  v.minLength(1),
+  v.maxLength(MAX_NAME_LENGTH),
+);
 /** The schema of a branded name: `brandedNameSchema<NodeName>()`. */
-export const brandedNameSchema = <Name extends string>() => narrowSchemaType<Name>(NAME_SCHEMA);
+export const brandedNameSchema = <Name extends string>() =>
+  castSchemaType<Name>(LENGTH_LIMITED_NAME_SCHEMA);
 export const LENGTH_LIMITED_TEXT_SCHEMA = v.pipe(
   v.string(),
   v.maxLength(MAX_VALUE_OR_MESSAGE_LENGTH),
@@ -47,7 +52,7 @@ export const WALL_CLOCK_TIMESTAMP_SCHEMA = v.pipe(
  * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
  * every name that cluster.toml allows, and rejects the names that JavaScript objects inherit.
  */
-export const recordByNameSchema = <Value, Name extends string = string>(
+export const nameKeyedRecordSchema = <Value, Name extends string = string>(
   value: v.GenericSchema<unknown, Value>,
   name: v.GenericSchema<string, Name> = brandedNameSchema<Name>(),
 ) =>
@@ -56,7 +61,9 @@ export const recordByNameSchema = <Value, Name extends string = string>(
       typeof input === "object" && input !== null && !Array.isArray(input)
     ),
     v.transform(Object.entries),
-    v.array(v.strictTuple([v.pipe(name, v.check((key) => !isPrototypeKey(key))), value])),
+    v.array(
+      v.strictTuple([v.pipe(name, v.check((key) => !isObjectPrototypeProperty(key))), value]),
+    ),
     v.transform((entries) => Object.fromEntries(entries) as Record<Name, Value>),
   );
 
@@ -87,12 +94,15 @@ export const WIRE_FIELD_SCHEMAS: WireOrSavedFieldSchemas = {
 
 const finite = v.pipe(v.number(), v.finite());
 
-export const SAVED_FIELD_SCHEMAS: WireOrSavedFieldSchemas = {
+export const SAVED_STATE_FIELD_SCHEMAS: WireOrSavedFieldSchemas = {
   // Reject names such as `__proto__`, because saved names are sent to peers, which use them as
   // object keys.
   name: <Name extends string>() =>
-    narrowSchemaType<Name>(
-      v.pipe(NAME_SCHEMA, v.check((name) => !isPrototypeKey(name), "a reserved name")),
+    castSchemaType<Name>(
+      v.pipe(
+        LENGTH_LIMITED_NAME_SCHEMA,
+        v.check((name) => !isObjectPrototypeProperty(name), "a reserved name"),
+      ),
     ),
   sentence: v.pipe(
     v.string(),

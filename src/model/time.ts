@@ -14,7 +14,7 @@ export type Instant = number & { readonly [brand]: "Instant" };
 /** A wall-clock time in milliseconds since 1970. It is for display, and timeouts do not use it. */
 export type WallTime = number;
 
-export const instant = (millis: number): Instant => millis as Instant;
+export const asInstant = (millis: number): Instant => millis as Instant;
 
 /** The instant `millis` after `start`. */
 export const instantAfter = (start: Instant, millis: Millis): Instant =>

@@ -7,7 +7,7 @@ import { type Infer, WHOLE_NUMBER_SCHEMA } from "./schema.ts";
 export const PROTOCOL_LEVEL_SCHEMA = v.pipe(WHOLE_NUMBER_SCHEMA, v.minValue(1));
 
 /** The release that a node advertises. */
-export const RELEASE_SCHEMA = v.object({
+export const HB_RELEASE_INFO_SCHEMA = v.object({
   /** The version as `hb version` prints it, or null if the node does not send it. */
   version: v.nullable(v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH))),
   /** The range of protocol levels that the node can read. */
@@ -19,5 +19,5 @@ export const RELEASE_SCHEMA = v.object({
    */
   featureSet: v.optional(WHOLE_NUMBER_SCHEMA),
 });
-export interface HbReleaseInfo extends Infer<typeof RELEASE_SCHEMA> {}
+export interface HbReleaseInfo extends Infer<typeof HB_RELEASE_INFO_SCHEMA> {}
 export type SupportedProtocolLevels = Omit<HbReleaseInfo, "version">;

@@ -3,7 +3,7 @@
  * hb. It uses the README's two-node nginx cluster on booted hosts. The builds take turns, so that
  * the machine's load affects both equally.
  */
-import type { HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
+import type { HbExecutableArgv } from "../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../tools/command.ts";
 import { GROUP_NAME, SERVICE_ADDRESS } from "../system/e2e/scenario.ts";
 import { awaitBothReportActive, setUpWebCluster } from "../system/hosts/host_scenario.ts";
@@ -22,7 +22,7 @@ import {
  */
 const MOVES = 7;
 
-async function measure(hb: HbCommandLine, executable: string): Promise<MoveAndCrashDowntime> {
+async function measure(hb: HbExecutableArgv, executable: string): Promise<MoveAndCrashDowntime> {
   const lab = await BootedLab.open(hb, 2);
   try {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
@@ -44,7 +44,7 @@ async function measure(hb: HbCommandLine, executable: string): Promise<MoveAndCr
 }
 
 export async function compareWithBaseline(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   baseline: string,
   rounds: number,
   note: (text: string) => void,

@@ -3,11 +3,11 @@
  * duration.
  */
 import {
-  type HbCommandLine,
-  type HttpProbe,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   type LabClusterOptions,
   labClusterToml,
+  type LabHttpPoller,
   type LabNode,
   labNow,
   sleepMillis,
@@ -31,14 +31,14 @@ export interface BenchmarkCase {
   readonly aim: string;
   readonly peers: string;
   /** Returns the measured duration in milliseconds. */
-  readonly measure: (hb: HbCommandLine) => Promise<number>;
+  readonly measure: (hb: HbExecutableArgv) => Promise<number>;
 }
 
 interface Stage {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  readonly probe: HttpProbe;
+  readonly probe: LabHttpPoller;
   readonly holding: AddressMonitor;
 }
 
@@ -207,7 +207,7 @@ async function partitionAndRepair(
  * by the `then` parameter serves the client.
  */
 function gapOf(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   cluster: Partial<LabClusterOptions>,
   then: string,
   event: (stage: Stage) => Promise<unknown>,
@@ -229,7 +229,7 @@ function gapOf(
 
 /** Starts a two-node cluster, waits until n1 answers the HTTP client, and then calls `measure`. */
 function running(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   cluster: Partial<LabClusterOptions>,
   measure: (stage: Stage) => Promise<number>,
 ): Promise<number> {
@@ -243,11 +243,11 @@ function running(
 }
 
 async function staged(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   cluster: Partial<LabClusterOptions>,
   measure: (stage: Stage) => Promise<number>,
 ): Promise<number> {
-  const lab = await Lab.open({ hb, nodes: 2 });
+  const lab = await DemoLab.open({ hb, nodes: 2 });
   try {
     await lab.configure(labClusterToml({
       nodes: lab.names,

@@ -3,7 +3,7 @@
  * virtual IP. The timers are the shortest that each manager's manual or users consider safe. A
  * contender's name lists its settings.
  */
-import { type Lab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
 import { PidNamespace } from "../system/e2e/pid_namespace.ts";
 
@@ -26,7 +26,7 @@ export interface Contender {
    * program.
    */
   readonly needs: string | null;
-  readonly setUp: (lab: Lab) => Promise<ContenderControls>;
+  readonly setUp: (lab: DemoLab) => Promise<ContenderControls>;
 }
 
 /** @param everywhere If true, the service runs on both nodes and only the virtual IP moves. */

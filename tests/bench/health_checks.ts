@@ -4,10 +4,10 @@
  * docs/reference/benchmarks.md.
  */
 import {
-  type HbCommandLine,
-  type HttpProbe,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   labClusterToml,
+  type LabHttpPoller,
   type LabNode,
   labNow,
   sleepMillis,
@@ -73,7 +73,7 @@ vrrp_instance web {
 }
 `;
 
-async function startHb(lab: Lab): Promise<void> {
+async function startHb(lab: DemoLab): Promise<void> {
   await lab.configure(labClusterToml({
     nodes: lab.names,
     directory: lab.directory,
@@ -87,7 +87,7 @@ async function startHb(lab: Lab): Promise<void> {
   for (const node of lab.nodes) node.start();
 }
 
-async function startKeepalived({ nodes }: Lab): Promise<void> {
+async function startKeepalived({ nodes }: DemoLab): Promise<void> {
   for (const [index, node] of nodes.entries()) {
     const file = `${node.directory}/keepalived.conf`;
     await Deno.writeTextFile(file, keepalivedFile(101 - index));
@@ -95,7 +95,7 @@ async function startKeepalived({ nodes }: Lab): Promise<void> {
   }
 }
 
-const activeNode = ({ nodes }: Lab): Promise<LabNode> =>
+const activeNode = ({ nodes }: DemoLab): Promise<LabNode> =>
   until(
     "a node has the virtual IP",
     DEADLINE,
@@ -127,7 +127,7 @@ function cpuTime(node: LabNode): number {
   return ticks * 10;
 }
 
-async function cpuPerMinute(lab: Lab): Promise<number> {
+async function cpuPerMinute(lab: DemoLab): Promise<number> {
   const node = await activeNode(lab);
   await sleepMillis(WARM_UP);
   const [before, began] = [cpuTime(node), labNow()];
@@ -142,7 +142,11 @@ const FAULTS = {
     node.shell(`kill -STOP ${node.processes("nginx").join(" ")}`),
 } as const;
 
-async function downtime(lab: Lab, probe: HttpProbe, fault: keyof typeof FAULTS): Promise<number> {
+async function downtime(
+  lab: DemoLab,
+  probe: LabHttpPoller,
+  fault: keyof typeof FAULTS,
+): Promise<number> {
   await awaitServingNode(probe);
   const node = await activeNode(lab);
   // Wait a random time, so that the fault does not always occur at the same point between two
@@ -161,17 +165,17 @@ async function downtime(lab: Lab, probe: HttpProbe, fault: keyof typeof FAULTS):
 }
 
 interface Candidate {
-  readonly start: (lab: Lab) => Promise<void>;
+  readonly start: (lab: DemoLab) => Promise<void>;
   readonly results: { benchmark: Benchmark; value: number }[];
 }
 
 async function runRound(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   candidates: readonly Candidate[],
   selected: readonly Benchmark[],
   note: (text: string) => void,
 ): Promise<void> {
-  const running: (Candidate & { lab: Lab })[] = [];
+  const running: (Candidate & { lab: DemoLab })[] = [];
   const record = ({ results }: Candidate, benchmark: Benchmark, measuring: Promise<number>) =>
     measuring.then(
       (value) => results.push({ benchmark, value }),
@@ -179,7 +183,7 @@ async function runRound(
     );
   try {
     for (const candidate of candidates) {
-      const lab = await Lab.open({ hb, nodes: 2 });
+      const lab = await DemoLab.open({ hb, nodes: 2 });
       running.push({ ...candidate, lab });
       await candidate.start(lab);
     }
@@ -199,7 +203,7 @@ async function runRound(
 }
 
 export async function compareHealthChecks(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   selected: readonly Benchmark[],
   rounds: number,
   note: (text: string) => void,

@@ -1,7 +1,7 @@
 /** Measures the CPU time, memory and network traffic of an idle daemon. */
 import {
-  type HbCommandLine,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   labClusterToml,
   type LabNode,
   labNow,
@@ -15,8 +15,8 @@ const SETTLED = 5000;
 const TICKS = 100;
 
 /** Measures both daemons of a two-node cluster while no client sends requests. */
-export async function measureIdleCost(hb: HbCommandLine): Promise<readonly BenchmarkRow[]> {
-  const lab = await Lab.open({ hb, nodes: 2 });
+export async function measureIdleCost(hb: HbExecutableArgv): Promise<readonly BenchmarkRow[]> {
+  const lab = await DemoLab.open({ hb, nodes: 2 });
   try {
     await lab.configure(labClusterToml({
       nodes: lab.names,

@@ -1,8 +1,8 @@
 /** Samples the daemons' memory during continuous moves, status requests and health checks. */
 import { sendControlRequest } from "../../src/daemon/mod.ts";
 import {
-  type HbCommandLine,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   labClusterToml,
   type LabNode,
   labNow,
@@ -18,8 +18,8 @@ const SCRAPE = "curl -fsS --fail-early --noproxy 127.0.0.1 -H 'Accept: text/html
   `'http://${LISTEN}/{metrics,api/v1/status,}' >/dev/null`;
 
 /** Prints one row of a Markdown table for each sample. */
-export async function measureMemory(hb: HbCommandLine, minutes: number): Promise<void> {
-  const lab = await Lab.open({ hb, nodes: 2 });
+export async function measureMemory(hb: HbExecutableArgv, minutes: number): Promise<void> {
+  const lab = await DemoLab.open({ hb, nodes: 2 });
   try {
     await startCluster(lab);
     printRow(["Time", "Moves", ...lab.names.flatMap((name) => [`RssAnon ${name}`, "Descriptors"])]);
@@ -42,7 +42,7 @@ export async function measureMemory(hb: HbCommandLine, minutes: number): Promise
   }
 }
 
-async function startCluster(lab: Lab): Promise<void> {
+async function startCluster(lab: DemoLab): Promise<void> {
   await lab.configure(labClusterToml({
     nodes: lab.names,
     directory: lab.directory,

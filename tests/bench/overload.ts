@@ -3,8 +3,8 @@
  * often a live node is declared dead, and measures the client's downtime.
  */
 import {
-  type HbCommandLine,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   labClusterToml,
   labNow,
   sleepMillis,
@@ -47,7 +47,7 @@ const TRIALS: readonly Trial[] = [
 /**
  * @param length The duration of each load scenario in minutes, or null for the scenario's default.
  */
-export async function measureOverload(hb: HbCommandLine, length: number | null): Promise<void> {
+export async function measureOverload(hb: HbExecutableArgv, length: number | null): Promise<void> {
   for (const trial of TRIALS) {
     const { what, keepalive, deadtime } = trial;
     const minutes = length ?? trial.minutes;
@@ -57,11 +57,11 @@ export async function measureOverload(hb: HbCommandLine, length: number | null):
 }
 
 async function tryOut(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   { keepalive, deadtime, hogs }: Trial,
   length: number,
 ): Promise<string> {
-  const lab = await Lab.open({ hb, nodes: 2 });
+  const lab = await DemoLab.open({ hb, nodes: 2 });
   try {
     const groups = [{ name: "web", address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }];
     await lab.configure(
@@ -73,7 +73,7 @@ async function tryOut(
   }
 }
 
-async function watch(lab: Lab, length: number): Promise<string> {
+async function watch(lab: DemoLab, length: number): Promise<string> {
   lab.nodes.forEach((node) => node.start());
   await Promise.all(lab.nodes.map((node) => node.sees("web", "n1", 60_000)));
   const probe = lab.probe(ADDRESS);

@@ -3,8 +3,8 @@
  * cluster with the same timers in one subnet.
  */
 import {
-  type HbCommandLine,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   labClusterToml,
   labNow,
   sleepMillis,
@@ -22,7 +22,7 @@ const FLAT_ADDRESS = "10.77.0.200";
 interface Network {
   readonly name: string;
   readonly address: string;
-  readonly build: (lab: Lab) => Promise<void>;
+  readonly build: (lab: DemoLab) => Promise<void>;
 }
 
 const NETWORKS: readonly Network[] = [
@@ -48,8 +48,11 @@ const NETWORKS: readonly Network[] = [
 ];
 
 /** Returns the downtime of a planned move to n2, and of n2's power loss. */
-async function measure(hb: HbCommandLine, { address, build }: Network): Promise<readonly number[]> {
-  const lab = await Lab.open({ hb, ...ROUTED_LAB, realTimeService: true });
+async function measure(
+  hb: HbExecutableArgv,
+  { address, build }: Network,
+): Promise<readonly number[]> {
+  const lab = await DemoLab.open({ hb, ...ROUTED_LAB, realTimeService: true });
   try {
     await build(lab);
     const [n1, n2] = [lab.node(1), lab.node(2)];
@@ -74,7 +77,7 @@ async function measure(hb: HbCommandLine, { address, build }: Network): Promise<
 }
 
 export async function compareRoutedWithSingleSubnet(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   rounds: number,
 ): Promise<void> {
   const results = new Map(NETWORKS.map((network) => [network, [] as (readonly number[])[]]));

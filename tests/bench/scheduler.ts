@@ -1,7 +1,7 @@
 /**
  * Times the scheduler for each cluster size and state, both in this process and as `hb simulate`.
  */
-import type { HbCommandLine } from "../../src/cli/demo/lab/mod.ts";
+import type { HbExecutableArgv } from "../../src/cli/demo/lab/mod.ts";
 import { computePlanInStages, runScheduler } from "../../src/engine/scheduler/mod.ts";
 import { bigCib } from "./big_cib.ts";
 import { type BigClusterState, bigPlannerInput, bigSchedulerInput } from "./big_cluster.ts";
@@ -69,7 +69,7 @@ function longestOf(stages: Generator<void, unknown>): number {
 
 /** Times the whole `hb simulate --cib` command, from reading the file to printing the result. */
 export const measureSimulateCommand = (
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   rounds: number,
 ): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state, peer) => {

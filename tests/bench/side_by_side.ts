@@ -5,10 +5,10 @@
  * over.
  */
 import {
+  DemoLab,
   findProgram,
-  type HbCommandLine,
-  type HttpProbe,
-  Lab,
+  type HbExecutableArgv,
+  type LabHttpPoller,
   labNow,
   sleepMillis,
   until,
@@ -28,8 +28,8 @@ export interface MoveAndCrashDowntime {
   readonly crash: number;
 }
 
-async function play(hb: HbCommandLine, { setUp }: Contender): Promise<MoveAndCrashDowntime> {
-  const lab = await Lab.open({ hb, nodes: 2 });
+async function play(hb: HbExecutableArgv, { setUp }: Contender): Promise<MoveAndCrashDowntime> {
+  const lab = await DemoLab.open({ hb, nodes: 2 });
   try {
     const running = await setUp(lab);
     const probe = lab.probe(BENCHMARK_VIRTUAL_IP);
@@ -50,7 +50,7 @@ async function play(hb: HbCommandLine, { setUp }: Contender): Promise<MoveAndCra
  * Waits until the client has been served without interruption for `QUIET`, and returns the serving
  * node's name.
  */
-export const awaitServingNode = (probe: HttpProbe): Promise<string> =>
+export const awaitServingNode = (probe: LabHttpPoller): Promise<string> =>
   until("one node serves", TIMEOUT, () => {
     const from = probe.last?.from ?? null;
     const isQuiet = (probe.answers.at(0)?.at ?? Infinity) < labNow() - QUIET &&
@@ -59,7 +59,7 @@ export const awaitServingNode = (probe: HttpProbe): Promise<string> =>
   });
 
 export async function measureTakeover(
-  probe: HttpProbe,
+  probe: LabHttpPoller,
   then: string,
   event: () => Promise<unknown>,
 ): Promise<number> {
@@ -73,7 +73,7 @@ export async function measureTakeover(
 
 /** Runs the comparison and prints the results in the format of the README's table. */
 export async function compareSideBySide(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   rounds: number,
   note: (text: string) => void,
 ): Promise<void> {

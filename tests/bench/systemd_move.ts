@@ -10,7 +10,7 @@
 import { assert } from "@std/assert";
 import {
   findProgram,
-  type HbCommandLine,
+  type HbExecutableArgv,
   labNow,
   sleepMillis,
   until,
@@ -110,7 +110,7 @@ const mean = (values: readonly number[]): number =>
   Math.round(values.reduce((sum, value) => sum + value, 0) / values.length);
 
 export async function compareSystemdMoves(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   moves: number,
   note: (text: string) => void,
 ): Promise<void> {

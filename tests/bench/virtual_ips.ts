@@ -1,7 +1,7 @@
 /** Moves many virtual IPs with hb and with keepalived. See docs/reference/benchmarks.md. */
 import {
-  type HbCommandLine,
-  Lab,
+  DemoLab,
+  type HbExecutableArgv,
   labClusterToml,
   type LabNode,
   sleepMillis,
@@ -55,7 +55,7 @@ interface Layout {
   readonly isOneResource: boolean;
 }
 
-async function startHb(lab: Lab, { size, deadtime, isOneResource }: Layout): Promise<void> {
+async function startHb(lab: DemoLab, { size, deadtime, isOneResource }: Layout): Promise<void> {
   const all = addresses(size);
   const more = (isOneResource ? [all.join(" ")] : all).map((address, at) => `
 [[resource]]
@@ -79,7 +79,7 @@ async function longestDelay(nodes: readonly LabNode[]): Promise<number> {
   return Math.max(...documents.map((one) => one?.snapshot.pace?.worstLateness ?? NaN));
 }
 
-async function hbPair(lab: Lab, layout: Layout): Promise<Figures> {
+async function hbPair(lab: DemoLab, layout: Layout): Promise<Figures> {
   const { size } = layout;
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [on1, on2] = [counter(n1), counter(n2)];
@@ -109,7 +109,7 @@ async function hbPair(lab: Lab, layout: Layout): Promise<Figures> {
   };
 }
 
-async function hbPartition(lab: Lab, layout: Layout): Promise<Figures> {
+async function hbPartition(lab: DemoLab, layout: Layout): Promise<Figures> {
   const { size } = layout;
   const on1 = counter(lab.node(1));
   const others = lab.nodes.slice(1).map(counter);
@@ -154,7 +154,7 @@ vrrp_instance all {
 }
 `;
 
-async function keepalivedPair(lab: Lab, { size }: Layout): Promise<Figures> {
+async function keepalivedPair(lab: DemoLab, { size }: Layout): Promise<Figures> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [on1, on2] = [counter(n1), counter(n2)];
   const start = async (node: LabNode): Promise<void> => {
@@ -204,7 +204,7 @@ const COLD_START_RESOURCES = 1000;
  * dead.
  */
 export async function countStartsWithFalseNodeDeaths(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   starts: number,
   nodes: number,
   deadtime: string,
@@ -212,7 +212,7 @@ export async function countStartsWithFalseNodeDeaths(
   const size = COLD_START_RESOURCES;
   let affected = 0;
   for (let start = 0; start < starts; start += 1) {
-    const lab = await Lab.open({ hb, nodes });
+    const lab = await DemoLab.open({ hb, nodes });
     try {
       const counters = lab.nodes.map(counter);
       await startHb(lab, { size, deadtime, isOneResource: false });
@@ -234,7 +234,7 @@ export async function countStartsWithFalseNodeDeaths(
  * table of times in milliseconds.
  */
 export async function compareVirtualIps(
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   sizes: readonly number[],
 ): Promise<void> {
   const print = (cells: readonly unknown[]): void => console.log(`| ${cells.join(" | ")} |`);
@@ -244,7 +244,7 @@ export async function compareVirtualIps(
   for (const size of sizes) {
     for (const [name, nodes, isOneResource, measure] of RUNS) {
       const row = [name, nodes, size, isOneResource ? 1 : size];
-      const lab = await Lab.open({ hb, nodes });
+      const lab = await DemoLab.open({ hb, nodes });
       try {
         const figures = await measure(lab, {
           size,

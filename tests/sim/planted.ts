@@ -242,7 +242,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bug: "a probe bans a standby although its agent was installed later",
     file: "src/engine/executor/failure/failure_clearing.ts",
     guards: [
-      ["isExplained && mayRecoverAutomatically(record)", "false"],
+      ["isExplained && mayRetryStoppedResource(record)", "false"],
       ['!isHardFailure(meaning) && meaning.verdict !== "failed"', "false"],
     ],
     focus: "outages",

@@ -29,9 +29,9 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchActiveConfig, readAndParseConfigFile } from "../config_file.ts";
 import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-export const AGAINST_RUNNING_KEYWORD = "running";
+export const AGAINST_ACTIVE_CONFIG_OPTION_VALUE = "running";
 
 /** The configuration that the checked file is compared with. */
 interface Baseline {
@@ -52,7 +52,7 @@ export async function checkConfigChangeSafety(
   config: ClusterConfig,
   against: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   withoutQuorum = false,
 ): Promise<ExitCode> {
   const other = await readBaseline(against, given, world);
@@ -89,7 +89,7 @@ export async function checkConfigChangeSafety(
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
   ];
-  const same = against === AGAINST_RUNNING_KEYWORD
+  const same = against === AGAINST_ACTIVE_CONFIG_OPTION_VALUE
     ? "All active settings keep their values; only comments or formatting can differ."
     : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
@@ -103,9 +103,9 @@ export async function checkConfigChangeSafety(
 async function readBaseline(
   against: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<Baseline, CommandFailure<TextLines>>> {
-  if (against !== AGAINST_RUNNING_KEYWORD) {
+  if (against !== AGAINST_ACTIVE_CONFIG_OPTION_VALUE) {
     const config = await readAndParseConfigFile(against, world);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }

@@ -20,7 +20,7 @@ import { parseDurationMillis, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatAlignedTable, wrapWords } from "../help/help.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /** Pacemaker's default operation timeout. */
 const DEFAULT_TIMEOUT = "20s";
@@ -94,7 +94,7 @@ interface Row {
   readonly wrong: string | null;
 }
 
-function readTrial(given: ParsedArgs, world: World): Result<Trial, string> {
+function readTrial(given: ParsedArgs, world: CliIo): Result<Trial, string> {
   const [verb, name = "", ...params] = given.operands;
   if (verb !== "test" && verb !== "meta" && verb !== "validate") {
     return refuse(`unknown subcommand ${verb}; expected test, validate, meta or list`);
@@ -135,13 +135,13 @@ export const resourceConfigForAgentTest = (
   stickiness: 0,
 });
 
-async function list(world: World): Promise<ExitCode> {
+async function list(world: CliIo): Promise<ExitCode> {
   world.print(["hb:vip", "ocf:hb:check", ...await installedAgents(world)]);
   return ExitCode.done;
 }
 
 /** Lists the installed OCF, LSB and Heartbeat agents in the notation of cluster.toml. */
-export async function installedAgents(world: World): Promise<readonly string[]> {
+export async function installedAgents(world: CliIo): Promise<readonly string[]> {
   const { ocfRoot, initDir, heartbeatDir } = world.agentHost(asNodeName(world.hostname()));
   const namesIn = async (directory: string) => {
     const names = await world.namesIn(directory);
@@ -158,7 +158,7 @@ export async function installedAgents(world: World): Promise<readonly string[]> 
   return agents;
 }
 
-async function showMetadata({ resource, host, timeout }: Trial, world: World): Promise<ExitCode> {
+async function showMetadata({ resource, host, timeout }: Trial, world: CliIo): Promise<ExitCode> {
   if (isVirtualIp(resource.agent)) {
     world.print(["hb:vip: manages one or more virtual IP addresses", ""]);
     for (const [name, { help }] of Object.entries(VIP_PARAMS)) {
@@ -196,7 +196,7 @@ const CYCLE: readonly Step[] = [
   ["monitor", "probe", "stopped"],
 ];
 
-async function testAgent(trial: Trial, cycle: boolean, world: World): Promise<readonly Row[]> {
+async function testAgent(trial: Trial, cycle: boolean, world: CliIo): Promise<readonly Row[]> {
   const validated = await validate(trial, world);
   const { row, verdict, hard } = await runStep(["probe", "probe", "stopped"], trial, world);
   const rows = (wrong: string | null): readonly Row[] => [...validated, { ...row, wrong }];
@@ -213,7 +213,7 @@ async function testAgent(trial: Trial, cycle: boolean, world: World): Promise<re
 
 async function validate(
   { resource, host, timeout }: Trial,
-  world: World,
+  world: CliIo,
 ): Promise<readonly Row[]> {
   const start = world.now();
   const outcome = await world.queryAgent(resource, "validate-all", host, timeout);
@@ -226,7 +226,7 @@ async function validate(
   return [{ step: "validate", status, meaning, took: world.now() - start, wrong }];
 }
 
-async function runStep([step, action, expected]: Step, trial: Trial, world: World) {
+async function runStep([step, action, expected]: Step, trial: Trial, world: CliIo) {
   const { resource, host, timeout } = trial;
   const operation = asked(resource, action, timeout);
   const start = world.now();

@@ -14,7 +14,7 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /** The timeout for querying a fence agent's metadata. */
 const FENCE_METADATA_TIMEOUT: Millis = 10_000;
@@ -34,7 +34,7 @@ export async function queryAgentMetadata(
   { nodes, resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
   facts: HostFacts,
-  world: World,
+  world: CliIo,
 ): Promise<MetadataByAgent> {
   const isWitness = nodes.some(({ name, witness }) => name === node && witness);
   const questions = new Map<string, () => Promise<Answer | null>>();
@@ -62,7 +62,7 @@ async function queryResourceAgent(
   resource: ResourceConfig,
   path: string,
   node: NodeName,
-  world: World,
+  world: CliIo,
 ): Promise<Answer | null> {
   const host = world.agentHost(node);
   const outcome = await world.queryAgent(resource, "meta-data", host, METADATA_QUERY_TIMEOUT);

@@ -1,20 +1,24 @@
 /** Finds the mistyped agent names and parameters that a configuration change introduces. */
-import { checkConfigAgainstHost, type ConfigProblem, type ParsedConfig } from "../../config/mod.ts";
+import {
+  checkConfigAgainstHost,
+  type ConfigParseResult,
+  type ConfigProblem,
+} from "../../config/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "./agent_metadata.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /**
  * Returns the warnings about agents and their parameters that the configuration `after` has and
  * `before` lacks. It queries only this host's agents, and only for changed resources and fence
  * devices. Errors are omitted because the daemons report them.
  */
-export async function findNewAgentWarnings(
-  before: ParsedConfig,
-  after: ParsedConfig,
+export async function agentWarningsAddedByChange(
+  before: ConfigParseResult,
+  after: ConfigParseResult,
   file: string,
   node: NodeName,
-  world: World,
+  world: CliIo,
 ): Promise<readonly ConfigProblem[]> {
   const { config } = after;
   if (config === null) return [];

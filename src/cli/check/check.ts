@@ -1,6 +1,7 @@
 /** `hb check`: reports all errors and warnings of a configuration before it is applied. */
 import {
   checkConfigAgainstHost,
+  type ConfigParseResult,
   type ConfigProblem,
   FAILURE_SCENARIO_DESCRIPTIONS,
   FAILURE_SCENARIO_KINDS,
@@ -8,7 +9,6 @@ import {
   type Guarantee,
   guaranteesOf,
   parseConfig,
-  type ParsedConfig,
   parseKeysFile,
   summarizeGuarantee,
 } from "../../config/mod.ts";
@@ -23,11 +23,11 @@ import { agentTraitsFromMetadata } from "../../engine/executor/mod.ts";
 import { nodeThatRecordedEvents, readStoredEvents } from "../inspect/event_file.ts";
 import { formatFailoverTimeline } from "./failover_time.ts";
 import { formatConfigLines } from "../config/config.ts";
-import { AGAINST_RUNNING_KEYWORD, checkConfigChangeSafety } from "./against.ts";
+import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE, checkConfigChangeSafety } from "./against.ts";
 import { findFirewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkPeerStillOnTwoNodeConfig } from "./two_node_peer.ts";
-import { checkUnitsEnabledAtBoot } from "./units.ts";
+import { checkSystemdUnitsEnabledAtBoot } from "./units.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
@@ -35,7 +35,7 @@ import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
 import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export const checkCommand: Command = {
   name: "check",
@@ -64,9 +64,9 @@ export const checkCommand: Command = {
     { name: "strict", help: "Treat warnings as errors" },
     {
       name: "against",
-      value: `FILE|${AGAINST_RUNNING_KEYWORD}`,
+      value: `FILE|${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}`,
       help:
-        `Compare with another file, or with the active configuration (${AGAINST_RUNNING_KEYWORD})`,
+        `Compare with another file, or with the active configuration (${AGAINST_ACTIVE_CONFIG_OPTION_VALUE})`,
     },
     { name: "print", help: "Print the configuration, with every default filled in" },
     CONTROL_SOCKET_OPTION,
@@ -121,7 +121,7 @@ export const checkCommand: Command = {
 };
 
 /** Returns the node to run the host checks for, or null if this host is not a cluster node. */
-function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: World): NodeName | null {
+function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: CliIo): NodeName | null {
   const named = given.values.get("node");
   if (named !== undefined) return asNodeName(named);
   const own = asNodeName(world.hostname());
@@ -133,9 +133,9 @@ function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: World): 
  * warning about the change. Otherwise returns null.
  */
 async function formerName(
-  { config, locate }: ParsedConfig,
+  { config, locate }: ConfigParseResult,
   file: string,
-  world: World,
+  world: CliIo,
 ): Promise<{ readonly node: NodeName; readonly problems: readonly ConfigProblem[] } | null> {
   const kept = await world.readFile(`/run/hb/${NODE_NAME_FILE}`);
   const index = config?.nodes.findIndex(({ name }) => kept.ok && name === kept.value) ?? -1;
@@ -152,10 +152,10 @@ interface HostFindings {
 }
 
 async function inspectHost(
-  parsed: ParsedConfig,
+  parsed: ConfigParseResult,
   config: ClusterConfig,
   node: NodeName,
-  world: World,
+  world: CliIo,
   file: string,
 ): Promise<HostFindings> {
   const facts = world.hostFacts(config.keysFile);
@@ -168,7 +168,7 @@ async function inspectHost(
   const problems = [
     ...checkConfigAgainstHost(parsed, node, { ...facts, agents }, file),
     ...await checkDrbd(parsed, node, file, world),
-    ...await checkUnitsEnabledAtBoot(parsed, node, file, world),
+    ...await checkSystemdUnitsEnabledAtBoot(parsed, node, file, world),
     ...slow.map((stop) => warningForSlowStoppingService(stop, parsed, file)),
     ...await keyProblems(config.keysFile, world),
     ...await sbdProblems(parsed, config, node, world, file),
@@ -178,10 +178,10 @@ async function inspectHost(
 }
 
 async function sbdProblems(
-  { locate }: ParsedConfig,
+  { locate }: ConfigParseResult,
   { fencing }: ClusterConfig,
   node: NodeName,
-  world: World,
+  world: CliIo,
   file: string,
 ): Promise<readonly ConfigProblem[]> {
   const problems: ConfigProblem[] = [];
@@ -203,7 +203,7 @@ async function timeLines(
   config: ClusterConfig,
   agents: MetadataByAgent,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<readonly string[]> {
   const traits = new Map(
     [...agents].flatMap(([name, metadata]) =>
@@ -219,7 +219,7 @@ async function timeLines(
  * Returns the syntax errors in the keys file. An unreadable keys file is left to
  * `checkConfigAgainstHost`, which reports it at the line of cluster.toml that names the file.
  */
-async function keyProblems(keysFile: string, world: World): Promise<readonly ConfigProblem[]> {
+async function keyProblems(keysFile: string, world: CliIo): Promise<readonly ConfigProblem[]> {
   const text = await world.readFile(keysFile);
   return text.ok ? parseKeysFile(text.value, keysFile).problems : [];
 }

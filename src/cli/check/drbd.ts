@@ -1,5 +1,5 @@
 /** Warns if DRBD cannot report an outdated replica to hb, which could then promote that replica. */
-import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import {
   type DrbdOptions,
   type DrbdResource,
@@ -13,14 +13,14 @@ import {
   isTwoNodeCluster,
   type NodeName,
 } from "../../model/mod.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-type Host = Pick<World, "runTool">;
+type Host = Pick<CliIo, "runTool">;
 
 const DATA_LOSS = "hb can promote an outdated replica and lose committed writes";
 
 export async function checkDrbd(
-  { config, locate }: ParsedConfig,
+  { config, locate }: ConfigParseResult,
   node: NodeName,
   file: string,
   host: Host,

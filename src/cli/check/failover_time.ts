@@ -16,7 +16,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 import { narrateIncidents, type RecordedEvent } from "../../views/status/mod.ts";
-import { formatElapsed } from "../format.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
 
 /** The failover timeline shows at most this many resources, groups or clones. */
 const MAX_UNITS = 8;
@@ -62,8 +62,12 @@ export function formatFailoverTimeline(
       const most = whole.includes(null)
         ? null
         : whole.reduce<Millis>((sum, one) => sum + (one ?? 0), 0);
-      const took = last === undefined ? "" : `; last measured: ${formatElapsed(last)}`;
-      const within = most === null ? "after these steps complete" : `within ${formatElapsed(most)}`;
+      const took = last === undefined
+        ? ""
+        : `; last measured: ${formatDurationAsMsOrSeconds(last)}`;
+      const within = most === null
+        ? "after these steps complete"
+        : `within ${formatDurationAsMsOrSeconds(most)}`;
       return [...starts.map(lineOf), `      total: ${unit.name} recovers ${within}${took}`];
     }),
     ...more > 0 ? [`  (${more} more resources, groups or clones not shown)`] : [],
@@ -71,8 +75,8 @@ export function formatFailoverTimeline(
 }
 
 function lineOf({ name, most, last, remark }: Step): string {
-  const bound = most === null ? "no limit" : `${formatElapsed(most)} at most`;
-  const took = last === null ? "" : `, last measured: ${formatElapsed(last)}`;
+  const bound = most === null ? "no limit" : `${formatDurationAsMsOrSeconds(most)} at most`;
+  const took = last === null ? "" : `, last measured: ${formatDurationAsMsOrSeconds(last)}`;
   return `  ${name.padEnd(WIDTH)}${bound}${took}${remark === "" ? "" : ` (${remark})`}`;
 }
 

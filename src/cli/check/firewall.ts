@@ -1,14 +1,14 @@
 /** The firewalld warnings of `hb check`. */
-import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import { closedLinkPorts } from "../../host/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export async function findFirewallProblems(
-  { config, locate }: ParsedConfig,
+  { config, locate }: ConfigParseResult,
   node: NodeName,
   file: string,
-  world: World,
+  world: CliIo,
 ): Promise<readonly ConfigProblem[]> {
   if (config === null) return [];
   return (await closedLinkPorts(config, node, world)).map(({ link, message }) => ({

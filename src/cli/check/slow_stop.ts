@@ -4,7 +4,7 @@
  * cause an outage that lasts until the unit's stop timeout.
  */
 import { parseSystemdTimespan, parseSystemdUnitProperties } from "../../engine/executor/mod.ts";
-import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
@@ -69,7 +69,7 @@ export async function findSlowStoppingServices(
 
 export function warningForSlowStoppingService(
   { resource, unit, wait }: SlowStoppingService,
-  { config, locate }: ParsedConfig,
+  { config, locate }: ConfigParseResult,
   file: string,
 ): ConfigProblem {
   const message = `Slow stop: ${unit} ${wait} and refuses new clients meanwhile, so a move can ` +

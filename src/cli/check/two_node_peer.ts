@@ -2,18 +2,18 @@
  * Warns if a node of the running cluster still uses an earlier two-node configuration. Until that
  * node has the new configuration, the split-brain guarantees that `hb check` prints do not hold.
  */
-import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import { isTwoNodeCluster } from "../../model/mod.ts";
 import { outdatedTwoNodePeerWarning } from "../../engine/node/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export async function checkPeerStillOnTwoNodeConfig(
-  { config, locate }: ParsedConfig,
+  { config, locate }: ConfigParseResult,
   file: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<readonly ConfigProblem[]> {
   if (config === null || config.nodes.length < 2 || isTwoNodeCluster(config)) return [];
   // A failed status query is not an error, because `hb check` also runs before the daemon has

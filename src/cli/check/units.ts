@@ -1,6 +1,6 @@
 /** Warns of systemd units that hb manages as resources but that systemd also starts at boot. */
-import type { ConfigProblem, ParsedConfig } from "../../config/mod.ts";
-import { scanSystemdUnits } from "../../daemon/mod.ts";
+import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
+import { findActiveOrEnabledUnitsLazily } from "../../daemon/mod.ts";
 import {
   effectiveMetaAttributes,
   NO_RUNTIME_RESOURCE_OVERRIDES,
@@ -11,13 +11,13 @@ import {
   startsAtBoot,
 } from "../../model/mod.ts";
 import { describeStrayResource } from "../../views/status/mod.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-export async function checkUnitsEnabledAtBoot(
-  { config, locate }: ParsedConfig,
+export async function checkSystemdUnitsEnabledAtBoot(
+  { config, locate }: ConfigParseResult,
   node: NodeName,
   file: string,
-  { runTool }: Pick<World, "runTool">,
+  { runTool }: Pick<CliIo, "runTool">,
 ): Promise<readonly ConfigProblem[]> {
   if (config === null) return [];
   const [watched, parts] = [singleInstanceResources(config, node), resourceHierarchyByName(config)];
@@ -27,7 +27,7 @@ export async function checkUnitsEnabledAtBoot(
       effectiveMetaAttributes(part, config.defaults, NO_RUNTIME_RESOURCE_OVERRIDES).managed !==
         false;
   };
-  const found = await scanSystemdUnits(config.resources, runTool);
+  const found = await findActiveOrEnabledUnitsLazily(config.resources, runTool);
   // Ignore a failed query, because systemd does not run during an image build. The daemon logs such
   // failures.
   if (!found.ok) return [];

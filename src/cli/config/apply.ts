@@ -2,8 +2,8 @@
 import { type ConfigTextTransform, setConfigValueByDottedPath } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import {
-  changeConfig,
   CONFIG_CHANGE_OPTIONS,
+  editConfigOnAllNodes,
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
 import type { Command } from "../command.ts";
@@ -42,7 +42,7 @@ export const applyCommand: Command = {
       world.printError(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;
     }
-    return await changeConfig(
+    return await editConfigOnAllNodes(
       {
         what: `apply ${file}`,
         edit: () => ok(text.value),
@@ -56,7 +56,7 @@ export const applyCommand: Command = {
   },
 };
 
-export const setCommand: Command = {
+export const setConfigValueCommand: Command = {
   name: "set",
   operands: "PATH [VALUE]",
   takesScores: true,
@@ -82,6 +82,6 @@ export const setCommand: Command = {
     }
     const edit: ConfigTextTransform = (text) =>
       setConfigValueByDottedPath(text, path, typed ?? null);
-    return await changeConfig({ what: `set ${path}`, edit }, given, world);
+    return await editConfigOnAllNodes({ what: `set ${path}`, edit }, given, world);
   },
 };

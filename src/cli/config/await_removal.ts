@@ -7,8 +7,8 @@ import {
   printCommandFailure,
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { ClusterIdleDetector } from "../control/pending_work.ts";
-import type { World } from "../world.ts";
+import { ResourceActionsIdleDetector } from "../control/pending_work.ts";
+import type { CliIo } from "../world.ts";
 
 const POLL: Millis = 100;
 
@@ -21,9 +21,9 @@ export async function awaitRemovedResourcesStopped(
   removed: readonly string[],
   deadline: Millis,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
-  const watch = new ClusterIdleDetector(removed, world.now());
+  const watch = new ResourceActionsIdleDetector(removed, world.now());
   for (;; await world.pause(POLL)) {
     const [status, state] = [
       await fetchDaemonStatus(given, world),

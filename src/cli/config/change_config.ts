@@ -17,9 +17,9 @@ import {
   outdatedTwoNodePeerWarning,
 } from "../../engine/node/mod.ts";
 import { joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
-import { findNewAgentWarnings } from "../check/agent_warnings.ts";
+import { agentWarningsAddedByChange } from "../check/agent_warnings.ts";
 import { AWAIT_REQUEST_CLI_OPTIONS, parseTimeoutOption } from "../control/await_effect.ts";
-import { AGAINST_RUNNING_KEYWORD, checkConfigChangeSafety } from "../check/against.ts";
+import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE, checkConfigChangeSafety } from "../check/against.ts";
 import {
   printHealthCheckTestResults,
   printUntestedHealthChecksWarning,
@@ -28,10 +28,10 @@ import {
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { commitConfigChange, type ConfigCommitResult } from "./commit_change.ts";
 import { fetchConfigText, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
-import { CHECK_FOR_CHANGES_OPTION, ExitCode } from "../exit_code.ts";
+import { DRY_RUN_WITH_EXIT_STATUS_OPTION, ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "./fence_guard.ts";
-import { formatElapsed } from "../format.ts";
-import type { World } from "../world.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
+import type { CliIo } from "../world.ts";
 
 /** The --force option of the commands that can change the health check of a running resource. */
 export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {
@@ -41,11 +41,11 @@ export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {
 
 export const CONFIG_CHANGE_OPTIONS: readonly CommandOption[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
-  CHECK_FOR_CHANGES_OPTION,
+  DRY_RUN_WITH_EXIT_STATUS_OPTION,
   ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name !== "no-wait"),
 ];
 
-export interface ConfigChange {
+export interface ConfigEditRequest {
   /**
    * A description of the change that fits after "Cannot", e.g. "set defaults.stickiness". It must
    * not contain a secret.
@@ -92,10 +92,10 @@ interface Prepared {
  * Applies an edit to the cluster.toml that the daemon has loaded, then validates, previews and
  * commits the result. If a concurrent change commits first, the edit is repeated on the newer text.
  */
-export async function changeConfig(
-  change: ConfigChange,
+export async function editConfigOnAllNodes(
+  change: ConfigEditRequest,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<number> {
   const { what, force = false, withoutQuorum = false } = change;
   const timeout = parseTimeoutOption(given, world);
@@ -159,10 +159,10 @@ export async function changeConfig(
  * exit status if there is nothing to send.
  */
 async function prepare(
-  change: ConfigChange,
+  change: ConfigEditRequest,
   before: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Prepared | number> {
   const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;
   const edited = edit(before);
@@ -194,7 +194,7 @@ async function prepare(
     world.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
-  const warnings = await findNewAgentWarnings(
+  const warnings = await agentWarningsAddedByChange(
     previous,
     parsed,
     file,
@@ -204,7 +204,7 @@ async function prepare(
   warnings.forEach((problem) => world.printError(formatConfigProblem(problem)));
   const compared = await checkConfigChangeSafety(
     config,
-    AGAINST_RUNNING_KEYWORD,
+    AGAINST_ACTIVE_CONFIG_OPTION_VALUE,
     given,
     world,
     withoutQuorum,
@@ -232,7 +232,7 @@ function reportDryRun(
   what: string,
   result: ConfigCommitResult,
   checks: readonly ChangedHealthCheck[],
-  world: World,
+  world: CliIo,
 ): ExitCode | null {
   if (result.kind === "validated" || result.kind === "active") return null;
   const { trials = [], why } = result;
@@ -251,12 +251,12 @@ function reportDryRun(
 const isConverged = ({ nodes, config, quorum }: ClusterStatusSnapshot): boolean =>
   quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
 
-function report(what: string, result: ConfigCommitResult, elapsed: number, world: World): ExitCode {
+function report(what: string, result: ConfigCommitResult, elapsed: number, world: CliIo): ExitCode {
   switch (result.kind) {
     case "active":
       world.print([
         `The configuration is active on ${joinWithAnd(result.online)} after ${
-          formatElapsed(elapsed)
+          formatDurationAsMsOrSeconds(elapsed)
         } ` +
         `(revision ${result.number})`,
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),

@@ -11,7 +11,7 @@ import {
 } from "../../engine/node/mod.ts";
 import { formatAbbreviatedList, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>, string>> = {
   inconclusive: "the trial was inconclusive",
@@ -27,7 +27,7 @@ const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>,
  */
 export function printHealthCheckTestResults(
   trials: readonly NodeHealthCheckTestResults[],
-  world: World,
+  world: CliIo,
 ): void {
   for (const { node, results, omitted } of trials) {
     for (const result of results) {
@@ -48,7 +48,7 @@ export function warnOfUntestedHealthChecks(
   changed: readonly ChangedHealthCheck[],
   trials: readonly NodeHealthCheckTestResults[],
   document: StatusDocument,
-  world: World,
+  world: CliIo,
 ): void {
   const older = nodesLackingFeature("checkTrials", document.snapshot.nodes);
   const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
@@ -69,7 +69,7 @@ export function warnOfUntestedHealthChecks(
 export function printUntestedHealthChecksWarning(
   checks: readonly ChangedHealthCheck[],
   reason: string,
-  world: World,
+  world: CliIo,
 ): void {
   const names = formatAbbreviatedList(checks.map(({ resource }) => resource));
   world.printError(`Warning: the new health check of ${names} was not tried: ${reason}`);

@@ -17,7 +17,7 @@ import {
 } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { controlSocketPath, daemonErrorMessageOf, fetchDaemonStatus } from "../daemon_client.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const POLL: Millis = 25;
 
@@ -57,7 +57,7 @@ export async function commitConfigChange(
   request: ConfigChangeRequest,
   deadline: Millis,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ConfigCommitResult> {
   if (jsonByteLength(request) > MAX_HTTP_REQUEST_BODY_BYTES) {
     const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +

@@ -3,8 +3,8 @@ import { formatConfigProblem, parseConfig } from "../../config/mod.ts";
 import type { EditableTempFile } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import {
-  changeConfig,
   CONFIG_CHANGE_OPTIONS,
+  editConfigOnAllNodes,
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
@@ -12,7 +12,7 @@ import { SHOW_SECRETS_OPTION } from "./config.ts";
 import { fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { printConfigDiff } from "./unified_diff.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const CONFLICT = "the active configuration changed while you were editing. Run hb config history " +
   "to see that change, then repeat your edit; applying your file would undo it";
@@ -59,7 +59,7 @@ async function editAndApply(
   draft: EditableTempFile,
   original: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<number> {
   const editor = world.environment("VISUAL")?.trim() || world.environment("EDITOR")?.trim() || "vi";
   do {
@@ -95,7 +95,7 @@ async function applyEdit(
   text: string,
   file: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<number> {
   const shown = await printConfigDiff(
     { name: "active configuration", text: original },
@@ -104,7 +104,7 @@ async function applyEdit(
     world,
   );
   if (shown !== ExitCode.done) return shown;
-  return await changeConfig(
+  return await editConfigOnAllNodes(
     {
       what: "edit the configuration",
       file,

@@ -1,8 +1,8 @@
 /** `hb config history`, `diff` and `rollback`. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
-  changeConfig,
   CONFIG_CHANGE_OPTIONS,
+  editConfigOnAllNodes,
   FORCE_HEALTH_CHECKS_OPTION,
 } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
@@ -20,13 +20,13 @@ import { formatAlignedTable } from "../help/help.ts";
 import {
   type ConfigHistory,
   fetchConfigHistory,
-  fetchRevision,
+  fetchConfigRevision,
   isConfigRevisionLabel,
   MISSING_REVISION_HINT,
   missingRevisionRanges,
 } from "./revisions.ts";
-import { type NamedConfigText, printConfigDiff } from "./unified_diff.ts";
-import type { World } from "../world.ts";
+import { type ConfigTextWithDiffLabel, printConfigDiff } from "./unified_diff.ts";
+import type { CliIo } from "../world.ts";
 
 export const configHistoryCommand: Command = {
   name: "config history",
@@ -119,13 +119,13 @@ async function readOperand(
   operand: string,
   history: ConfigHistory,
   given: ParsedArgs,
-  world: World,
-): Promise<Result<NamedConfigText, CommandFailure>> {
+  world: CliIo,
+): Promise<Result<ConfigTextWithDiffLabel, CommandFailure>> {
   if (operand === "active") {
     const text = await fetchConfigText(given, world);
     return text.ok ? ok({ name: "active configuration", text: text.value }) : text;
   }
-  if (operand !== "file") return await fetchRevision(operand, history, given, world);
+  if (operand !== "file") return await fetchConfigRevision(operand, history, given, world);
   const text = await world.readFile(history.file);
   return text.ok
     ? ok({ name: history.file, text: text.value })
@@ -165,11 +165,11 @@ export const configRollbackCommand: Command = {
         world,
       );
     }
-    const target = await fetchRevision(label.value, history.value, given, world);
+    const target = await fetchConfigRevision(label.value, history.value, given, world);
     if (!target.ok) return printCommandFailure(target.problem, world);
     const { name, text } = target.value;
     world.print(`Rollback target: ${name}`);
-    return await changeConfig(
+    return await editConfigOnAllNodes(
       {
         what: `roll back to ${name}`,
         file: name,

@@ -7,15 +7,15 @@ import {
   isConstraintObject,
   listConfigObjects,
   removeConfigObjects,
-  setConfigValueFromText,
+  setConfigValueFromUserInput,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import {
-  appendSetOptionEdits,
+  appendEditsFromSetFlags,
   defineEditCommand,
-  defineSetKeyValueOption,
+  defineSetKeyValueCliFlag,
   type PreparedConfigEdit,
 } from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -60,9 +60,9 @@ function prepareConstraint(given: ParsedArgs): PreparedConfigEdit {
   };
   const edits = [
     addConfigObject(kind, table),
-    score === null ? ok : setConfigValueFromText([kind, name, "score"], score),
+    score === null ? ok : setConfigValueFromUserInput([kind, name, "score"], score),
   ];
-  return appendSetOptionEdits(composeTomlEdits(edits), kind, name, given);
+  return appendEditsFromSetFlags(composeTomlEdits(edits), kind, name, given);
 }
 
 export const constraintAddCommand: Command = defineEditCommand({
@@ -84,7 +84,7 @@ export const constraintAddCommand: Command = defineEditCommand({
     { name: "score", value: "SCORE", help: "A number, INFINITY (default) or -INFINITY" },
     { name: "rule", value: "RULE", help: "Select the nodes of a location by a rule" },
     { name: "name", value: "NAME", help: "The constraint's name (default: from the operands)" },
-    defineSetKeyValueOption("KIND"),
+    defineSetKeyValueCliFlag("KIND"),
   ],
   prepare: prepareConstraint,
 });

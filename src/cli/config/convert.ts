@@ -1,10 +1,10 @@
 /** `hb convert`: converts a Heartbeat, Pacemaker or keepalived configuration to cluster.toml. */
 import {
   agentNamesInPcsScripts,
-  type ConversionResult,
+  type ConfigConversionResult,
   convertConfigFiles,
+  type ConverterInputFile,
   convertibleFileNames,
-  type InputFile,
   type StatementConversionDiagnostic,
 } from "../../interop/convert/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -12,7 +12,7 @@ import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { resolvePcsAgents } from "../pcs_agents.ts";
 import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export const convertCommand: Command = {
   name: "convert",
@@ -75,10 +75,10 @@ export const convertCommand: Command = {
  * success.
  */
 async function write(
-  { config, keys, attachments }: ConversionResult,
+  { config, keys, attachments }: ConfigConversionResult,
   directory: string,
   replace: boolean,
-  world: World,
+  world: CliIo,
 ): Promise<string | null> {
   const problem = await world.writeFiles(directory, [
     // The file is not world-readable because it may contain the passwords of fence devices.
@@ -113,9 +113,9 @@ function formatRemark({ statement, fate, text }: StatementConversionDiagnostic):
 
 async function readAll(
   paths: readonly string[],
-  world: World,
-): Promise<Result<readonly InputFile[], string>> {
-  const files: InputFile[] = [];
+  world: CliIo,
+): Promise<Result<readonly ConverterInputFile[], string>> {
+  const files: ConverterInputFile[] = [];
   for (const path of paths) {
     const directory = path.replace(/(?<=.)\/+$/, "");
     const names = await world.namesIn(directory);

@@ -4,11 +4,11 @@ import {
   composeTomlEdits,
   type ConfigObjectKind,
   type ConfigTextTransform,
-  setConfigValueFromText,
+  setConfigValueFromUserInput,
   type TomlTable,
 } from "../../config/mod.ts";
 import { ok, parseNameValuePairs, refuse, type Result } from "../../base/mod.ts";
-import { changeConfig, CONFIG_CHANGE_OPTIONS } from "./change_config.ts";
+import { CONFIG_CHANGE_OPTIONS, editConfigOnAllNodes } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import { printUsageError } from "../exit_code.ts";
 
@@ -36,11 +36,11 @@ export const defineEditCommand = (
     if (!edit.ok) return printUsageError(command.name, edit.problem, world);
     const [noun, verb] = command.name.split(" ");
     const what = [verb, noun, ...given.operands.slice(0, publicOperands)].join(" ");
-    return changeConfig({ what, edit: edit.value }, given, world);
+    return editConfigOnAllNodes({ what, edit: edit.value }, given, world);
   },
 });
 
-export const defineSetKeyValueOption = (table: string): CommandOption => ({
+export const defineSetKeyValueCliFlag = (table: string): CommandOption => ({
   name: "set",
   value: "KEY=VALUE",
   many: true,
@@ -69,7 +69,7 @@ function readKeyValues(
  * Returns an edit of cluster.toml that runs `edit` and then applies each `--set KEY=VALUE` to the
  * table with this kind and name.
  */
-export function appendSetOptionEdits(
+export function appendEditsFromSetFlags(
   edit: ConfigTextTransform,
   kind: ConfigObjectKind,
   name: string,
@@ -79,7 +79,7 @@ export function appendSetOptionEdits(
   if (!pairs.ok) return pairs;
   if (pairs.value.has("name")) return refuse("--set cannot change the name");
   const settings = [...pairs.value].map(([key, value]) =>
-    setConfigValueFromText([kind, name, ...key.split(".")], value)
+    setConfigValueFromUserInput([kind, name, ...key.split(".")], value)
   );
   return ok(composeTomlEdits([edit, ...settings]));
 }
@@ -97,5 +97,10 @@ export function buildAddResourceOrFenceEdit(
   const pairs = readKeyValues(words, "parameter");
   if (!pairs.ok) return pairs;
   const params: TomlTable = words.length === 0 ? {} : { params: Object.fromEntries(pairs.value) };
-  return appendSetOptionEdits(addConfigObject(kind, { name, agent, ...params }), kind, name, given);
+  return appendEditsFromSetFlags(
+    addConfigObject(kind, { name, agent, ...params }),
+    kind,
+    name,
+    given,
+  );
 }

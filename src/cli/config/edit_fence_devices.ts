@@ -5,7 +5,7 @@ import type { Command } from "../command.ts";
 import {
   buildAddResourceOrFenceEdit,
   defineEditCommand,
-  defineSetKeyValueOption,
+  defineSetKeyValueCliFlag,
 } from "./edit_command.ts";
 
 export const fenceAddCommand: Command = defineEditCommand({
@@ -27,7 +27,7 @@ export const fenceAddCommand: Command = defineEditCommand({
       purpose: "Add a second device for node1",
     },
   ],
-  options: [defineSetKeyValueOption("fence")],
+  options: [defineSetKeyValueCliFlag("fence")],
   prepare: (given) => buildAddResourceOrFenceEdit("fence", given),
 });
 

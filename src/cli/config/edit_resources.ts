@@ -13,10 +13,10 @@ import { ok, refuse } from "../../base/mod.ts";
 import { FORCE_HEALTH_CHECKS_OPTION } from "./change_config.ts";
 import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import {
-  appendSetOptionEdits,
+  appendEditsFromSetFlags,
   buildAddResourceOrFenceEdit,
   defineEditCommand,
-  defineSetKeyValueOption,
+  defineSetKeyValueCliFlag,
   type PreparedConfigEdit,
 } from "./edit_command.ts";
 
@@ -71,7 +71,7 @@ export const resourceAddCommand: Command = defineEditCommand({
     { args: "nginx systemd:nginx --group web --set monitor=5s", purpose: "Add nginx to a group" },
   ],
   options: [
-    defineSetKeyValueOption("resource"),
+    defineSetKeyValueCliFlag("resource"),
     { name: "group", value: "GROUP", help: "Add it to this group, which is created if necessary" },
     ...POSITION,
     { name: "clone", help: "Run it on all nodes, as the clone NAME-clone" },
@@ -109,11 +109,11 @@ export const groupAddCommand: Command = defineEditCommand({
     { args: "web vip nginx", purpose: "Group two resources" },
     { args: "web disk --before nginx", purpose: "Start disk before nginx" },
   ],
-  options: [...POSITION, defineSetKeyValueOption("group")],
+  options: [...POSITION, defineSetKeyValueCliFlag("group")],
   prepare: (given) => {
     const [group = "", ...members] = given.operands;
     const joined = joinGroup(group, members, given);
-    return joined.ok ? appendSetOptionEdits(joined.value, "group", group, given) : joined;
+    return joined.ok ? appendEditsFromSetFlags(joined.value, "group", group, given) : joined;
   },
 });
 
@@ -146,10 +146,10 @@ export const cloneAddCommand: Command = defineEditCommand({
     { args: "nginx", purpose: "Run nginx on all nodes" },
     { args: "db --promotable --set notify=true", purpose: "Create a promotable clone" },
   ],
-  options: [PROMOTABLE, defineSetKeyValueOption("clone")],
+  options: [PROMOTABLE, defineSetKeyValueCliFlag("clone")],
   prepare: (given) => {
     const [of = "", name = `${of}-clone`] = given.operands;
-    return appendSetOptionEdits(cloneOf(of, name, given), "clone", name, given);
+    return appendEditsFromSetFlags(cloneOf(of, name, given), "clone", name, given);
   },
 });
 

@@ -1,9 +1,9 @@
 /** Keeps commands from configuring a fence device that would power off the wrong node. */
 import {
   type ClusterConfig,
-  describeFenceConflict,
-  type FenceConflict,
-  fenceConflicts,
+  describeWrongNodeFencingRisk,
+  findWrongNodeFencingRisks,
+  type WrongNodeFencingRisk,
 } from "../../model/mod.ts";
 
 /**
@@ -15,8 +15,11 @@ export function describeIntroducedFenceConflicts(
   before: ClusterConfig | null,
   after: ClusterConfig,
 ): readonly string[] {
-  const keyOf = ({ device, target, plug }: FenceConflict): string => [device, target, plug].join();
-  const known = before === null ? [] : fenceConflicts(before.fencing).map(keyOf);
-  return fenceConflicts(after.fencing).filter((conflict) => !known.includes(keyOf(conflict)))
-    .map(describeFenceConflict);
+  const keyOf = ({ device, target, plug }: WrongNodeFencingRisk): string =>
+    [device, target, plug].join();
+  const known = before === null ? [] : findWrongNodeFencingRisks(before.fencing).map(keyOf);
+  return findWrongNodeFencingRisks(after.fencing).filter((conflict) =>
+    !known.includes(keyOf(conflict))
+  )
+    .map(describeWrongNodeFencingRisk);
 }

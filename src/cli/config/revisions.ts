@@ -8,13 +8,13 @@ import {
 import type { ParsedArgs } from "../command.ts";
 import { type CommandFailure, fetchDaemonJson } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { NamedConfigText } from "./unified_diff.ts";
-import type { World } from "../world.ts";
+import type { ConfigTextWithDiffLabel } from "./unified_diff.ts";
+import type { CliIo } from "../world.ts";
 
 export const MISSING_REVISION_HINT =
   "A node stores only the recent revisions that it loaded; try another node";
 
-export interface LabelledRevision extends ConfigRevisionListEntry {
+export interface ConfigRevisionWithCliLabel extends ConfigRevisionListEntry {
   /** The name of the revision on the command line: its number, or NUMBER.ID if it is superseded. */
   readonly label: string;
   /**
@@ -25,13 +25,13 @@ export interface LabelledRevision extends ConfigRevisionListEntry {
 }
 
 export interface ConfigHistory extends ConfigRevisionListing {
-  readonly entries: readonly LabelledRevision[];
+  readonly entries: readonly ConfigRevisionWithCliLabel[];
 }
 
 /** Fetches the configuration history from the daemon, and warns of unreadable history files. */
 export async function fetchConfigHistory(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<ConfigHistory, CommandFailure>> {
   const listing = await fetchDaemonJson<ConfigRevisionListing>(
     "read the configuration history",
@@ -50,9 +50,11 @@ export async function fetchConfigHistory(
  * Labels each revision, and marks those that are not ancestors of the latest revision as
  * superseded.
  */
-function labelled(entries: readonly ConfigRevisionListEntry[]): readonly LabelledRevision[] {
+function labelled(
+  entries: readonly ConfigRevisionListEntry[],
+): readonly ConfigRevisionWithCliLabel[] {
   let child: ConfigRevisionListEntry["revision"] | null = null;
-  return entries.toReversed().map((entry): LabelledRevision => {
+  return entries.toReversed().map((entry): ConfigRevisionWithCliLabel => {
     const { number, digest } = entry.revision;
     const superseded = child !== null && (number >= child.number ||
       (number + 1 === child.number && digest !== child.parent && digest !== child.digest));
@@ -74,12 +76,12 @@ export function missingRevisionRanges(
 
 export const isConfigRevisionLabel = (operand: string): boolean => /^\d+(\.\d+)?$/.test(operand);
 
-export async function fetchRevision(
+export async function fetchConfigRevision(
   label: string,
   { entries }: ConfigHistory,
   given: ParsedArgs,
-  world: World,
-): Promise<Result<NamedConfigText, CommandFailure>> {
+  world: CliIo,
+): Promise<Result<ConfigTextWithDiffLabel, CommandFailure>> {
   const name = `revision ${label}`;
   const entry = entries.find((candidate) => candidate.label === label);
   if (entry === undefined) {

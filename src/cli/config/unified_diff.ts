@@ -7,9 +7,9 @@ import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { ParsedArgs } from "../command.ts";
 import { SHOW_SECRETS_OPTION } from "./config.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-export interface NamedConfigText {
+export interface ConfigTextWithDiffLabel {
   readonly name: string;
   readonly text: string;
 }
@@ -19,10 +19,10 @@ export interface NamedConfigText {
  * redacted ones, so a changed password appears as a changed line without being revealed.
  */
 export async function printConfigDiff(
-  before: NamedConfigText,
-  after: NamedConfigText,
+  before: ConfigTextWithDiffLabel,
+  after: ConfigTextWithDiffLabel,
   { flags }: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   if (before.text === after.text) {
     world.print(`No differences between ${before.name} and ${after.name}`);
@@ -68,8 +68,8 @@ export async function printConfigDiff(
  * cannot be identified then.
  */
 async function redacted(
-  { name, text }: NamedConfigText,
-  world: World,
+  { name, text }: ConfigTextWithDiffLabel,
+  world: CliIo,
 ): Promise<Result<string, string>> {
   const { config, problems } = parseConfig(text, name);
   if (config === null) {

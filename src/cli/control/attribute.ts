@@ -13,7 +13,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatAlignedTable } from "../help/help.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 type Kind = "permanent" | "transient" | "utilization";
 
@@ -71,7 +71,7 @@ async function checkReachable(
   what: string,
   node: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<null, CommandFailure>> {
   const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return document;
@@ -88,7 +88,7 @@ function kindOf({ flags }: ParsedArgs): Kind {
   return flags.has("transient") ? "transient" : "permanent";
 }
 
-async function show(given: ParsedArgs, world: World): Promise<number> {
+async function show(given: ParsedArgs, world: CliIo): Promise<number> {
   const [node = "", name] = given.operands;
   const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return printCommandFailure(document.problem, world);
@@ -103,7 +103,7 @@ async function show(given: ParsedArgs, world: World): Promise<number> {
 const nodeOf = (name: string, { snapshot }: StatusDocument): NodeView | undefined =>
   snapshot.nodes.find((node) => (node.name as string) === name);
 
-function showAll({ attributes }: NodeView, world: World): ExitCode {
+function showAll({ attributes }: NodeView, world: CliIo): ExitCode {
   const kinds: readonly Kind[] = ["permanent", "transient", "utilization"];
   const rows = kinds.flatMap((kind) =>
     Object.entries(attributes[kind]).map(([name, value]) => [name, value, kind])
@@ -112,7 +112,7 @@ function showAll({ attributes }: NodeView, world: World): ExitCode {
   return ExitCode.done;
 }
 
-function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: World) {
+function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: CliIo) {
   const value = getOwnProperty(attributes[kind], name);
   if (value === undefined) {
     world.printError(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);

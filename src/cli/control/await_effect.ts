@@ -23,10 +23,10 @@ import {
 import { describeFirstHealthCheckInState } from "./check_outcome.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
-import { formatElapsed } from "../format.ts";
-import type { ClusterIdleDetector } from "./pending_work.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
+import type { ResourceActionsIdleDetector } from "./pending_work.ts";
 import { describeFailedStop } from "../target.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const DEFAULT_TIMEOUT = "60s";
 
@@ -73,7 +73,7 @@ export const FAILED_BECAUSE_RESOURCE_REMOVED: ControlRequestProgress = {
  * Returns a "waiting" result if the state of the resources is unknown on `node` (default: on any
  * node), so that they may be running there. Otherwise returns null.
  */
-export function waitingIfResourceStateUnknown(
+export function progressIfResourceStateUnknown(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
   node?: NodeName,
@@ -106,7 +106,7 @@ export async function askDaemonToConfirmQuorum(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
   { snapshot }: StatusDocument,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<null, CommandFailure>> {
   const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
     !nodesLackingFeature("confirmedCommands", snapshot.nodes).includes(snapshot.node);
@@ -121,7 +121,7 @@ export async function printResultIfQuorate(
   conclusion: Conclusion,
   document: StatusDocument,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   const { code, text } = conclusion;
   const confirmed = await askDaemonToConfirmQuorum(conclusion, document, given, world);
@@ -176,13 +176,13 @@ export const buildResourceControlRequest = (name: string, verb: string) => ({
  * - a result to print (`Conclusion`), if there is nothing to wait for;
  * - an exit status, if it has already printed its own message.
  */
-export const defineStatusBasedCommandRunner = (
+export const commandRunnerFetchingStatusFirst = (
   requestOf: (
     given: ParsedArgs,
     before: StatusDocument,
-    world: World,
+    world: CliIo,
   ) => ControlRequestToAwait | Conclusion | ExitCode,
-): (given: ParsedArgs, world: World) => Promise<number> =>
+): (given: ParsedArgs, world: CliIo) => Promise<number> =>
 async (given, world) => {
   const before = await fetchDaemonStatus(given, world);
   if (!before.ok) return printCommandFailure(before.problem, world);
@@ -194,7 +194,7 @@ async (given, world) => {
 };
 
 /** Parses --timeout. Prints an error and returns null if the value is invalid. */
-export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | null {
+export function parseTimeoutOption(given: ParsedArgs, world: CliIo): Millis | null {
   const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
   const bound = parseDurationMillis(typed);
   if (bound === null) {
@@ -207,7 +207,7 @@ export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | nu
 export async function sendControlRequestAndAwaitEffect(
   order: ControlRequestToAwait,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   const bound = parseTimeoutOption(given, world);
   if (bound === null) return ExitCode.usage;
@@ -226,9 +226,9 @@ async function awaitEffect(
   start: Millis,
   bound: Millis,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
-  let watch: ClusterIdleDetector | undefined;
+  let watch: ResourceActionsIdleDetector | undefined;
   for (;;) {
     const document = await fetchDaemonStatus(given, world);
     if (!document.ok) return printCommandFailure(document.problem, world);
@@ -242,7 +242,7 @@ async function awaitEffect(
       : { kind: "waiting", what: pendingCheck };
     const passed = world.now() - start;
     if (progress.kind === "done") {
-      const text = `${progress.text} after ${formatElapsed(passed)}`;
+      const text = `${progress.text} after ${formatDurationAsMsOrSeconds(passed)}`;
       world.print([text, ...progress.more ?? []].join("; "));
       const failing = describeFirstHealthCheckInState("failing", affects, document.value);
       if (failing !== null) world.printError(`Warning: ${failing}`);
@@ -254,13 +254,16 @@ async function awaitEffect(
     }
     if (passed >= bound) {
       world.printError([
-        `Cannot ${order.what} within ${formatElapsed(bound)}: ${progress.what}`,
+        `Cannot ${order.what} within ${formatDurationAsMsOrSeconds(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",
       ]);
       return ExitCode.couldNot;
     }
     if (affects.length > 0 && pendingCheck === null && passed >= FAST_PATH) {
-      watch ??= new (await import("./pending_work.ts")).ClusterIdleDetector(affects, world.now());
+      watch ??= new (await import("./pending_work.ts")).ResourceActionsIdleDetector(
+        affects,
+        world.now(),
+      );
       if (await isIdle(watch, document.value, given, world)) {
         world.printError(explainIdle(order, progress.what, document.value));
         return ExitCode.couldNot;
@@ -271,10 +274,10 @@ async function awaitEffect(
 }
 
 async function isIdle(
-  watch: ClusterIdleDetector,
+  watch: ResourceActionsIdleDetector,
   document: StatusDocument,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
   const answer = await fetchPlannerClusterState(given, world);

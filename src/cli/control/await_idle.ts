@@ -4,7 +4,7 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, fetchPlannerClusterState } from "../daemon_client.ts";
 import { describeFirstPendingOperation } from "./pending_work.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const POLL: Millis = 200;
 
@@ -16,7 +16,7 @@ export async function waitUntilClusterIsIdle(
   timeout: Millis,
   started: string | undefined,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<string | null> {
   for (const end = world.now() + timeout;; await world.pause(POLL)) {
     const picture = await fetchPlannerClusterState(given, world);

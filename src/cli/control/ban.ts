@@ -19,11 +19,11 @@ import {
 } from "../../views/status/mod.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
+  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
-  defineStatusBasedCommandRunner,
   FAILED_BECAUSE_RESOURCE_REMOVED,
+  progressIfResourceStateUnknown,
   sendControlRequestAndAwaitEffect,
-  waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 import { printCommandFailure } from "../daemon_client.ts";
@@ -61,7 +61,7 @@ export const banCommand: Command = {
     FORCE_MOVE_OPTION,
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: defineStatusBasedCommandRunner((given, before, world) => {
+  run: commandRunnerFetchingStatusFirst((given, before, world) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
     const lasts = parseSettingLifetimeOption(given);
@@ -173,7 +173,7 @@ function judgeBan(
       ? { kind: "waiting", what: unit.blocked ?? `it still runs on ${node}` }
       : { kind: "failed", text: `the ban is set, but ${stuck}` };
   }
-  const unknown = waitingIfResourceStateUnknown(resources, document, node);
+  const unknown = progressIfResourceStateUnknown(resources, document, node);
   if (unknown !== null) return unknown;
   if (!moves || describeAllNodesBanned(unit, snapshot) !== null) return done();
   const holder = firstActiveNodeOf(unit, snapshot);

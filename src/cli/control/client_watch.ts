@@ -6,9 +6,9 @@ import {
   type ResourceConfig,
   type Unit,
 } from "../../model/mod.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-export interface ServiceEndpoint {
+export interface ServiceAddressAndPort {
   readonly address: string;
   readonly port: number;
 }
@@ -34,7 +34,7 @@ const PORTS: Readonly<Record<string, number>> = {
 export function serviceEndpointOf(
   unit: Unit | undefined,
   port: number | null,
-): ServiceEndpoint | null {
+): ServiceAddressAndPort | null {
   const members = unit?.members ?? [];
   const address = members.flatMap(({ params, agent }) => {
     if (!isIpAddressAgent(agent)) return [];
@@ -53,11 +53,11 @@ function portOf({ agent, params }: ResourceConfig): number | undefined {
   return PORTS[name.replace(/\.service$/, "")];
 }
 
-export const findUnitByName = (units: readonly Unit[], name: string): Unit | undefined =>
+export const findResourceUnitByName = (units: readonly Unit[], name: string): Unit | undefined =>
   units.find((unit) => unit.name as string === name);
 
 /** Polls a service until `end` is called, and records the longest gap between responses. */
-export class DowntimeMeter {
+export class LongestServiceOutageMeter {
   #last: Millis;
   #maxGap: Millis = 0;
   #ended = false;
@@ -70,7 +70,7 @@ export class DowntimeMeter {
   constructor(
     private readonly isServed: () => Promise<boolean>,
     private readonly interval: Millis,
-    private readonly world: World,
+    private readonly world: CliIo,
   ) {
     this.#last = world.now();
     this.#polling = this.#poll();

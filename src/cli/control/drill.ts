@@ -3,17 +3,17 @@ import type { Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
+  daemonCanCheckStandbyReadiness,
   firstActiveNodeOf,
   nagiosResultOf,
   RECHECK_FAILOVER_STATUS_URL_PATH,
   type StatusDocument,
-  supportsReadinessVerification,
 } from "../../views/status/mod.ts";
 import { AWAIT_REQUEST_CLI_OPTIONS } from "./await_effect.ts";
 import {
-  DowntimeMeter,
-  findUnitByName,
-  type ServiceEndpoint,
+  findResourceUnitByName,
+  LongestServiceOutageMeter,
+  type ServiceAddressAndPort,
   serviceEndpointOf,
 } from "./client_watch.ts";
 import {
@@ -30,8 +30,8 @@ import {
   printCommandFailure,
 } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
-import { formatElapsed } from "../format.ts";
-import type { World } from "../world.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
+import type { CliIo } from "../world.ts";
 
 /** The client's polling intervals, for TCP connections and for status queries. */
 const PORT_POLL_INTERVAL: Millis = 20;
@@ -91,10 +91,10 @@ export const drillCommand: Command = {
  */
 async function verifiedStatus(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<StatusDocument, CommandFailure>> {
   const status = await fetchDaemonStatus(given, world);
-  if (!status.ok || !supportsReadinessVerification(status.value.snapshot)) return status;
+  if (!status.ok || !daemonCanCheckStandbyReadiness(status.value.snapshot)) return status;
   const verified = await postToDaemon(
     "verify readiness",
     "/control/verify-readiness",
@@ -107,7 +107,7 @@ async function verifiedStatus(
     : verified;
 }
 
-function refused(why: string, world: World): ExitCode {
+function refused(why: string, world: CliIo): ExitCode {
   world.printError(`Cannot complete the failover drill: ${why}`);
   return ExitCode.couldNot;
 }
@@ -160,24 +160,25 @@ async function findService(
   unit: UnitView,
   port: number | null,
   given: ParsedArgs,
-  world: World,
-): Promise<ServiceEndpoint | null> {
+  world: CliIo,
+): Promise<ServiceAddressAndPort | null> {
   const active = await fetchActiveConfig(given, world);
   const config = active.ok ? active.value : null;
-  const service = config && serviceEndpointOf(findUnitByName(unitsOf(config), unit.name), port);
+  const service = config &&
+    serviceEndpointOf(findResourceUnitByName(unitsOf(config), unit.name), port);
   return service !== null && await world.answersOn(service.address, service.port) ? service : null;
 }
 
 interface Rehearsal {
   readonly unit: UnitView;
   readonly home: NodeName;
-  readonly service: ServiceEndpoint | null;
+  readonly service: ServiceAddressAndPort | null;
 }
 
 async function rehearse(
   { unit: { name }, home, service }: Rehearsal,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   { run }: CommandRegistry,
 ): Promise<ExitCode> {
   const where = service === null
@@ -205,12 +206,12 @@ async function rehearse(
    * returns. That keeps the interrupted move from printing anything while the drill moves the
    * resource back.
    */
-  const interruptible: World = {
+  const interruptible: CliIo = {
     ...world,
     pause: (length) => isInterrupted ? new Promise(() => {}) : world.pause(length),
   };
   const measured = async (move: () => Promise<number | null>) => {
-    const watch = new DowntimeMeter(
+    const watch = new LongestServiceOutageMeter(
       isServed,
       service === null ? STATUS_POLL_INTERVAL : PORT_POLL_INTERVAL,
       world,
@@ -239,14 +240,16 @@ async function rehearse(
     const silent = [away, back].find(({ isAnswered }) => !isAnswered);
     if (silent !== undefined) {
       return refused(
-        `${name} started but did not respond to the client for ${formatElapsed(silent.missed)}`,
+        `${name} started but did not respond to the client for ${
+          formatDurationAsMsOrSeconds(silent.missed)
+        }`,
         world,
       );
     }
     world.print(
       `Drill passed: ${name} ran on another node and is back on ${home}. Downtime: ` +
-        `${formatElapsed(away.missed)} during failover, ${
-          formatElapsed(back.missed)
+        `${formatDurationAsMsOrSeconds(away.missed)} during failover, ${
+          formatDurationAsMsOrSeconds(back.missed)
         } during failback`,
     );
     return ExitCode.done;

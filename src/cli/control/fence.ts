@@ -9,7 +9,7 @@ import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.t
 import { fetchDaemonStatus, postToDaemon, printCommandFailure } from "../daemon_client.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
-  defineStatusBasedCommandRunner,
+  commandRunnerFetchingStatusFirst,
   parseTimeoutOption,
   sendControlRequestAndAwaitEffect,
 } from "./await_effect.ts";
@@ -23,7 +23,7 @@ import {
 import { jsonLines } from "../format.ts";
 import { testFenceDevice } from "./fence_trial.ts";
 import { overrideQuorum } from "./override_quorum.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export const fenceCommand: Command = {
   name: "fence",
@@ -93,7 +93,7 @@ export const fenceCommand: Command = {
   },
 };
 
-async function list(node: string | null, given: ParsedArgs, world: World): Promise<ExitCode> {
+async function list(node: string | null, given: ParsedArgs, world: CliIo): Promise<ExitCode> {
   const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return printCommandFailure(document.problem, world);
   const { nodes } = document.value.snapshot;
@@ -117,12 +117,12 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
   return ExitCode.done;
 }
 
-async function order(node: NodeName, given: ParsedArgs, world: World): Promise<number> {
+async function order(node: NodeName, given: ParsedArgs, world: CliIo): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION_SCHEMA, action)) {
     return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
   }
-  return await defineStatusBasedCommandRunner((_, before) => {
+  return await commandRunnerFetchingStatusFirst((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
@@ -146,7 +146,7 @@ async function order(node: NodeName, given: ParsedArgs, world: World): Promise<n
 async function confirm(
   nodes: readonly NodeName[],
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<number> {
   if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
   const before = await fetchDaemonStatus(given, world);

@@ -2,7 +2,7 @@
 import type { TextLines } from "../../base/mod.ts";
 import {
   compareEpochs,
-  describeFenceConflict,
+  describeWrongNodeFencingRisk,
   type DispatchedActionId,
   type FenceAction,
   type FenceAgentRef,
@@ -21,7 +21,7 @@ import {
   FAILED_BECAUSE_RESOURCE_REMOVED,
   WAITING_FOR_REQUEST_PROPAGATION,
 } from "./await_effect.ts";
-import { formatElapsed } from "../format.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
 
 /**
  * True if the device has a fence agent that hb can call, which manual and watchdog devices lack.
@@ -71,7 +71,7 @@ function whyNotCalled(node: NodeName, { snapshot }: StatusDocument): string {
     .find(({ target }) => target === node);
   return conflict === undefined
     ? `no fence device could be called; check hb fence list ${node}`
-    : describeFenceConflict(conflict);
+    : describeWrongNodeFencingRisk(conflict);
 }
 
 /** Returns the most recent fencing attempt that the DC dispatched for the node. */
@@ -102,7 +102,7 @@ export function formatFenceConfirmWarning(node: NodeName, document: StatusDocume
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   const heardAgo = view?.heardAgo ?? null;
-  const last = heardAgo === null ? "never" : `${formatElapsed(heardAgo)} ago`;
+  const last = heardAgo === null ? "never" : `${formatDurationAsMsOrSeconds(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
     upNodeNames(snapshot).has(node)
       ? nodesWithAnyResourceActive(unit, snapshot).includes(node)

@@ -15,7 +15,7 @@ import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { hasCallableFenceAgent } from "./fence_effect.ts";
 import { formatAlignedTable } from "../help/help.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 interface Row {
   readonly step: string;
@@ -24,7 +24,7 @@ interface Row {
   readonly wrong: boolean;
 }
 
-export async function testFenceDevice(name: string, file: string, world: World): Promise<ExitCode> {
+export async function testFenceDevice(name: string, file: string, world: CliIo): Promise<ExitCode> {
   const config = await readAndParseConfigFile(file, world);
   if (!config.ok) return printCommandFailure(config.problem, world);
   const { devices } = config.value.fencing;
@@ -60,7 +60,7 @@ export async function testFenceDevice(name: string, file: string, world: World):
  */
 async function checkMetadata(
   { agent, timeout }: FenceDeviceConfig,
-  world: World,
+  world: CliIo,
 ): Promise<readonly Row[]> {
   if (agent.kind !== "fence") return [];
   const start = world.now();
@@ -93,7 +93,7 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceAgentOperation[]
 async function runStep(
   operation: FenceAgentOperation,
   config: ClusterConfig,
-  world: World,
+  world: CliIo,
 ): Promise<Row> {
   const start = world.now();
   const { action, device, target } = operation;

@@ -10,13 +10,13 @@ import {
 import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
+  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
-  defineStatusBasedCommandRunner,
   FAILED_BECAUSE_RESOURCE_REMOVED,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
-import { describeNewResourceLocation, groupMembersSuffix } from "../format.ts";
+import { describeNewResourceLocation, formatGroupMembersInParentheses } from "../format.ts";
 import { describeFailedStop } from "../target.ts";
 
 export const moveCommand: Command = {
@@ -29,12 +29,12 @@ export const moveCommand: Command = {
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
   options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: defineStatusBasedCommandRunner((given, before) => {
+  run: commandRunnerFetchingStatusFirst((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : firstActiveNodeOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {
-      const text = `${unit.name} already runs on ${node}${groupMembersSuffix(unit)}`;
+      const text = `${unit.name} already runs on ${node}${formatGroupMembersInParentheses(unit)}`;
       return { what: `move ${unit.name}`, code: ExitCode.done, text };
     }
     const name = unit?.name ?? resource;

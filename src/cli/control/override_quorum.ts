@@ -15,14 +15,14 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { trackFenceConfirmProgress } from "./fence_effect.ts";
-import { formatElapsed } from "../format.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
 import { hasTargetRoleStopped, startRequestProgressOf } from "./start_stop.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export async function overrideQuorum(
   nodes: readonly NodeName[],
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   if (parseTimeoutOption(given, world) === null) return ExitCode.usage;
   const before = await fetchDaemonStatus(given, world);
@@ -41,7 +41,9 @@ export async function overrideQuorum(
   }
   if (overrideDelay !== undefined) {
     world.print(
-      `hb has just started; listening for heartbeats for ${formatElapsed(overrideDelay)}`,
+      `hb has just started; listening for heartbeats for ${
+        formatDurationAsMsOrSeconds(overrideDelay)
+      }`,
     );
     await world.pause(overrideDelay);
   }

@@ -64,7 +64,7 @@ const SETTLE_TIME: Millis = 500;
  * Detects that the cluster has no more running or planned actions for the named resources, whether
  * or not the actions succeeded.
  */
-export class ClusterIdleDetector {
+export class ResourceActionsIdleDetector {
   #busyAt: Millis;
   #checkedAt: Millis;
 

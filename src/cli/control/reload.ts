@@ -12,7 +12,7 @@ import type { Command } from "../command.ts";
 import { fetchActiveConfig } from "../config_file.ts";
 import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { formatElapsed } from "../format.ts";
+import { formatDurationAsMsOrSeconds } from "../format.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
 
 export const reloadCommand: Command = {
@@ -71,7 +71,9 @@ export const reloadCommand: Command = {
     if (verdict !== "done") {
       return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
     }
-    world.print(`${name} was reloaded on ${madeBy} after ${formatElapsed(world.now() - start)}`);
+    world.print(
+      `${name} was reloaded on ${madeBy} after ${formatDurationAsMsOrSeconds(world.now() - start)}`,
+    );
     if (others.length > 0) {
       world.print(`It runs on ${joinWithAnd(others)} too; run hb reload there`);
     }

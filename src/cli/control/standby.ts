@@ -16,10 +16,10 @@ import { printUsageError } from "../exit_code.ts";
 import { FORCE_MOVE_OPTION, forceMoveRequestField } from "./force_move.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
+  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
-  defineStatusBasedCommandRunner,
+  progressIfResourceStateUnknown,
   WAITING_FOR_REQUEST_PROPAGATION,
-  waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import {
   parseSettingLifetimeOption,
@@ -27,7 +27,7 @@ import {
   settingLifetimeRequestField,
   withSettingExpiryMessage,
 } from "./for_option.ts";
-import { describeNewResourceLocation, groupMembersSuffix } from "../format.ts";
+import { describeNewResourceLocation, formatGroupMembersInParentheses } from "../format.ts";
 
 export const standbyCommand: Command = {
   name: "standby",
@@ -42,7 +42,7 @@ export const standbyCommand: Command = {
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
   options: [SETTING_LIFETIME_OPTION, FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: defineStatusBasedCommandRunner((given, before, world) => {
+  run: commandRunnerFetchingStatusFirst((given, before, world) => {
     const node = nodeOf(given, before);
     const lasts = parseSettingLifetimeOption(given);
     if (!lasts.ok) return printUsageError("standby", lasts.problem, world);
@@ -74,7 +74,7 @@ export const onlineCommand: Command = {
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: defineStatusBasedCommandRunner((given, before) => {
+  run: commandRunnerFetchingStatusFirst((given, before) => {
     const node = nodeOf(given, before);
     return {
       what: `set ${node} online`,
@@ -115,7 +115,9 @@ function judgeStandby(
   const left = here.filter((unit) => !alone.includes(unit));
   if (left.length > 0) {
     const stuck = left.find(({ blocked }) => blocked !== null)?.blocked;
-    const names = left.map((unit) => `${unit.name}${groupMembersSuffix(unit)}`).join(", ");
+    const names = left.map((unit) => `${unit.name}${formatGroupMembersInParentheses(unit)}`).join(
+      ", ",
+    );
     return { kind: "waiting", what: `${names} still on ${node}${stuck ? `: ${stuck}` : ""}` };
   }
   const visible = describeMissingQuorum(snapshot) === null ? snapshot.units : [];
@@ -125,7 +127,7 @@ function judgeStandby(
   if (late !== undefined) {
     return { kind: "waiting", what: `${late.unit.name} has not started on another node yet` };
   }
-  const unknown = waitingIfResourceStateUnknown(
+  const unknown = progressIfResourceStateUnknown(
     snapshot.units.flatMap((unit) => unit.resources),
     document,
     node,

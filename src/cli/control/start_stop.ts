@@ -9,11 +9,11 @@ import type { Command } from "../command.ts";
 import {
   AWAIT_REQUEST_CLI_OPTIONS,
   buildResourceControlRequest,
+  commandRunnerFetchingStatusFirst,
   type ControlRequestProgress,
-  defineStatusBasedCommandRunner,
   FAILED_BECAUSE_RESOURCE_REMOVED,
+  progressIfResourceStateUnknown,
   WAITING_FOR_REQUEST_PROPAGATION,
-  waitingIfResourceStateUnknown,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import {
@@ -35,7 +35,7 @@ export const stopCommand: Command = {
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => ({
+  run: commandRunnerFetchingStatusFirst(({ operands: [name = ""] }, before) => ({
     ...buildResourceControlRequest(name, "stop"),
     asked: `stop requested for ${name}`,
     affects: [name],
@@ -51,7 +51,7 @@ export const startCommand: Command = {
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => {
+  run: commandRunnerFetchingStatusFirst(({ operands: [name = ""] }, before) => {
     const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -82,7 +82,7 @@ export const restartCommand: Command = {
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: defineStatusBasedCommandRunner(({ operands: [name = ""] }, before) => {
+  run: commandRunnerFetchingStatusFirst(({ operands: [name = ""] }, before) => {
     const target = resolveResourceOperand(name, before);
     if (
       target !== null && !hasTargetRoleStopped(target) &&
@@ -117,7 +117,7 @@ function judgeStop(
   const places = possiblyActiveNodesOf(target, document.snapshot);
   if (places.length === 0) {
     const besides = otherNewlyStoppedUnits(target, before, document);
-    return waitingIfResourceStateUnknown(target.resources, document) ?? {
+    return progressIfResourceStateUnknown(target.resources, document) ?? {
       kind: "done",
       text: `${name} is stopped${formatResourceListSuffix(target)}`,
       more: besides.length === 0 ? [] : [`also stopped: ${besides.join(", ")}`],

@@ -3,12 +3,12 @@
  * during failovers.
  */
 import {
+  DemoLab,
   DemoLabError,
   explainWhyHostCannotRunDemo,
-  type HbCommandLine,
-  type HttpProbe,
-  Lab,
+  type HbExecutableArgv,
   labClusterToml,
+  type LabHttpPoller,
   labNow,
   runLabChildProgram,
   sleepMillis,
@@ -55,7 +55,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
     return ExitCode.couldNot;
   }
   const hb = hbCommand();
-  let lab: Lab | null = null;
+  let lab: DemoLab | null = null;
   // Catch SIGINT and SIGTERM to shut down the demo cluster in order. If this process is killed
   // instead, the process that owns the cluster's namespaces cleans up.
   const interrupted = Promise.withResolvers<"interrupted">();
@@ -65,7 +65,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
     const screen = new DemoScreen(6);
     introduce(screen);
     const began = labNow();
-    lab = await Lab.open({ hb, nodes: 2 });
+    lab = await DemoLab.open({ hb, nodes: 2 });
     const ended = await Promise.race([show(lab, screen, began), interrupted.promise]);
     if (ended === "interrupted") return ExitCode.couldNot;
     if (isKept) await keepDemoRunning(lab, screen, ADDRESS, interrupted.promise);
@@ -84,7 +84,7 @@ async function runDemo(isKept: boolean): Promise<ExitCode> {
 }
 
 /** Returns the command that runs this hb again: the executable, or Deno with the sources. */
-function hbCommand(): HbCommandLine {
+function hbCommand(): HbExecutableArgv {
   if (BUILD.commit !== "source") return [Deno.execPath()];
   const root = new URL("../../../", import.meta.url).pathname;
   return [
@@ -115,7 +115,7 @@ interface Measured {
   readonly gap: number;
 }
 
-async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> {
+async function show(lab: DemoLab, screen: DemoScreen, began: number): Promise<void> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const measured: Measured[] = [];
 
@@ -198,7 +198,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
  */
 async function watch(
   screen: DemoScreen,
-  probe: HttpProbe,
+  probe: LabHttpPoller,
   what: string,
   event: () => Promise<void>,
 ): Promise<Measured> {

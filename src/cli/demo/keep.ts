@@ -1,5 +1,5 @@
 /** `hb demo --keep`: leaves the cluster running so that the user can explore it. */
-import { type Lab, type LabNode, PortForwarder } from "./lab/mod.ts";
+import { type DemoLab, type LabNode, PortForwarder } from "./lab/mod.ts";
 import { boldText, type DemoScreen, dimText } from "./screen.ts";
 
 /**
@@ -10,7 +10,7 @@ const FIRST_PORT = 7700;
 
 /** Prints the URLs and some commands to try, then waits for Ctrl-C. */
 export async function keepDemoRunning(
-  lab: Lab,
+  lab: DemoLab,
   screen: DemoScreen,
   address: string,
   interrupted: Promise<unknown>,
@@ -46,7 +46,7 @@ export async function keepDemoRunning(
 /**
  * Forwards a local port to the status page, which the daemon serves on the node's own 127.0.0.1.
  */
-function statusOf(lab: Lab, node: LabNode, index: number): PortForwarder {
+function statusOf(lab: DemoLab, node: LabNode, index: number): PortForwarder {
   return new PortForwarder(
     node.space,
     lab.hb,

@@ -1,7 +1,7 @@
 /**
  * The demo's terminal output: numbered steps, and a bar that shows the client's recent responses.
  */
-import type { HttpPollResponse } from "./lab/mod.ts";
+import type { HttpPollSample } from "./lab/mod.ts";
 
 /** The milliseconds that one character represents in the bar chart of the client's responses. */
 const MARK = 50;
@@ -49,7 +49,7 @@ export class DemoScreen {
    * Prints a bar that shows which node responded to the client during the three seconds before
    * `to`.
    */
-  strip(answers: readonly HttpPollResponse[], to: number): void {
+  strip(answers: readonly HttpPollSample[], to: number): void {
     this.print(indent(strip(answers, to)));
   }
 
@@ -57,7 +57,7 @@ export class DemoScreen {
    * Keeps redrawing the bar chart of the client's responses until `stop` is called. Does nothing
    * unless the output is a color terminal.
    */
-  live(answers: () => readonly HttpPollResponse[], now: () => number): { stop(): void } {
+  live(answers: () => readonly HttpPollSample[], now: () => number): { stop(): void } {
     if (!colourful) return { stop: () => {} };
     const draw = () =>
       Deno.stdout.writeSync(new TextEncoder().encode(`\r${indent(strip(answers(), now()))}`));
@@ -78,7 +78,7 @@ const indent = (text: string): string =>
  * Renders `n1 ████████····████ n2`: the first and last responding node, and a dot for each interval
  * without a response.
  */
-function strip(answers: readonly HttpPollResponse[], to: number): string {
+function strip(answers: readonly HttpPollSample[], to: number): string {
   const from = to - MARK * MARKS;
   const cells = Array.from({ length: MARKS }, () => "");
   for (const { at, from: node } of answers) {

@@ -4,7 +4,7 @@ import type { Millis, WallTime } from "../../model/mod.ts";
 import {
   buildClusterEventTimeline,
   type ClusterEventTimeline,
-  EVENTS_PATH,
+  EVENT_HISTORY_URL_PATH,
   formatElapsedTime,
   type LocalEventHistory,
   mergeRecentHistoryLines,
@@ -19,7 +19,7 @@ import {
   readStoredEvents,
   STATE_DIR_OPTION,
 } from "./event_file.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export const EVENT_TIMELINE_OPTIONS: readonly CommandOption[] = [
   { name: "local", help: "Use only the events of this node" },
@@ -42,11 +42,11 @@ const NOTABLE_OFFSET: Millis = 500;
  */
 export async function readClusterEventTimeline(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<ClusterEventTimeline, string>> {
   const own = given.values.has("state") ? null : await fetchDaemonJson<LocalEventHistory>(
     "query the daemon's events",
-    EVENTS_PATH,
+    EVENT_HISTORY_URL_PATH,
     given,
     world,
   );
@@ -81,7 +81,7 @@ export async function readClusterEventTimeline(
         const what = `include the events of ${node}`;
         const peer = await fetchDaemonJson<PeerEventHistory>(
           what,
-          `${EVENTS_PATH}/${node}`,
+          `${EVENT_HISTORY_URL_PATH}/${node}`,
           given,
           world,
         );
@@ -98,7 +98,7 @@ export async function readClusterEventTimeline(
 export function warnOfTimelineGaps(
   { sources, missing }: ClusterEventTimeline,
   since: WallTime,
-  world: World,
+  world: CliIo,
 ): void {
   for (const { problem } of missing) world.printError(problem);
   for (const source of sources) {

@@ -13,17 +13,17 @@ import {
   type ResourceReport,
 } from "../../model/mod.ts";
 import {
-  currentSchedulerInput,
   initialScheduleInput,
   type SchedulerInput,
-  type SimulatedEvent,
+  schedulerInputOfCurrentState,
+  type SimulatedNodeOrFailureEvent,
   withSimulatedEvents,
 } from "../../engine/scheduler/mod.ts";
-import { simulateHbCluster, type Simulation } from "../../views/simulation/mod.ts";
+import { type SimulatedTransition, simulateHbCluster } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { readAndParseConfigFile } from "../config_file.ts";
 import type { CommandFailure } from "../daemon_client.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 type NodeView = StatusDocument["snapshot"]["nodes"][number];
 
@@ -31,13 +31,16 @@ type NodeView = StatusDocument["snapshot"]["nodes"][number];
 export interface SimulatedCluster {
   readonly input: SchedulerInput;
   /** Simulates the cluster after `changes`, which must refer to existing nodes and resources. */
-  readonly simulate: (changes: readonly SimulatedEvent[], explain: boolean) => Simulation;
+  readonly simulate: (
+    changes: readonly SimulatedNodeOrFailureEvent[],
+    explain: boolean,
+  ) => SimulatedTransition;
 }
 
 export function simulatedClusterFromState(picture: ClusterState): SimulatedCluster {
   const known = initialScheduleInput(picture);
   return {
-    input: currentSchedulerInput(known),
+    input: schedulerInputOfCurrentState(known),
     simulate: (changes) => simulateHbCluster(withSimulatedEvents(known, changes)),
   };
 }
@@ -49,7 +52,7 @@ export function simulatedClusterFromState(picture: ClusterState): SimulatedClust
 export async function readSimulatedCluster(
   file: string,
   document: StatusDocument | null,
-  world: World,
+  world: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const config = await readAndParseConfigFile(file, world);
   return config.ok

@@ -7,7 +7,7 @@ import { ok, type Result } from "../../base/mod.ts";
 import { asNodeName, formatLocalTime, type NodeName, type WallTime } from "../../model/mod.ts";
 import { type ParsedHistoryFileEvent, parseEventHistoryLines } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /**
  * The size limit in MiB for reading history.jsonl or history.jsonl.old. It is slightly above the
@@ -27,7 +27,7 @@ export const STATE_DIR_OPTION: CommandOption = {
  */
 export async function readStoredEvents(
   { values }: ParsedArgs,
-  world: World,
+  world: CliIo,
   daemonState?: string,
 ): Promise<Result<readonly ParsedHistoryFileEvent[], string>> {
   // $STATE_DIRECTORY may list several directories, separated by colons. Use the first one, as the
@@ -48,7 +48,7 @@ export async function readStoredEvents(
 /** Returns the node that recorded the events. Its name can differ from the host name. */
 export const nodeThatRecordedEvents = (
   events: readonly ParsedHistoryFileEvent[],
-  world: World,
+  world: CliIo,
 ): NodeName => events.at(-1)?.node ?? asNodeName(world.hostname());
 
 /**

@@ -2,7 +2,7 @@
  * `hb explain`: shows why a resource is placed on its node, and what must change for it to run on
  * another.
  */
-import { formatScore, type Role } from "../../model/mod.ts";
+import { formatScore, type ResourceRole } from "../../model/mod.ts";
 import {
   explainPlacement as explainResource,
   type NodePlacementAssessment,
@@ -77,7 +77,7 @@ const linesOf = (one: PlacementExplanation): readonly string[] => [
   ),
 ];
 
-const roleText = (role: Role): string => role === "unknown" ? "not probed yet" : role;
+const roleText = (role: ResourceRole): string => role === "unknown" ? "not probed yet" : role;
 
 const nowText = ({ role, runsOn }: PlacementExplanation): string =>
   runsOn.length === 0 ? roleText(role) : `${roleText(role)} on ${runsOn.join(", ")}`;

@@ -13,7 +13,7 @@ import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from ".
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatAlignedTable } from "../help/help.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export const failcountCommand: Command = {
   name: "failcount",
@@ -39,7 +39,7 @@ export const failcountCommand: Command = {
   },
 };
 
-function show(document: StatusDocument, given: ParsedArgs, world: World): number {
+function show(document: StatusDocument, given: ParsedArgs, world: CliIo): number {
   const { snapshot } = document;
   const [name = null] = given.operands;
   const node = given.values.get("node") ?? null;

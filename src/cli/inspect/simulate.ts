@@ -9,7 +9,7 @@ import {
   describeOrderingCycle,
   renderSimulationLines,
 } from "../../views/simulation/mod.ts";
-import { AGAINST_RUNNING_KEYWORD } from "../check/against.ts";
+import { AGAINST_ACTIVE_CONFIG_OPTION_VALUE } from "../check/against.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { CONTROL_SOCKET_OPTION, fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
@@ -19,14 +19,14 @@ import {
   SIMULATED_EVENT_OPTIONS,
   SIMULATION_SOURCE_OPTIONS,
 } from "./simulation_source.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 export const simulateCommand: Command = {
   name: "simulate",
-  operands: `[FILE|${AGAINST_RUNNING_KEYWORD}]`,
+  operands: `[FILE|${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}]`,
   summary: "Simulate the cluster's next actions and the resulting state",
   details:
-    `FILE is a cluster.toml. Specify "${AGAINST_RUNNING_KEYWORD}" to read the live cluster state from the\n` +
+    `FILE is a cluster.toml. Specify "${AGAINST_ACTIVE_CONFIG_OPTION_VALUE}" to read the live cluster state from the\n` +
     "local daemon, or --cib to read a Pacemaker CIB. The simulation does not change the\n" +
     "cluster. The output has the format of crm_simulate -S.",
   examples: [
@@ -43,7 +43,9 @@ export const simulateCommand: Command = {
   ],
   run: async (given, world) => {
     const [file] = given.operands;
-    const cluster = file === undefined ? null : { file, running: file === AGAINST_RUNNING_KEYWORD };
+    const cluster = file === undefined
+      ? null
+      : { file, running: file === AGAINST_ACTIVE_CONFIG_OPTION_VALUE };
     const source = await prepareSimulation(given, withRunning(given, world), cluster);
     if (!source.ok) return printCommandFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
@@ -68,10 +70,10 @@ export const simulateCommand: Command = {
  * Returns a copy of `world`, the CLI's I/O interface, with a changed `readFile`. Reading the file
  * name "running" returns the daemon's active configuration.
  */
-const withRunning = (given: ParsedArgs, world: World): World => ({
+const withRunning = (given: ParsedArgs, world: CliIo): CliIo => ({
   ...world,
   readFile: async (path, largest) => {
-    if (path !== AGAINST_RUNNING_KEYWORD) return await world.readFile(path, largest);
+    if (path !== AGAINST_ACTIVE_CONFIG_OPTION_VALUE) return await world.readFile(path, largest);
     const text = await fetchConfigText(given, world);
     return text.ok ? ok(text.value) : refuse(text.problem.text);
   },

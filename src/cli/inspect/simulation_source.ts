@@ -5,10 +5,10 @@ import { stripInstanceSuffix } from "../../model/mod.ts";
 import type {
   ResourceStateOnNode,
   SchedulerInput,
-  SimulatedEvent,
+  SimulatedNodeOrFailureEvent,
   WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { simulatePacemakerCluster, type Simulation } from "../../views/simulation/mod.ts";
+import { type SimulatedTransition, simulatePacemakerCluster } from "../../views/simulation/mod.ts";
 import {
   readSimulatedCluster,
   type SimulatedCluster,
@@ -23,7 +23,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { parseSavedStatusJson } from "./state_file.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /** The options that select the cluster state to simulate. */
 export const SIMULATION_SOURCE_OPTIONS: readonly CommandOption[] = [
@@ -68,7 +68,7 @@ export interface PreparedSimulation {
    * Runs the simulation. If `explain` is true, it also records which constraints and settings
    * contribute to each score.
    */
-  readonly simulate: (explain: boolean) => Simulation;
+  readonly simulate: (explain: boolean) => SimulatedTransition;
   /**
    * A line for the output that states which time the simulation assumes. Null if it assumes the
    * current time.
@@ -82,7 +82,7 @@ export interface PreparedSimulation {
  */
 export async function prepareSimulation(
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
   cluster: SimulationConfigSource | null,
 ): Promise<Result<PreparedSimulation, CommandFailure<TextLines>>> {
   const at = given.values.get("at");
@@ -120,7 +120,7 @@ export interface SimulationConfigSource {
 async function readOwn(
   { file, running }: SimulationConfigSource,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<PreparedSimulation, CommandFailure<TextLines>>> {
   const cluster = running && !given.values.has("state")
     ? await fetchCluster(file, given, world)
@@ -138,7 +138,7 @@ async function readOwn(
 async function fetchCluster(
   file: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const picture = await fetchPlannerClusterState(given, world);
   if (!picture.ok) return picture;
@@ -155,7 +155,7 @@ async function fetchCluster(
 async function readSavedCluster(
   file: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const state = given.values.get("state");
   const text = state === undefined
@@ -220,7 +220,7 @@ function suppose(
   { input, simulate }: SimulatedCluster,
   given: ParsedArgs,
 ): Result<PreparedSimulation["simulate"], CommandFailure<TextLines>> {
-  const changes: SimulatedEvent[] = [];
+  const changes: SimulatedNodeOrFailureEvent[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {
       const problem = unknownNodeError(input, node);

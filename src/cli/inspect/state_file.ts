@@ -1,7 +1,7 @@
 /** Validates saved output of `hb status --json` before a simulation uses it. */
 import * as v from "valibot";
 import {
-  HISTORY_ENTRY_SCHEMA,
+  OPERATION_HISTORY_ENTRY_SCHEMA,
   RESOURCE_BAN_SCHEMA,
   RESOURCE_REPORT_SCHEMA,
   RUNTIME_RESOURCE_OVERRIDES_SCHEMA,
@@ -20,7 +20,7 @@ export function parseSavedStatusJson(json: string): StatusDocument | null {
 }
 
 const { state, promoted, busy, failcount } = RESOURCE_REPORT_SCHEMA.entries;
-const { action, interval, wall, status, took } = HISTORY_ENTRY_SCHEMA.entries;
+const { action, interval, wall, status, took } = OPERATION_HISTORY_ENTRY_SCHEMA.entries;
 const operation = { action, interval, wall };
 
 const onNode = v.object({

@@ -5,7 +5,7 @@ import {
   nagiosResultOf,
   RECHECK_FAILOVER_STATUS_URL_PATH,
   renderStatusText,
-  type StatusDisplayFlags,
+  type StatusContentCliFlags,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import {
@@ -18,7 +18,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /** The refresh interval of `--watch`, in milliseconds. */
 const REFRESH = 1000;
@@ -62,7 +62,7 @@ export const statusCommand: Command = {
   },
 };
 
-async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
+async function showScreen(given: ParsedArgs, world: CliIo): Promise<ExitCode> {
   const document = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
   if (!document.ok) {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
@@ -76,7 +76,7 @@ async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
  * Shows the last status that the daemon saved, if the daemon is not running. A notice with the age
  * of that status comes first, because the cluster may have changed since.
  */
-async function showLast(given: ParsedArgs, world: World): Promise<void> {
+async function showLast(given: ParsedArgs, world: CliIo): Promise<void> {
   const text = await world.readFile(
     controlSocketPath(given, world).replace(/[^/]*$/, "status.json"),
   );
@@ -90,7 +90,7 @@ async function showLast(given: ParsedArgs, world: World): Promise<void> {
   world.draw(renderStatusText(last, flagsOf(given), { colour: world.colour }));
 }
 
-async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
+async function showJson(given: ParsedArgs, world: CliIo): Promise<ExitCode> {
   const body = await fetchDaemonText(RECHECK_FAILOVER_STATUS_URL_PATH, given, world);
   if (!body.ok) return printCommandFailure(body.problem, world);
   world.print(jsonLines(JSON.parse(body.value)));
@@ -101,7 +101,7 @@ async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
  * Prints exactly one Nagios line, even on an error, because a monitoring system accepts no other
  * output.
  */
-async function showNagios(given: ParsedArgs, world: World): Promise<number> {
+async function showNagios(given: ParsedArgs, world: CliIo): Promise<number> {
   const document = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
   const { code, line } = document.ok
     ? nagiosResultOf(document.value)
@@ -110,7 +110,7 @@ async function showNagios(given: ParsedArgs, world: World): Promise<number> {
   return code;
 }
 
-const flagsOf = ({ flags }: ParsedArgs): StatusDisplayFlags => ({
+const flagsOf = ({ flags }: ParsedArgs): StatusContentCliFlags => ({
   attributes: flags.has("attributes"),
   failcounts: flags.has("failcounts"),
   inactive: flags.has("inactive"),

@@ -4,10 +4,10 @@
  * administrator's runtime rules.
  */
 import {
-  FIREWALL_RULE_SETS,
+  firewallCmdPortArguments,
+  FIREWALLD_RULE_SET_NAMES,
   type FirewalldRules,
-  firewallPortOptions,
-  type FirewallRuleSet,
+  type FirewalldRuleSetName,
   firewallRuleSetsBlockingPort,
   type FirewallZonePort,
   heartbeatFirewallPorts,
@@ -16,8 +16,12 @@ import {
 import { readFirewalldRulesLazily, runFirewallCmdLazily } from "../../host/mod.ts";
 import { asNodeName } from "../../model/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import { type InstallJob, type InstallStepError, printAndRecordInstallChange } from "./job.ts";
-import type { World } from "../world.ts";
+import {
+  type HbInstallContext,
+  type InstallStepErrorOrNull,
+  printAndRecordInstallChange,
+} from "./job.ts";
+import type { CliIo } from "../world.ts";
 
 const DEFAULT_PORT = 694;
 
@@ -29,14 +33,16 @@ const RECORD = "/etc/hb/firewall-ports";
 
 const describe = ({ zone, port }: FirewallZonePort): string => `${port}/udp in zone ${zone}`;
 
-export async function openHeartbeatPortsInFirewall(job: InstallJob): Promise<InstallStepError> {
+export async function openHeartbeatPortsInFirewall(
+  job: HbInstallContext,
+): Promise<InstallStepErrorOrNull> {
   const firewall = await readFirewalldRulesLazily(job.world, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
   for (const [name, needed] of new Map(ports.map((port) => [describe(port), port]))) {
     const closed = firewallRuleSetsBlockingPort(firewall.value, needed);
-    const problem = await change(job, closed, firewallPortOptions("add", needed)) ??
+    const problem = await change(job, closed, firewallCmdPortArguments("add", needed)) ??
       (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
     if (problem !== null) return problem;
     if (closed.length === 0) job.world.print(`already open: firewalld: ${name}`);
@@ -51,7 +57,7 @@ export async function openHeartbeatPortsInFirewall(job: InstallJob): Promise<Ins
  */
 async function neededPorts(
   firewall: FirewalldRules,
-  { world, changed }: InstallJob,
+  { world, changed }: HbInstallContext,
 ): Promise<readonly FirewallZonePort[]> {
   const text = changed.includes(DEFAULT_CONFIG_PATH)
     ? null
@@ -63,7 +69,9 @@ async function neededPorts(
     : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
 }
 
-export async function closeFirewall(job: InstallJob): Promise<InstallStepError> {
+export async function closeHeartbeatPortsInFirewall(
+  job: HbInstallContext,
+): Promise<InstallStepErrorOrNull> {
   const { world, isTrial } = job;
   const [firewall, opened] = [
     await readFirewalldRulesLazily(world, "udp"),
@@ -74,10 +82,13 @@ export async function closeFirewall(job: InstallJob): Promise<InstallStepError> 
     return null;
   }
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
-  for (const scope of FIREWALL_RULE_SETS) {
+  for (const scope of FIREWALLD_RULE_SET_NAMES) {
     for (const { name, services } of firewall.value[scope]) {
       const rules = opened.filter(({ zone }) => zone === name)
-        .map((port) => ({ what: describe(port), options: firewallPortOptions("remove", port) }));
+        .map((port) => ({
+          what: describe(port),
+          options: firewallCmdPortArguments("remove", port),
+        }));
       if (services.includes("hb")) {
         const options = [`--zone=${name}`, "--remove-service=hb"];
         rules.push({ what: `service hb in zone ${name}`, options });
@@ -94,10 +105,10 @@ export async function closeFirewall(job: InstallJob): Promise<InstallStepError> 
 }
 
 async function change(
-  { world, isTrial }: InstallJob,
-  scopes: readonly FirewallRuleSet[],
+  { world, isTrial }: HbInstallContext,
+  scopes: readonly FirewalldRuleSetName[],
   options: readonly string[],
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   for (const scope of isTrial ? [] : scopes) {
     const changed = await runFirewallCmdLazily(world, scope, ...options);
     if (!changed.ok) return `Cannot change the firewall: ${changed.problem}`;
@@ -105,13 +116,13 @@ async function change(
   return null;
 }
 
-async function recordedPorts(world: World): Promise<readonly FirewallZonePort[]> {
+async function recordedPorts(world: CliIo): Promise<readonly FirewallZonePort[]> {
   const text = await world.readFile(RECORD);
   const lines = text.ok ? [...text.value.matchAll(/^([^#\s]+) (\d+)$/gm)] : [];
   return lines.map(([, zone = "", port]) => ({ zone, port: Number(port) }));
 }
 
-async function record(added: FirewallZonePort, world: World): Promise<InstallStepError> {
+async function record(added: FirewallZonePort, world: CliIo): Promise<InstallStepErrorOrNull> {
   const lines = [...await recordedPorts(world), added].map(({ zone, port }) => `${zone} ${port}\n`);
   const text = ["# hb install --uninstall closes these UDP ports.\n", ...new Set(lines)].join("");
   const problem = await world.putInPlace({ path: RECORD, mode: 0o644, text });

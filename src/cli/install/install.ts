@@ -3,13 +3,13 @@ import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "../../daemon/mod.ts";
 import type { FileToInstall } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { type Command, type CommandRegistry, DEFAULT_CONFIG_PATH } from "../command.ts";
-import { CHECK_FOR_CHANGES_OPTION, ExitCode } from "../exit_code.ts";
-import { closeFirewall, openHeartbeatPortsInFirewall } from "./firewall.ts";
+import { DRY_RUN_WITH_EXIT_STATUS_OPTION, ExitCode } from "../exit_code.ts";
+import { closeHeartbeatPortsInFirewall, openHeartbeatPortsInFirewall } from "./firewall.ts";
 import {
   backUpFile,
-  type InstallJob,
-  installPathExists,
-  type InstallStepError,
+  type HbInstallContext,
+  type InstallStepErrorOrNull,
+  pathExistsOrIsUnreadable,
   printAndRecordInstallChange,
   removeInstalledFile,
 } from "./job.ts";
@@ -17,18 +17,18 @@ import { createCommandSymlinks, removeCommandSymlinks } from "./links.ts";
 import {
   describePackageConflict,
   isHbPackageInstalled,
-  removeExecutableSymlink,
+  removeSymlinkToPackagedHb,
   replaceStandaloneInstall,
 } from "./package.ts";
-import { printDisabledSystemdUnits } from "./units.ts";
+import { printServicesDisabledAtBoot } from "./units.ts";
 import {
   buildAuxiliaryInstallFiles,
   exampleConfigFile,
   INSTALLED_EXECUTABLE,
   RPM_DEB_INSTALL_LAYOUT,
-  STANDALONE_LAYOUT,
+  UNPACKAGED_INSTALL_LAYOUT,
 } from "./installed_files.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
 const GROUP = "haclient";
@@ -57,7 +57,7 @@ export const installCommand: Command = {
   ],
   options: [
     { name: "dry-run", help: "Show the changes without making them" },
-    CHECK_FOR_CHANGES_OPTION,
+    DRY_RUN_WITH_EXIT_STATUS_OPTION,
     { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
     { name: "from-package", help: "Run only the steps that the package's scripts need" },
   ],
@@ -66,10 +66,12 @@ export const installCommand: Command = {
       world.printError("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
-    const layout = await isHbPackageInstalled(world) ? RPM_DEB_INSTALL_LAYOUT : STANDALONE_LAYOUT;
+    const layout = await isHbPackageInstalled(world)
+      ? RPM_DEB_INSTALL_LAYOUT
+      : UNPACKAGED_INSTALL_LAYOUT;
     const isCheck = given.flags.has("check");
     const isTrial = isCheck || given.flags.has("dry-run");
-    const job: InstallJob = { world, layout, isTrial, changed: [], hasChanges: false };
+    const job: HbInstallContext = { world, layout, isTrial, changed: [], hasChanges: false };
     const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
     const problem = await run(job, commands, given.flags.has("uninstall"));
     if (problem === null) return isCheck && job.hasChanges ? ExitCode.wouldChange : ExitCode.done;
@@ -79,10 +81,10 @@ export const installCommand: Command = {
 };
 
 async function runForAdministrator(
-  job: InstallJob,
+  job: HbInstallContext,
   commands: CommandRegistry,
   isRemoval: boolean,
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   const conflict = job.layout === RPM_DEB_INSTALL_LAYOUT
     ? await describePackageConflict(job.world, isRemoval)
     : null;
@@ -94,10 +96,10 @@ async function runForAdministrator(
  * systemd reload, which those scripts do themselves, and opens no firewall port.
  */
 async function runForPackage(
-  job: InstallJob,
+  job: HbInstallContext,
   commands: CommandRegistry,
   isRemoval: boolean,
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   if (job.layout !== RPM_DEB_INSTALL_LAYOUT) {
     return "Cannot use --from-package: the hb package is not installed";
   }
@@ -105,9 +107,9 @@ async function runForPackage(
     // Close the firewall ports last. That step can fail, and the package manager would remove hb
     // anyway, leaving any later step undone.
     const problem = await refuseIfRunning(job) ?? await removeCommandSymlinks(job) ??
-      await removeToolClients(job) ?? await removeExecutableSymlink(job) ??
-      await closeFirewall(job);
-    if (problem === null) await printDisabledSystemdUnits(job.world);
+      await removeToolClients(job) ?? await removeSymlinkToPackagedHb(job) ??
+      await closeHeartbeatPortsInFirewall(job);
+    if (problem === null) await printServicesDisabledAtBoot(job.world);
     return problem;
   }
   const problem = await prepareHost(job, commands);
@@ -117,9 +119,12 @@ async function runForPackage(
   return problem;
 }
 
-async function prepareHost(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
+async function prepareHost(
+  job: HbInstallContext,
+  commands: CommandRegistry,
+): Promise<InstallStepErrorOrNull> {
   const files = await filesOf(job, commands);
-  const example = await installPathExists(DEFAULT_CONFIG_PATH, job.world)
+  const example = await pathExistsOrIsUnreadable(DEFAULT_CONFIG_PATH, job.world)
     ? []
     : [exampleConfigFile(DEFAULT_CONFIG_PATH)];
   const placed = job.layout === RPM_DEB_INSTALL_LAYOUT
@@ -131,7 +136,7 @@ async function prepareHost(job: InstallJob, commands: CommandRegistry): Promise<
   return problem;
 }
 
-async function refuseIfRunning(job: InstallJob): Promise<InstallStepError> {
+async function refuseIfRunning(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
   // Check the output too, because in a chroot systemctl ignores the command and exits with status
   // 0.
@@ -141,7 +146,10 @@ async function refuseIfRunning(job: InstallJob): Promise<InstallStepError> {
   return null;
 }
 
-async function installAll(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
+async function installAll(
+  job: HbInstallContext,
+  commands: CommandRegistry,
+): Promise<InstallStepErrorOrNull> {
   const { world, isTrial } = job;
   const problem = await prepareHost(job, commands) ?? await reloadSystemd(job);
   if (problem !== null) return problem;
@@ -156,11 +164,14 @@ async function installAll(job: InstallJob, commands: CommandRegistry): Promise<I
   return null;
 }
 
-async function uninstallAll(job: InstallJob, commands: CommandRegistry): Promise<InstallStepError> {
+async function uninstallAll(
+  job: HbInstallContext,
+  commands: CommandRegistry,
+): Promise<InstallStepErrorOrNull> {
   const { world } = job;
   // Remove the firewall rules before the files, because firewalld rejects a zone that refers to a
   // service whose definition file is missing.
-  const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ??
+  const closed = await refuseIfRunning(job) ?? await closeHeartbeatPortsInFirewall(job) ??
     await removeCommandSymlinks(job) ??
     await removeToolClients(job);
   if (closed !== null) return closed;
@@ -178,25 +189,25 @@ async function uninstallAll(job: InstallJob, commands: CommandRegistry): Promise
   const problem = await reloadSystemd(job);
   if (problem !== null) return problem;
   world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
-  await printDisabledSystemdUnits(world);
+  await printServicesDisabledAtBoot(world);
   return null;
 }
 
 const filesOf = async (
-  { world }: InstallJob,
+  { world }: HbInstallContext,
   { all }: CommandRegistry,
 ): Promise<readonly FileToInstall[]> =>
   buildAuxiliaryInstallFiles(
-    STANDALONE_LAYOUT,
+    UNPACKAGED_INSTALL_LAYOUT,
     await all(),
     BUILD.version,
     async (directory) => (await world.namesIn(directory)).ok,
   );
 
 async function putFiles(
-  job: InstallJob,
+  job: HbInstallContext,
   files: readonly FileToInstall[],
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   const { world, isTrial, changed } = job;
   for (const file of files) {
     const { path, text } = file;
@@ -217,7 +228,7 @@ async function putFiles(
 }
 
 /** Creates the group haclient, whose members can control hb without being root. */
-async function makeGroup(job: InstallJob): Promise<InstallStepError> {
+async function makeGroup(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   const { world, isTrial } = job;
   const groupExists = (await world.runTool(["getent", "group", GROUP])).status === 0;
   if (!groupExists && !isTrial) {
@@ -235,7 +246,7 @@ async function makeGroup(job: InstallJob): Promise<InstallStepError> {
  * Replaces the symlink by which release 0.2.0 made hb.service require hb-sbd.service, and enables
  * hb-sbd.service instead. Installing the new unit file does not remove that symlink from /etc.
  */
-async function detachSbd(job: InstallJob): Promise<InstallStepError> {
+async function detachSbd(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
   if (!job.isTrial) {
     const { status, output } = await job.world.runTool([
@@ -249,7 +260,9 @@ async function detachSbd(job: InstallJob): Promise<InstallStepError> {
   return await removeInstalledFile(job, SBD_REQUIREMENT);
 }
 
-async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<InstallStepError> {
+async function reloadSystemd(
+  { world, isTrial, changed }: HbInstallContext,
+): Promise<InstallStepErrorOrNull> {
   if (isTrial || !changed.some((path) => path.startsWith("/etc/systemd/"))) return null;
   const { status, output } = await world.runTool(["systemctl", "daemon-reload"]);
   return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
@@ -259,7 +272,7 @@ async function reloadSystemd({ world, isTrial, changed }: InstallJob): Promise<I
  * Removes the scripts through which resource agents call emulated Pacemaker commands. The daemon
  * writes them to this directory if /run is mounted `noexec`.
  */
-async function removeToolClients(job: InstallJob): Promise<InstallStepError> {
+async function removeToolClients(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
   const names = await job.world.namesIn(CRM_COMMANDS_FALLBACK_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
     const path = `${CRM_COMMANDS_FALLBACK_DIRECTORY}/${name}`;
@@ -273,7 +286,7 @@ async function removeToolClients(job: InstallJob): Promise<InstallStepError> {
  * If fapolicyd is running, returns instructions for marking hb as trusted. They apply to every
  * upgrade, because fapolicyd identifies a file by its size and hash.
  */
-async function fapolicydAdvice(world: World): Promise<readonly string[]> {
+async function fapolicydAdvice(world: CliIo): Promise<readonly string[]> {
   if ((await world.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
   const { path } = INSTALLED_EXECUTABLE;
   return [
@@ -285,7 +298,7 @@ async function fapolicydAdvice(world: World): Promise<readonly string[]> {
 
 /** Lists the administrator's remaining steps in order. */
 async function nextSteps(
-  { world, changed }: InstallJob,
+  { world, changed }: HbInstallContext,
   isNew: boolean,
 ): Promise<readonly string[]> {
   const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;

@@ -16,7 +16,7 @@ export interface InstallLayout {
 }
 
 /** The paths to which `hb install` writes if hb is not installed as a package. */
-export const STANDALONE_LAYOUT: InstallLayout = {
+export const UNPACKAGED_INSTALL_LAYOUT: InstallLayout = {
   executable: "/usr/local/bin/hb",
   units: "/etc/systemd/system",
   share: "/usr/local/share",
@@ -41,7 +41,7 @@ export const resourcesTargetUnitPath = ({ units }: InstallLayout): string =>
   `${units}/hb-resources.target`;
 
 export const INSTALLED_EXECUTABLE: FileToInstall = {
-  path: STANDALONE_LAYOUT.executable,
+  path: UNPACKAGED_INSTALL_LAYOUT.executable,
   mode: 0o755,
   text: null,
 };
@@ -72,7 +72,7 @@ export async function buildAuxiliaryInstallFiles(
 ): Promise<readonly FileToInstall[]> {
   const { executable, units, share, firewalld } = layout;
   const relocate = (text: string): string =>
-    text.replaceAll(STANDALONE_LAYOUT.executable, executable);
+    text.replaceAll(UNPACKAGED_INSTALL_LAYOUT.executable, executable);
   const texts: Readonly<Record<string, string>> = {
     [`${units}/hb.service`]: relocate(unit),
     [`${units}/hb@.service`]: relocate(asTemplateUnit(unit)),

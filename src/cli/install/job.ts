@@ -1,9 +1,9 @@
 /** The state and the file operations that the steps of `hb install` share. */
 import type { InstallLayout } from "./installed_files.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-export interface InstallJob {
-  readonly world: World;
+export interface HbInstallContext {
+  readonly world: CliIo;
   readonly layout: InstallLayout;
   /** True for --dry-run and --check. */
   readonly isTrial: boolean;
@@ -17,27 +17,31 @@ export interface InstallJob {
 }
 
 /** The error message of a failed step, or null. */
-export type InstallStepError = string | null;
+export type InstallStepErrorOrNull = string | null;
 
 /**
  * Prints and records a change. Every step calls this for each change that it makes, or would make
  * in a dry run.
  */
-export function printAndRecordInstallChange(job: InstallJob, done: string, what: string): void {
+export function printAndRecordInstallChange(
+  job: HbInstallContext,
+  done: string,
+  what: string,
+): void {
   job.hasChanges = true;
   job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
 /** True if the path exists or cannot be read. */
-export async function installPathExists(path: string, world: World): Promise<boolean> {
+export async function pathExistsOrIsUnreadable(path: string, world: CliIo): Promise<boolean> {
   const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
   return !found.ok || found.value !== "absent";
 }
 
 export async function removeInstalledFile(
-  job: InstallJob,
+  job: HbInstallContext,
   path: string,
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   const problem = job.isTrial ? null : await job.world.removeFile(path);
   if (problem !== null) return `Cannot remove ${path}: ${problem}`;
   job.changed.push(path);
@@ -46,7 +50,7 @@ export async function removeInstalledFile(
 }
 
 /** Backs up a file that an administrator may have changed. */
-export async function backUpFile(path: string, world: World): Promise<InstallStepError> {
+export async function backUpFile(path: string, world: CliIo): Promise<InstallStepErrorOrNull> {
   const old = await world.readFile(path);
   return old.ok
     ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })

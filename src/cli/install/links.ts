@@ -5,9 +5,9 @@
 import { CHILD_PROCESS_PATH_DIRS } from "../../host/mod.ts";
 import { IMITATED_TOOL_NAMES } from "../../interop/tools/mod.ts";
 import {
-  type InstallJob,
-  installPathExists,
-  type InstallStepError,
+  type HbInstallContext,
+  type InstallStepErrorOrNull,
+  pathExistsOrIsUnreadable,
   printAndRecordInstallChange,
   removeInstalledFile,
 } from "./job.ts";
@@ -30,7 +30,7 @@ const NAMES: readonly string[] = [
  * Creates symlinks to hb in /usr/sbin for hb itself and the emulated commands. A failure is only a
  * warning, because /usr may be read-only and the daemon does not need the symlinks.
  */
-export async function createCommandSymlinks(job: InstallJob): Promise<void> {
+export async function createCommandSymlinks(job: HbInstallContext): Promise<void> {
   const { world, isTrial, layout: { executable } } = job;
   const linked: string[] = [];
   const taken: string[] = [];
@@ -52,7 +52,9 @@ export async function createCommandSymlinks(job: InstallJob): Promise<void> {
   if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
-export async function removeCommandSymlinks(job: InstallJob): Promise<InstallStepError> {
+export async function removeCommandSymlinks(
+  job: HbInstallContext,
+): Promise<InstallStepErrorOrNull> {
   for (const path of NAMES.map((name) => `${DIRECTORY}/${name}`)) {
     if (!await isHb(path, job)) continue;
     const problem = await removeInstalledFile(job, path);
@@ -63,17 +65,17 @@ export async function removeCommandSymlinks(job: InstallJob): Promise<InstallSte
 
 const isHb = async (
   path: string,
-  { world, layout: { executable } }: InstallJob,
+  { world, layout: { executable } }: HbInstallContext,
 ): Promise<boolean> => path === executable || await world.readLink(path) === executable;
 
 /**
  * True if a program other than hb has this name anywhere on the PATH, so that a symlink in
  * /usr/sbin could hide it.
  */
-async function hasOtherProgram(name: string, job: InstallJob): Promise<boolean> {
+async function hasOtherProgram(name: string, job: HbInstallContext): Promise<boolean> {
   for (const directory of CHILD_PROCESS_PATH_DIRS) {
     const path = `${directory}/${name}`;
-    if (await installPathExists(path, job.world) && !await isHb(path, job)) return true;
+    if (await pathExistsOrIsUnreadable(path, job.world) && !await isHb(path, job)) return true;
   }
   return false;
 }

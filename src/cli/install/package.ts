@@ -2,9 +2,9 @@
 import type { FileToInstall } from "../../host/mod.ts";
 import {
   backUpFile,
-  type InstallJob,
-  installPathExists,
-  type InstallStepError,
+  type HbInstallContext,
+  type InstallStepErrorOrNull,
+  pathExistsOrIsUnreadable,
   printAndRecordInstallChange,
   removeInstalledFile,
 } from "./job.ts";
@@ -12,13 +12,13 @@ import {
   INSTALLED_EXECUTABLE,
   resourcesTargetUnitPath,
   RPM_DEB_INSTALL_LAYOUT,
-  STANDALONE_LAYOUT,
+  UNPACKAGED_INSTALL_LAYOUT,
 } from "./installed_files.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
-export const isHbPackageInstalled = async (world: World): Promise<boolean> =>
-  await installPathExists(RPM_DEB_INSTALL_LAYOUT.executable, world) &&
-  await installPathExists(resourcesTargetUnitPath(RPM_DEB_INSTALL_LAYOUT), world);
+export const isHbPackageInstalled = async (world: CliIo): Promise<boolean> =>
+  await pathExistsOrIsUnreadable(RPM_DEB_INSTALL_LAYOUT.executable, world) &&
+  await pathExistsOrIsUnreadable(resourcesTargetUnitPath(RPM_DEB_INSTALL_LAYOUT), world);
 
 /**
  * Checks `hb install` on a host where hb comes from an RPM or deb, which only the package manager
@@ -26,9 +26,9 @@ export const isHbPackageInstalled = async (world: World): Promise<boolean> =>
  * the packaged one.
  */
 export async function describePackageConflict(
-  world: World,
+  world: CliIo,
   isRemoval: boolean,
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   const path = RPM_DEB_INSTALL_LAYOUT.executable;
   if (isRemoval) {
     return `Cannot uninstall hb: ${path} belongs to a package; run dnf remove hb or apt remove hb`;
@@ -48,13 +48,16 @@ export async function describePackageConflict(
  * so that a failed run can be repeated.
  */
 export async function replaceStandaloneInstall(
-  job: InstallJob,
+  job: HbInstallContext,
   files: readonly FileToInstall[],
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   const { world } = job;
-  const [old, target] = [STANDALONE_LAYOUT.executable, resourcesTargetUnitPath(STANDALONE_LAYOUT)];
-  if (!await installPathExists(old, world) || await isRedirected(world)) return null;
-  if (!await installPathExists(target, world)) {
+  const [old, target] = [
+    UNPACKAGED_INSTALL_LAYOUT.executable,
+    resourcesTargetUnitPath(UNPACKAGED_INSTALL_LAYOUT),
+  ];
+  if (!await pathExistsOrIsUnreadable(old, world) || await isRedirected(world)) return null;
+  if (!await pathExistsOrIsUnreadable(target, world)) {
     world.printError(
       `warning: ${old} hides ${RPM_DEB_INSTALL_LAYOUT.executable}; remove or rename it`,
     );
@@ -63,7 +66,7 @@ export async function replaceStandaloneInstall(
   // Keep the firewalld service file, because firewalld may drop the service from its zones if the
   // file disappears.
   const obsolete = files.filter(({ path }) =>
-    isUnit(path) || path.startsWith(STANDALONE_LAYOUT.share)
+    isUnit(path) || path.startsWith(UNPACKAGED_INSTALL_LAYOUT.share)
   );
   return await removeFiles(job, obsolete.filter(({ path }) => path !== target)) ??
     await redirectLinks(job, "/usr/sbin", old, RPM_DEB_INSTALL_LAYOUT.executable) ??
@@ -72,24 +75,28 @@ export async function replaceStandaloneInstall(
 }
 
 /** Removes the symlink from /usr/local/bin/hb to the packaged /usr/bin/hb, if it exists. */
-export const removeExecutableSymlink = async (job: InstallJob): Promise<InstallStepError> =>
+export const removeSymlinkToPackagedHb = async (
+  job: HbInstallContext,
+): Promise<InstallStepErrorOrNull> =>
   await isRedirected(job.world)
-    ? await removeInstalledFile(job, STANDALONE_LAYOUT.executable)
+    ? await removeInstalledFile(job, UNPACKAGED_INSTALL_LAYOUT.executable)
     : null;
 
-const isRedirected = async (world: World): Promise<boolean> =>
-  await world.readLink(STANDALONE_LAYOUT.executable) === RPM_DEB_INSTALL_LAYOUT.executable;
+const isRedirected = async (world: CliIo): Promise<boolean> =>
+  await world.readLink(UNPACKAGED_INSTALL_LAYOUT.executable) === RPM_DEB_INSTALL_LAYOUT.executable;
 
-const isUnit = (path: string): boolean => path.startsWith(STANDALONE_LAYOUT.units);
+const isUnit = (path: string): boolean => path.startsWith(UNPACKAGED_INSTALL_LAYOUT.units);
 
 async function removeFiles(
-  job: InstallJob,
+  job: HbInstallContext,
   files: readonly FileToInstall[],
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   for (const file of files) {
     const { path } = file;
     // Skip missing files and symlinks. A masked systemd unit is a symlink, and must stay masked.
-    if (!await installPathExists(path, job.world) || await job.world.readLink(path) !== null) {
+    if (
+      !await pathExistsOrIsUnreadable(path, job.world) || await job.world.readLink(path) !== null
+    ) {
       continue;
     }
     const problem = (isUnit(path) ? await preserveUnit(job, file) : null) ??
@@ -103,7 +110,10 @@ async function removeFiles(
  * Prepares to remove a systemd unit file that the package replaces. It backs up a modified file,
  * and points the symlinks that enable the unit at the packaged file.
  */
-async function preserveUnit(job: InstallJob, file: FileToInstall): Promise<InstallStepError> {
+async function preserveUnit(
+  job: HbInstallContext,
+  file: FileToInstall,
+): Promise<InstallStepErrorOrNull> {
   const { path } = file;
   const found = await job.world.whatIsInPlace(file);
   if (!found.ok || found.value !== "same") {
@@ -111,17 +121,17 @@ async function preserveUnit(job: InstallJob, file: FileToInstall): Promise<Insta
     if (problem !== null) return `Cannot back up ${path}: ${problem}`;
     printAndRecordInstallChange(job, "saved", `${path}.old`);
   }
-  const packaged = path.replace(STANDALONE_LAYOUT.units, RPM_DEB_INSTALL_LAYOUT.units);
-  return await redirectLinks(job, STANDALONE_LAYOUT.units, path, packaged);
+  const packaged = path.replace(UNPACKAGED_INSTALL_LAYOUT.units, RPM_DEB_INSTALL_LAYOUT.units);
+  return await redirectLinks(job, UNPACKAGED_INSTALL_LAYOUT.units, path, packaged);
 }
 
 /** Changes every symlink below `directory` that points to `from` so that it points to `to`. */
 async function redirectLinks(
-  job: InstallJob,
+  job: HbInstallContext,
   directory: string,
   from: string,
   to: string,
-): Promise<InstallStepError> {
+): Promise<InstallStepErrorOrNull> {
   if (job.isTrial) return null;
   const { status, output } = await job.world.runTool(
     ["find", `${directory}/`, "-lname", from, "-exec", "sh", "-ec", RELINK, to, "{}", "+"],
@@ -129,7 +139,11 @@ async function redirectLinks(
   return status === 0 ? null : `Cannot update the links to ${from}: ${output}`;
 }
 
-async function redirect(job: InstallJob, path: string, to: string): Promise<InstallStepError> {
+async function redirect(
+  job: HbInstallContext,
+  path: string,
+  to: string,
+): Promise<InstallStepErrorOrNull> {
   if (!job.isTrial) {
     const { status, output } = await job.world.runTool(["sh", "-ec", RELINK, to, path]);
     if (status !== 0) return `Cannot link ${path} to ${to}: ${output}`;

@@ -5,13 +5,13 @@
 import { parseConfig } from "../../config/mod.ts";
 import { quoteShellArgument } from "../../base/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /**
  * Prints the systemd units of hb's resources that are disabled at boot. Uninstalling does not
  * enable them, because another node may still run them.
  */
-export async function printDisabledSystemdUnits(world: World): Promise<void> {
+export async function printServicesDisabledAtBoot(world: CliIo): Promise<void> {
   const text = await world.readFile(DEFAULT_CONFIG_PATH);
   const resources = text.ok
     ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config?.resources ?? []

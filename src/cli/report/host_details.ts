@@ -2,7 +2,7 @@
  * Collects the host information of `hb report` by running system commands and storing their output
  * unchanged.
  */
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /** Only the last megabyte of a command's output is kept, which matters for the journal. */
 const MAX_BYTES = 1024 * 1024;
@@ -43,7 +43,7 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
 };
 
 export const collectDiagnosticCommandOutputs = (
-  world: World,
+  world: CliIo,
 ): Promise<readonly (readonly [string, string])[]> =>
   Promise.all(
     Object.entries(FILES).map(async ([name, lines]) =>
@@ -51,13 +51,13 @@ export const collectDiagnosticCommandOutputs = (
     ),
   );
 
-export async function collectOsAndSystemdVersions(world: World): Promise<string> {
+export async function collectOsAndSystemdVersions(world: CliIo): Promise<string> {
   const release = await world.readFile("/etc/os-release");
   const kernel = await outputsOf([["uname", "-a"], ["systemctl", "--version"]], world);
   return `\n${kernel}\n${release.ok ? release.value : `/etc/os-release: ${release.problem}`}`;
 }
 
-async function outputsOf(lines: readonly CommandLine[], world: World): Promise<string> {
+async function outputsOf(lines: readonly CommandLine[], world: CliIo): Promise<string> {
   const texts = await Promise.all(lines.map(async (line) => {
     const { status, output } = await world.runTool(line, MAX_BYTES);
     return `$ ${line.join(" ")}\n${output}\n${status === 0 ? "" : `(exit status ${status})\n`}`;

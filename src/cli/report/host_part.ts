@@ -3,7 +3,7 @@ import { redactSecretsInFreeText } from "../../config/mod.ts";
 import * as v from "valibot";
 import { ok, refuse, type Result, toEscapedJson } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /** File contents, keyed by path. */
 type Files = ReadonlyMap<string, string>;
@@ -26,7 +26,7 @@ export const serializeNodeDiagnostics = (files: Files, secrets: readonly string[
  */
 export async function fetchNodeDiagnosticsOverSsh(
   node: NodeName,
-  world: World,
+  world: CliIo,
 ): Promise<Result<Files, string>> {
   const { status, output } = await world.runTool([
     "ssh",

@@ -24,7 +24,7 @@ import { fetchNodeDiagnosticsOverSsh, serializeNodeDiagnostics } from "./host_pa
 import { collectDiagnosticCommandOutputs, collectOsAndSystemdVersions } from "./host_details.ts";
 import { collectConfiguredSecrets, redactConfigErrors } from "./secrets.ts";
 import { createTarGz } from "./tar.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 const README = [
   "hb report collected this data from the cluster nodes. Keys, passwords, tokens, command arguments",
@@ -42,7 +42,7 @@ const README = [
   "",
 ];
 
-export const reportCommand: Command = {
+export const diagnosticReportCommand: Command = {
   name: "report",
   operands: "",
   summary: "Collect diagnostic data from all nodes into one archive",
@@ -118,7 +118,7 @@ export const reportCommand: Command = {
 /** Runs an hb command and returns its standard output and standard error, interleaved. */
 async function captureOutput(
   args: readonly string[],
-  world: World,
+  world: CliIo,
   { run }: CommandRegistry,
 ): Promise<string> {
   const output: string[] = [];
@@ -138,7 +138,7 @@ async function addNodes(
   self: NodeName,
   config: ClusterConfig | null,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<Collected> {
   const found: NodeName[] = [];
   const missing: string[] = [];
@@ -171,7 +171,7 @@ async function addOther(
   files: Map<string, string>,
   node: NodeName,
   config: ClusterConfig | null,
-  world: World,
+  world: CliIo,
 ): Promise<string | null> {
   const part = await fetchNodeDiagnosticsOverSsh(node, world);
   if (!part.ok) {
@@ -210,7 +210,7 @@ async function getFrom(
   node: NodeName,
   path: string,
   config: ClusterConfig | null,
-  world: World,
+  world: CliIo,
 ): Promise<Result<string, string>> {
   const listen = config?.status.listen;
   if (listen === undefined) return refuse("its status port is disabled (see listen in [status])");
@@ -234,7 +234,7 @@ async function write(
   secrets: readonly string[],
   { found, missing }: Collected,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   const now = world.wallClock();
   const stamp = formatEventTime(now * 1000).slice(0, 19).replace(" ", "T").replaceAll(/[-:]/g, "");

@@ -2,7 +2,7 @@
 import { secretsForDiagnosticReport } from "../../config/mod.ts";
 import { type ClusterConfig, findSecretsInParams } from "../../model/mod.ts";
 import type { MetadataByAgent } from "../check/agent_metadata.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 
 /**
  * The values of keys, passwords and other secrets in the configuration and in the files that it
@@ -11,7 +11,7 @@ import type { World } from "../world.ts";
 export async function collectConfiguredSecrets(
   config: ClusterConfig,
   agents: MetadataByAgent,
-  world: World,
+  world: CliIo,
 ): Promise<readonly string[]> {
   const { keysFile, arbiter, heartbeat } = config;
   const files = [keysFile, arbiter?.passwordFile ?? [], heartbeat?.authkeys ?? []].flat();

@@ -7,26 +7,26 @@ import type { ClusterConfig } from "../../model/mod.ts";
  * An expected error that aborts `hb setup` or a related command, as opposed to a bug. The message
  * may have several lines.
  */
-export class SetupFailure extends Error {}
+export class SetupAbortedError extends Error {}
 
 /** A usage error that can be detected only after connecting to the hosts. */
 export class SetupUsageError extends Error {}
 
 export function abortSetup(message: string): never {
-  throw new SetupFailure(message);
+  throw new SetupAbortedError(message);
 }
 
-export const valueOrAbort = <Value>(result: Result<Value, string>): Value =>
+export const unwrapOrAbortSetup = <Value>(result: Result<Value, string>): Value =>
   result.ok ? result.value : abortSetup(result.problem);
 
 /** Runs all tasks concurrently, waits for all of them, and reports their failures together. */
-export async function runConcurrently<Item, Value>(
+export async function runAllAndAggregateSetupErrors<Item, Value>(
   items: readonly Item[],
   task: (item: Item) => Value | Promise<Value>,
 ): Promise<readonly Value[]> {
   const results = await Promise.allSettled(items.map(async (item) => await task(item)));
   const errors: Error[] = results.flatMap((one) => one.status === "rejected" ? [one.reason] : []);
-  const bug = errors.find((error) => !(error instanceof SetupFailure));
+  const bug = errors.find((error) => !(error instanceof SetupAbortedError));
   if (bug !== undefined) throw bug;
   if (errors.length > 0) abortSetup(errors.map(({ message }) => message).join("\n"));
   return results.flatMap((one) => one.status === "fulfilled" ? [one.value] : []);

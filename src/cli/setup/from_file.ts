@@ -4,17 +4,17 @@ import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { nagiosResultOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { World } from "../world.ts";
-import { abortSetup, runConcurrently } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
-  abortIfHbHasRun,
+  abortIfHbRunsOrHasSavedState,
   collectHostInventory,
   type HostInspectionResult,
   inspectSetupHost,
 } from "./inventory.ts";
-import { addressInSubnetOf, requireUnusedAddresses } from "./network.ts";
+import { abortIfVirtualIpsInUse, findHostAddressInSameSubnet } from "./network.ts";
 import { pollUntilNoProblem, type SetupPlan, type SetupStep } from "./procedure.ts";
 import {
   groupStepsIntoPhases,
@@ -26,9 +26,9 @@ import {
 import { configuredVirtualIps, healthCheckEndpointOnVirtualIp } from "./services.ts";
 import {
   awaitNodesJoined,
-  awaitServiceResponding,
-  fetchHostSnapshot,
-  fetchHostStatus,
+  awaitServiceRespondingOnVip,
+  fetchClusterSnapshotViaHost,
+  fetchClusterStatusViaHost,
 } from "./verify.ts";
 
 /**
@@ -41,15 +41,19 @@ export async function planSetupFromClusterToml(
   file: string,
   starts: boolean,
   connect: () => Promise<readonly RootShellHost[]>,
-  world: World,
+  world: CliIo,
 ): Promise<SetupPlan> {
   const { text, config } = await readConfigFile(file, world);
   const supplied = await readKeysBeside(file, config, world);
   const hosts = await connect();
   requireAllNodes(hosts, config, file);
-  const all = await runConcurrently(hosts, starts ? inspectSetupHost : collectHostInventory);
-  const copies = (await runConcurrently(all, (one) => planReplacement(one, all, text, config)))
-    .flat();
+  const all = await runAllAndAggregateSetupErrors(
+    hosts,
+    starts ? inspectSetupHost : collectHostInventory,
+  );
+  const copies =
+    (await runAllAndAggregateSetupErrors(all, (one) => planReplacement(one, all, text, config)))
+      .flat();
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world, supplied);
   const files = { text, config, keys };
   if (!starts) {
@@ -57,7 +61,8 @@ export async function planSetupFromClusterToml(
     return {
       phases: [
         copies,
-        (await runConcurrently(stopped, (one) => planHbInstallation(one, files))).flat(),
+        (await runAllAndAggregateSetupErrors(stopped, (one) => planHbInstallation(one, files)))
+          .flat(),
       ],
       finish: () =>
         world.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
@@ -65,7 +70,10 @@ export async function planSetupFromClusterToml(
   }
   const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
   if (!all.some(({ isRunning }) => isRunning)) await requireFreeAddresses(nodes, config);
-  const provisions = await runConcurrently(all, (one) => planHostProvisioning(one, files));
+  const provisions = await runAllAndAggregateSetupErrors(
+    all,
+    (one) => planHostProvisioning(one, files),
+  );
   await warnOfClosedPorts(nodes, config, world);
   return {
     phases: [copies, ...groupStepsIntoPhases(provisions)],
@@ -75,7 +83,7 @@ export async function planSetupFromClusterToml(
 
 async function readConfigFile(
   file: string,
-  world: World,
+  world: CliIo,
 ): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
   const text = await world.readFile(file);
   if (!text.ok) abortSetup(`Cannot read ${file}: ${text.problem}`);
@@ -93,7 +101,7 @@ async function readConfigFile(
 async function readKeysBeside(
   file: string,
   { keysFile }: ClusterConfig,
-  world: World,
+  world: CliIo,
 ): Promise<string | null> {
   const directory = file.slice(0, file.lastIndexOf("/") + 1) || "./";
   const name = keysFile.slice(keysFile.lastIndexOf("/") + 1);
@@ -143,7 +151,7 @@ function planReplacement(
   { name }: ClusterConfig,
 ): readonly SetupStep[] {
   const { host, configText } = inventory;
-  if (configText === null) abortIfHbHasRun(inventory);
+  if (configText === null) abortIfHbRunsOrHasSavedState(inventory);
   if (configText === null || configText === text) return [];
   const hasStarted = all.some(({ isRunning, hasState }) => isRunning || hasState);
   if (hasStarted || parseConfig(configText, DEFAULT_CONFIG_PATH).config?.name !== name) {
@@ -165,31 +173,34 @@ async function requireFreeAddresses(
   config: ClusterConfig,
 ): Promise<void> {
   const vips = configuredVirtualIps(config);
-  await runConcurrently(nodes, ({ host, addresses }) => {
+  await runAllAndAggregateSetupErrors(nodes, ({ host, addresses }) => {
     const own = addresses.find(({ address }) => vips.includes(address));
     if (own) host.fail(`the virtual IP ${own.address} is already in use on this host`);
   });
   const probes = Map.groupBy(
     vips,
-    (vip) => nodes.find((one) => addressInSubnetOf(one, vip)) ?? nodes[0],
+    (vip) => nodes.find((one) => findHostAddressInSameSubnet(one, vip)) ?? nodes[0],
   );
-  await runConcurrently(
+  await runAllAndAggregateSetupErrors(
     [...probes],
-    ([from, some]) => from && requireUnusedAddresses(some, from.host),
+    ([from, some]) => from && abortIfVirtualIpsInUse(some, from.host),
   );
 }
 
 async function warnOfClosedPorts(
   nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   const vips = configuredVirtualIps(config);
   const unknown = config.resources.filter((resource) =>
     resource.agent.class === "systemd" && healthCheckEndpointOnVirtualIp(resource, vips) === null
   );
   if (unknown.length === 0) return;
-  const firewalls = await runConcurrently(nodes, ({ host }) => host.unit("firewalld"));
+  const firewalls = await runAllAndAggregateSetupErrors(
+    nodes,
+    ({ host }) => host.unit("firewalld"),
+  );
   if (!firewalls.some(({ isActive }) => isActive)) return;
   world.printError(
     `Warning: you must open the ports of ${unknown.map(({ id }) => id).join(", ")} in firewalld, ` +
@@ -201,32 +212,34 @@ async function verify(
   nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
   timeout: Millis,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   const hosts = nodes.map(({ host }) => host);
   const [observer] = hosts as [RootShellHost];
   await awaitNodesJoined(
     config.nodes.map(({ name }) => name),
-    () => fetchHostSnapshot(observer),
+    () => fetchClusterSnapshotViaHost(observer),
     timeout,
     world,
   );
   world.print("Waiting for the cluster to become healthy");
   await pollUntilNoProblem(
     async () => {
-      const { code, line } = nagiosResultOf(await fetchHostStatus(observer));
+      const { code, line } = nagiosResultOf(await fetchClusterStatusViaHost(observer));
       return code < 2 ? null : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
     },
     timeout,
     world,
   );
-  const started = (await fetchHostSnapshot(observer)).units.flatMap(({ resources }) => resources)
+  const started = (await fetchClusterSnapshotViaHost(observer)).units.flatMap(({ resources }) =>
+    resources
+  )
     .filter(({ on }) => on.some(({ state }) => state === "started")).map(({ id }) => id);
   const vips = configuredVirtualIps(config);
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     if (endpoint !== null) {
-      await awaitServiceResponding(endpoint.host, [resource], hosts, timeout, world);
+      await awaitServiceRespondingOnVip(endpoint.host, [resource], hosts, timeout, world);
     }
   }
   world.print([

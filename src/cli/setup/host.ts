@@ -1,5 +1,5 @@
 /** A host that hb administers through a root shell. */
-import type { RootShell, ShellScriptInput } from "../../host/mod.ts";
+import type { RootShell, ShellScriptStdin } from "../../host/mod.ts";
 import { quoteShellArgument } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { abortSetup } from "./failure.ts";
@@ -21,7 +21,7 @@ export class RootShellHost {
    * Runs a shell script on the host and returns its standard output. Aborts the command if the
    * script fails.
    */
-  async run(script: string, input?: ShellScriptInput): Promise<string> {
+  async run(script: string, input?: ShellScriptStdin): Promise<string> {
     const { status, stdout, stderr } = await this.shell.run(script, input);
     if (status === 0) return stdout;
     // Omit standard output from the error message, because it may contain the cluster's secret
@@ -45,7 +45,7 @@ export class RootShellHost {
   }
 
   /** Writes a file on the host atomically. */
-  async write(path: string, content: ShellScriptInput, mode: "600" | "644" | "700"): Promise<void> {
+  async write(path: string, content: ShellScriptStdin, mode: "600" | "644" | "700"): Promise<void> {
     await this.run(
       sh`part=${path}.part; mkdir -p "$(dirname "$part")"; rm -f "$part"; trap 'rm -f "$part"' EXIT
 umask 077; cat >"$part"; [ "$(wc -c <"$part")" = "$input_bytes" ]

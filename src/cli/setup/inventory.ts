@@ -76,7 +76,7 @@ const parseAddresses = (listing: string): readonly InspectedHostAddress[] =>
  * Aborts if hb is running on the host or has saved state there. It is called for hosts without a
  * cluster.toml.
  */
-export function abortIfHbHasRun(inventory: HostInspectionResult): void {
+export function abortIfHbRunsOrHasSavedState(inventory: HostInspectionResult): void {
   if (inventory.isRunning) abortForExistingCluster(inventory, "hb is running");
   if (inventory.hasState) {
     abortForExistingCluster(inventory, `${STATE_DIRECTORY} contains saved state`);

@@ -6,8 +6,8 @@ import { parseTimeoutOption } from "../control/await_effect.ts";
 import { type Command, DEFAULT_CONFIG_PATH } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { World } from "../world.ts";
-import { abortSetup, parseConfigOrAbort, runConcurrently } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
 import {
   pollUntilNoProblem,
@@ -17,13 +17,13 @@ import {
   type SetupStep,
 } from "./procedure.ts";
 import {
+  FINAL_KEY_ROTATION_ROUND,
+  keyRotationRoundOfKeysFile,
   keyRotationRoundToResume,
   keysFileAfterRound,
-  LAST_ROTATION_ROUND,
   newKeyOfUnfinishedRotation,
-  rotationRoundOf,
 } from "./rotation_rounds.ts";
-import { fetchHostStatus, isClusterMember } from "./verify.ts";
+import { fetchClusterStatusViaHost, hasNodeJoinedCluster } from "./verify.ts";
 
 export const keyRotateCommand: Command = {
   name: "key rotate",
@@ -71,13 +71,15 @@ const ROUNDS: readonly string[] = [
 async function planRotation(
   hosts: readonly RootShellHost[],
   timeout: Millis,
-  world: World,
+  world: CliIo,
 ): Promise<SetupPlan> {
-  const files = await runConcurrently(hosts, (host) => readKeysFile(host, hosts));
+  const files = await runAllAndAggregateSetupErrors(hosts, (host) => readKeysFile(host, hosts));
   const [marked] = files.flatMap(({ text }) => newKeyOfUnfinishedRotation(text) ?? []);
   const newKey = marked ?? generateClusterKey(world.randomBytes);
   world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
-  const first = keyRotationRoundToResume(files.map(({ keys }) => rotationRoundOf(keys, newKey)));
+  const first = keyRotationRoundToResume(
+    files.map(({ keys }) => keyRotationRoundOfKeysFile(keys, newKey)),
+  );
   const phases = ROUNDS.flatMap((what, index) => {
     const round = index + 1;
     if (round < first) return [];
@@ -92,7 +94,7 @@ async function planRotation(
     const run = () => verifyRound(round, files, newKey, timeout, world);
     return [steps, [{
       where: "cluster",
-      what: `verify round ${round} of ${LAST_ROTATION_ROUND}`,
+      what: `verify round ${round} of ${FINAL_KEY_ROTATION_ROUND}`,
       run,
     }]];
   });
@@ -108,7 +110,7 @@ async function planRotation(
 }
 
 const textAfter = (round: number, { keys, text }: KeysFile, newKey: ClusterKey): string =>
-  rotationRoundOf(keys, newKey) > round ? text : keysFileAfterRound(round, keys, newKey);
+  keyRotationRoundOfKeysFile(keys, newKey) > round ? text : keysFileAfterRound(round, keys, newKey);
 
 /**
  * Reads a node's keys file. Aborts the key rotation if it is not safe to reload that node's daemon
@@ -121,7 +123,7 @@ async function readKeysFile(
   if (!(await host.unit("hb")).isActive) {
     host.fail("hb is not running. Start it, or remove the node with hb node remove");
   }
-  const status = await fetchHostStatus(host);
+  const status = await fetchClusterStatusViaHost(host);
   const nodes = status.snapshot.nodes.map(({ name }) => name);
   if (nodes.length !== hosts.length || hosts.some(({ name }) => !nodes.includes(name))) {
     host.fail(`its cluster has the nodes ${nodes.join(", ")}; list exactly these hosts`);
@@ -138,7 +140,7 @@ async function readKeysFile(
 }
 
 function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | null {
-  const absent = snapshot.nodes.find((node) => !isClusterMember(node));
+  const absent = snapshot.nodes.find((node) => !hasNodeJoinedCluster(node));
   if (absent !== undefined) {
     return `${snapshot.node}: ${absent.name} is ${absent.standing}, but all nodes must be online`;
   }
@@ -160,13 +162,13 @@ async function verifyRound(
   files: readonly KeysFile[],
   newKey: ClusterKey,
   timeout: Millis,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
-  await runConcurrently(files, async (file) => {
+  await runAllAndAggregateSetupErrors(files, async (file) => {
     const { host, path } = file;
     await pollUntilNoProblem(
       async () => {
-        const status = await fetchHostStatus(host);
+        const status = await fetchClusterStatusViaHost(host);
         const [keyless] = status.snapshot.config.keyless;
         return keyless === undefined
           ? obstacleIn(status)

@@ -6,31 +6,34 @@ import { diffConfigs, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { RECHECK_FAILOVER_STATUS_URL_PATH, type StatusDocument } from "../../views/status/mod.ts";
-import { changeConfig } from "../config/change_config.ts";
+import { editConfigOnAllNodes } from "../config/change_config.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "../config/fence_guard.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 import { abortSetup, parseConfigOrAbort } from "./failure.ts";
 import type { SetupStep } from "./procedure.ts";
 import type { ClusterConfigAndKeys } from "./provision.ts";
 
-export interface RunningClusterInfo extends ClusterConfigAndKeys {
+export interface ClusterStatusConfigAndKeys extends ClusterConfigAndKeys {
   readonly snapshot: ClusterStatusSnapshot;
 }
 
-export async function fetchLocalStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
+export async function fetchStatusFromLocalDaemon(
+  given: ParsedArgs,
+  world: CliIo,
+): Promise<StatusDocument> {
   const status = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
   return status.ok
     ? status.value
     : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
 }
 
-export const fetchLocalStatusSnapshot = async (
+export const fetchSnapshotFromLocalDaemon = async (
   given: ParsedArgs,
-  world: World,
-): Promise<ClusterStatusSnapshot> => (await fetchLocalStatus(given, world)).snapshot;
+  world: CliIo,
+): Promise<ClusterStatusSnapshot> => (await fetchStatusFromLocalDaemon(given, world)).snapshot;
 
 /**
  * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
@@ -38,9 +41,9 @@ export const fetchLocalStatusSnapshot = async (
  */
 export async function fetchClusterStatusConfigAndKeys(
   given: ParsedArgs,
-  world: World,
-): Promise<RunningClusterInfo> {
-  const snapshot = await fetchLocalStatusSnapshot(given, world);
+  world: CliIo,
+): Promise<ClusterStatusConfigAndKeys> {
+  const snapshot = await fetchSnapshotFromLocalDaemon(given, world);
   if (!snapshot.quorum.held) {
     abortSetup(
       "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
@@ -68,10 +71,10 @@ export async function fetchClusterStatusConfigAndKeys(
  */
 export function prepareConfigCommitStep(
   what: string,
-  cluster: RunningClusterInfo,
+  cluster: ClusterStatusConfigAndKeys,
   text: string,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): SetupStep {
   const config = parseConfigOrAbort(text);
   const { problem, together, atOnce } = diffConfigs(cluster.config, config);
@@ -91,7 +94,7 @@ export function prepareConfigCommitStep(
     where: "cluster",
     what,
     run: async () => {
-      const status = await changeConfig(
+      const status = await editConfigOnAllNodes(
         {
           what,
           hasWarned: true,

@@ -1,12 +1,12 @@
 /** Discovers and tests the network of the hosts. */
 import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { runConcurrently } from "./failure.ts";
+import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import type { HostInspectionResult, InspectedHostAddress } from "./inventory.ts";
 
 /** Returns the host's own address in the same subnet as the IP address `other`, if it has one. */
-export const addressInSubnetOf = (
+export const findHostAddressInSameSubnet = (
   { addresses }: HostInspectionResult,
   other: string,
 ): InspectedHostAddress | undefined =>
@@ -22,7 +22,7 @@ export function requireAddressInSubnet(
   const found = inventory.addresses.map((one) =>
     `${one.address}/${one.prefix} on ${one.interface}`
   );
-  return addressInSubnetOf(inventory, other) ??
+  return findHostAddressInSameSubnet(inventory, other) ??
     inventory.host.fail(
       `no interface is in the subnet of ${other}; found ${found.join(", ") || "no address"}`,
     );
@@ -34,7 +34,7 @@ export async function sourceAddressForPeer(
   peer: string,
 ): Promise<InspectedHostAddress> {
   const { host, addresses } = inventory;
-  const near = addressInSubnetOf(inventory, peer);
+  const near = findHostAddressInSameSubnet(inventory, peer);
   if (near !== undefined) return near;
   const source = / src (\S+)/.exec(await host.run(sh`ip -o route get ${peer} || true`))?.[1];
   return addresses.find(({ address }) => address === source) ?? host.fail(`no route to ${peer}`);
@@ -55,13 +55,13 @@ const PROBE_ADDRESS = `probe() {
   then echo "$1" $(ip neighbor show to "$1"); fi
 }`;
 
-export async function requireUnusedAddresses(
+export async function abortIfVirtualIpsInUse(
   addresses: readonly string[],
   from: RootShellHost,
 ): Promise<void> {
   const probes = addresses.map((address) => sh`probe ${address} &`);
   const answers = await from.run([PROBE_ADDRESS, ...probes, "wait"].join("\n"));
-  await runConcurrently(answers.split("\n").filter((line) => line !== ""), (line) => {
+  await runAllAndAggregateSetupErrors(answers.split("\n").filter((line) => line !== ""), (line) => {
     const mac = /lladdr (\S+)/.exec(line)?.[1];
     from.fail(
       `the virtual IP ${line.split(" ")[0]} is already in use${
@@ -89,7 +89,7 @@ export async function findGatewayToUseAsPingNode(
   if (all.some(({ addresses }) => addresses.some(({ address }) => address === gateway))) {
     return refuse(`the gateway ${gateway} is a cluster node`);
   }
-  const failed = (await runConcurrently(
+  const failed = (await runAllAndAggregateSetupErrors(
     all,
     async ({ host }) => await canPingAddress(host, gateway) ? [] : [host.name],
   ))

@@ -1,6 +1,6 @@
 /** `hb node add`: provisions a host and adds it to the running cluster. */
 import {
-  addManualFencing,
+  addManualFenceDevice,
   addNodeToConfig,
   guaranteesOf,
   nameOfNeededManualFenceDevice,
@@ -16,8 +16,13 @@ import {
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
-import type { World } from "../world.ts";
-import { abortSetup, parseConfigOrAbort, runConcurrently, valueOrAbort } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import {
+  abortSetup,
+  parseConfigOrAbort,
+  runAllAndAggregateSetupErrors,
+  unwrapOrAbortSetup,
+} from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import {
   abortForExistingCluster,
@@ -27,14 +32,14 @@ import {
   inspectSetupHost,
 } from "./inventory.ts";
 import {
+  type ClusterStatusConfigAndKeys,
   fetchClusterStatusConfigAndKeys,
-  fetchLocalStatusSnapshot,
+  fetchSnapshotFromLocalDaemon,
   prepareConfigCommitStep,
-  type RunningClusterInfo,
 } from "./local_cluster.ts";
 import {
-  addressInSubnetOf,
   dynamicAddressWarnings,
+  findHostAddressInSameSubnet,
   requireAddressInSubnet,
   sourceAddressForPeer,
 } from "./network.ts";
@@ -45,7 +50,7 @@ import {
   type SetupStep,
 } from "./procedure.ts";
 import { planHostProvisioning } from "./provision.ts";
-import { awaitNodesJoined, isClusterMember } from "./verify.ts";
+import { awaitNodesJoined, hasNodeJoinedCluster } from "./verify.ts";
 
 export const nodeAddCommand: Command = {
   name: "node add",
@@ -76,10 +81,10 @@ export const nodeAddCommand: Command = {
 };
 
 async function planAddition(
-  cluster: RunningClusterInfo,
+  cluster: ClusterStatusConfigAndKeys,
   inventory: HostInspectionResult,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<SetupPlan> {
   const { host } = inventory;
   const witness = given.flags.has("witness");
@@ -91,7 +96,7 @@ async function planAddition(
       } --witness, or change its role with hb config edit`,
     );
   }
-  if (listed && isClusterMember(listed) && !inventory.isRunning) {
+  if (listed && hasNodeJoinedCluster(listed) && !inventory.isRunning) {
     host.fail("another host with this name is online in the cluster");
   }
   if (listed?.standing === "unclean" && !inventory.isRunning) {
@@ -100,7 +105,7 @@ async function planAddition(
         `${host.name} --yes`,
     );
   }
-  const ends = await runConcurrently(
+  const ends = await runAllAndAggregateSetupErrors(
     listed ? [] : cluster.config.links,
     (link) => findEnd(link, inventory, cluster, world),
   );
@@ -110,10 +115,10 @@ async function planAddition(
     : nameOfNeededManualFenceDevice(host.name, cluster.text);
   const added = listed
     ? cluster.text
-    : valueOrAbort(addNodeToConfig(host.name, witness, ends)(cluster.text));
+    : unwrapOrAbortSetup(addNodeToConfig(host.name, witness, ends)(cluster.text));
   const text = fenceDevice === null
     ? added
-    : valueOrAbort(addManualFencing(fenceDevice, host.name)(added));
+    : unwrapOrAbortSetup(addManualFenceDevice(fenceDevice, host.name)(added));
   const config = parseConfigOrAbort(text);
   const reset = await planReset(inventory, cluster, text);
   const { prepare, release, start } = await planHostProvisioning(inventory, {
@@ -139,7 +144,7 @@ async function planAddition(
     finish: async (timeout) => {
       await awaitNodesJoined(
         [host.name],
-        () => fetchLocalStatusSnapshot(given, world),
+        () => fetchSnapshotFromLocalDaemon(given, world),
         timeout,
         world,
       );
@@ -149,7 +154,7 @@ async function planAddition(
         ...splitBrainProtectionLines(guaranteesOf(config)),
       ]);
       warnOfManualFencing();
-      warnOfRestrictions(host.name, await fetchLocalStatusSnapshot(given, world), world);
+      warnOfRestrictions(host.name, await fetchSnapshotFromLocalDaemon(given, world), world);
     },
   };
 }
@@ -165,7 +170,7 @@ function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): b
   if (isTwoNodeCluster(config)) return false;
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
-  const needsNewVote = total(nodes.filter(isClusterMember)) * 2 <= total(config.nodes);
+  const needsNewVote = total(nodes.filter(hasNodeJoinedCluster)) * 2 <= total(config.nodes);
   // If fencing is enabled, start hb on the new node before adding the node to the configuration. A
   // restarting DC would fence a node that is configured but not yet running.
   return needsNewVote || isFencingEnabled(config.fencing);
@@ -175,7 +180,7 @@ function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): b
  * Warns if the added node is in standby or maintenance mode. These settings are stored by node
  * name, so a replacement host inherits them.
  */
-function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, world: World): void {
+function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, world: CliIo): void {
   const node = nodes.find((one) => one.name === name);
   if (node?.standby) world.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);
   if (node?.maintenance) {
@@ -186,13 +191,13 @@ function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, worl
 async function findEnd(
   link: LinkConfig,
   inventory: HostInspectionResult,
-  { config, snapshot: { node } }: RunningClusterInfo,
-  world: World,
+  { config, snapshot: { node } }: ClusterStatusConfigAndKeys,
+  world: CliIo,
 ): Promise<InspectedHostAddress | null> {
   if (link.kind === "serial") return null;
   if (link.kind === "ucast") {
     const peer = link.addresses[node] ?? "";
-    if (addressInSubnetOf(inventory, peer) === undefined) {
+    if (findHostAddressInSameSubnet(inventory, peer) === undefined) {
       world.printError(
         `Warning: ${inventory.host.name} is not in the subnet of the link ${link.name}, ` +
           "so that link needs a route in both directions",
@@ -215,7 +220,7 @@ async function findEnd(
  */
 async function planReset(
   inventory: HostInspectionResult,
-  { config, keys }: RunningClusterInfo,
+  { config, keys }: ClusterStatusConfigAndKeys,
   text: string,
 ): Promise<readonly SetupStep[]> {
   const { host, configText, hasState, isRunning } = inventory;

@@ -11,16 +11,21 @@ import { waitUntilClusterIsIdle } from "../control/await_idle.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { isNodeKnownStopped } from "../check/against.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
-import type { World } from "../world.ts";
-import { abortSetup, parseConfigOrAbort, SetupFailure, valueOrAbort } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import {
+  abortSetup,
+  parseConfigOrAbort,
+  SetupAbortedError,
+  unwrapOrAbortSetup,
+} from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
 import {
+  type ClusterStatusConfigAndKeys,
   fetchClusterStatusConfigAndKeys,
-  fetchLocalStatus,
-  fetchLocalStatusSnapshot,
+  fetchSnapshotFromLocalDaemon,
+  fetchStatusFromLocalDaemon,
   prepareConfigCommitStep,
-  type RunningClusterInfo,
 } from "./local_cluster.ts";
 import {
   pollUntilNoProblem,
@@ -30,7 +35,7 @@ import {
   type SetupStep,
 } from "./procedure.ts";
 import { wouldKeepQuorum } from "./votes.ts";
-import { isClusterMember } from "./verify.ts";
+import { hasNodeJoinedCluster } from "./verify.ts";
 
 export const nodeRemoveCommand: Command = {
   name: "node remove",
@@ -70,13 +75,13 @@ async function planRemoval(
   name: string,
   connect: () => Promise<readonly RootShellHost[]>,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<SetupPlan> {
   const cluster = await fetchClusterStatusConfigAndKeys(given, world);
-  const node = requireRemovable(name, await fetchLocalStatus(given, world));
-  const text = valueOrAbort(removeNodeFromConfig(name)(cluster.text));
+  const node = requireRemovable(name, await fetchStatusFromLocalDaemon(given, world));
+  const text = unwrapOrAbortSetup(removeNodeFromConfig(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
-    if (!(error instanceof SetupFailure && isNodeKnownStopped(node))) throw error;
+    if (!(error instanceof SetupAbortedError && isNodeKnownStopped(node))) throw error;
     return abortSetup(`${error.message}\nIf ${name} is powered off, add --no-ssh`);
   });
   if (host !== undefined) await requireIdentity(host, node, cluster);
@@ -124,7 +129,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
     abortSetup(`${name} is this node; run the command on a node that stays`);
   }
   if (isSafelyStopped(node)) return node;
-  if (!isClusterMember(node)) {
+  if (!hasNodeJoinedCluster(node)) {
     if (node.because === "heard") abortSetup(`${name} is ${node.standing}; see hb status`);
     abortSetup(
       `${name} is ${node.standing} and may still run ${node.mayRun?.join(", ") ?? "hb"}. ` +
@@ -141,7 +146,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
         `${name}. End the maintenance first; see hb status`,
     );
   }
-  const others = nodes.filter((one) => one !== node && isClusterMember(one));
+  const others = nodes.filter((one) => one !== node && hasNodeJoinedCluster(one));
   const differing = others.find(({ sameConfig }) => sameConfig === false);
   if (differing) abortSetup(`${differing.name} has a different configuration; see hb status`);
   if (!wouldKeepQuorum(others, snapshot)) {
@@ -180,7 +185,7 @@ function requireRemovable(name: string, { snapshot, failover }: StatusDocument):
 async function requireIdentity(
   host: RootShellHost,
   node: NodeView,
-  { config, keys }: RunningClusterInfo,
+  { config, keys }: ClusterStatusConfigAndKeys,
 ): Promise<void> {
   if (host.name !== node.name) host.fail(`this host is not ${node.name}; correct --host`);
   const [text, ownKeys] = [await host.read(DEFAULT_CONFIG_PATH), await host.read(config.keysFile)];
@@ -201,12 +206,12 @@ async function requireIdentity(
  */
 function retire(
   host: RootShellHost,
-  { config }: RunningClusterInfo,
+  { config }: ClusterStatusConfigAndKeys,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): readonly SetupStep[] {
   const hasNotLeft = async (): Promise<string | null> => {
-    const node = (await fetchLocalStatusSnapshot(given, world)).nodes.find(({ name }) =>
+    const node = (await fetchSnapshotFromLocalDaemon(given, world)).nodes.find(({ name }) =>
       name === host.name
     );
     return node !== undefined && isSafelyStopped(node)
@@ -219,7 +224,7 @@ function retire(
     run: async () => {
       // Check again that the node can be removed, because the cluster may have changed while the
       // confirmation prompt was open.
-      requireRemovable(host.name, await fetchLocalStatus(given, world));
+      requireRemovable(host.name, await fetchStatusFromLocalDaemon(given, world));
       await host.run("systemctl disable hb; systemctl stop hb hb-cleanup");
       await pollUntilNoProblem(hasNotLeft, 2 * config.deadtime, world);
     },

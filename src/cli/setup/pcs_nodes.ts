@@ -9,13 +9,13 @@ import { DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
-import type { World } from "../world.ts";
-import { abortSetup, runConcurrently, SetupFailure } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";
-import { requireMatchingHostName } from "./pcs_setup.ts";
-import { connectToHosts, pollUntilNoProblem } from "./procedure.ts";
-import { awaitNodesJoined, fetchHostSnapshot, isClusterMember } from "./verify.ts";
+import { requireNodeNameIsHostName } from "./pcs_setup.ts";
+import { openRootShellsOnHosts, pollUntilNoProblem } from "./procedure.ts";
+import { awaitNodesJoined, fetchClusterSnapshotViaHost, hasNodeJoinedCluster } from "./verify.ts";
 import { wouldKeepQuorum } from "./votes.ts";
 
 const JOIN_TIMEOUT = 60_000;
@@ -31,12 +31,12 @@ const SERVICE = {
 export async function runPcsAuthOrServiceCommand(
   request: PcsNodeActionRequest,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   const shells: RootShell[] = [];
   const problems: string[] = [];
   const record = (error: unknown): readonly RootShellHost[] => {
-    if (!(error instanceof SetupFailure)) throw error;
+    if (!(error instanceof SetupAbortedError)) throw error;
     problems.push(...error.message.split("\n"));
     return [];
   };
@@ -74,7 +74,7 @@ const configIn = (text: string | null): ClusterConfig | null =>
     ? null
     : parseConfig(text, DEFAULT_CONFIG_PATH).config;
 
-async function localConfig(world: World): Promise<ClusterConfig | null> {
+async function localConfig(world: CliIo): Promise<ClusterConfig | null> {
   const text = await world.readFile(DEFAULT_CONFIG_PATH);
   return configIn(text.ok ? text.value : null);
 }
@@ -97,7 +97,7 @@ function selectNodes(
 }
 
 const isOnline = (name: string, snapshot: ClusterStatusSnapshot | null): boolean =>
-  snapshot?.nodes.some((node) => node.name === name && isClusterMember(node)) ?? false;
+  snapshot?.nodes.some((node) => node.name === name && hasNodeJoinedCluster(node)) ?? false;
 
 function requireQuorumWithout(
   names: readonly string[],
@@ -105,7 +105,7 @@ function requireQuorumWithout(
 ): void {
   if (!snapshot?.quorum.held) return;
   const remaining = snapshot.nodes.filter((node) =>
-    isClusterMember(node) && !names.includes(node.name)
+    hasNodeJoinedCluster(node) && !names.includes(node.name)
   );
   if (remaining.length === 0 || wouldKeepQuorum(remaining, snapshot)) return;
   abortSetup("Stopping the node(s) will cause a loss of the quorum, use --force to override");
@@ -115,12 +115,12 @@ async function reach(
   name: string,
   { action }: PcsNodeActionRequest,
   shells: RootShell[],
-  world: World,
+  world: CliIo,
 ): Promise<readonly RootShellHost[]> {
-  const hosts = await connectToHosts([name], shells, { ...world, print: () => {} });
+  const hosts = await openRootShellsOnHosts([name], shells, { ...world, print: () => {} });
   // Verify the host name, so that a wrong DNS or SSH entry cannot make the command stop the wrong
   // host.
-  if (action !== "auth") hosts.forEach((host) => requireMatchingHostName(host, name));
+  if (action !== "auth") hosts.forEach((host) => requireNodeNameIsHostName(host, name));
   else world.print(`${name}: Authorized`);
   return hosts;
 }
@@ -128,11 +128,11 @@ async function reach(
 async function perform(
   { action }: PcsNodeActionRequest,
   hosts: readonly RootShellHost[],
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   if (action === "auth") return;
   if (action === "destroy") return await destroy(hosts, world);
-  await runConcurrently(hosts, async (host) => {
+  await runAllAndAggregateSetupErrors(hosts, async (host) => {
     await host.run(sh`systemctl ${action} hb`);
     world.print(`${host.name}: ${SERVICE[action]}`);
   });
@@ -142,14 +142,14 @@ async function perform(
  * Implements `pcs cluster destroy`. It stops hb on all hosts before it removes any file, and keeps
  * cluster.toml as a backup.
  */
-async function destroy(hosts: readonly RootShellHost[], world: World): Promise<void> {
-  await runConcurrently(
+async function destroy(hosts: readonly RootShellHost[], world: CliIo): Promise<void> {
+  await runAllAndAggregateSetupErrors(
     hosts,
     async (host) =>
       (await host.unit("hb")).isLoaded &&
       host.run("systemctl disable hb; systemctl stop hb hb-cleanup"),
   );
-  await runConcurrently(hosts, async (host) => {
+  await runAllAndAggregateSetupErrors(hosts, async (host) => {
     const text = await host.read(DEFAULT_CONFIG_PATH);
     if (text !== null && text !== exampleConfigFile(DEFAULT_CONFIG_PATH).text) {
       await host.run(sh`mv ${DEFAULT_CONFIG_PATH} ${DEFAULT_CONFIG_PATH}.removed`);
@@ -171,12 +171,12 @@ async function awaitStart(
   { nodes, timeout }: PcsNodeActionRequest,
   names: readonly string[],
   observer: RootShellHost,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   if (nodes === "all") {
     return await awaitNodesJoined(
       names,
-      () => fetchHostSnapshot(observer),
+      () => fetchClusterSnapshotViaHost(observer),
       timeout ?? JOIN_TIMEOUT,
       world,
     );
@@ -184,7 +184,7 @@ async function awaitStart(
   if (timeout === null) return;
   await pollUntilNoProblem(
     async () => {
-      const snapshot = await fetchHostSnapshot(observer);
+      const snapshot = await fetchClusterSnapshotViaHost(observer);
       const missing = names.filter((name) =>
         snapshot.phase !== "joined" || !isOnline(name, snapshot)
       );

@@ -1,11 +1,11 @@
 /** `pcs cluster setup`: creates a cluster without resources. */
 import { formatTomlValue, guaranteesOf } from "../../config/mod.ts";
-import type { ClusterSetupRequest } from "../../interop/tools/mod.ts";
+import type { PcsClusterSetupRequest } from "../../interop/tools/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
-import type { World } from "../world.ts";
-import { parseConfigOrAbort, runConcurrently } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import { parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import {
   type HostInspectionResult,
@@ -15,9 +15,12 @@ import {
 import { dynamicAddressWarnings } from "./network.ts";
 import { runSetupProcedure, type SetupPlan } from "./procedure.ts";
 import { planHostProvisioning, reuseOrGenerateKeysFile } from "./provision.ts";
-import { awaitNodesJoined, fetchHostSnapshot } from "./verify.ts";
+import { awaitNodesJoined, fetchClusterSnapshotViaHost } from "./verify.ts";
 
-export const runPcsClusterSetup = (request: ClusterSetupRequest, world: World): Promise<ExitCode> =>
+export const runPcsClusterSetup = (
+  request: PcsClusterSetupRequest,
+  world: CliIo,
+): Promise<ExitCode> =>
   runSetupProcedure(
     "tool pcs cluster setup",
     request.nodes.map(({ name }) => name),
@@ -30,7 +33,7 @@ export const runPcsClusterSetup = (request: ClusterSetupRequest, world: World): 
  * Aborts unless `name` is the host name. hb names a node after its host, so later commands would
  * fail otherwise.
  */
-export function requireMatchingHostName(host: RootShellHost, name: string): void {
+export function requireNodeNameIsHostName(host: RootShellHost, name: string): void {
   if (host.name === name) return;
   host.fail(
     `the node name ${name} is not the host name. Use ${host.name}, or run there: ` +
@@ -39,17 +42,17 @@ export function requireMatchingHostName(host: RootShellHost, name: string): void
 }
 
 async function planCluster(
-  request: ClusterSetupRequest,
+  request: PcsClusterSetupRequest,
   hosts: readonly RootShellHost[],
-  world: World,
+  world: CliIo,
 ): Promise<SetupPlan> {
-  const all = await runConcurrently(
+  const all = await runAllAndAggregateSetupErrors(
     [...request.nodes.entries()],
     async ([at, { name, addresses }]) => {
       const host = hosts[at] as RootShellHost;
-      requireMatchingHostName(host, name);
+      requireNodeNameIsHostName(host, name);
       const inventory = await inspectSetupHost(host);
-      const ends = await runConcurrently(
+      const ends = await runAllAndAggregateSetupErrors(
         addresses.length > 0 ? addresses : [name],
         (address) => resolve(address, inventory, hosts),
       );
@@ -61,13 +64,13 @@ async function planCluster(
   const config = parseConfigOrAbort(text);
   // Refuse a host that belongs to a cluster. An identical cluster.toml is accepted, so that an
   // interrupted setup can be repeated.
-  await runConcurrently(all, ({ host, configText, isRunning, hasState }) => {
+  await runAllAndAggregateSetupErrors(all, ({ host, configText, isRunning, hasState }) => {
     if (configText === null ? isRunning || hasState : configText !== text) {
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
     }
   });
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world);
-  const provisions = await runConcurrently(
+  const provisions = await runAllAndAggregateSetupErrors(
     all,
     (one) => planHostProvisioning(one, { text, config, keys }),
   );
@@ -81,7 +84,7 @@ async function planCluster(
     phases: [provisions.flatMap(({ prepare }) => prepare), systemctl("enable"), systemctl("start")],
     finish: async (timeout) => {
       if (request.start) {
-        const observe = () => fetchHostSnapshot(hosts[0] as RootShellHost);
+        const observe = () => fetchClusterSnapshotViaHost(hosts[0] as RootShellHost);
         await awaitNodesJoined(
           hosts.map(({ name }) => name),
           observe,
@@ -107,7 +110,7 @@ async function resolve(
   { host, addresses }: HostInspectionResult,
   hosts: readonly RootShellHost[],
 ): Promise<InspectedHostAddress> {
-  const answers = await runConcurrently(
+  const answers = await runAllAndAggregateSetupErrors(
     hosts,
     (one) => one.run(sh`getent ahosts -- ${name} || true`),
   );
@@ -126,7 +129,7 @@ interface Member {
 }
 
 function emptyCluster(
-  { name, deadtime, waitForAll }: ClusterSetupRequest,
+  { name, deadtime, waitForAll }: PcsClusterSetupRequest,
   members: readonly Member[],
 ): string {
   const links = (members[0]?.ends ?? []).flatMap((first, link) => {

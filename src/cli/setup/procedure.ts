@@ -4,8 +4,13 @@ import { asNodeName, formatMillis, type Millis } from "../../model/mod.ts";
 import { AWAIT_REQUEST_CLI_OPTIONS, parseTimeoutOption } from "../control/await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
-import type { World } from "../world.ts";
-import { abortSetup, runConcurrently, SetupFailure, SetupUsageError } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import {
+  abortSetup,
+  runAllAndAggregateSetupErrors,
+  SetupAbortedError,
+  SetupUsageError,
+} from "./failure.ts";
 import { RootShellHost } from "./host.ts";
 
 export const SETUP_PROCEDURE_OPTIONS: readonly CommandOption[] = [
@@ -48,7 +53,7 @@ export async function runSetupProcedure(
   destinations: readonly string[],
   makePlan: (connect: () => Promise<readonly RootShellHost[]>) => Promise<SetupPlan>,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): Promise<ExitCode> {
   const invalid = destinations.find((one) => !DESTINATION.test(one));
   if (invalid !== undefined) {
@@ -65,7 +70,9 @@ export async function runSetupProcedure(
   let restoreSignal = (): void => {};
   let outcome = "Nothing was changed";
   try {
-    const { phases, finish } = await makePlan(() => connectToHosts(destinations, shells, world));
+    const { phases, finish } = await makePlan(() =>
+      openRootShellsOnHosts(destinations, shells, world)
+    );
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
     world.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);
     if (given.flags.has("dry-run")) return ExitCode.done;
@@ -90,7 +97,7 @@ export async function runSetupProcedure(
     return ExitCode.done;
   } catch (error) {
     if (error instanceof SetupUsageError) return printUsageError(command, error.message, world);
-    if (!(error instanceof SetupFailure)) throw error;
+    if (!(error instanceof SetupAbortedError)) throw error;
     // After Ctrl-C, report only the interruption. Ctrl-C also kills ssh, whose error message would
     // be misleading.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
@@ -104,10 +111,10 @@ export async function runSetupProcedure(
 }
 
 /** Connects to one host at a time, so that password prompts do not overlap. */
-export async function connectToHosts(
+export async function openRootShellsOnHosts(
   destinations: readonly string[],
   opened: RootShell[],
-  world: World,
+  world: CliIo,
 ): Promise<readonly RootShellHost[]> {
   const hosts: RootShellHost[] = [];
   const ownNames = [world.hostname(), world.hostname().split(".")[0]];
@@ -133,17 +140,20 @@ export async function connectToHosts(
 async function execute(
   phases: SetupPlan["phases"],
   signal: AbortSignal,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   let started = 0;
   for (const phase of phases) {
-    await runConcurrently([...Map.groupBy(phase, ({ where }) => where).values()], async (steps) => {
-      for (const { where, what, run } of steps) {
-        if (signal.aborted) abortSetup(INTERRUPTED);
-        world.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
-        await run();
-      }
-    });
+    await runAllAndAggregateSetupErrors(
+      [...Map.groupBy(phase, ({ where }) => where).values()],
+      async (steps) => {
+        for (const { where, what, run } of steps) {
+          if (signal.aborted) abortSetup(INTERRUPTED);
+          world.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
+          await run();
+        }
+      },
+    );
   }
 }
 
@@ -154,7 +164,7 @@ async function execute(
 export async function pollUntilNoProblem(
   obstacle: () => Promise<string | null>,
   timeout: Millis,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   for (const end = world.now() + timeout;; await world.pause(500)) {
     const problem = await obstacle();

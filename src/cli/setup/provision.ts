@@ -8,8 +8,8 @@ import { ARCHITECTURE } from "../../host/mod.ts";
 import { type ClusterConfig, linkInterfaceOnNode } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { World } from "../world.ts";
-import { abortSetup, runConcurrently } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
 import { listeningAddressesOnPort } from "./network.ts";
@@ -111,11 +111,14 @@ export async function planHbInstallation(
 }
 
 const requireFreePorts = (host: RootShellHost, { links }: ClusterConfig): Promise<unknown> =>
-  runConcurrently(links.filter((link) => link.kind !== "serial"), async ({ port }) => {
-    if ((await listeningAddressesOnPort(host, "udp", port)).length > 0) {
-      host.fail(`another program uses the heartbeat port ${port}/udp`);
-    }
-  });
+  runAllAndAggregateSetupErrors(
+    links.filter((link) => link.kind !== "serial"),
+    async ({ port }) => {
+      if ((await listeningAddressesOnPort(host, "udp", port)).length > 0) {
+        host.fail(`another program uses the heartbeat port ${port}/udp`);
+      }
+    },
+  );
 
 /**
  * Aborts if the host lacks an address that cluster.toml assigns to it. Returns a description of
@@ -125,7 +128,7 @@ const checkLinks = (
   { host, addresses }: HostInspectionResult,
   { links }: ClusterConfig,
 ): Promise<readonly string[]> =>
-  runConcurrently(links.filter((link) => link.kind !== "serial"), (link) => {
+  runAllAndAggregateSetupErrors(links.filter((link) => link.kind !== "serial"), (link) => {
     const own = link.kind === "ucast" ? link.addresses[host.name] : undefined;
     // Skip link-local addresses, because `addresses` lists only those of global scope.
     if (own && !own.startsWith("fe80:") && !addresses.some(({ address }) => address === own)) {
@@ -167,10 +170,10 @@ async function needsExecutable(host: RootShellHost): Promise<boolean> {
 export async function reuseOrGenerateKeysFile(
   hosts: readonly RootShellHost[],
   path: string,
-  world: World,
+  world: CliIo,
   supplied: string | null = null,
 ): Promise<string> {
-  const found = await runConcurrently(hosts, async (host) => {
+  const found = await runAllAndAggregateSetupErrors(hosts, async (host) => {
     const text = await host.read(path);
     if (text === null) return [];
     if (parseKeysFile(text, path).keys === null) {

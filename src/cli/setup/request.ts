@@ -18,7 +18,7 @@ export interface SetupCommandOptions {
  * that `hb setup` can first check that the systemd unit exists. A missing unit is reported instead
  * of this error.
  */
-export interface MissingPortError {
+export interface MissingPortOptionError {
   readonly service: string;
 }
 
@@ -33,7 +33,7 @@ export const KNOWN_WEB_SERVER_SERVICES: readonly string[] = [
 /** Parses the options of `hb setup`. A failure is a usage error. */
 export function parseSetupRequest(
   { values, lists }: ParsedArgs,
-): Result<SetupCommandOptions, string | MissingPortError> {
+): Result<SetupCommandOptions, string | MissingPortOptionError> {
   const repeated = [...lists].find(([, all]) => all.length > 1);
   if (repeated !== undefined) return refuse(`specify --${repeated[0]} only once`);
   const typed = values.get("vip") ?? "";
@@ -60,7 +60,7 @@ function readCheck(
   service: string | null,
   typedKind: string | undefined,
   typedPort: string | undefined,
-): Result<SetupCommandOptions["check"], string | MissingPortError> {
+): Result<SetupCommandOptions["check"], string | MissingPortOptionError> {
   if (service === null) {
     return (typedKind ?? typedPort) === undefined
       ? ok(null)

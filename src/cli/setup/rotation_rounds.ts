@@ -14,7 +14,7 @@ import { type ClusterKey, type ClusterKeys, splitKeysFileIntoLines } from "../..
 
 const MARK = "# new key; run hb key rotate to finish the rotation";
 
-export const LAST_ROTATION_ROUND = 3;
+export const FINAL_KEY_ROTATION_ROUND = 3;
 
 /** Returns the key that a keys file marks as the new key of an unfinished rotation, if any. */
 export const newKeyOfUnfinishedRotation = (text: string): ClusterKey | undefined =>
@@ -25,16 +25,16 @@ export const newKeyOfUnfinishedRotation = (text: string): ClusterKey | undefined
  * Returns the round of the key rotation (0 to 3) that a keys file has reached, from the position of
  * the new key in it.
  */
-export function rotationRoundOf(keys: ClusterKeys, newKey: ClusterKey): number {
+export function keyRotationRoundOfKeysFile(keys: ClusterKeys, newKey: ClusterKey): number {
   const index = keys.map(formatClusterKeyLine).indexOf(formatClusterKeyLine(newKey));
   if (index < 0) return 0;
   if (index > 0) return 1;
-  return keys.length > 1 ? 2 : LAST_ROTATION_ROUND;
+  return keys.length > 1 ? 2 : FINAL_KEY_ROTATION_ROUND;
 }
 
 /** Returns the text of the keys file after `round`, for a node that is not past that round. */
 export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
-  if (round === LAST_ROTATION_ROUND) return formatKeysFile([newKey]);
+  if (round === FINAL_KEY_ROTATION_ROUND) return formatKeysFile([newKey]);
   const line = formatClusterKeyLine(newKey);
   const old = keys.filter((key) => formatClusterKeyLine(key) !== line);
   const [first = newKey, ...others] = round === 1 ? [...old, newKey] : [newKey, ...old];

@@ -1,10 +1,10 @@
 /** Checks the services that a configuration needs on a host, and opens their ports. */
 import {
-  buildFirewallCmdInvocation,
-  clientFirewallZones,
-  firewallPortOptions,
+  buildFirewallCmdArgv,
+  firewallCmdPortArguments,
   firewallRuleSetsBlockingPort,
-  resourceAddressesOf,
+  firewallZonesForClientTraffic,
+  ipAddressesAddedByResource,
 } from "../../config/mod.ts";
 import { readFirewalldRulesLazily, type ShellScriptResult } from "../../host/mod.ts";
 import { formatSpellingSuggestion, ok, quoteShellArgument, refuse } from "../../base/mod.ts";
@@ -15,16 +15,16 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { findSlowStoppingServices } from "../check/slow_stop.ts";
-import { runConcurrently } from "./failure.ts";
+import { runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh, type SystemdUnitState } from "./host.ts";
 import type { HostInspectionResult } from "./inventory.ts";
-import { addressInSubnetOf, listeningAddressesOnPort } from "./network.ts";
+import { findHostAddressInSameSubnet, listeningAddressesOnPort } from "./network.ts";
 import { probeHttp } from "./probes.ts";
 import type { SetupStep } from "./procedure.ts";
 import { KNOWN_WEB_SERVER_SERVICES } from "./request.ts";
 
 export const configuredVirtualIps = ({ resources }: ClusterConfig): readonly string[] =>
-  resources.flatMap(resourceAddressesOf).map(({ address }) => address);
+  resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address);
 
 /**
  * Returns the address and port of the resource's health check if the address is a virtual IP, and
@@ -61,7 +61,7 @@ export async function planDisablingSystemdUnits(
 ): Promise<readonly SetupStep[]> {
   const vips = configuredVirtualIps(config);
   const managed = config.resources.filter(({ agent }) => agent.class === "systemd");
-  const units = await runConcurrently(managed, async (resource) => {
+  const units = await runAllAndAggregateSetupErrors(managed, async (resource) => {
     if (/^sshd?(\.service|\.socket)?$/.test(resource.agent.type)) {
       host.fail(
         `hb would stop ${resource.agent.type} on every standby node and lock you out. To cluster ` +
@@ -178,15 +178,15 @@ export async function planOpeningVipFirewallPorts(
   if (firewall === null) return [];
   if (!firewall.ok) return host.fail(`cannot read the firewall: ${firewall.problem}`);
   const ports = endpoints.flatMap(({ host: vip, port }) => {
-    const own = addressInSubnetOf(inventory, vip);
+    const own = findHostAddressInSameSubnet(inventory, vip);
     const zones = own
-      ? clientFirewallZones(firewall.value, own.interface, `${vip}/${own.prefix}`)
+      ? firewallZonesForClientTraffic(firewall.value, own.interface, `${vip}/${own.prefix}`)
       : [];
     return zones.map((zone) => ({ zone, port }));
   });
   const steps = ports.flatMap(({ zone, port }): readonly SetupStep[] => {
     const commands = firewallRuleSetsBlockingPort(firewall.value, { zone, port }).map((scope) =>
-      buildFirewallCmdInvocation(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).map(
+      buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, "tcp")).map(
         quoteShellArgument,
       ).join(" ")
     );

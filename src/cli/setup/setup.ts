@@ -1,25 +1,25 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { guaranteesOf, parseConfig, resourceAddressesOf } from "../../config/mod.ts";
+import { guaranteesOf, ipAddressesAddedByResource, parseConfig } from "../../config/mod.ts";
 import { type ClusterConfig, healthCheckEndpoint, type ResourceConfig } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
-import type { World } from "../world.ts";
-import { parseConfigOrAbort, runConcurrently, SetupUsageError } from "./failure.ts";
+import type { CliIo } from "../world.ts";
+import { parseConfigOrAbort, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
 import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";
 import type { RootShellHost } from "./host.ts";
 import {
   abortForExistingCluster,
-  abortIfHbHasRun,
+  abortIfHbRunsOrHasSavedState,
   type HostInspectionResult,
   inspectSetupHost,
 } from "./inventory.ts";
 import {
+  abortIfVirtualIpsInUse,
   dynamicAddressWarnings,
   findGatewayToUseAsPingNode,
   requireAddressInSubnet,
-  requireUnusedAddresses,
   sourceAddressForPeer,
 } from "./network.ts";
 import { runSetupProcedure, SETUP_PROCEDURE_OPTIONS, type SetupPlan } from "./procedure.ts";
@@ -28,9 +28,17 @@ import {
   planHostProvisioning,
   reuseOrGenerateKeysFile,
 } from "./provision.ts";
-import { type MissingPortError, parseSetupRequest, type SetupCommandOptions } from "./request.ts";
+import {
+  type MissingPortOptionError,
+  parseSetupRequest,
+  type SetupCommandOptions,
+} from "./request.ts";
 import { getLoadedSystemdUnitOrFail } from "./services.ts";
-import { awaitNodesJoined, awaitServiceResponding, fetchHostSnapshot } from "./verify.ts";
+import {
+  awaitNodesJoined,
+  awaitServiceRespondingOnVip,
+  fetchClusterSnapshotViaHost,
+} from "./verify.ts";
 
 export const setupCommand: Command = {
   name: "setup",
@@ -117,14 +125,17 @@ export const setupCommand: Command = {
 };
 
 function rejectRequest(
-  problem: string | MissingPortError,
+  problem: string | MissingPortOptionError,
   given: ParsedArgs,
-  world: World,
+  world: CliIo,
 ): ExitCode | Promise<ExitCode> {
   if (typeof problem === "string") return printUsageError("setup", problem, world);
   const { service } = problem;
   const checkUnit = async (connect: () => Promise<readonly RootShellHost[]>): Promise<never> => {
-    await runConcurrently(await connect(), (host) => getLoadedSystemdUnitOrFail(host, service));
+    await runAllAndAggregateSetupErrors(
+      await connect(),
+      (host) => getLoadedSystemdUnitOrFail(host, service),
+    );
     throw new SetupUsageError(
       `specify the TCP port of ${service} with --port, or use --check none`,
     );
@@ -132,7 +143,7 @@ function rejectRequest(
   return runSetupProcedure("setup", given.operands, checkUnit, given, world);
 }
 
-function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | Promise<ExitCode> {
+function deployFile(file: string, given: ParsedArgs, world: CliIo): ExitCode | Promise<ExitCode> {
   const conflict = ["vip", "service", "port", "check", "witness", "name"].find((name) =>
     given.values.has(name)
   );
@@ -156,16 +167,16 @@ async function planSetup(
   request: SetupCommandOptions,
   hosts: readonly RootShellHost[],
   witness: RootShellHost | undefined,
-  world: World,
+  world: CliIo,
 ): Promise<SetupPlan> {
-  const all = await runConcurrently(hosts, inspectSetupHost);
+  const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
   const existing = await existingConfig(request, all, witness);
   const text = existing ?? await discoverConfig(request, all, witness, world);
   const config = parseConfigOrAbort(text);
   const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world);
-  const provisions = await runConcurrently(all, async (inventory) => {
+  const provisions = await runAllAndAggregateSetupErrors(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
-      await requireUnusedAddresses([request.vip], inventory.host);
+      await abortIfVirtualIpsInUse([request.vip], inventory.host);
     }
     return await planHostProvisioning(inventory, { text, config, keys });
   });
@@ -181,11 +192,11 @@ async function planSetup(
     finish: async (timeout) => {
       await awaitNodesJoined(
         hosts.map(({ name }) => name),
-        () => fetchHostSnapshot(hosts[0] as RootShellHost),
+        () => fetchClusterSnapshotViaHost(hosts[0] as RootShellHost),
         timeout,
         world,
       );
-      await awaitServiceResponding(
+      await awaitServiceRespondingOnVip(
         request.vip,
         requestedResources(request, config) ?? [],
         hosts,
@@ -224,7 +235,7 @@ function requestedResources(
       (actual?.[check.kind] !== undefined && healthCheckEndpoint(actual)?.port === check.port));
   const found = [
     resources.find((one, at) =>
-      resourceAddressesOf(one, at).some(({ address }) => address === vip)
+      ipAddressesAddedByResource(one, at).some(({ address }) => address === vip)
     ),
     ...service === null ? [] : [resources.find(isService)],
   ];
@@ -247,8 +258,8 @@ async function existingConfig(
     all.every(({ host }) =>
       config.nodes.some((node) => node.name === host.name && node.witness === (host === witness))
     );
-  await runConcurrently(all, (one) => {
-    if (one.configText === null) abortIfHbHasRun(one);
+  await runAllAndAggregateSetupErrors(all, (one) => {
+    if (one.configText === null) abortIfHbRunsOrHasSavedState(one);
     else if (!isRequested(parseConfig(one.configText, DEFAULT_CONFIG_PATH).config)) {
       abortForExistingCluster(one, `${DEFAULT_CONFIG_PATH} does not match these arguments`);
     } else if (one.configText !== source?.configText) {
@@ -265,20 +276,23 @@ async function discoverConfig(
   request: SetupCommandOptions,
   all: readonly HostInspectionResult[],
   witness: RootShellHost | undefined,
-  world: World,
+  world: CliIo,
 ): Promise<string> {
   const { vip } = request;
-  const members = await runConcurrently(all, async (inventory): Promise<InitialConfigNode> => {
-    const { host, addresses } = inventory;
-    if (addresses.some(({ address }) => address === vip)) {
-      host.fail(`the virtual IP ${vip} is already in use on this host`);
-    }
-    const end = host === witness
-      ? await sourceAddressForPeer(inventory, vip)
-      : requireAddressInSubnet(inventory, vip);
-    dynamicAddressWarnings(host.name, [end]).forEach((line) => world.printError(line));
-    return { ...end, name: host.name, witness: host === witness };
-  });
+  const members = await runAllAndAggregateSetupErrors(
+    all,
+    async (inventory): Promise<InitialConfigNode> => {
+      const { host, addresses } = inventory;
+      if (addresses.some(({ address }) => address === vip)) {
+        host.fail(`the virtual IP ${vip} is already in use on this host`);
+      }
+      const end = host === witness
+        ? await sourceAddressForPeer(inventory, vip)
+        : requireAddressInSubnet(inventory, vip);
+      dynamicAddressWarnings(host.name, [end]).forEach((line) => world.printError(line));
+      return { ...end, name: host.name, witness: host === witness };
+    },
+  );
   const pingNode = await findGatewayToUseAsPingNode(all[0] as HostInspectionResult, all, vip);
   if (!pingNode.ok) {
     world.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);

@@ -9,21 +9,22 @@ import {
 import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
-import type { World } from "../world.ts";
+import type { CliIo } from "../world.ts";
 import type { RootShellHost } from "./host.ts";
 import { canPingAddress } from "./network.ts";
 import { canConnectOverTcp, probeHttp } from "./probes.ts";
 import { pollUntilNoProblem } from "./procedure.ts";
 
-export const isClusterMember = ({ standing }: NodeView): boolean =>
+export const hasNodeJoinedCluster = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
-export const fetchHostStatus = async (host: RootShellHost): Promise<StatusDocument> =>
+export const fetchClusterStatusViaHost = async (host: RootShellHost): Promise<StatusDocument> =>
   parseStatusDocument(await host.run("hb status --json")) ??
     host.fail("hb status --json printed no status");
 
-export const fetchHostSnapshot = async (host: RootShellHost): Promise<ClusterStatusSnapshot> =>
-  (await fetchHostStatus(host)).snapshot;
+export const fetchClusterSnapshotViaHost = async (
+  host: RootShellHost,
+): Promise<ClusterStatusSnapshot> => (await fetchClusterStatusViaHost(host)).snapshot;
 
 /**
  * Waits until the nodes have joined and have quorum, and warns of each resource that a node would
@@ -33,7 +34,7 @@ export async function awaitNodesJoined(
   names: readonly string[],
   observe: () => Promise<ClusterStatusSnapshot>,
   timeout: Millis,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   world.print(`Waiting for ${names.join(", ")} to join`);
   await pollUntilNoProblem(
@@ -41,7 +42,8 @@ export async function awaitNodesJoined(
       const { nodes: all, node: observer, quorum } = await observe();
       const nodes = all.filter(({ name }) => names.includes(name));
       const missing = nodes.filter((node) =>
-        !isClusterMember(node) || node.sameConfig === false || node.readiness?.verified === false
+        !hasNodeJoinedCluster(node) || node.sameConfig === false ||
+        node.readiness?.verified === false
       );
       if (missing.length > 0 || !quorum.held) {
         const states = all.map(({ name, standing }) => `${name} is ${standing}`).join(", ");
@@ -65,18 +67,20 @@ export async function awaitNodesJoined(
  * made from a node that does not run the service. The administrator's workstation is not used,
  * because it may have no route to the virtual IP.
  */
-export async function awaitServiceResponding(
+export async function awaitServiceRespondingOnVip(
   vip: string,
   resources: readonly ResourceConfig[],
   hosts: readonly RootShellHost[],
   timeout: Millis,
-  world: World,
+  world: CliIo,
 ): Promise<void> {
   const [observer] = hosts as readonly [RootShellHost];
   world.print("Waiting for the resources to start");
   await pollUntilNoProblem(
     async () => {
-      const views = (await fetchHostSnapshot(observer)).units.flatMap((unit) => unit.resources);
+      const views = (await fetchClusterSnapshotViaHost(observer)).units.flatMap((unit) =>
+        unit.resources
+      );
       const places = resources.map(({ id }) =>
         views.find((view) => view.id === id)?.on.find(({ state }) => state === "started")?.node
       );

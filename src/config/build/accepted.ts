@@ -3,7 +3,7 @@
  * their types, and renames the file's keys to field names.
  */
 import { assert } from "../../base/mod.ts";
-import type { ConfigKeySchema, TableSchema } from "../schema/decode.ts";
+import type { ConfigKeySchema, TomlTableSchema } from "../schema/decode.ts";
 import { type ConfigFieldName, configFieldOfTomlKey } from "../schema/model_names.ts";
 
 /**
@@ -17,7 +17,7 @@ export type WithoutInvalidValues<Draft> = Draft extends readonly (infer Item)[]
   : Draft;
 
 export function assertNoInvalidValues<Draft>(draft: Draft): WithoutInvalidValues<Draft> {
-  assert(!hasInvalidValue(draft), "a file without errors has nothing that was refused");
+  assert(!containsInvalidTomlValue(draft), "a file without errors has nothing that was refused");
   return draft as WithoutInvalidValues<Draft>;
 }
 
@@ -25,16 +25,17 @@ export function assertNoInvalidValues<Draft>(draft: Draft): WithoutInvalidValues
  * Returns true if the parsed table contains `undefined`, which marks an invalid value, at any
  * depth.
  */
-export const hasInvalidValue = (draft: unknown): boolean =>
+export const containsInvalidTomlValue = (draft: unknown): boolean =>
   draft === undefined ||
-  (typeof draft === "object" && draft !== null && Object.values(draft).some(hasInvalidValue));
+  (typeof draft === "object" && draft !== null &&
+    Object.values(draft).some(containsInvalidTomlValue));
 
 type ValueOf<F> = F extends ConfigKeySchema<infer Value> ? WithoutInvalidValues<Value> : never;
-type Table<S extends TableSchema> = { readonly [Key in keyof S]: ValueOf<S[Key]> };
-type Built<S extends TableSchema> = {
+type Table<S extends TomlTableSchema> = { readonly [Key in keyof S]: ValueOf<S[Key]> };
+type Built<S extends TomlTableSchema> = {
   readonly [Key in keyof S as ConfigFieldName<Key>]: ValueOf<S[Key]>;
 };
-type SetIn<S extends TableSchema> = {
+type SetIn<S extends TomlTableSchema> = {
   readonly [Key in keyof S as ConfigFieldName<Key>]?: Exclude<ValueOf<S[Key]>, null>;
 };
 
@@ -42,7 +43,7 @@ type SetIn<S extends TableSchema> = {
  * Copies the keys of `schema` from a parsed table, and renames each to its field name in
  * `ClusterConfig`.
  */
-export const tomlTableToConfigFields = <S extends TableSchema>(
+export const tomlTableToConfigFields = <S extends TomlTableSchema>(
   schema: S,
   draft: Table<S>,
 ): Built<S> =>
@@ -51,7 +52,7 @@ export const tomlTableToConfigFields = <S extends TableSchema>(
   ) as Built<S>;
 
 /** Like `tomlTableToConfigFields`, but omits the keys that are unset (null). */
-export const toConfigFieldsOmittingUnset = <S extends TableSchema>(
+export const toConfigFieldsOmittingUnset = <S extends TomlTableSchema>(
   schema: S,
   draft: Table<S>,
 ): SetIn<S> =>

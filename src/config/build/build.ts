@@ -16,12 +16,12 @@ import {
 import {
   buildFencingConfig,
   buildWatchdogConfig,
-  defaultPriorityDelay,
+  defaultPriorityFencingDelay,
   defaultWaitForAll,
 } from "./fencing.ts";
 import {
   buildArbiterConfig,
-  buildHeartbeatCompat,
+  buildHeartbeat3CompatConfig,
   buildPingConfig,
   supervisedProgramName,
 } from "./integrations.ts";
@@ -30,7 +30,7 @@ import type { ConstraintsByKind, ConstraintWithTomlPath } from "./constraints.ts
 import type { ConfigNameIndex } from "./directory.ts";
 import {
   CLONE_META_SCHEMA,
-  FAILURE_HANDLING_SCHEMA,
+  FAILURE_AND_STICKINESS_SCHEMA,
   META_ATTRIBUTES_SCHEMA,
 } from "../schema/resource_schema.ts";
 import { DEFAULT_MULTICAST_GROUP } from "../schema/link_values.ts";
@@ -41,7 +41,7 @@ import {
   type ParsedConfigTables,
   type ParsedLinkTable,
 } from "../schema/cluster_schema.ts";
-import { heartbeatTimesOf } from "./times.ts";
+import { heartbeatTimingWithDefaults } from "./times.ts";
 
 /**
  * @param draft the parsed cluster.toml. It must have no errors, and `directory` and `constraints`
@@ -53,7 +53,7 @@ export function buildConfig(
   constraints: ConstraintsByKind,
 ): ClusterConfig {
   const { cluster, defaults, log, status, ...file } = assertNoInvalidValues(draft);
-  const times = assertNoInvalidValues(heartbeatTimesOf(cluster));
+  const times = assertNoInvalidValues(heartbeatTimingWithDefaults(cluster));
   const nodes = file.node.map((node) => ({
     ...tomlTableToConfigFields(NODE_TABLE_SCHEMA, node),
     name: asNodeName(node.name),
@@ -61,7 +61,7 @@ export function buildConfig(
   const arbiter = buildArbiterConfig(file.arbiter, cluster.name, times.deadtime);
   const voters = { nodes, hasArbiter: arbiter !== null };
   const fencing = buildFencingConfig(file.fencing, file.fence, nodes, {
-    priorityDelay: defaultPriorityDelay(voters, times),
+    priorityDelay: defaultPriorityFencingDelay(voters, times),
   });
   return {
     ...tomlTableToConfigFields(CLUSTER_TABLE_SCHEMA, cluster),
@@ -75,7 +75,7 @@ export function buildConfig(
       prefer: group.prefer.map(asNodeName),
       members: group.members.map(asResourceId),
       meta: toConfigFieldsOmittingUnset(
-        { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA },
+        { ...FAILURE_AND_STICKINESS_SCHEMA, ...META_ATTRIBUTES_SCHEMA },
         group,
       ),
     })),
@@ -87,7 +87,7 @@ export function buildConfig(
       of: asResourceId(clone.of),
       prefer: clone.prefer.map(asNodeName),
       meta: toConfigFieldsOmittingUnset({
-        ...FAILURE_HANDLING_SCHEMA,
+        ...FAILURE_AND_STICKINESS_SCHEMA,
         ...META_ATTRIBUTES_SCHEMA,
         ...CLONE_META_SCHEMA,
       }, clone),
@@ -104,7 +104,7 @@ export function buildConfig(
       appendState,
     })),
     runs: file.run.map((run) => ({ ...run, name: supervisedProgramName(run) })),
-    heartbeat: buildHeartbeatCompat(file.compat),
+    heartbeat: buildHeartbeat3CompatConfig(file.compat),
     log: {
       ...log.file === null ? {} : { file: log.file },
       ...log.facility === null ? {} : { facility: log.facility },

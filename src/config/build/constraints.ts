@@ -5,19 +5,22 @@
 import type {
   ColocationConstraint,
   ColocationSetConstraint,
+  ConstraintResourceSet,
   LocationConstraint,
   OrderConstraint,
   OrderConstraintAction,
   OrderSetConstraint,
-  ResourceSet,
 } from "../../model/mod.ts";
 import type {
   ParsedColocationTable,
   ParsedLocationTable,
   ParsedOrderTable,
 } from "../schema/constraint_schema.ts";
-import { hasInvalidValue } from "./accepted.ts";
-import type { ConstraintTarget, ParsedConstraintResourceSet } from "../schema/constraint_values.ts";
+import { containsInvalidTomlValue } from "./accepted.ts";
+import type {
+  ConstraintResourceRef,
+  ParsedConstraintResourceSet,
+} from "../schema/constraint_values.ts";
 import type { ConfigNameIndex } from "./directory.ts";
 import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
@@ -55,7 +58,7 @@ export function readConstraints(
     ) => readonly Constraint[],
   ): readonly ConstraintWithTomlPath<Constraint>[] =>
     (list ?? []).flatMap((value, index) =>
-      value === undefined || hasInvalidValue(value)
+      value === undefined || containsInvalidTomlValue(value)
         ? []
         : read(value, directory, names).map((it) => ({ it, path: [kind, index] }))
     );
@@ -208,14 +211,16 @@ function defaultThenAction(
 }
 
 /** Returns true if the target is a tag or a template, and so refers to several resources. */
-const isTagOrTemplate = ({ name }: ConstraintTarget<string>, directory: ConfigNameIndex): boolean =>
-  ["tag", "template"].includes(directory.kindOf(name) ?? "");
+const isTagOrTemplate = (
+  { name }: ConstraintResourceRef<string>,
+  directory: ConfigNameIndex,
+): boolean => ["tag", "template"].includes(directory.kindOf(name) ?? "");
 
 const readSets = (
   id: string,
   sets: readonly (Partial<ParsedConstraintResourceSet> | undefined)[],
   directory: ConfigNameIndex,
-): readonly ResourceSet[] =>
+): readonly ConstraintResourceSet[] =>
   sets.flatMap((set, index) =>
     set === undefined ? [] : [{
       id: `${id}-set-${index + 1}`,

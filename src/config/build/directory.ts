@@ -6,7 +6,7 @@ import { formatSpellingSuggestion } from "../../base/mod.ts";
 import type { ParsedCloneTable, ParsedGroupTable } from "../schema/resource_schema.ts";
 import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
-import { mergeWithTemplate, type ResourceWithTemplate } from "./templates.ts";
+import { mergeWithTemplate, type ResourceMergedWithTemplate } from "./templates.ts";
 
 export const RESOURCE_NAMESPACE_KINDS = ["resource", "group", "clone", "template", "tag"] as const;
 
@@ -15,7 +15,7 @@ export type ResourceNamespaceKind = typeof RESOURCE_NAMESPACE_KINDS[number];
 
 export class ConfigNameIndex {
   /** The resources in file order, each merged with its template. An invalid entry is undefined. */
-  readonly resources: readonly (ResourceWithTemplate | undefined)[];
+  readonly resources: readonly (ResourceMergedWithTemplate | undefined)[];
   /** The valid node names. */
   readonly nodes: readonly string[];
   /**
@@ -29,7 +29,7 @@ export class ConfigNameIndex {
    */
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;
-  readonly #byName = new Map<string, ResourceWithTemplate>();
+  readonly #byName = new Map<string, ResourceMergedWithTemplate>();
   readonly #clones = new Map<string, ParsedCloneTable>();
   readonly #kinds = new Map<string, ResourceNamespaceKind>();
   readonly #paths = new Map<string, TomlPath>();
@@ -118,7 +118,7 @@ export class ConfigNameIndex {
     return [...this.#kinds].flatMap(([name, kind]) => kinds.includes(kind) ? [name] : []);
   }
 
-  resource(name: string): ResourceWithTemplate | undefined {
+  resource(name: string): ResourceMergedWithTemplate | undefined {
     return this.#byName.get(name);
   }
 

@@ -57,7 +57,7 @@ function buildDevice(
   // which usually have no connection to that storage.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
   const { command, ...device } = tomlTableToConfigFields(FENCE_DEVICE_SCHEMA, draft);
-  const targets = fenceTargetsOf(draft, nodes);
+  const targets = fencePlugsByTargetNode(draft, nodes);
   return {
     ...device,
     name: asFenceDeviceName(draft.name),
@@ -80,7 +80,7 @@ function buildDevice(
  * Maps each node that the device can fence to its plug name on the device. By default, the device
  * targets every node under the node's own name.
  */
-export function fenceTargetsOf(
+export function fencePlugsByTargetNode(
   { nodes: written }: Pick<ParsedFenceDeviceTable, "nodes">,
   nodes: readonly string[],
 ): FenceDeviceConfig["targets"] {
@@ -160,7 +160,7 @@ const DELAY_FRACTION_OF_DEADTIME = 0.2;
  * with the lower priority waits, so that it is fenced first. With Pacemaker's default of 0, both
  * nodes could be powered off.
  */
-export const defaultPriorityDelay = (
+export const defaultPriorityFencingDelay = (
   voters: Voters,
   { keepalive, deadtime }: WithoutInvalidValues<HeartbeatTimingSettings>,
 ): Millis =>

@@ -5,7 +5,7 @@
 import {
   type ArbiterConfig,
   asPingNodeName,
-  type HeartbeatConfig,
+  type Heartbeat3CompatConfig,
   type Millis,
   type PingConfig,
 } from "../../model/mod.ts";
@@ -79,9 +79,9 @@ export function resolvePingIntervalAndDeadping(
 export const supervisedProgramName = ({ name, command }: ParsedSupervisedProgramTable): string =>
   name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
 
-export function buildHeartbeatCompat(
+export function buildHeartbeat3CompatConfig(
   draft: WithoutInvalidValues<ParsedHeartbeatCompatTable> | null,
-): HeartbeatConfig | null {
+): Heartbeat3CompatConfig | null {
   if (draft === null) return null;
   const { heartbeat3, ...heartbeat } = tomlTableToConfigFields(HEARTBEAT_COMPAT_SCHEMA, draft);
   return heartbeat3 ? heartbeat : null;

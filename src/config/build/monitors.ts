@@ -6,10 +6,10 @@ import type {
   OnFail,
 } from "../../model/mod.ts";
 import type { ParsedOperationTable } from "../schema/resource_schema.ts";
-import { isDepthZeroMonitorWithoutRole, type ResourceWithTemplate } from "./templates.ts";
+import { isDepthZeroMonitorWithoutRole, type ResourceMergedWithTemplate } from "./templates.ts";
 
 /** The monitor settings from [defaults]. An invalid value is undefined. */
-export interface MonitorDefaults {
+export interface MonitorOperationDefaults {
   readonly interval: Millis | undefined;
   readonly onFail: OnFail | null | undefined;
 }
@@ -25,9 +25,9 @@ export interface MonitorDefaults {
  * - for a promotable clone, a monitor of the promoted role at 90% of the plain monitor's interval.
  */
 export function buildMonitors(
-  resource: ResourceWithTemplate,
+  resource: ResourceMergedWithTemplate,
   isPromotable: boolean,
-  defaults: MonitorDefaults,
+  defaults: MonitorOperationDefaults,
 ): readonly MonitorConfig[] {
   const drafts = (resource.operation ?? []).flatMap((each) =>
     each?.name === "monitor" && (isPromotable || each.role === null) ? each : []
@@ -45,7 +45,7 @@ export function buildMonitors(
 }
 
 function plainInterval(
-  { monitor }: ResourceWithTemplate,
+  { monitor }: ResourceMergedWithTemplate,
   draft: ParsedOperationTable | undefined,
   others: readonly MonitorConfig[],
   usual: Millis,
@@ -67,7 +67,7 @@ function buildMonitor(
   draft: ParsedOperationTable | undefined,
   interval: Millis,
   role: MonitorConfig["role"],
-  { onFail: usual }: MonitorDefaults,
+  { onFail: usual }: MonitorOperationDefaults,
 ): MonitorConfig {
   const onFail = draft?.on_fail ?? (isOnFailValidForAction("monitor", role, usual) ? usual : null);
   // The basic monitor (depth 0, no role) uses the same timeout as probes. That value is stored in

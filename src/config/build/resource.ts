@@ -16,10 +16,10 @@ import { toConfigFieldsOmittingUnset, type WithoutInvalidValues } from "./accept
 import { buildHealthCheck } from "./health_check.ts";
 import { buildMonitors, isOnFailValidForAction } from "./monitors.ts";
 import { META_ATTRIBUTES_SCHEMA, type ParsedDefaultsTable } from "../schema/resource_schema.ts";
-import type { ResourceWithTemplate } from "./templates.ts";
+import type { ResourceMergedWithTemplate } from "./templates.ts";
 
 export function buildResourceConfig(
-  resource: WithoutInvalidValues<ResourceWithTemplate>,
+  resource: WithoutInvalidValues<ResourceMergedWithTemplate>,
   defaults: WithoutInvalidValues<ParsedDefaultsTable>,
   directory: ConfigNameIndex,
 ): ResourceConfig {
@@ -60,7 +60,7 @@ export function buildResourceConfig(
  * with depth 0 and no role.
  */
 function buildTimeouts(
-  resource: ResourceWithTemplate,
+  resource: ResourceMergedWithTemplate,
   defaults: ParsedDefaultsTable,
   applicable: ReadonlySet<ActionWithConfigurableTimeout>,
 ): ResourceConfig["timeouts"] {
@@ -74,7 +74,7 @@ function buildTimeouts(
 }
 
 const buildOnFail = (
-  resource: ResourceWithTemplate,
+  resource: ResourceMergedWithTemplate,
   { operation: usual }: ParsedDefaultsTable,
   applicable: ReadonlySet<ActionWithConfigurableTimeout>,
 ): ResourceConfig["onFail"] =>
@@ -90,7 +90,7 @@ const buildOnFail = (
  * clone. [defaults] and templates may contain settings for actions that do not apply.
  */
 function applicableActions(
-  resource: ResourceWithTemplate,
+  resource: ResourceMergedWithTemplate,
   defaults: ParsedDefaultsTable,
   directory: ConfigNameIndex,
 ): ReadonlySet<ActionWithConfigurableTimeout> {
@@ -118,7 +118,7 @@ function applicableActions(
 }
 
 function plainOperation(
-  { operation }: ResourceWithTemplate,
+  { operation }: ResourceMergedWithTemplate,
   action: ActionWithConfigurableTimeout,
   applicable: ReadonlySet<ActionWithConfigurableTimeout>,
 ) {

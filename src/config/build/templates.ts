@@ -11,7 +11,7 @@ import type {
  * the template sets it. Such a key may still inherit a value from the group, the clone or
  * [defaults].
  */
-export interface ResourceWithTemplate extends Omit<ParsedResourceTable, "agent"> {
+export interface ResourceMergedWithTemplate extends Omit<ParsedResourceTable, "agent"> {
   readonly agent: AgentRef | undefined;
 }
 
@@ -22,7 +22,7 @@ export interface ResourceWithTemplate extends Omit<ParsedResourceTable, "agent">
 export function mergeWithTemplate(
   resource: ParsedResourceTable,
   templates: readonly (ParsedTemplateTable | undefined)[],
-): ResourceWithTemplate {
+): ResourceMergedWithTemplate {
   const { template: name } = resource;
   const template = name ? templates.find((known) => known?.name === name) : undefined;
   if (template === undefined) return { ...resource, agent: resource.agent ?? undefined };

@@ -29,7 +29,7 @@ export const MIN_KEEPALIVES_PER_DEADTIME = 3;
  * Fills in the defaults: warntime is half of deadtime, and initdead is twice deadtime but at least
  * 12 s.
  */
-export function heartbeatTimesOf(
+export function heartbeatTimingWithDefaults(
   cluster: Pick<NonNullable<ParsedConfigTables["cluster"]>, keyof HeartbeatTimingSettings>,
 ): HeartbeatTimingSettings {
   const { keepalive, deadtime, warntime, initdead } = cluster;

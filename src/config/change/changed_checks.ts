@@ -7,7 +7,7 @@ import {
   healthCheckEndpoint,
   type ResourceId,
 } from "../../model/mod.ts";
-import { resourceAddressesOf } from "../check/addresses.ts";
+import { ipAddressesAddedByResource } from "../check/addresses.ts";
 import { changedResourceDefinitionKeys, differingTomlKeys } from "./difference.ts";
 
 export interface ChangedHealthCheck {
@@ -36,7 +36,7 @@ export function changedHealthChecks(
     const first = members.findIndex((id) => altered.has(id));
     if (first >= 0) members.slice(first).forEach((id) => altered.add(id));
   }
-  const newAddresses = virtualIpsOf(after).difference(virtualIpsOf(before));
+  const newAddresses = configuredVipAddresses(after).difference(configuredVipAddresses(before));
   return after.resources.flatMap(({ id, check }) => {
     if (check === undefined || isEquivalent(previous.get(id)?.check, check)) return [];
     const altersService = altered.has(id) ||
@@ -45,8 +45,8 @@ export function changedHealthChecks(
   });
 }
 
-export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> =>
-  new Set(resources.flatMap(resourceAddressesOf).map(({ address }) => address));
+export const configuredVipAddresses = ({ resources }: ClusterConfig): ReadonlySet<string> =>
+  new Set(resources.flatMap(ipAddressesAddedByResource).map(({ address }) => address));
 
 /**
  * Returns true if the new health check is sure to pass whenever the old one does. The new check may

@@ -123,7 +123,7 @@ const QUORUM_DIGEST_CACHE = new WeakMap<ClusterConfig, string>();
 /**
  * Returns a fingerprint by which a node advertises that it has a key, without revealing the key.
  */
-export const keyFingerprintOf = ({ secret }: ClusterKey): string =>
+export const clusterKeyFingerprintOf = ({ secret }: ClusterKey): string =>
   createHmac("sha256", Buffer.from(secret)).update("hb: which key").digest("hex").slice(0, 16);
 
 /**

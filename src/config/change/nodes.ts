@@ -1,6 +1,6 @@
 /** Adds a node to cluster.toml, or removes it together with the references to it. */
 import { getOwnProperty, ok, refuse } from "../../base/mod.ts";
-import { parseNodeInterfaces } from "../schema/vip_params.ts";
+import { parseVipInterfacesByNode } from "../schema/vip_params.ts";
 import { arrayItemsOf, isTable, readTomlTables, readTomlValue } from "../toml/document.ts";
 import {
   composeTomlEdits,
@@ -94,7 +94,7 @@ export function nameOfNeededManualFenceDevice(node: string, text: string): strin
  * Adds a manual fence device for the node at the last fencing level, 9. This keeps it apart from
  * devices that are added later. In a shared level, all devices would have to succeed.
  */
-export const addManualFencing = (name: string, node: string): ConfigTextTransform =>
+export const addManualFenceDevice = (name: string, node: string): ConfigTextTransform =>
   insertTomlItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
 
 const namesIn = (value: TomlValue | undefined): readonly TomlValue[] =>
@@ -170,7 +170,7 @@ const keepLinkName = (link: TomlTable, path: TomlPath): ConfigTextTransform => (
 
 const pruneVip = (name: string, resource: TomlPath): ConfigTextTransform => (text) => {
   const path = [...resource, "params", "interfaces"];
-  const all = parseNodeInterfaces([readTomlValue(text, path) ?? []].flat().join(" "));
+  const all = parseVipInterfacesByNode([readTomlValue(text, path) ?? []].flat().join(" "));
   if (!all.has(name)) return ok(text);
   const rest = [...all].filter(([node]) => node !== name).map((pair) => pair.join("="));
   return (rest.length === 0 ? unsetTomlValue(path) : setTomlValue(path, rest))(text);

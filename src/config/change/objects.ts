@@ -2,7 +2,7 @@
 import { formatSpellingSuggestion, ok, refuse, type Result } from "../../base/mod.ts";
 import { readConstraints } from "../build/constraints.ts";
 import { ConfigNameIndex, RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
-import { decodeConfigFile } from "../schema/cluster_schema.ts";
+import { decodeClusterTomlTables } from "../schema/cluster_schema.ts";
 import { arrayItemsOf, isTable, readTomlValue } from "../toml/document.ts";
 import { insertTomlItem } from "../toml/edits.ts";
 import { ConfigProblemList } from "../toml/problem.ts";
@@ -48,7 +48,7 @@ export function listConfigObjects(text: string): readonly ConfigObject[] {
 function constraintNames(text: string): ReadonlyMap<string, string> {
   const problems = new ConfigProblemList("");
   const tree = parseTomlWithRecovery(text, problems);
-  const draft = tree && decodeConfigFile(tree, { what: "", problems });
+  const draft = tree && decodeClusterTomlTables(tree, { what: "", problems });
   if (!draft) return new Map();
   const constraints = Object.values({ ...readConstraints(draft, new ConfigNameIndex(draft)) })
     .flat();

@@ -12,7 +12,7 @@ import { getOwnProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import { ACTIONS_WITH_CONFIGURABLE_TIMEOUT } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
 import { CLUSTER_TOML_SCHEMA } from "../schema/cluster_schema.ts";
-import type { TableSchema, TomlValueReader } from "../schema/decode.ts";
+import type { TomlTableSchema, TomlValueReader } from "../schema/decode.ts";
 import { parseTomlDocument, readTomlTables, readTomlValue } from "../toml/document.ts";
 import {
   composeTomlEdits,
@@ -36,7 +36,7 @@ interface Target {
 }
 
 /** @param typed the value as the administrator entered it, or null to remove the key. */
-export const setConfigValueFromText =
+export const setConfigValueFromUserInput =
   (words: readonly string[], typed: string | null): ConfigTextTransform => (text) => {
     if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
     const target = locate(text, CLUSTER_TOML_SCHEMA.keys ?? {}, [], words);
@@ -73,13 +73,13 @@ export const setConfigValueByDottedPath = (
   text: string,
   path: string,
   typed: string | null,
-): Result<string, string> => setConfigValueFromText(path.split("."), typed)(text);
+): Result<string, string> => setConfigValueFromUserInput(path.split("."), typed)(text);
 
 const PATH_FORM = "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor";
 
 function locate(
   text: string,
-  schema: TableSchema,
+  schema: TomlTableSchema,
   parent: TomlPath,
   [key, ...rest]: readonly string[],
 ): Result<Target, string> {
@@ -102,7 +102,7 @@ function locate(
 
 function locateItem(
   text: string,
-  schema: TableSchema,
+  schema: TomlTableSchema,
   path: TomlPath,
   words: readonly string[],
 ): Result<Target, string> {

@@ -2,18 +2,22 @@
 import { isVirtualIp } from "../../model/mod.ts";
 import { formatSpellingSuggestion, getOwnProperty } from "../../base/mod.ts";
 import { canonicalIpv6, isIpv6, isLinkLocalIpv6 } from "../schema/address.ts";
-import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
-import type { ResourceWithTemplate } from "../build/templates.ts";
+import { type ConfigValidationRule, definedEntriesWithIndex } from "./checking.ts";
+import type { ResourceMergedWithTemplate } from "../build/templates.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import { equivalentConfigKeyHint } from "../schema/foreign_names.ts";
-import { parseNodeInterfaces, splitListParam, VIP_PARAMS } from "../schema/vip_params.ts";
+import {
+  parseVipInterfacesByNode,
+  splitSpaceSeparatedParam,
+  VIP_PARAMS,
+} from "../schema/vip_params.ts";
 
 /**
  * Validates the parameters of hb:vip as strictly as configuration keys, because the agent is built
  * in.
  */
 export const checkVipParams: ConfigValidationRule = (checking) => {
-  for (const { index, value: resource } of validEntriesWithIndex(checking.directory.resources)) {
+  for (const { index, value: resource } of definedEntriesWithIndex(checking.directory.resources)) {
     const { agent, params } = resource;
     if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
     const path = ["resource", index, "params"];
@@ -31,7 +35,7 @@ export const checkVipParams: ConfigValidationRule = (checking) => {
         checking.error([...path, name], `Cannot use ${name} = "${text}": ${reason}`);
       }
     }
-    for (const node of parseNodeInterfaces(params["interfaces"] ?? "").keys()) {
+    for (const node of parseVipInterfacesByNode(params["interfaces"] ?? "").keys()) {
       const why = checking.directory.explainUnknownNode(node);
       if (why === null) continue;
       checking.error([...path, "interfaces"], `Cannot use the interface of ${node}: ${why}`);
@@ -47,15 +51,15 @@ export const checkVipParams: ConfigValidationRule = (checking) => {
 };
 
 /** Rejects an address that two resources use, or that is also a node's link address. */
-export const checkDuplicateAddresses: ConfigValidationRule = (checking) => {
+export const rejectDuplicateIpAddresses: ConfigValidationRule = (checking) => {
   const owners = new Map<string, string>();
-  for (const { value: { addresses } } of validEntriesWithIndex(checking.draft.link)) {
+  for (const { value: { addresses } } of definedEntriesWithIndex(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
       if (address !== undefined) owners.set(address, `it is a link address of node ${node}`);
     }
   }
-  for (const { index, value: resource } of validEntriesWithIndex(checking.directory.resources)) {
-    for (const { address, path } of resourceAddressesOf(resource, index)) {
+  for (const { index, value: resource } of definedEntriesWithIndex(checking.directory.resources)) {
+    for (const { address, path } of ipAddressesAddedByResource(resource, index)) {
       const owner = owners.get(address);
       if (owner !== undefined) checking.error(path, `Cannot use address ${address}: ${owner}`);
       const line = checking.line(path);
@@ -76,12 +80,12 @@ interface AddressWithPath {
  * Returns the IP addresses that a resource adds. The list is empty unless the agent is hb:vip,
  * IPaddr or IPaddr2.
  */
-export function resourceAddressesOf(
-  { agent, params }: Pick<ResourceWithTemplate, "agent" | "params">,
+export function ipAddressesAddedByResource(
+  { agent, params }: Pick<ResourceMergedWithTemplate, "agent" | "params">,
   index: number,
 ): readonly AddressWithPath[] {
   const found = (text: string | undefined, path: TomlPath, interfaceName?: string) =>
-    splitListParam(text ?? "").flatMap((word): readonly AddressWithPath[] => {
+    splitSpaceSeparatedParam(text ?? "").flatMap((word): readonly AddressWithPath[] => {
       const [given = ""] = word.split("/");
       const alone = isIpv6(given) ? canonicalIpv6(given) : /^[\d.]+/.exec(given)?.[0];
       if (alone === undefined) return [];

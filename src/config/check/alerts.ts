@@ -2,14 +2,14 @@
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 
 const DESTINATIONS = ["command", "webhook", "mail"] as const;
 
 export const checkAlerts: ConfigValidationRule = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: alert } of validEntriesWithIndex(checking.draft.alert)) {
+  for (const { index, value: alert } of definedEntriesWithIndex(checking.draft.alert)) {
     const path = ["alert", index];
     const { name, command, webhook, mail, headers, recipients } = alert;
     if (name !== undefined) {

@@ -62,7 +62,7 @@ export class ConfigValidationContext {
    * @param what the words after "Cannot" in the error message, such as `prefer node`.
    */
   refuseRepeated(path: TomlPath, what: string, list: readonly (string | undefined)[]): void {
-    for (const { index, value } of validEntriesWithIndex(list)) {
+    for (const { index, value } of definedEntriesWithIndex(list)) {
       if (list.indexOf(value) === index) continue;
       this.error([...path, index], `Cannot ${what} "${value}": it is listed twice`);
     }
@@ -85,7 +85,7 @@ export class ConfigValidationContext {
 }
 
 /** Returns the valid entries of a list, each with its original index. */
-export function validEntriesWithIndex<Value>(
+export function definedEntriesWithIndex<Value>(
   list: readonly (Value | undefined)[] | undefined,
 ): readonly { readonly index: number; readonly value: Value }[] {
   return (list ?? []).flatMap((value, index) => value === undefined ? [] : [{ index, value }]);

@@ -12,14 +12,14 @@ import {
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import type { ParsedCloneTable } from "../schema/resource_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export const checkClones: ConfigValidationRule = (checking) => {
+export const validateCloneTables: ConfigValidationRule = (checking) => {
   checkInstances(checking);
-  for (const { index, value: clone } of validEntriesWithIndex(checking.draft.clone)) {
+  for (const { index, value: clone } of definedEntriesWithIndex(checking.draft.clone)) {
     const path = ["clone", index];
     const { of } = clone;
     const reason = of === undefined ? null : explainCloned(checking, of, clone);
@@ -35,7 +35,7 @@ export const checkClones: ConfigValidationRule = (checking) => {
  */
 function checkInstances(checking: ConfigValidationContext): void {
   const { directory, draft } = checking;
-  const clones = validEntriesWithIndex(draft.clone).map(
+  const clones = definedEntriesWithIndex(draft.clone).map(
     ({ index, value: { of, max, ...clone } }) => {
       const members = of === undefined ? [] : directory.membersOf(of);
       const each = Math.max(1, members.length);

@@ -1,9 +1,14 @@
 /** Finds the units that mandatory colocations (±INFINITY) keep together or apart. */
-import { INFINITY, type ResourceSet, type Role, type Score } from "../../model/mod.ts";
+import {
+  type ConstraintResourceSet,
+  INFINITY,
+  type ResourceRole,
+  type Score,
+} from "../../model/mod.ts";
 import type { ConfigValidationContext } from "./checking.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
-export class ColocatedUnits {
+export class MandatoryColocationGraph {
   readonly #ties = new Map<string, ColocationPair[]>();
   readonly #components = new Map<string, readonly string[]>();
 
@@ -62,18 +67,18 @@ const acrossFrom = ({ one, other }: ColocationPair, unit: string): string =>
   one.unit === unit ? other.unit : one.unit;
 
 export interface ColocationPair {
-  readonly one: ColocationSide;
-  readonly other: ColocationSide;
+  readonly one: ColocationResourceReference;
+  readonly other: ColocationResourceReference;
   /** True if the units must run together (INFINITY), false if they must run apart (-INFINITY). */
   readonly together: boolean;
   readonly path: TomlPath;
 }
 
-export interface ColocationSide {
+export interface ColocationResourceReference {
   /** The name as written in the constraint. It may be a member of the group or clone in `unit`. */
   readonly name: string;
   readonly unit: string;
-  readonly role: Role | null;
+  readonly role: ResourceRole | null;
 }
 
 /**
@@ -83,7 +88,7 @@ export interface ColocationSide {
 export function colocationPairsOf(
   { constraints, directory }: ConfigValidationContext,
 ): readonly ColocationPair[] {
-  const side = (name: string, role: Role | null): ColocationSide => ({
+  const side = (name: string, role: ResourceRole | null): ColocationResourceReference => ({
     name,
     unit: directory.unitOf(name),
     // Treat `started` like no role, because it is the only role of a resource that cannot be
@@ -91,7 +96,12 @@ export function colocationPairsOf(
     role: role === "started" ? null : role,
   });
   const pairs: ColocationPair[] = [];
-  const add = (one: ColocationSide, other: ColocationSide, score: Score, path: TomlPath) => {
+  const add = (
+    one: ColocationResourceReference,
+    other: ColocationResourceReference,
+    score: Score,
+    path: TomlPath,
+  ) => {
     if (Math.abs(score) < INFINITY) return;
     pairs.push({ one, other, together: score > 0, path });
   };
@@ -123,7 +133,7 @@ export function colocationPairsOf(
  * which it must avoid.
  */
 function pairsWithinSet(
-  { resources, sequential }: ResourceSet,
+  { resources, sequential }: ConstraintResourceSet,
   isNegative: boolean,
 ): readonly (readonly [string, string])[] {
   if (!sequential) return [];

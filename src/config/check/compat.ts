@@ -2,7 +2,7 @@
  * Checks that the configuration can join a Heartbeat 3 cluster: it must have two nodes, and only
  * features that Heartbeat and haresources support.
  */
-import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, definedEntriesWithIndex } from "./checking.ts";
 
 export const checkHeartbeat3Compatibility: ConfigValidationRule = (checking) => {
   const { draft } = checking;
@@ -23,7 +23,7 @@ export const checkHeartbeat3Compatibility: ConfigValidationRule = (checking) => 
         "is enabled",
     );
   }
-  validEntriesWithIndex(draft.link).filter(({ value }) => value.kind === "serial").forEach((
+  definedEntriesWithIndex(draft.link).filter(({ value }) => value.kind === "serial").forEach((
     { index },
   ) =>
     checking.error(
@@ -55,7 +55,7 @@ export const checkHeartbeat3Compatibility: ConfigValidationRule = (checking) => 
         "is enabled: Heartbeat 3 mode does not support it",
     );
   }
-  const groups = validEntriesWithIndex(group).map(({ value }) => value.name);
+  const groups = definedEntriesWithIndex(group).map(({ value }) => value.name);
   for (const name of Object.keys(compat.lines ?? {})) {
     if (groups.includes(name) || checking.directory.resources.some((one) => one?.name === name)) {
       continue;

@@ -6,15 +6,18 @@ import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
-import type { ConstraintTarget, ParsedConstraintResourceSet } from "../schema/constraint_values.ts";
+import type {
+  ConstraintResourceRef,
+  ParsedConstraintResourceSet,
+} from "../schema/constraint_values.ts";
 import { nodeNamesInRule } from "../rule/static_evaluation.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 export const checkLocationConstraints: ConfigValidationRule = (checking) => {
   const { directory } = checking;
-  for (const { index, value: location } of validEntriesWithIndex(checking.draft.location)) {
+  for (const { index, value: location } of definedEntriesWithIndex(checking.draft.location)) {
     const path = ["location", index];
     const { resource, node, rule, score, score_attribute, role, discovery } = location;
     checkTarget(checking, [...path, "resource"], resource, role);
@@ -52,7 +55,7 @@ export const checkLocationConstraints: ConfigValidationRule = (checking) => {
 };
 
 export const checkColocationConstraints: ConfigValidationRule = (checking) => {
-  for (const { index, value } of validEntriesWithIndex(checking.draft.colocation)) {
+  for (const { index, value } of definedEntriesWithIndex(checking.draft.colocation)) {
     const path = ["colocation", index];
     const { resource, with: other, sets, role, with_role, node_attribute } = value;
     checkSides(checking, path, "resource", resource, "with", other, sets);
@@ -66,7 +69,7 @@ export const checkColocationConstraints: ConfigValidationRule = (checking) => {
 };
 
 export const checkOrderConstraints: ConfigValidationRule = (checking) => {
-  for (const { index, value } of validEntriesWithIndex(checking.draft.order)) {
+  for (const { index, value } of definedEntriesWithIndex(checking.draft.order)) {
     const path = ["order", index];
     const { first, then, sets, kind, symmetrical, first_action, then_action, require_all } = value;
     const before = first && { ...first, word: first.word ?? first_action ?? "start" };
@@ -95,7 +98,7 @@ const refuseBeside = (checking: ConfigValidationContext, path: TomlPath, key: st
       'resources = ["a", "b"], … }, ["c"]]',
   );
 
-type SomeTarget = ConstraintTarget<string> | null | undefined;
+type SomeTarget = ConstraintResourceRef<string> | null | undefined;
 
 /** Checks that a constraint names either two different resources or resource sets, but not both. */
 function checkSides(
@@ -165,7 +168,7 @@ function checkTarget(
   }
 }
 
-const written = ({ name, word }: ConstraintTarget<string>): string =>
+const written = ({ name, word }: ConstraintResourceRef<string>): string =>
   word === null ? name : `${name}:${word}`;
 
 function explainTarget({ directory }: ConfigValidationContext, name: string): string | null {
@@ -193,7 +196,7 @@ function explainTarget({ directory }: ConfigValidationContext, name: string): st
  */
 function explainRoleOrAction(
   { directory }: ConfigValidationContext,
-  { name, word }: ConstraintTarget<string>,
+  { name, word }: ConstraintResourceRef<string>,
   key: string | null | undefined,
 ): string | null {
   if (word !== null && key) {
@@ -220,14 +223,14 @@ function checkSets(
     checking.error(path, 'Cannot use sets: the list is empty; write sets = [["a", "b"], ["c"]]');
   }
   const seen = new Set<string>();
-  for (const { index, value: set } of validEntriesWithIndex(sets ?? [])) {
+  for (const { index, value: set } of definedEntriesWithIndex(sets ?? [])) {
     const here = [...path, index];
     const isOnly = sets?.length === 1 && set.resources?.length === 1;
     if (set.resources?.length === 0 || isOnly) {
       const reason = isOnly ? "a constraint needs at least two resources" : "it is empty";
       checking.error(here, `Cannot use this set: ${reason}`);
     }
-    for (const { index: position, value: name } of validEntriesWithIndex(set.resources)) {
+    for (const { index: position, value: name } of definedEntriesWithIndex(set.resources)) {
       const there = set.isList ? [...here, position] : [...here, "resources", position];
       const reason = explainTarget(checking, name) ??
         explainRoleOrAction(checking, { name, word: set.role ?? set.action ?? null }, null) ??

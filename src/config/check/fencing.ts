@@ -2,16 +2,16 @@
 import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
   type ClusterConfig,
-  describeFenceConflict,
+  describeWrongNodeFencingRisk,
   type FenceAgentRef,
-  fenceConflicts,
+  findWrongNodeFencingRisks,
   formatMillis,
 } from "../../model/mod.ts";
-import { fenceTargetsOf } from "../build/fencing.ts";
+import { fencePlugsByTargetNode } from "../build/fencing.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import { type ParsedFenceDeviceTable, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
 import { equivalentConfigKeyHint } from "../schema/foreign_names.ts";
@@ -19,7 +19,7 @@ import type { TomlPath } from "../toml/tree.ts";
 import { checkUnfencing } from "./unfencing.ts";
 
 export const checkFencing: ConfigValidationRule = (checking) => {
-  for (const { index, value: device } of validEntriesWithIndex(checking.draft.fence)) {
+  for (const { index, value: device } of definedEntriesWithIndex(checking.draft.fence)) {
     const path = ["fence", index];
     checkTargets(checking, path, device);
     checkFrom(checking, path, device);
@@ -61,7 +61,7 @@ function checkFrom(
   const { from, agent, name } = device;
   const here = [...path, "from"];
   if (!from) return;
-  for (const { index, value: node } of validEntriesWithIndex(from)) {
+  for (const { index, value: node } of definedEntriesWithIndex(from)) {
     refuseUnknownNode(checking, [...here, index], "fence from", node);
   }
   checking.refuseRepeated(here, "fence from node", from);
@@ -87,7 +87,9 @@ const targetNames = (
   checking: ConfigValidationContext,
   device: ParsedFenceDeviceTable,
 ): readonly string[] =>
-  device.nodes === undefined ? [] : Object.keys(fenceTargetsOf(device, checking.directory.nodes));
+  device.nodes === undefined
+    ? []
+    : Object.keys(fencePlugsByTargetNode(device, checking.directory.nodes));
 
 function refuseUnknownNode(
   checking: ConfigValidationContext,
@@ -240,11 +242,11 @@ export function checkFenceConflicts(
   checking: ConfigValidationContext,
   { fencing }: ClusterConfig,
 ): void {
-  for (const conflict of fenceConflicts(fencing)) {
+  for (const conflict of findWrongNodeFencingRisks(fencing)) {
     const index = fencing.devices.findIndex(({ name }) => name === conflict.device);
     checking.warning(
       ["fence", index, "nodes", conflict.target],
-      `CRITICAL: ${describeFenceConflict(conflict)}`,
+      `CRITICAL: ${describeWrongNodeFencingRisk(conflict)}`,
     );
   }
 }
@@ -259,7 +261,7 @@ function checkCoverage(checking: ConfigValidationContext): void {
   if (!fence?.length || !isKnown || !checking.directory.knowsAllNodes) return;
   if (fencing?.enabled !== true || node?.length === 1) return;
   const covered = new Set(fence.flatMap((each) => each ? targetNames(checking, each) : []));
-  for (const { index, value: { name, witness } } of validEntriesWithIndex(node)) {
+  for (const { index, value: { name, witness } } of definedEntriesWithIndex(node)) {
     if (name === undefined || witness !== false || covered.has(name)) continue;
     checking.error(
       ["node", index, "name"],

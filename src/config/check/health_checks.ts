@@ -5,7 +5,7 @@ import {
   isIpAddressAgent,
   unitsOf,
 } from "../../model/mod.ts";
-import { resourceAddressesOf } from "./addresses.ts";
+import { ipAddressesAddedByResource } from "./addresses.ts";
 import type { ConfigValidationContext } from "./checking.ts";
 
 export function validateHealthCheckConfigs(
@@ -32,7 +32,7 @@ export function validateHealthCheckConfigs(
       if (service === undefined) continue;
       const host = healthCheckEndpoint(check)?.host ?? "";
       const testsThisNode = /^(127\.|localhost$|::1$)/.test(host) ||
-        resourceAddressesOf(resource, index).some(({ address }) => address === host);
+        ipAddressesAddedByResource(resource, index).some(({ address }) => address === host);
       if (!testsThisNode) continue;
       const advice = `${service} starts only after this check has passed; move the check to the ` +
         "resource that serves the port";

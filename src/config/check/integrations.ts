@@ -8,10 +8,10 @@ import {
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import type { ParsedPingTable } from "../schema/integration_schema.ts";
-import { heartbeatTimesOf } from "../build/times.ts";
+import { heartbeatTimingWithDefaults } from "../build/times.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 export const checkWatchdogConfig: ConfigValidationRule = (checking) => {
@@ -84,14 +84,14 @@ function refuseAlone(checking: ConfigValidationContext, key: Paired, other: Pair
 
 export const checkPingConfig: ConfigValidationRule = (checking) => {
   const own = new Map<string, string>();
-  for (const { value: { addresses } } of validEntriesWithIndex(checking.draft.link)) {
+  for (const { value: { addresses } } of definedEntriesWithIndex(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
       if (address !== undefined) own.set(address, node);
     }
   }
   const lines = new Map<string, number>();
   const names = new Map<string, number>();
-  for (const { index, value: ping } of validEntriesWithIndex(checking.draft.ping)) {
+  for (const { index, value: ping } of definedEntriesWithIndex(checking.draft.ping)) {
     checkAddresses(checking, index, ping, own, lines);
     checkName(checking, index, ping, names);
     checkPingTimes(checking, index, ping);
@@ -115,7 +115,7 @@ function checkAddresses(
     );
   }
   const written = address === null
-    ? validEntriesWithIndex(addresses ?? []).map(({ index, value }) => ({
+    ? definedEntriesWithIndex(addresses ?? []).map(({ index, value }) => ({
       at: ["addresses", index],
       value,
     }))
@@ -167,7 +167,7 @@ function checkPingTimes(
 ): void {
   const { cluster } = checking.draft;
   if (cluster === undefined || ping.interval === undefined || ping.deadping === undefined) return;
-  const times = heartbeatTimesOf(cluster);
+  const times = heartbeatTimingWithDefaults(cluster);
   if (times.keepalive === undefined || times.deadtime === undefined) return;
   const { interval, deadping } = resolvePingIntervalAndDeadping(ping, times);
   if (deadping > 2 * interval) return;

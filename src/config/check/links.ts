@@ -3,7 +3,7 @@ import { getOwnProperty } from "../../base/mod.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import { formatTomlValue } from "../toml/toml_text.ts";
 import type { ParsedLinkTable } from "../schema/cluster_schema.ts";
@@ -24,7 +24,7 @@ export const checkHeartbeatLinks: ConfigValidationRule = (checking) => {
     );
   }
   const lines = new Map<string, number>();
-  for (const { index, value: link } of validEntriesWithIndex(links)) {
+  for (const { index, value: link } of definedEntriesWithIndex(links)) {
     checkAddresses(checking, index, link);
     checkSocket(checking, index, link, lines);
   }
@@ -194,4 +194,4 @@ function checkSocket(
 }
 
 const nodeNames = ({ draft }: ConfigValidationContext): readonly string[] =>
-  validEntriesWithIndex(draft.node).flatMap(({ value: { name } }) => name ?? []);
+  definedEntriesWithIndex(draft.node).flatMap(({ value: { name } }) => name ?? []);

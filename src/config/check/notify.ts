@@ -2,11 +2,11 @@
  * Checks that each [[notify]] names a program, an uncloned resource or group, and existing nodes.
  */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
-import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, definedEntriesWithIndex } from "./checking.ts";
 
 export const checkNotifyScripts: ConfigValidationRule = (checking) => {
   const { directory } = checking;
-  for (const { index, value } of validEntriesWithIndex(checking.draft.notify)) {
+  for (const { index, value } of definedEntriesWithIndex(checking.draft.notify)) {
     const { resource, command, on, nodes, priority } = value;
     const reject = (key: string, why: string): void =>
       checking.error(["notify", index, key], `Cannot use ${key} in [[notify]]: ${why}`);
@@ -15,7 +15,7 @@ export const checkNotifyScripts: ConfigValidationRule = (checking) => {
     }
     if (on?.length === 0) reject("on", "it must list at least one state");
     for (const [key, names] of Object.entries({ nodes, priority: Object.keys(priority ?? {}) })) {
-      for (const { value: node } of validEntriesWithIndex(names)) {
+      for (const { value: node } of definedEntriesWithIndex(names)) {
         const why = directory.explainUnknownNode(node);
         if (why !== null) reject(key, `${node}: ${why}`);
       }

@@ -3,7 +3,7 @@ import { formatMillis } from "../../model/mod.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import { isOnFailValidForAction } from "../build/monitors.ts";
 import type {
@@ -19,7 +19,7 @@ type Owner = ParsedResourceTable | ParsedTemplateTable;
 export const checkResourceOperationTables: ConfigValidationRule = (checking) => {
   for (const kind of ["template", "resource"] as const) {
     const list = checking.draft[kind];
-    for (const { index, value: owner } of validEntriesWithIndex<Owner>(list)) {
+    for (const { index, value: owner } of definedEntriesWithIndex<Owner>(list)) {
       checkEach(checking, [kind, index, "operation"], owner);
       checkLevel(checking, [kind, index, "params", LEVEL], owner);
     }
@@ -42,7 +42,7 @@ function checkLevel(checking: ConfigValidationContext, path: TomlPath, { name, p
 
 function checkEach(checking: ConfigValidationContext, path: TomlPath, owner: Owner): void {
   const lines = new Map<string, number>();
-  for (const { index, value: operation } of validEntriesWithIndex(owner.operation)) {
+  for (const { index, value: operation } of definedEntriesWithIndex(owner.operation)) {
     const here = [...path, index];
     const reason = explainOperation(operation, owner) ??
       explainRepetition(operation, lines) ?? explainInterval(operation, owner, lines);

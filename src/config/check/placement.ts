@@ -5,10 +5,10 @@
 import { formatScore, INFINITY, type LocationConstraint } from "../../model/mod.ts";
 import type { ConfigValidationContext, ConfigValidationRule } from "./checking.ts";
 import {
-  ColocatedUnits,
   type ColocationPair,
   colocationPairsOf,
-  type ColocationSide,
+  type ColocationResourceReference,
+  MandatoryColocationGraph,
 } from "./colocated_units.ts";
 import type { ConstraintWithTomlPath } from "../build/constraints.ts";
 import type { TomlPath } from "../toml/tree.ts";
@@ -26,7 +26,7 @@ export const checkPlacementIsPossible: ConfigValidationRule = (checking) => {
   checkAlwaysAndNever(checking);
   const pairs = colocationPairsOf(checking);
   const isClone = (unit: string) => directory.kindOf(unit) === "clone";
-  const colocated = new ColocatedUnits(
+  const colocated = new MandatoryColocationGraph(
     pairs.filter(({ together, one, other }) =>
       together && !isClone(one.unit) && !isClone(other.unit)
     ),
@@ -88,7 +88,7 @@ function checkAlwaysAndNever(checking: ConfigValidationContext): void {
 function checkApart(
   checking: ConfigValidationContext,
   { one, other, path }: ColocationPair,
-  colocated: ColocatedUnits,
+  colocated: MandatoryColocationGraph,
   pairs: readonly ColocationPair[],
 ): void {
   const { directory } = checking;
@@ -122,10 +122,10 @@ const lineOf = (checking: ConfigValidationContext, path: TomlPath): string =>
  * That is so if both name the same two resources, groups or clones, in matching roles.
  */
 function covers(
-  apart: readonly [ColocationSide, ColocationSide],
-  together: readonly [ColocationSide, ColocationSide],
+  apart: readonly [ColocationResourceReference, ColocationResourceReference],
+  together: readonly [ColocationResourceReference, ColocationResourceReference],
 ): boolean {
-  const is = (avoided: ColocationSide, meant: ColocationSide) =>
+  const is = (avoided: ColocationResourceReference, meant: ColocationResourceReference) =>
     avoided.unit === meant.unit && (avoided.role === null || avoided.role === meant.role);
   const [one, other] = apart;
   const [first, second] = together;
@@ -139,7 +139,7 @@ function covers(
 function checkTogether(
   checking: ConfigValidationContext,
   pairs: readonly ColocationPair[],
-  colocated: ColocatedUnits,
+  colocated: MandatoryColocationGraph,
   places: ReadonlyMap<string, AllowedNodesAndBans>,
 ): void {
   const pairsByComponent = Map.groupBy(pairs, ({ one }) => colocated.of(one.unit).join());

@@ -12,11 +12,11 @@ import { rewriteSensitiveValues } from "../secrets/redact_config.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import { warnOfAgentsNeedingCorosync } from "./corosync_agents.ts";
 import { warnOfMissingNfsServerScope } from "./nfs.ts";
-import { checkVirtualIpStopTime } from "./stop_time.ts";
+import { warnIfDeadtimeTooShortForVips } from "./stop_time.ts";
 import type { ParsedGroupTable } from "../schema/resource_schema.ts";
 
 /**
@@ -42,7 +42,7 @@ export function warnOfRiskySettings(
   checkRedactedValues(checking, config);
   warnOfAgentsNeedingCorosync(checking, config);
   warnOfMissingNfsServerScope(checking, config);
-  checkVirtualIpStopTime(checking, config);
+  warnIfDeadtimeTooShortForVips(checking, config);
 }
 
 /**
@@ -156,7 +156,9 @@ function warnOfUnusedOverlap(checking: ConfigValidationContext, config: ClusterC
 const warnOfDuplicateResources: ConfigValidationRule = (checking) => {
   const lines = new Map<string, number>();
   for (
-    const { index, value: { agent, params } } of validEntriesWithIndex(checking.directory.resources)
+    const { index, value: { agent, params } } of definedEntriesWithIndex(
+      checking.directory.resources,
+    )
   ) {
     if (agent === undefined || params === undefined) continue;
     const path = ["resource", index, "agent"];
@@ -176,7 +178,7 @@ const warnOfDuplicateResources: ConfigValidationRule = (checking) => {
 const warnOfUnusedKeys: ConfigValidationRule = (checking) => {
   const { draft: { cluster, group, clone, location }, directory } = checking;
   for (const kind of ["resource", "group"] as const) {
-    const list = validEntriesWithIndex<Pick<ParsedGroupTable, "name" | "prefer">>(
+    const list = definedEntriesWithIndex<Pick<ParsedGroupTable, "name" | "prefer">>(
       checking.draft[kind],
     );
     for (const { index, value: { name = "", prefer } } of list) {
@@ -192,9 +194,9 @@ const warnOfUnusedKeys: ConfigValidationRule = (checking) => {
     }
   }
   const units = [
-    ...validEntriesWithIndex(group),
-    ...validEntriesWithIndex(directory.resources),
-    ...validEntriesWithIndex(clone),
+    ...definedEntriesWithIndex(group),
+    ...definedEntriesWithIndex(directory.resources),
+    ...definedEntriesWithIndex(clone),
   ];
   const isFree = location?.length === 0 && units.every(({ value }) => value.prefer?.length === 0);
   if (cluster?.auto_failback && isFree) {
@@ -209,7 +211,7 @@ const warnOfUnusedKeys: ConfigValidationRule = (checking) => {
       "failback_delay has no effect: resources never move back; set auto_failback = true",
     );
   }
-  for (const { index, value: { name } } of validEntriesWithIndex(checking.draft.template)) {
+  for (const { index, value: { name } } of definedEntriesWithIndex(checking.draft.template)) {
     if (name === undefined || directory.membersOf(name).length > 0) continue;
     checking.warning(["template", index], `Template ${name} has no effect: no resource uses it`);
   }
@@ -223,11 +225,11 @@ const warnOfUnusedKeys: ConfigValidationRule = (checking) => {
 function warnOfUnusedOperations(checking: ConfigValidationContext): void {
   const { directory } = checking;
   for (
-    const { index, value: { name, operation } } of validEntriesWithIndex(checking.draft.resource)
+    const { index, value: { name, operation } } of definedEntriesWithIndex(checking.draft.resource)
   ) {
     if (name === undefined) continue;
     const clone = directory.enclosingClone(name);
-    for (const { index: position, value } of validEntriesWithIndex(operation)) {
+    for (const { index: position, value } of definedEntriesWithIndex(operation)) {
       if (value.name !== "notify" || clone?.notify === true) continue;
       checking.warning(
         ["resource", index, "operation", position],

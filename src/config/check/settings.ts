@@ -1,5 +1,5 @@
 /** Rejects target roles that a resource cannot have, and utilization that no node can provide. */
-import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, definedEntriesWithIndex } from "./checking.ts";
 import type { ParsedResourceTable } from "../schema/resource_schema.ts";
 
 /** `target_role` must be a role that the resource can have. */
@@ -9,7 +9,7 @@ export const checkTargetRoles: ConfigValidationRule = (checking) => {
   for (const kind of ["resource", "group", "clone"] as const) {
     const list = checking.draft[kind];
     for (
-      const { index, value } of validEntriesWithIndex<
+      const { index, value } of definedEntriesWithIndex<
         Pick<ParsedResourceTable, "name" | "target_role">
       >(list)
     ) {
@@ -32,8 +32,8 @@ export const checkUtilizationFitsNodes: ConfigValidationRule = (checking) => {
   const { draft, directory } = checking;
   const strategy = draft.cluster?.placement_strategy;
   if (strategy === undefined || draft.node?.some((node) => node?.utilization === undefined)) return;
-  const nodes = validEntriesWithIndex(draft.node).map(({ value }) => value.utilization ?? {});
-  for (const { index, value: resource } of validEntriesWithIndex(directory.resources)) {
+  const nodes = definedEntriesWithIndex(draft.node).map(({ value }) => value.utilization ?? {});
+  for (const { index, value: resource } of definedEntriesWithIndex(directory.resources)) {
     for (const [kind, needed = 0] of Object.entries(resource.utilization ?? {})) {
       const maxCapacity = Math.max(0, ...nodes.map((capacity) => capacity[kind] ?? 0));
       if (strategy === "default" || needed <= maxCapacity) continue;

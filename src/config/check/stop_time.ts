@@ -1,6 +1,6 @@
 /** Warns if a node that loses quorum may not remove all virtual IPs before its peers take over. */
 import { type ClusterConfig, formatMillis, isVirtualIp, type Millis } from "../../model/mod.ts";
-import { splitListParam } from "../schema/vip_params.ts";
+import { splitSpaceSeparatedParam } from "../schema/vip_params.ts";
 import type { ConfigValidationContext } from "./checking.ts";
 
 /**
@@ -9,12 +9,12 @@ import type { ConfigValidationContext } from "./checking.ts";
  */
 const DEADTIME_PER_ADDRESS: Millis = 3;
 
-export function checkVirtualIpStopTime(
+export function warnIfDeadtimeTooShortForVips(
   checking: ConfigValidationContext,
   { resources, deadtime }: ClusterConfig,
 ): void {
   const { length: count } = resources.filter(({ agent }) => isVirtualIp(agent))
-    .flatMap(({ params }) => splitListParam(params["address"] ?? ""));
+    .flatMap(({ params }) => splitSpaceSeparatedParam(params["address"] ?? ""));
   const needed = Math.ceil(count * DEADTIME_PER_ADDRESS / 100) * 100;
   if (deadtime >= count * DEADTIME_PER_ADDRESS) return;
   checking.warning(

@@ -7,12 +7,12 @@ import { formatMillis } from "../../model/mod.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 
 export const checkResourceTemplates: ConfigValidationRule = (checking) => {
   const { directory } = checking;
-  for (const { index, value: { template } } of validEntriesWithIndex(checking.draft.resource)) {
+  for (const { index, value: { template } } of definedEntriesWithIndex(checking.draft.resource)) {
     const path = ["resource", index];
     if (template && directory.kindOf(template) !== "template") {
       const isOther = directory.kindOf(template);
@@ -42,7 +42,7 @@ function checkIntervals(checking: ConfigValidationContext, index: number): void 
     ...(monitor === null && whole?.monitor ? [whole.monitor] : []),
   ];
   const path = ["resource", index];
-  const written = validEntriesWithIndex(own).map(({ index: position, value: { interval } }) => ({
+  const written = definedEntriesWithIndex(own).map(({ index: position, value: { interval } }) => ({
     path: [...path, "operation", position, "interval"],
     interval,
   }));
@@ -79,12 +79,12 @@ function checkAgent(checking: ConfigValidationContext, index: number): void {
 
 export const checkResourceTags: ConfigValidationRule = (checking) => {
   const { directory } = checking;
-  for (const { index, value: tag } of validEntriesWithIndex(checking.draft.tag)) {
+  for (const { index, value: tag } of definedEntriesWithIndex(checking.draft.tag)) {
     const path = ["tag", index, "members"];
     if (tag.members?.length === 0) {
       checking.error(path, `Cannot use tag ${tag.name ?? ""}: it has no members; add at least one`);
     }
-    for (const { index: position, value: member } of validEntriesWithIndex(tag.members)) {
+    for (const { index: position, value: member } of definedEntriesWithIndex(tag.members)) {
       const reason = explainTagged(member);
       if (reason !== null) {
         checking.error([...path, position], `Cannot tag "${member}": ${reason}`);

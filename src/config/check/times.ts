@@ -1,12 +1,12 @@
 /** Checks that keepalive, warntime, deadtime and initdead are consistent with each other. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
-import { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "../build/times.ts";
+import { heartbeatTimingWithDefaults, MIN_KEEPALIVES_PER_DEADTIME } from "../build/times.ts";
 import type { ConfigValidationContext, ConfigValidationRule } from "./checking.ts";
 
 export const validateHeartbeatTimingConfig: ConfigValidationRule = (checking) => {
   const { cluster } = checking.draft;
   if (cluster === undefined) return;
-  const { keepalive, warntime, deadtime, initdead } = heartbeatTimesOf(cluster);
+  const { keepalive, warntime, deadtime, initdead } = heartbeatTimingWithDefaults(cluster);
   const refuse = (key: string, other: string, value: Millis, reason: string) =>
     checking.error(
       checking.firstSetPath("cluster", key, other),

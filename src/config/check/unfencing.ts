@@ -1,6 +1,6 @@
 /** Checks `[[fence]]` devices that revoke storage access. */
 import { usesScsiReservations } from "../../model/mod.ts";
-import { fenceTargetsOf } from "../build/fencing.ts";
+import { fencePlugsByTargetNode } from "../build/fencing.ts";
 import type { ParsedFenceDeviceTable } from "../schema/fence_schema.ts";
 import type { TomlPath } from "../toml/tree.ts";
 import type { ConfigValidationContext } from "./checking.ts";
@@ -61,7 +61,7 @@ const SET_KEYS = "copy each node's reservation_key from /etc/multipath.conf, as 
 function multipathKeyProblem(device: ParsedFenceDeviceTable): string | null {
   if (device.nodes === undefined) return null;
   if (device.nodes?.kind !== "plugs") return "the nodes have no reservation keys";
-  const keys = Object.values(fenceTargetsOf(device, [])).filter((key) => key !== undefined);
+  const keys = Object.values(fencePlugsByTargetNode(device, [])).filter((key) => key !== undefined);
   const invalid = keys.find((key) => !/^[1-9a-f][0-9a-f]{0,15}$/.test(key));
   if (invalid !== undefined) {
     return `the key "${invalid}" must be 1 to 16 lower-case hexadecimal digits, without 0x or ` +

@@ -3,7 +3,7 @@ import { formatSpellingSuggestion } from "../../base/mod.ts";
 import {
   type ConfigValidationContext,
   type ConfigValidationRule,
-  validEntriesWithIndex,
+  definedEntriesWithIndex,
 } from "./checking.ts";
 import { RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
 import type { ParsedGroupTable } from "../schema/resource_schema.ts";
@@ -36,11 +36,13 @@ const NAMED = [
   },
 ] as const;
 
-export const checkUniqueNames: ConfigValidationRule = (checking) => {
+export const rejectDuplicateConfigObjectNames: ConfigValidationRule = (checking) => {
   for (const { kinds, again } of NAMED) {
     const lines = new Map<string, number>();
     for (const kind of kinds) {
-      const list = validEntriesWithIndex<{ name: string | null | undefined }>(checking.draft[kind]);
+      const list = definedEntriesWithIndex<{ name: string | null | undefined }>(
+        checking.draft[kind],
+      );
       for (const { index, value: { name } } of list) {
         if (!name) continue;
         // Heartbeat compares node names case-insensitively.
@@ -58,14 +60,14 @@ export const checkUniqueNames: ConfigValidationRule = (checking) => {
 
 export const checkGroupMembers: ConfigValidationRule = (checking) => {
   const groupOf = new Map<string, ParsedGroupTable>();
-  for (const { index, value: group } of validEntriesWithIndex(checking.draft.group)) {
+  for (const { index, value: group } of definedEntriesWithIndex(checking.draft.group)) {
     if (group.members?.length === 0) {
       checking.error(
         ["group", index, "members"],
         `Cannot use group ${group.name ?? ""}: it has no members; add at least one resource`,
       );
     }
-    for (const { index: position, value: member } of validEntriesWithIndex(group.members)) {
+    for (const { index: position, value: member } of definedEntriesWithIndex(group.members)) {
       const path = ["group", index, "members", position];
       const reason = explainMember(checking, member, group, groupOf);
       if (reason !== null) checking.error(path, `Cannot use member "${member}": ${reason}`);
@@ -105,12 +107,12 @@ function explainMember(
 export const checkPreferredNodes: ConfigValidationRule = (checking) => {
   const { directory } = checking;
   for (const kind of ["group", "clone", "template", "resource"] as const) {
-    const list = validEntriesWithIndex<{ prefer: ParsedGroupTable["prefer"] }>(
+    const list = definedEntriesWithIndex<{ prefer: ParsedGroupTable["prefer"] }>(
       checking.draft[kind],
     );
     for (const { index, value: { prefer = [] } } of list) {
       const path = [kind, index, "prefer"];
-      for (const { index: position, value: node } of validEntriesWithIndex(prefer)) {
+      for (const { index: position, value: node } of definedEntriesWithIndex(prefer)) {
         const reason = directory.isWitness(node)
           ? "a witness cannot run resources; remove it from prefer"
           : directory.explainUnknownNode(node);

@@ -2,9 +2,9 @@
  * Checks votes and witnesses: some node must be able to run resources, and quorum must be possible.
  */
 import { formatScore } from "../../model/mod.ts";
-import { type ConfigValidationRule, validEntriesWithIndex } from "./checking.ts";
+import { type ConfigValidationRule, definedEntriesWithIndex } from "./checking.ts";
 
-export const checkVotes: ConfigValidationRule = (checking) => {
+export const validateVotesAndWitnesses: ConfigValidationRule = (checking) => {
   const { node } = checking.draft;
   if (!node?.length) return;
   if (node.every((each) => each?.witness === true)) {
@@ -20,7 +20,7 @@ export const checkVotes: ConfigValidationRule = (checking) => {
       "Cannot form a cluster: no node has a vote, so quorum is impossible; remove votes = 0",
     );
   }
-  for (const { index, value: { name, votes, witness } } of validEntriesWithIndex(node)) {
+  for (const { index, value: { name, votes, witness } } of definedEntriesWithIndex(node)) {
     if (witness !== true || votes !== 0) continue;
     checking.error(
       ["node", index, "votes"],

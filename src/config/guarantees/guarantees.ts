@@ -7,7 +7,7 @@ import {
   formatMillis,
   hasStorageOnlyFencingLevel,
   type Millis,
-  MIN_ISOLATION_DEADTIME,
+  MIN_DEADTIME_FOR_PING_ISOLATION,
   powerFenceDevicesOf,
 } from "../../model/mod.ts";
 import {
@@ -388,7 +388,7 @@ function oneWayPair(grounds: ConfigSafetyProperties): ActiveNodeBounds {
   const arp = `ARP keeps working${detectsIsolation ? ", or the faulty node stays isolated" : ""} ` +
     "(otherwise split brain is possible)";
   const ping = `a [[ping]] node, with a deadtime of at least ${
-    formatMillis(MIN_ISOLATION_DEADTIME)
+    formatMillis(MIN_DEADTIME_FOR_PING_ISOLATION)
   }`;
   return {
     ...exactlyOne(because, waitForAll ? arp : provided),

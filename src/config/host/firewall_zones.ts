@@ -9,8 +9,8 @@ export type FirewallProtocol = "tcp" | "udp";
  * firewalld's two rule sets. A reload or a reboot replaces the runtime rules with the permanent
  * rules.
  */
-export const FIREWALL_RULE_SETS = ["runtime", "permanent"] as const;
-export type FirewallRuleSet = typeof FIREWALL_RULE_SETS[number];
+export const FIREWALLD_RULE_SET_NAMES = ["runtime", "permanent"] as const;
+export type FirewalldRuleSetName = typeof FIREWALLD_RULE_SET_NAMES[number];
 
 export interface FirewallZone {
   readonly name: string;
@@ -22,7 +22,8 @@ export interface FirewallZone {
   readonly ports: readonly string[];
 }
 
-export interface FirewalldRules extends Readonly<Record<FirewallRuleSet, readonly FirewallZone[]>> {
+export interface FirewalldRules
+  extends Readonly<Record<FirewalldRuleSetName, readonly FirewallZone[]>> {
   readonly defaultZone: string;
 }
 
@@ -31,8 +32,8 @@ export interface FirewallZonePort {
   readonly port: number;
 }
 
-export const buildFirewallCmdInvocation = (
-  scope: FirewallRuleSet,
+export const buildFirewallCmdArgv = (
+  scope: FirewalldRuleSetName,
   ...options: readonly string[]
 ): readonly string[] => [
   "firewall-cmd",
@@ -40,7 +41,7 @@ export const buildFirewallCmdInvocation = (
   ...options,
 ];
 
-export const firewallPortOptions = (
+export const firewallCmdPortArguments = (
   verb: "add" | "remove",
   { zone, port }: FirewallZonePort,
   protocol: FirewallProtocol = "udp",
@@ -55,8 +56,8 @@ const accepts = ({ acceptsAll, ports }: FirewallZone, port: number): boolean =>
 export const firewallRuleSetsBlockingPort = (
   firewall: FirewalldRules,
   { zone, port }: FirewallZonePort,
-): readonly FirewallRuleSet[] =>
-  FIREWALL_RULE_SETS.filter((scope) =>
+): readonly FirewalldRuleSetName[] =>
+  FIREWALLD_RULE_SET_NAMES.filter((scope) =>
     !firewall[scope].some((one) => one.name === zone && accepts(one, port))
   );
 
@@ -109,7 +110,7 @@ function zoneOf(
  * zone whose source covers the whole subnet. A zone whose sources are single hosts, such as the
  * cluster's nodes, is omitted.
  */
-export function clientFirewallZones(
+export function firewallZonesForClientTraffic(
   firewall: FirewalldRules,
   name: string,
   subnet: string,

@@ -9,17 +9,17 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { canonicalIpv6, isIpv6, parseIpv4Cidr } from "../schema/address.ts";
-import { configuredVipInterface, splitListParam } from "../schema/vip_params.ts";
+import { configuredVipInterface, splitSpaceSeparatedParam } from "../schema/vip_params.ts";
 import { explainMissingAgent } from "./agent_files.ts";
 import { type AgentMetadataByName, checkAgainstAgentMetaData } from "./agents.ts";
 import { explainExposedSecretFile } from "./path_trust.ts";
-import { checkHostPrerequisites, type HostPermissionFacts } from "./host_safety.ts";
+import { checkHostPrerequisites, type HostFilePermissionLookup } from "./host_safety.ts";
 import { findInsecureFilePermissions } from "./host_trust.ts";
-import type { ParsedConfig } from "../parse.ts";
+import type { ConfigParseResult } from "../parse.ts";
 import { type ConfigProblem, ConfigProblemList } from "../toml/problem.ts";
 
 /** Facts about the local host, which the caller collects. */
-export interface HostFacts extends HostPermissionFacts {
+export interface HostFacts extends HostFilePermissionLookup {
   /** The host name, as printed by `uname -n`. */
   readonly hostname: string;
   readonly interfaces: readonly InterfaceFacts[];
@@ -51,7 +51,7 @@ export interface KeysFileFacts {
  * errors.
  */
 export function checkConfigAgainstHost(
-  parsed: ParsedConfig,
+  parsed: ConfigParseResult,
   node: NodeName,
   facts: HostFacts,
   file: string,
@@ -122,7 +122,7 @@ function checkLink(
   link: LinkConfig,
   index: number,
   node: NodeName,
-  { locate }: ParsedConfig,
+  { locate }: ConfigParseResult,
   { interfaces, fileExists }: HostFacts,
   problems: ConfigProblemList,
 ): void {
@@ -193,7 +193,7 @@ export function explainMissingVipInterface(
   const networks = interfaces.flatMap((found) =>
     found.addresses.flatMap((held) => parseIpv4Cidr(held) ?? [])
   );
-  const homeless = splitListParam(text).find((word) => {
+  const homeless = splitSpaceSeparatedParam(text).find((word) => {
     const vip = parseIpv4Cidr(word);
     return vip !== null &&
       !networks.some(({ address, prefix }) =>

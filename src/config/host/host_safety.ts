@@ -7,7 +7,7 @@ import {
   type ClusterConfig,
   type FenceAgentRef,
   type FenceDeviceConfig,
-  type HeartbeatConfig,
+  type Heartbeat3CompatConfig,
   type HttpStatusEndpointConfig,
   type NodeName,
   SENDMAIL_PATH,
@@ -15,21 +15,21 @@ import {
 import type { HostFileLookup } from "./agent_files.ts";
 import {
   explainExposedSecretFile,
+  type HbProcessUidAndGid,
   isReadableByOthers,
   type PathPermissions,
-  type ProcessUser,
 } from "./path_trust.ts";
 import type { TomlPath } from "../toml/tree.ts";
 
 /** The information about the local host that the checks of file permissions need. */
-export interface HostPermissionFacts extends HostFileLookup {
+export interface HostFilePermissionLookup extends HostFileLookup {
   /**
    * Returns the owner and permissions of each component of a path, from the root directory to the
    * file. The list is empty if the file is missing or was not examined.
    */
   readonly wayTo: (path: string) => readonly PathPermissions[];
   /** The user that hb runs as. */
-  readonly self: ProcessUser;
+  readonly self: HbProcessUidAndGid;
 }
 
 export interface HostPrerequisiteProblem {
@@ -41,7 +41,7 @@ export interface HostPrerequisiteProblem {
 export function checkHostPrerequisites(
   config: ClusterConfig,
   node: NodeName,
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const { fencing: { devices, panic }, watchdog, arbiter, heartbeat } = config;
   return [
@@ -86,7 +86,7 @@ function checkDevice(
   { name, agent, from }: FenceDeviceConfig,
   index: number,
   node: NodeName,
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const absent = from.includes(node) ? explainAbsent(agent, host) : null;
   return absent === null ? [] : [
@@ -146,7 +146,7 @@ const explainProgram = (program: string, host: HostFileLookup): string | null =>
 
 function checkPanic(
   panic: readonly string[],
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const absent = explainProgram(panic[0] ?? "", host);
   return absent === null ? [] : [
@@ -159,7 +159,7 @@ function checkPanic(
 
 function checkArbiter(
   arbiter: ArbiterConfig,
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const { passwordFile, caFile, certFile, keyFile } = arbiter;
   const files = {
@@ -184,7 +184,7 @@ function checkArbiter(
 
 function checkStatus(
   { tls, tokenFile }: HttpStatusEndpointConfig,
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const files = [
     ...tls === undefined ? [] : [["tls", tls.certificate], ["tls", tls.key]] as const,
@@ -212,8 +212,8 @@ function checkStatus(
  * (authkeys(5)).
  */
 function checkAuthkeys(
-  { authkeys }: HeartbeatConfig,
-  host: HostPermissionFacts,
+  { authkeys }: Heartbeat3CompatConfig,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const why = !host.fileExists(authkeys)
     ? "there is no such file; copy it from a node that runs Heartbeat"

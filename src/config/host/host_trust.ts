@@ -11,7 +11,7 @@ import {
 import { agentPath } from "./agent_files.ts";
 import {
   fenceAgentPath,
-  type HostPermissionFacts,
+  type HostFilePermissionLookup,
   type HostPrerequisiteProblem,
   hostPrerequisiteWarning,
   resolveProgramPath,
@@ -26,7 +26,7 @@ import type { TomlPath } from "../toml/tree.ts";
 export function findInsecureFilePermissions(
   config: ClusterConfig,
   node: NodeName,
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
   file: string,
 ): readonly HostPrerequisiteProblem[] {
   const { fencing: { devices, panic }, arbiter, keysFile } = config;
@@ -112,7 +112,7 @@ const FILES = [
  */
 function checkAgents(
   resources: readonly ResourceConfig[],
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const seen = new Set<string>();
   return resources.flatMap(({ agent }, index) => {
@@ -126,7 +126,7 @@ function checkAgents(
 function trustOfCheck(
   { id, check }: ResourceConfig,
   index: number,
-  host: HostPermissionFacts,
+  host: HostFilePermissionLookup,
   file: string,
 ): readonly HostPrerequisiteProblem[] {
   if (check === undefined) return [];
@@ -152,7 +152,7 @@ function warnIfModifiable(
   path: TomlPath,
   what: string,
   file: string | null,
-  { wayTo, self }: HostPermissionFacts,
+  { wayTo, self }: HostFilePermissionLookup,
 ): readonly HostPrerequisiteProblem[] {
   const why = file === null ? null : explainUntrustedPath(wayTo(file), self);
   return why === null
@@ -169,7 +169,7 @@ const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
 function openSecrets(
   { resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
-  { wayTo, self }: HostPermissionFacts,
+  { wayTo, self }: HostFilePermissionLookup,
   file: string,
 ): readonly HostPrerequisiteProblem[] {
   if (!isReadableByOthers(wayTo(file), self)) return [];
@@ -204,7 +204,7 @@ function openSecrets(
  */
 const openWebhooks = (
   { alerts }: ClusterConfig,
-  { wayTo, self }: HostPermissionFacts,
+  { wayTo, self }: HostFilePermissionLookup,
   file: string,
 ): readonly HostPrerequisiteProblem[] =>
   !isReadableByOthers(wayTo(file), self)

@@ -14,7 +14,7 @@ export interface PathPermissions {
 }
 
 /** The user that hb runs as. Files owned by this user or by root are trusted. */
-export interface ProcessUser {
+export interface HbProcessUidAndGid {
   readonly uid: number;
   readonly gid: number;
 }
@@ -28,7 +28,7 @@ const STICKY = 0o1000;
  */
 export function explainUntrustedPath(
   way: readonly PathPermissions[],
-  self: ProcessUser,
+  self: HbProcessUidAndGid,
 ): string | null {
   for (const each of way) {
     const why = explainOne(each, self);
@@ -37,7 +37,10 @@ export function explainUntrustedPath(
   return null;
 }
 
-function explainOne({ path, mode, uid, gid }: PathPermissions, self: ProcessUser): string | null {
+function explainOne(
+  { path, mode, uid, gid }: PathPermissions,
+  self: HbProcessUidAndGid,
+): string | null {
   if (uid !== null && uid !== 0 && uid !== self.uid) {
     return `${path} belongs to user ${uid}; chown root ${path}`;
   }
@@ -54,12 +57,15 @@ function explainOne({ path, mode, uid, gid }: PathPermissions, self: ProcessUser
  * True if the file is readable by everyone, or by a group other than root's and hb's own.
  * @param way the components of the file's path. The last one is the file itself.
  */
-export function isReadableByOthers(way: readonly PathPermissions[], self: ProcessUser): boolean {
+export function isReadableByOthers(
+  way: readonly PathPermissions[],
+  self: HbProcessUidAndGid,
+): boolean {
   const { mode, gid } = way.at(-1) ?? { mode: 0, gid: null };
   return (mode & 0o004) !== 0 || ((mode & 0o040) !== 0 && isForeignGroup(gid, self));
 }
 
-const isForeignGroup = (gid: number | null, self: ProcessUser): boolean =>
+const isForeignGroup = (gid: number | null, self: HbProcessUidAndGid): boolean =>
   gid !== null && gid !== 0 && gid !== self.gid;
 
 /**

@@ -3,7 +3,7 @@ import { healthCheckEndpoint } from "../../model/mod.ts";
 import { sourcePositionOf } from "../toml/tree.ts";
 import { absolutePathReader, commandArgumentReader, hostNameReader } from "./cluster_values.ts";
 import {
-  type DecodedTable,
+  type DecodedTomlTable,
   encodeTomlTable,
   freeFormTableReader,
   markKeySensitive,
@@ -16,7 +16,7 @@ import {
 } from "./decode.ts";
 import {
   explainInvalidHeaderName,
-  headerValueReader,
+  httpHeaderValueReader,
   userNameReader,
   webhookUrlReader,
 } from "./integration_values.ts";
@@ -88,7 +88,7 @@ export const HEALTH_CHECK_SCHEMA = {
     optionalKey(
       withConfigValueHelp(
         freeFormTableReader(
-          headerValueReader,
+          httpHeaderValueReader,
           (key) =>
             /^host$/i.test(key)
               ? 'use the check\'s key host = "NAME"'
@@ -136,7 +136,7 @@ export const HEALTH_CHECK_SCHEMA = {
   ),
 };
 
-export type ParsedHealthCheckTable = DecodedTable<typeof HEALTH_CHECK_SCHEMA>;
+export type ParsedHealthCheckTable = DecodedTomlTable<typeof HEALTH_CHECK_SCHEMA>;
 
 const readKeys = tomlTableReader(HEALTH_CHECK_SCHEMA, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';

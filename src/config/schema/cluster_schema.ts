@@ -4,7 +4,7 @@ import { COLOCATION_SCHEMA, LOCATION_SCHEMA, ORDER_SCHEMA } from "./constraint_s
 import { explainInvalidAttributeName } from "./constraint_values.ts";
 import {
   type ConfigValueHelp,
-  type DecodedTable,
+  type DecodedTomlTable,
   encodeTomlTable,
   freeFormTableReader,
   optionalFreeFormTable,
@@ -28,7 +28,7 @@ import {
   ALERT_SCHEMA,
   ARBITER_SCHEMA,
   HEARTBEAT_COMPAT_SCHEMA,
-  PING_SCHEMA,
+  PING_NODE_TABLE_SCHEMA,
   SUPERVISED_PROGRAM_SCHEMA,
 } from "./integration_schema.ts";
 import {
@@ -50,12 +50,12 @@ import {
 import {
   absolutePathReader,
   agentParamReader,
+  configObjectNameReader,
   hostNameReader,
   interfaceNameReader,
   listenAddressReader,
   networkAddressReader,
   nodeReferenceReader,
-  objectNameReader,
 } from "./cluster_values.ts";
 
 const NODE_HEALTH = {
@@ -99,7 +99,7 @@ export const HEARTBEAT_TIMER_LIMITS = {
 
 export const CLUSTER_TABLE_SCHEMA = {
   name: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'name = "web"',
     "The cluster name. Nodes ignore messages from clusters with a different name.",
   ),
@@ -484,7 +484,7 @@ const FILE = {
     "An external etcd cluster that gives one additional quorum vote to one partition.",
   ),
   ping: optionalKey(
-    tableArrayReader(tomlTableReader(PING_SCHEMA, "[[ping]]")),
+    tableArrayReader(tomlTableReader(PING_NODE_TABLE_SCHEMA, "[[ping]]")),
     [],
     "A ping node: an external host that nodes ping to check their connectivity. In a " +
       "two-node cluster without an arbiter and with a deadtime of at least 500ms, a node " +
@@ -518,7 +518,7 @@ const FILE = {
 /** The schema of all of cluster.toml, for generating the key reference and resolving key paths. */
 export const CLUSTER_TOML_SCHEMA: ConfigValueHelp = { keys: FILE };
 
-export const decodeConfigFile = tomlTableReader(FILE, "this file");
+export const decodeClusterTomlTables = tomlTableReader(FILE, "this file");
 export const encodeConfigTables = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
   encodeTomlTable(FILE, tables) ?? {};
 
@@ -526,5 +526,5 @@ export const encodeConfigTables = (tables: Readonly<Partial<Record<keyof typeof 
  * The decoded values of cluster.toml. Each key has been validated on its own, but not yet against
  * other keys. An invalid value is undefined. An absent key without a default is null.
  */
-export type ParsedConfigTables = DecodedTable<typeof FILE>;
-export type ParsedLinkTable = DecodedTable<typeof LINK>;
+export type ParsedConfigTables = DecodedTomlTable<typeof FILE>;
+export type ParsedLinkTable = DecodedTomlTable<typeof LINK>;

@@ -2,7 +2,7 @@
  * Readers for hb's own value types: names, addresses, agents, parameters and the status port's
  * listen address.
  */
-import { isPrototypeKey } from "../../base/mod.ts";
+import { isObjectPrototypeProperty } from "../../base/mod.ts";
 import {
   type AgentRef,
   type FenceAgentRef,
@@ -32,28 +32,32 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
  * Reads the name of a group, resource or node. The limit of 64 characters is Linux's for host
  * names.
  */
-export const objectNameReader = tomlStringReader(explainInvalidName, "name", "web");
+export const configObjectNameReader = tomlStringReader(
+  explainInvalidConfigObjectName,
+  "name",
+  "web",
+);
 
 /** Value readers for keys that refer by name to a node, resource, group or clone. */
-export const nodeReferenceReader = withConfigValueHelp(objectNameReader, {
+export const nodeReferenceReader = withConfigValueHelp(configObjectNameReader, {
   is: "node name",
   example: "node1",
 });
-export const unitReferenceReader = withConfigValueHelp(objectNameReader, {
+export const unitReferenceReader = withConfigValueHelp(configObjectNameReader, {
   is: "name of a resource, group or clone",
 });
-export const resourceReferenceReader = withConfigValueHelp(objectNameReader, {
+export const resourceReferenceReader = withConfigValueHelp(configObjectNameReader, {
   is: "resource name",
   example: "vip",
 });
 
-export function explainInvalidName(value: string): string | null {
+export function explainInvalidConfigObjectName(value: string): string | null {
   if (!NAME.test(value)) {
     return "a name must have 1 to 64 characters from A-Z a-z 0-9 _ . -, begin with a letter or " +
       "digit, and not end with . or -";
   }
   // Reserve the names of `Object.prototype`'s properties, which every JavaScript object has.
-  return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
+  return isObjectPrototypeProperty(value) ? "this name is reserved; choose another" : null;
 }
 
 /** Reads an interface name, which Linux limits to 15 bytes. */
@@ -70,7 +74,7 @@ export const interfaceNameReader = tomlStringReader(
  * Reads the address of a ping node. Host names are rejected, because a DNS failure would look like
  * a link failure.
  */
-export const pingAddressReader = tomlStringReader(
+export const pingNodeAddressReader = tomlStringReader(
   (value) => {
     if (isIpv6(value)) {
       return isLinkLocalIpv6(value) && !value.includes("%")
@@ -237,7 +241,7 @@ function listParam(tree: TomlArrayTree, reading: TomlReadContext): string | unde
 }
 
 export const explainInvalidParamName = (key: string): string | null =>
-  /^[A-Za-z][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
+  /^[A-Za-z][A-Za-z0-9_.-]*$/.test(key) && !isObjectPrototypeProperty(key)
     ? null
     : "a parameter name must begin with a letter and contain only A-Z a-z 0-9 _ . -";
 
@@ -246,7 +250,7 @@ export const explainInvalidParamName = (key: string): string | null =>
  * message, or null.
  */
 export const explainInvalidCapacityName = (key: string): string | null =>
-  /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
+  /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isObjectPrototypeProperty(key)
     ? null
     : "a utilization name must begin with a letter or _ and contain only A-Z a-z 0-9 _ . -";
 

@@ -1,10 +1,10 @@
 /** The keys of [[location]], [[colocation]] and [[order]]. */
 import { INFINITY } from "../../model/mod.ts";
-import { type DecodedTable, optionalKey, withConfigValueHelp } from "./decode.ts";
+import { type DecodedTomlTable, optionalKey, withConfigValueHelp } from "./decode.ts";
 import {
   attributeNameReader,
   constraintNameReader,
-  constraintTargetReader,
+  constraintResourceRefReader,
   resourceSetsReader,
   ruleExpressionReader,
 } from "./constraint_values.ts";
@@ -31,7 +31,7 @@ const NAME = optionalKey(
 export const LOCATION_SCHEMA = {
   name: NAME,
   resource: requiredKey(
-    constraintTargetReader(ROLE),
+    constraintResourceRefReader(ROLE),
     'resource = "web"',
     "The resource, group, clone or tag to place.",
   ),
@@ -79,12 +79,12 @@ export const LOCATION_SCHEMA = {
 export const COLOCATION_SCHEMA = {
   name: NAME,
   resource: optionalKey(
-    constraintTargetReader(ROLE),
+    constraintResourceRefReader(ROLE),
     null,
     "The dependent resource, which is placed relative to `with`.",
   ),
   with: optionalKey(
-    withConfigValueHelp(constraintTargetReader(ROLE), { example: "db" }),
+    withConfigValueHelp(constraintResourceRefReader(ROLE), { example: "db" }),
     null,
     "The primary resource, which is placed first.",
   ),
@@ -128,12 +128,12 @@ export const COLOCATION_SCHEMA = {
 export const ORDER_SCHEMA = {
   name: NAME,
   first: optionalKey(
-    withConfigValueHelp(constraintTargetReader(ACTION), { example: "db" }),
+    withConfigValueHelp(constraintResourceRefReader(ACTION), { example: "db" }),
     null,
     "The resource whose action must complete first.",
   ),
   then: optionalKey(
-    constraintTargetReader(ACTION),
+    constraintResourceRefReader(ACTION),
     null,
     "The resource whose action waits for `first`.",
   ),
@@ -172,6 +172,6 @@ export const ORDER_SCHEMA = {
   ),
 };
 
-export type ParsedLocationTable = DecodedTable<typeof LOCATION_SCHEMA>;
-export type ParsedColocationTable = DecodedTable<typeof COLOCATION_SCHEMA>;
-export type ParsedOrderTable = DecodedTable<typeof ORDER_SCHEMA>;
+export type ParsedLocationTable = DecodedTomlTable<typeof LOCATION_SCHEMA>;
+export type ParsedColocationTable = DecodedTomlTable<typeof COLOCATION_SCHEMA>;
+export type ParsedOrderTable = DecodedTomlTable<typeof ORDER_SCHEMA>;

@@ -2,10 +2,16 @@
  * Parsers for the values that occur only in constraints: resource references, resource sets and
  * rules.
  */
-import { isPrototypeKey } from "../../base/mod.ts";
-import type { OrderConstraintAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
+import { isObjectPrototypeProperty } from "../../base/mod.ts";
+import type {
+  ConstraintResourceSet,
+  OrderConstraintAction,
+  ResourceRole,
+  Rule,
+  Score,
+} from "../../model/mod.ts";
 import {
-  type DecodedTable,
+  type DecodedTomlTable,
   encodeTomlTable,
   optionalKey,
   rejectTomlValue,
@@ -19,14 +25,14 @@ import {
 import { printRule } from "../rule/print_rule.ts";
 import { parseRule } from "../rule/rule_text.ts";
 import { tomlBooleanReader, tomlStringReader } from "./values.ts";
-import { type TomlTree, truncateForMessage } from "../toml/tree.ts";
-import { objectNameReader, unitReferenceReader } from "./cluster_values.ts";
+import { type TomlTree, truncateForErrorMessage } from "../toml/tree.ts";
+import { configObjectNameReader, unitReferenceReader } from "./cluster_values.ts";
 
 /**
  * A constraint's reference to a resource, such as `db` or `db:promoted`. The field `word` holds the
  * role or action after the colon, or null if there is none.
  */
-export interface ConstraintTarget<Word extends string> {
+export interface ConstraintResourceRef<Word extends string> {
   readonly name: string;
   readonly word: Word | null;
 }
@@ -35,9 +41,9 @@ export interface ConstraintTarget<Word extends string> {
  * Returns a parser for a constraint's reference to a resource, such as `db` or `db:promoted`.
  * @param word parses the role or action after the colon.
  */
-export function constraintTargetReader<Word extends string>(
+export function constraintResourceRefReader<Word extends string>(
   word: TomlValueReader<Word>,
-): TomlValueReader<ConstraintTarget<Word>> {
+): TomlValueReader<ConstraintResourceRef<Word>> {
   return withConfigValueHelp((tree, reading) => {
     if (tree.kind !== "string") {
       return rejectTomlValue(
@@ -50,7 +56,7 @@ export function constraintTargetReader<Word extends string>(
     if (third !== undefined) {
       return rejectTomlValue(tree, reading, "it can contain at most one colon");
     }
-    const named = objectNameReader(part(tree, first), reading);
+    const named = configObjectNameReader(part(tree, first), reading);
     const suffix = second === undefined ? null : word(part(tree, second), {
       ...reading,
       what: `${reading.what} = "${first}:…" with suffix`,
@@ -71,7 +77,7 @@ export interface ParsedConstraintResourceSet {
   readonly resources: readonly (string | undefined)[] | undefined;
   readonly sequential: boolean | undefined;
   readonly require_all: boolean | undefined;
-  readonly role: Role | null | undefined;
+  readonly role: ResourceRole | null | undefined;
   readonly action: OrderConstraintAction | null | undefined;
   readonly score: Score | null | undefined;
   /** True if the set was written as a plain list and not as a table. */
@@ -79,7 +85,7 @@ export interface ParsedConstraintResourceSet {
 }
 
 interface SetOptionReaders {
-  readonly role: TomlValueReader<Role>;
+  readonly role: TomlValueReader<ResourceRole>;
   readonly action?: TomlValueReader<OrderConstraintAction>;
   readonly score?: TomlValueReader<Score>;
 }
@@ -125,12 +131,12 @@ export function resourceSetsReader(
     }),
   };
   const asTable = tomlTableReader(schema, "a set");
-  const names = tomlListReader(objectNameReader);
+  const names = tomlListReader(configObjectNameReader);
   /**
    * Encodes a resource set for the file. It omits options that have their default, and writes a
    * plain list of names if no option remains.
    */
-  const write = ({ sequential, requireAll, ...set }: ResourceSet) => {
+  const write = ({ sequential, requireAll, ...set }: ConstraintResourceSet) => {
     const written = encodeTomlTable(schema, {
       ...set,
       ...(sequential ? {} : { sequential }),
@@ -146,7 +152,7 @@ export function resourceSetsReader(
     if (tree.kind !== "table") {
       return rejectTomlValue(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
     }
-    const read = asTable(tree, reading) as DecodedTable<typeof schema> | undefined;
+    const read = asTable(tree, reading) as DecodedTomlTable<typeof schema> | undefined;
     return read && { ...NOTHING, ...read } as ParsedConstraintResourceSet;
   }, { is: "list of names, or a set table (see below)", example: ["web", "db"], keys: schema }));
 }
@@ -169,7 +175,7 @@ export const ruleExpressionReader = withTomlEncoder<Rule>(printRule, (tree, read
   const { line, column } = tree.at;
   reading.problems.error(
     isVerbatim ? { line, column: column + 1 + offset } : tree.at,
-    `Cannot use ${reading.what} = ${truncateForMessage(tree.text)}: ${reason}`,
+    `Cannot use ${reading.what} = ${truncateForErrorMessage(tree.text)}: ${reason}`,
   );
 }, { is: "rule expression", example: "pingd lt 1 or not_defined pingd" });
 
@@ -179,7 +185,7 @@ export const ruleExpressionReader = withTomlEncoder<Rule>(printRule, (tree, read
  */
 export const constraintNameReader = tomlStringReader(
   (value) =>
-    /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isPrototypeKey(value)
+    /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isObjectPrototypeProperty(value)
       ? null
       : "a constraint name must have 1 to 255 characters from A-Z a-z 0-9 _ . -",
   "name",
@@ -195,7 +201,7 @@ export function explainInvalidAttributeName(value: string): string | null {
     return "an attribute name must begin with a letter, a digit, _ or #; the rest may also " +
       "contain . : -";
   }
-  return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
+  return isObjectPrototypeProperty(value) ? "this name is reserved; choose another" : null;
 }
 
 export const attributeNameReader = tomlStringReader(

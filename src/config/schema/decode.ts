@@ -9,7 +9,7 @@ import { equivalentConfigKeyHint } from "./foreign_names.ts";
 import { configFieldOfTomlKey } from "./model_names.ts";
 import { isUnsupportedConfigKey } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
-import { type TomlTableTree, type TomlTree, truncateForMessage } from "../toml/tree.ts";
+import { type TomlTableTree, type TomlTree, truncateForErrorMessage } from "../toml/tree.ts";
 
 /** Decodes a TOML value. For an invalid value, it reports a problem and returns undefined. */
 export interface TomlValueReader<Value> {
@@ -31,7 +31,7 @@ export interface ConfigValueHelp {
   /** A valid example value. */
   readonly example?: TomlValue;
   /** The schema of the table, or of each table in a list of tables. */
-  readonly keys?: TableSchema;
+  readonly keys?: TomlTableSchema;
   readonly isMany?: boolean;
 }
 
@@ -110,10 +110,10 @@ export const markKeySensitive = <Value>(
 });
 
 // deno-lint-ignore no-explicit-any -- a schema's fields have types of their own
-export type TableSchema = Readonly<Record<string, ConfigKeySchema<any>>>;
+export type TomlTableSchema = Readonly<Record<string, ConfigKeySchema<any>>>;
 
 /** A decoded table. An invalid value is undefined, so that later checks skip it. */
-export type DecodedTable<S extends TableSchema> = {
+export type DecodedTomlTable<S extends TomlTableSchema> = {
   readonly [Key in keyof S]:
     | (S[Key] extends ConfigKeySchema<infer Value> ? Value : never)
     | undefined;
@@ -160,17 +160,17 @@ export function rejectTomlValue(
   // the files that it converted.
   const isOpen = tree.kind === "string" && /^<.*>$/.test(tree.value);
   const why = isOpen ? "this is a placeholder; replace it with the real value" : reason;
-  problems.error(tree.at, `Cannot use ${what} = ${truncateForMessage(tree.text)}: ${why}`);
+  problems.error(tree.at, `Cannot use ${what} = ${truncateForErrorMessage(tree.text)}: ${why}`);
 }
 
 /**
  * Returns a reader for a TOML table, which reports unknown and missing keys.
  * @param title how messages name the table, e.g. `[cluster]`.
  */
-export function tomlTableReader<S extends TableSchema>(
+export function tomlTableReader<S extends TomlTableSchema>(
   schema: S,
   title: string,
-): TomlValueReader<DecodedTable<S>> {
+): TomlValueReader<DecodedTomlTable<S>> {
   return withTomlEncoder((values) => encodeTomlTable(schema, values), (tree, { problems }) => {
     if (tree.kind !== "table") return refuseShape(tree, title, problems);
     const meant = new Set<string | null>();
@@ -197,7 +197,7 @@ export function tomlTableReader<S extends TableSchema>(
  * Encodes `values` as a TOML table with the keys of `schema`. `values` uses the field names of
  * `ClusterConfig`. Returns undefined if no key has a value.
  */
-export function encodeTomlTable(schema: TableSchema, values: object): TomlTable | undefined {
+export function encodeTomlTable(schema: TomlTableSchema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));
   const pairs = Object.entries(schema).flatMap(([key, { read }]) => {
     const value = encodeTomlValue(read, known.get(configFieldOfTomlKey(key)));
@@ -227,14 +227,14 @@ const writeAll = (
   values.map((value) => encodeTomlValue(read, value)).filter((value) => value !== undefined);
 
 /** Declares an optional table whose keys all have defaults. */
-export const optionalTableWithDefaults = <S extends TableSchema>(
+export const optionalTableWithDefaults = <S extends TomlTableSchema>(
   schema: S,
   title: string,
   about = "",
-): ConfigKeySchema<DecodedTable<S>> =>
+): ConfigKeySchema<DecodedTomlTable<S>> =>
   optionalKey(tomlTableReader(schema, title), defaultsOf(schema), about);
 
-function defaultsOf<S extends TableSchema>(schema: S): DecodedTable<S> {
+function defaultsOf<S extends TomlTableSchema>(schema: S): DecodedTomlTable<S> {
   const values = Object.entries(schema).map(([key, { absent }]) => [
     key,
     "value" in absent ? absent.value : undefined,
@@ -333,14 +333,14 @@ function refuseShape(tree: TomlTree, title: string, problems: ConfigProblemList)
   const reason = isTwice
     ? `this table cannot be repeated; write ${title}`
     : `it must be a table with the header ${title}`;
-  problems.error(tree.at, `Cannot use ${truncateForMessage(tree.text)}: ${reason}`);
+  problems.error(tree.at, `Cannot use ${truncateForErrorMessage(tree.text)}: ${reason}`);
 }
 
 function refuseKey(
   key: string,
   value: TomlTree,
   at: TomlTableTree["at"],
-  schema: TableSchema,
+  schema: TomlTableSchema,
   title: string,
   problems: ConfigProblemList,
 ): void {
@@ -351,7 +351,7 @@ function refuseKey(
     : `there is no such ${isTable ? "table" : "key"} in ${title}${
       hintFor(key, Object.keys(schema))
     }`;
-  problems.error(at, `Cannot use ${truncateForMessage(thing)}: ${reason}`);
+  problems.error(at, `Cannot use ${truncateForErrorMessage(thing)}: ${reason}`);
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The keys of [fencing], [[fence]] and [watchdog]. */
 import { DEFAULT_FENCING_CONFIG, type Millis } from "../../model/mod.ts";
 import {
-  type DecodedTable,
+  type DecodedTomlTable,
   freeFormTableReader,
   markKeySensitive,
   optionalFreeFormTable,
@@ -16,11 +16,11 @@ import {
   absolutePathReader,
   agentParamReader,
   commandArgumentReader,
+  configObjectNameReader,
   explainInvalidParamName,
   fenceAgentReader,
   fencePlugReader,
   nodeReferenceReader,
-  objectNameReader,
 } from "./cluster_values.ts";
 import {
   tomlBooleanReader,
@@ -95,7 +95,7 @@ const fencedNodes: TomlValueReader<ParsedFenceTargets> = withConfigValueHelp((tr
     const plugs = freeFormTableReader(fencePlugReader, () => null)(tree, reading);
     return plugs && { kind: "plugs", plugs };
   }
-  const names = tomlListReader(objectNameReader)(tree, reading);
+  const names = tomlListReader(configObjectNameReader)(tree, reading);
   return names && { kind: "names", names };
 }, {
   is: "list of node names, or a table that maps node names to plugs",
@@ -116,7 +116,7 @@ const delays = withTomlEncoder<Millis | Readonly<Record<string, Millis | undefin
 
 export const FENCE_DEVICE_SCHEMA = {
   name: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'name = "ipmi"',
     "The device's name in commands and messages.",
   ),
@@ -246,6 +246,6 @@ export const WATCHDOG_SCHEMA = {
 /** The parameters that hb itself passes in each call of a fence agent. */
 export const RESERVED_FENCE_PARAMS: readonly string[] = ["action", "nodename", "plug", "port"];
 
-export type ParsedFencingTable = DecodedTable<typeof FENCING_SCHEMA>;
-export type ParsedFenceDeviceTable = DecodedTable<typeof FENCE_DEVICE_SCHEMA>;
-export type ParsedWatchdogTable = DecodedTable<typeof WATCHDOG_SCHEMA>;
+export type ParsedFencingTable = DecodedTomlTable<typeof FENCING_SCHEMA>;
+export type ParsedFenceDeviceTable = DecodedTomlTable<typeof FENCE_DEVICE_SCHEMA>;
+export type ParsedWatchdogTable = DecodedTomlTable<typeof WATCHDOG_SCHEMA>;

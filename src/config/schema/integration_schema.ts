@@ -4,7 +4,7 @@
  */
 import { ALERT_KINDS } from "../../model/mod.ts";
 import {
-  type DecodedTable,
+  type DecodedTomlTable,
   freeFormTableReader,
   markKeySensitive,
   optionalKey,
@@ -21,13 +21,13 @@ import {
 import {
   absolutePathReader,
   commandArgumentReader,
+  configObjectNameReader,
   etcdEndpointReader,
-  objectNameReader,
-  pingAddressReader,
+  pingNodeAddressReader,
 } from "./cluster_values.ts";
 import {
   explainInvalidHeaderName,
-  headerValueReader,
+  httpHeaderValueReader,
   mailAddressReader,
   userNameReader,
   webhookUrlReader,
@@ -110,20 +110,20 @@ export const ARBITER_SCHEMA = {
   ),
 };
 
-export const PING_SCHEMA = {
+export const PING_NODE_TABLE_SCHEMA = {
   name: optionalKey(
-    withConfigValueHelp(objectNameReader, { example: "router" }),
+    withConfigValueHelp(configObjectNameReader, { example: "router" }),
     null,
     "The ping node's name in the status and the log.",
     "its first address",
   ),
   address: optionalKey(
-    pingAddressReader,
+    pingNodeAddressReader,
     null,
     "The address to ping, typically a router on the client network.",
   ),
   addresses: optionalKey(
-    withConfigValueHelp(tomlListReader(pingAddressReader), {
+    withConfigValueHelp(tomlListReader(pingNodeAddressReader), {
       example: ["192.168.1.253", "192.168.1.254"],
     }),
     null,
@@ -150,7 +150,7 @@ export const PING_SCHEMA = {
  * agents), a webhook or email recipients.
  */
 export const ALERT_SCHEMA = {
-  name: requiredKey(objectNameReader, 'name = "mail"', "The alert's name in the log."),
+  name: requiredKey(configObjectNameReader, 'name = "mail"', "The alert's name in the log."),
   command: optionalKey(
     withConfigValueHelp(absolutePathReader, { example: "/usr/local/bin/alert" }),
     null,
@@ -167,7 +167,7 @@ export const ALERT_SCHEMA = {
   headers: markKeySensitive(
     "secret",
     optionalKey(
-      withConfigValueHelp(freeFormTableReader(headerValueReader, explainInvalidHeaderName), {
+      withConfigValueHelp(freeFormTableReader(httpHeaderValueReader, explainInvalidHeaderName), {
         example: { Authorization: "Bearer x7" },
       }),
       {},
@@ -199,7 +199,7 @@ export const ALERT_SCHEMA = {
 /** The keys of [[run]]: a program that hb keeps running on each node, like `respawn` in ha.cf. */
 export const SUPERVISED_PROGRAM_SCHEMA = {
   name: optionalKey(
-    withConfigValueHelp(objectNameReader, { example: "exporter" }),
+    withConfigValueHelp(configObjectNameReader, { example: "exporter" }),
     null,
     "The program's name in the status and the log.",
     "the program's file name",
@@ -258,7 +258,7 @@ export const HEARTBEAT_COMPAT_SCHEMA = {
   ),
 };
 
-export type ParsedArbiterTable = DecodedTable<typeof ARBITER_SCHEMA>;
-export type ParsedPingTable = DecodedTable<typeof PING_SCHEMA>;
-export type ParsedSupervisedProgramTable = DecodedTable<typeof SUPERVISED_PROGRAM_SCHEMA>;
-export type ParsedHeartbeatCompatTable = DecodedTable<typeof HEARTBEAT_COMPAT_SCHEMA>;
+export type ParsedArbiterTable = DecodedTomlTable<typeof ARBITER_SCHEMA>;
+export type ParsedPingTable = DecodedTomlTable<typeof PING_NODE_TABLE_SCHEMA>;
+export type ParsedSupervisedProgramTable = DecodedTomlTable<typeof SUPERVISED_PROGRAM_SCHEMA>;
+export type ParsedHeartbeatCompatTable = DecodedTomlTable<typeof HEARTBEAT_COMPAT_SCHEMA>;

@@ -36,7 +36,7 @@ export const webhookUrlReader = secret(
 );
 
 /** Reads an HTTP header value, which may contain visible characters and spaces (RFC 9110, 5.5). */
-export const headerValueReader = secret(
+export const httpHeaderValueReader = secret(
   (value) =>
     /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/.test(value)
       ? null

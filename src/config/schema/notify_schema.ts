@@ -1,10 +1,10 @@
 /** The keys of [[notify]]. */
-import { NOTIFY_STATES } from "../../model/mod.ts";
+import { VRRP_NOTIFY_STATES } from "../../model/mod.ts";
 import {
   commandArgumentReader,
-  explainInvalidName,
+  configObjectNameReader,
+  explainInvalidConfigObjectName,
   nodeReferenceReader,
-  objectNameReader,
 } from "./cluster_values.ts";
 import {
   freeFormTableReader,
@@ -24,13 +24,13 @@ import {
 
 export const NOTIFY_SCRIPT_SCHEMA = {
   resource: requiredKey(
-    withConfigValueHelp(objectNameReader, { is: "name of a resource or group" }),
+    withConfigValueHelp(configObjectNameReader, { is: "name of a resource or group" }),
     'resource = "vip"',
     "The resource or group whose state on the local node triggers the script.",
   ),
   on: optionalKey(
-    tomlListReader(tomlChoiceReader([...NOTIFY_STATES])),
-    [...NOTIFY_STATES],
+    tomlListReader(tomlChoiceReader([...VRRP_NOTIFY_STATES])),
+    [...VRRP_NOTIFY_STATES],
     'The states that trigger the script. "MASTER": the node runs the resource. "BACKUP": it ' +
       'does not. "FAULT": a failure or a location rule prevents it. "STOP": hb is shutting down.',
   ),
@@ -48,9 +48,12 @@ export const NOTIFY_SCRIPT_SCHEMA = {
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
   priority: optionalKey(
-    withConfigValueHelp(freeFormTableReader(tomlIntegerReader(1, 255), explainInvalidName), {
-      example: { node1: 150 },
-    }),
+    withConfigValueHelp(
+      freeFormTableReader(tomlIntegerReader(1, 255), explainInvalidConfigObjectName),
+      {
+        example: { node1: 150 },
+      },
+    ),
     {},
     "Each node's priority for append_state. hb adds a tenth of the finite scores of the " +
       "resource's matching location rules. A node that is not listed passes 0. This key does " +

@@ -6,7 +6,7 @@ import {
   type ResourceMetaAttributes,
 } from "../../model/mod.ts";
 import {
-  type DecodedTable,
+  type DecodedTomlTable,
   encodeTomlTable,
   markKeySensitive,
   optionalFreeFormTable,
@@ -31,10 +31,10 @@ import {
 import {
   agentParamReader,
   commandArgumentReader,
+  configObjectNameReader,
   explainInvalidCapacityName,
   explainInvalidParamName,
   nodeReferenceReader,
-  objectNameReader,
   resourceAgentReader,
   resourceReferenceReader,
   unitReferenceReader,
@@ -82,7 +82,7 @@ const INHERITED = "inherited from the group, the clone or [defaults]";
 /**
  * The keys for failure handling and stickiness. A resource that does not set them inherits them.
  */
-export const FAILURE_HANDLING_SCHEMA = {
+export const FAILURE_AND_STICKINESS_SCHEMA = {
   migration_threshold: optionalKey(THRESHOLD, null, THRESHOLD_HELP, INHERITED),
   failure_timeout: optionalKey(FAILURE_TIMEOUT, null, FAILURE_TIMEOUT_HELP, INHERITED),
   stickiness: optionalKey(STICKINESS, null, STICKINESS_HELP, INHERITED),
@@ -222,7 +222,7 @@ const PREFER = optionalKey(
 
 export const GROUP_SCHEMA = {
   name: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'name = "web"',
     "The group's name in commands and constraints.",
   ),
@@ -232,7 +232,7 @@ export const GROUP_SCHEMA = {
     'members = ["vip", "nginx"]',
     "The group's resources, which start in this order and stop in reverse order.",
   ),
-  ...FAILURE_HANDLING_SCHEMA,
+  ...FAILURE_AND_STICKINESS_SCHEMA,
   ...META_ATTRIBUTES_SCHEMA,
 };
 
@@ -305,18 +305,18 @@ export const CLONE_META_SCHEMA = {
 
 export const CLONE_SCHEMA = {
   name: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'name = "db-clone"',
     "The clone's name in commands and constraints.",
   ),
   of: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'of = "db" (a resource or a group)',
     "The resource or group to clone.",
   ),
   prefer: PREFER,
   ...CLONE_META_SCHEMA,
-  ...FAILURE_HANDLING_SCHEMA,
+  ...FAILURE_AND_STICKINESS_SCHEMA,
   ...META_ATTRIBUTES_SCHEMA,
 };
 
@@ -419,19 +419,19 @@ const SETTINGS = {
       "run on two nodes.",
     "false",
   ),
-  ...FAILURE_HANDLING_SCHEMA,
+  ...FAILURE_AND_STICKINESS_SCHEMA,
   ...META_ATTRIBUTES_SCHEMA,
   utilization: UTILIZATION_FIELD,
 };
 
 export const RESOURCE_SCHEMA = {
   name: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'name = "vip"',
     "The resource's name in commands and constraints.",
   ),
   template: optionalKey(
-    withConfigValueHelp(objectNameReader, { example: "web-server" }),
+    withConfigValueHelp(configObjectNameReader, { example: "web-server" }),
     null,
     "The [[template]] that supplies the settings that this resource omits.",
   ),
@@ -446,7 +446,7 @@ export const RESOURCE_SCHEMA = {
 /** Converts meta attributes to the TOML keys that set them. */
 export const encodeMetaAttributes = (meta: ResourceMetaAttributes): TomlTable =>
   encodeTomlTable(
-    { ...FAILURE_HANDLING_SCHEMA, ...META_ATTRIBUTES_SCHEMA, ...CLONE_META_SCHEMA },
+    { ...FAILURE_AND_STICKINESS_SCHEMA, ...META_ATTRIBUTES_SCHEMA, ...CLONE_META_SCHEMA },
     meta,
   ) ?? {};
 
@@ -457,7 +457,7 @@ export const hasCloneOnlyMetaAttribute = (meta: ResourceMetaAttributes): boolean
 /** The keys of [[template]], which holds settings that several resources share. */
 export const TEMPLATE_SCHEMA = {
   name: requiredKey(
-    objectNameReader,
+    configObjectNameReader,
     'name = "web-server"',
     "The name that resources use in their template key.",
   ),
@@ -471,7 +471,7 @@ export const TEMPLATE_SCHEMA = {
 
 /** The keys of [[tag]], which gives constraints one name for several resources. */
 export const TAG_SCHEMA = {
-  name: requiredKey(objectNameReader, 'name = "front"', "The tag's name in constraints."),
+  name: requiredKey(configObjectNameReader, 'name = "front"', "The tag's name in constraints."),
   members: requiredKey(
     tomlListReader(unitReferenceReader),
     'members = ["web", "db"]',
@@ -479,9 +479,9 @@ export const TAG_SCHEMA = {
   ),
 };
 
-export type ParsedGroupTable = DecodedTable<typeof GROUP_SCHEMA>;
-export type ParsedCloneTable = DecodedTable<typeof CLONE_SCHEMA>;
-export type ParsedResourceTable = DecodedTable<typeof RESOURCE_SCHEMA>;
-export type ParsedTemplateTable = DecodedTable<typeof TEMPLATE_SCHEMA>;
-export type ParsedOperationTable = DecodedTable<typeof OPERATION>;
-export type ParsedDefaultsTable = DecodedTable<typeof DEFAULTS_SCHEMA>;
+export type ParsedGroupTable = DecodedTomlTable<typeof GROUP_SCHEMA>;
+export type ParsedCloneTable = DecodedTomlTable<typeof CLONE_SCHEMA>;
+export type ParsedResourceTable = DecodedTomlTable<typeof RESOURCE_SCHEMA>;
+export type ParsedTemplateTable = DecodedTomlTable<typeof TEMPLATE_SCHEMA>;
+export type ParsedOperationTable = DecodedTomlTable<typeof OPERATION>;
+export type ParsedDefaultsTable = DecodedTomlTable<typeof DEFAULTS_SCHEMA>;

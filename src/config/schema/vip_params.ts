@@ -23,7 +23,7 @@ export const VIP_PARAMS = {
       "or a list of addresses. The prefix length defaults to that of the interface. " +
       "Changing the list does not interrupt the addresses that remain in it.",
     explain: (text, { interface: name, interfaces }) => {
-      const words = splitListParam(text);
+      const words = splitSpaceSeparatedParam(text);
       const wrong = words.map((word) => explainVip(word, (name ?? interfaces) !== undefined));
       const at = wrong.findIndex((reason) => reason !== null);
       if (words.length === 0) return EXAMPLES;
@@ -38,11 +38,11 @@ export const VIP_PARAMS = {
     help: 'The interface on each node, if the names differ: ["node1=eth0", "node2=ens192"]. ' +
       "A node that is not listed uses the interface parameter or its default.",
     explain: (text) => {
-      const words = splitListParam(text);
+      const words = splitSpaceSeparatedParam(text);
       if (words.length === 0 || !words.every((word) => /^[^=]+=[^=/:]{1,15}$/.test(word))) {
         return 'it must be a list of NODE=INTERFACE, e.g. ["node1=eth0", "node2=ens192"]';
       }
-      return parseNodeInterfaces(text).size < words.length ? "it lists a node twice" : null;
+      return parseVipInterfacesByNode(text).size < words.length ? "it lists a node twice" : null;
     },
   },
   garp_refresh: {
@@ -94,7 +94,7 @@ export const VIP_PARAMS = {
       if (!/^[\w.-]+$/.test(text)) {
         return 'it must be only the part after the colon, e.g. "web" for eth0:web';
       }
-      const names = [name, ...parseNodeInterfaces(String(interfaces)).values()];
+      const names = [name, ...parseVipInterfacesByNode(String(interfaces)).values()];
       const length = Math.max(...names.map((each) => `${each}:${text}`.length));
       return length > MAX_LABEL
         ? `the full label (INTERFACE:LABEL) has ${length} characters, but Linux allows 15`
@@ -105,7 +105,8 @@ export const VIP_PARAMS = {
     help: "If true, the virtual IP (the first, in a list) becomes the source address of the " +
       "interface's default route. IPv4 only. Default: false.",
     explain: (text, { address = "" }) =>
-      text === "true" && splitListParam(String(address)).every((word) => word.includes(":"))
+      text === "true" &&
+        splitSpaceSeparatedParam(String(address)).every((word) => word.includes(":"))
         ? "it requires an IPv4 address; the kernel selects IPv6 source addresses itself (RFC " +
           "6724)"
         : text === "true" || text === "false"
@@ -115,13 +116,13 @@ export const VIP_PARAMS = {
 } satisfies Readonly<Record<string, VipParamDefinition>>;
 
 /** Splits a list parameter into its items. A TOML list is stored as one space-separated string. */
-export const splitListParam = (text: string): readonly string[] =>
+export const splitSpaceSeparatedParam = (text: string): readonly string[] =>
   text.split(/\s+/).filter(Boolean);
 
 /** Parses the `interfaces` parameter into interface names by node. */
-export const parseNodeInterfaces = (text: string): ReadonlyMap<string, string> =>
+export const parseVipInterfacesByNode = (text: string): ReadonlyMap<string, string> =>
   new Map(
-    splitListParam(text).flatMap((word) => {
+    splitSpaceSeparatedParam(text).flatMap((word) => {
       const [node = "", name] = word.split("=");
       return name === undefined ? [] : [[node, name]];
     }),
@@ -135,7 +136,7 @@ export const configuredVipInterface = (
   params: Readonly<Record<string, string>>,
   node: string,
 ): string | undefined =>
-  parseNodeInterfaces(params["interfaces"] ?? "").get(node) ?? params["interface"];
+  parseVipInterfacesByNode(params["interfaces"] ?? "").get(node) ?? params["interface"];
 
 /**
  * Parses the gratuitous ARP interval into milliseconds. Returns Infinity for "off", and null for an

@@ -9,7 +9,7 @@ import {
   formatAgentRef,
 } from "../../model/mod.ts";
 import type { AgentMetadataByName } from "../host/agents.ts";
-import type { RedactionRule, TableSchema } from "../schema/decode.ts";
+import type { RedactionRule, TomlTableSchema } from "../schema/decode.ts";
 import { FENCE_DEVICE_SCHEMA, FENCING_SCHEMA } from "../schema/fence_schema.ts";
 import { configFieldOfTomlKey } from "../schema/model_names.ts";
 import { NOTIFY_SCRIPT_SCHEMA } from "../schema/notify_schema.ts";
@@ -22,7 +22,7 @@ import { RESOURCE_SCHEMA } from "../schema/resource_schema.ts";
 import {
   createRedactor,
   extractSecretStrings,
-  privateAgentParameterNames,
+  secretAgentParameterNames,
   type SensitiveConfigValue,
   type SensitiveValueRewriter,
 } from "./rules.ts";
@@ -38,7 +38,7 @@ export const redactConfig = (
   agents: AgentMetadataByName = new Map(),
 ): ClusterConfig =>
   rewriteSensitiveValues(config, (values, agent) => {
-    const privateNames = privateAgentParameterNames(agents, agent);
+    const privateNames = secretAgentParameterNames(agents, agent);
     return createRedactor(extractSecretStrings(values, privateNames), privateNames);
   });
 
@@ -69,7 +69,11 @@ export function rewriteSensitiveValues(
   config: ClusterConfig,
   rewriteFor: RewriteFor,
 ): ClusterConfig {
-  const rewrite = <Table extends object>(schema: TableSchema, table: Table, agent = ""): Table => {
+  const rewrite = <Table extends object>(
+    schema: TomlTableSchema,
+    table: Table,
+    agent = "",
+  ): Table => {
     const values: SensitiveConfigValue[] = [];
     rewriteTable(schema, table, (value) => {
       values.push(value);
@@ -101,7 +105,7 @@ export function rewriteSensitiveValues(
 }
 
 function rewriteTable<Table extends object>(
-  schema: TableSchema,
+  schema: TomlTableSchema,
   table: Table,
   rewrite: SensitiveValueRewriter,
 ): Table {

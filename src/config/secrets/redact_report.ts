@@ -7,7 +7,7 @@ import type { AgentMetadataByName } from "../host/agents.ts";
 import { redactConfig, rewriteSensitiveValues } from "./redact_config.ts";
 import {
   extractSecretStrings,
-  privateAgentParameterNames,
+  secretAgentParameterNames,
   type SensitiveConfigValue,
 } from "./rules.ts";
 
@@ -41,7 +41,7 @@ export function secretsForDiagnosticReport(
     const passwords = lines.flatMap((line) => [...line.matchAll(PASSWORD_ARGUMENT)])
       .flatMap(([, password]) => password ?? []);
     secrets.push(
-      ...extractSecretStrings(values, privateAgentParameterNames(agents, agent)),
+      ...extractSecretStrings(values, secretAgentParameterNames(agents, agent)),
       ...[...lines.filter((line) => line.includes(" ")), ...passwords]
         .flatMap((secret) => findSecretsInParams({ secret })),
     );

@@ -1,5 +1,9 @@
 /** Redacts free text, such as a log or a comment: the known secrets, and whatever resembles one. */
-import { findSecretsInParams, isSecretName, redactSecretsInText } from "../../model/mod.ts";
+import {
+  findSecretsInParams,
+  isSecretParameterName,
+  redactSecretsInText,
+} from "../../model/mod.ts";
 
 /**
  * Matches a key and its value in TOML (`passwd = "…"`) or JSON (`"token": "…"`), with any quoting.
@@ -22,7 +26,7 @@ export function redactSecretsInFreeText(text: string, secrets: readonly string[]
     .map((line) => redactSecretsInText(line, findSecretsInParams({ line })))
     .join("\n")
     .replace(SETTING, (whole, quote: string, name: string, sign: string, value: string) => {
-      if (!isSecretName(name) || /^(null|true|false|\d{1,3})$/.test(value)) return whole;
+      if (!isSecretParameterName(name) || /^(null|true|false|\d{1,3})$/.test(value)) return whole;
       // Quote the placeholder if it replaces a JSON number, so that the JSON stays valid.
       const mark = /^["']/.exec(value)?.[0] ?? (sign.includes(":") ? quote : "");
       return `${quote}${name}${quote}${sign}${mark}****${mark}`;

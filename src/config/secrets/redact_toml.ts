@@ -2,7 +2,7 @@
 import { assert, getOwnProperty } from "../../base/mod.ts";
 import type { AgentMetadataByName } from "../host/agents.ts";
 import { CLUSTER_TOML_SCHEMA } from "../schema/cluster_schema.ts";
-import type { TableSchema } from "../schema/decode.ts";
+import type { TomlTableSchema } from "../schema/decode.ts";
 import { type TomlSpan, tomlSpansOf } from "../toml/spans.ts";
 import { formatTomlValue } from "../toml/toml_text.ts";
 import type { TomlPath } from "../toml/tree.ts";
@@ -11,7 +11,7 @@ import { redactSecretsInFreeText } from "./redact_text.ts";
 import {
   createRedactor,
   extractSecretStrings,
-  privateAgentParameterNames,
+  secretAgentParameterNames,
   type SensitiveConfigValue,
 } from "./rules.ts";
 
@@ -21,7 +21,7 @@ export function redactToml(text: string, agents: AgentMetadataByName): string {
   assert(spans !== null, "a valid configuration is valid TOML");
   // If any agent declares a parameter private, treat that parameter name as secret in every table.
   // A table does not always name its agent, because a resource may inherit it from a template.
-  const privateNames = privateAgentParameterNames(agents);
+  const privateNames = secretAgentParameterNames(agents);
   const secrets = extractSecretStrings(markedValues(spans), privateNames);
   const redact = ({ path, value }: TomlSpan): string => {
     if (path === null) return redactSecretsInFreeText(value, secrets);
@@ -63,9 +63,9 @@ function markedValues(spans: readonly TomlSpan[]): readonly SensitiveConfigValue
 
 function markedKey(path: TomlPath): Omit<SensitiveConfigValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
-  let schema: TableSchema | undefined = CLUSTER_TOML_SCHEMA.keys;
+  let schema: TomlTableSchema | undefined = CLUSTER_TOML_SCHEMA.keys;
   for (const name of names) {
-    const field: TableSchema[string] | undefined = getOwnProperty(schema ?? {}, name);
+    const field: TomlTableSchema[string] | undefined = getOwnProperty(schema ?? {}, name);
     if (field?.mark !== undefined) return { mark: field.mark, name: names.at(-1) ?? name };
     schema = field?.read.form?.keys;
   }

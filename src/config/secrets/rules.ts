@@ -4,7 +4,7 @@
  */
 import {
   findSecretsInParams,
-  isSecretName,
+  isSecretParameterName,
   REDACTED,
   redactSecretsInText,
 } from "../../model/mod.ts";
@@ -30,7 +30,7 @@ export type SensitiveValueRewriter = (value: SensitiveConfigValue) => readonly s
  * Returns the parameters that the agent's meta-data declares private. Without `agent`, it returns
  * those of all agents.
  */
-export const privateAgentParameterNames = (
+export const secretAgentParameterNames = (
   agents: AgentMetadataByName,
   agent?: string,
 ): readonly string[] =>
@@ -58,7 +58,8 @@ export const createRedactor =
   (secrets: readonly string[], privateNames: readonly string[]): SensitiveValueRewriter =>
   ({ mark, name, words }) =>
     words.map((word) => {
-      const isPrivate = mark === "params" && (isSecretName(name) || privateNames.includes(name));
+      const isPrivate = mark === "params" &&
+        (isSecretParameterName(name) || privateNames.includes(name));
       if (mark === "secret" || isPrivate) return REDACTED;
       if (mark === "url") return word.replace(/\?.*/, `?${REDACTED}`);
       const url = mark === "webhook" && /^https?:/i.test(word) ? URL.parse(word) : null;

@@ -100,7 +100,7 @@ const hasOwnLines = (text: string, { range }: AST.TOMLNode): boolean =>
  * Inserts an element into an array, or a key into an inline table. An index past the end appends
  * it.
  */
-export function insertTomlElement(
+export function insertTomlArrayOrInlineEntry(
   text: string,
   container: Container,
   member: string,
@@ -126,7 +126,7 @@ export function insertTomlElement(
     : replaceTextRange(insertLineAfterTomlNode(text, last, member), end, end, ",");
 }
 
-export function removeTomlElement(
+export function removeTomlArrayOrInlineEntry(
   text: string,
   container: Container,
   member: AST.TOMLNode,

@@ -1,6 +1,6 @@
 /** An error or warning in a configuration file, with its source position. */
 import { escapeUnprintable } from "../../base/mod.ts";
-import { isSecretName } from "../../model/mod.ts";
+import { isSecretParameterName } from "../../model/mod.ts";
 
 export interface ConfigProblem {
   /** An error makes hb reject the file; a warning describes a risk. */
@@ -127,7 +127,7 @@ export class ConfigProblemList {
  */
 function withoutSecret(message: string): string {
   for (const { 0: setting, 1: name = "", index } of message.matchAll(/([\w-]+)["']?\s*=\s*/g)) {
-    if (!isSecretName(name)) continue;
+    if (!isSecretParameterName(name)) continue;
     const from = index + setting.length;
     const reason = message.lastIndexOf(": ");
     return `${message.slice(0, from)}****${reason < from ? "" : message.slice(reason)}`;

@@ -14,11 +14,11 @@ import {
 } from "./document.ts";
 import {
   insertLineAfterTomlNode,
-  insertTomlElement,
+  insertTomlArrayOrInlineEntry,
   insertTomlTables,
   insertWholeLines,
   removeLinesOfTomlNode,
-  removeTomlElement,
+  removeTomlArrayOrInlineEntry,
   removeTomlTable,
   tomlTableTextRange,
 } from "./layout.ts";
@@ -87,7 +87,7 @@ export function addTomlKey(
       : insertWholeLines(text, 0, pair);
   }
   const node = tomlNodeAt(document, path);
-  if (node?.type === "TOMLInlineTable") return insertTomlElement(text, node, pair);
+  if (node?.type === "TOMLInlineTable") return insertTomlArrayOrInlineEntry(text, node, pair);
   if (node?.type === "TOMLTable") {
     return isTableArray(value)
       ? beside(document, "after", path, sectionText([...path, key], value))
@@ -100,7 +100,7 @@ export function addTomlKey(
   }
   const dottedPair = pairText([...path.slice(sibling.depth), key], value);
   return sibling.node.parent.type === "TOMLInlineTable"
-    ? insertTomlElement(text, sibling.node.parent, dottedPair)
+    ? insertTomlArrayOrInlineEntry(text, sibling.node.parent, dottedPair)
     : insertLineAfterTomlNode(text, sibling.node, dottedPair);
 }
 
@@ -116,7 +116,7 @@ export function addTomlArrayItem(
 ): string | null {
   const node = tomlNodeAt(document, path);
   if (node?.type === "TOMLArray") {
-    return insertTomlElement(document.text, node, formatTomlValue(item), index);
+    return insertTomlArrayOrInlineEntry(document.text, node, formatTomlValue(item), index);
   }
   if (!isTable(item)) return null;
   const lines = sectionText(path, [item]);
@@ -129,6 +129,6 @@ export function removeTomlDefinition(text: string, { node }: TomlValueDefinition
   if (node.type === "TOMLTable") return removeTomlTable(text, node);
   const { parent } = node;
   return parent.type === "TOMLArray" || parent.type === "TOMLInlineTable"
-    ? removeTomlElement(text, parent, node)
+    ? removeTomlArrayOrInlineEntry(text, parent, node)
     : removeLinesOfTomlNode(text, node);
 }

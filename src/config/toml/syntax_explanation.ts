@@ -1,5 +1,5 @@
 /** Turns TOML syntax errors into messages that suggest a fix. */
-import { isSecretName } from "../../model/mod.ts";
+import { isSecretParameterName } from "../../model/mod.ts";
 import {
   buildTomlTree,
   dottedKeySegmentsOf,
@@ -7,7 +7,7 @@ import {
   type TomlPath,
   type TomlTableTree,
   type TomlTree,
-  truncateForMessage,
+  truncateForErrorMessage,
 } from "./tree.ts";
 import {
   isDuplicateKeyError,
@@ -38,13 +38,13 @@ export function explainSyntaxError(fault: TomlSyntaxError, lines: readonly strin
 const mayHaveSecret = (line: string): boolean =>
   line.includes("://") ||
   [...line.matchAll(/(?:^|[{,.])\s*["']?([\w-]+)/g)].some(([, key = ""]) =>
-    isSecretName(key) || ["command", "headers", "recipients", "webhook"].includes(key)
+    isSecretParameterName(key) || ["command", "headers", "recipients", "webhook"].includes(key)
   );
 
 function quoted(line: string): string {
-  if (!mayHaveSecret(line)) return truncateForMessage(line.trim());
+  if (!mayHaveSecret(line)) return truncateForErrorMessage(line.trim());
   const key = /^\s*([\w.-]+)[\s=:]/.exec(line)?.[1];
-  return key === undefined ? "this line" : `${truncateForMessage(key)} = ****`;
+  return key === undefined ? "this line" : `${truncateForErrorMessage(key)} = ****`;
 }
 
 function explainMistake(line: string): string | null {
@@ -141,7 +141,7 @@ function explainDuplicate(fault: TomlSyntaxError, lines: readonly string[]): str
   const first = firstOf(line, before);
   if (!/^\s*\[/.test(line)) return explainRepeatedKey(line, first);
   const where = whereOf(first);
-  const thing = `Cannot define ${truncateForMessage(line.trim())}`;
+  const thing = `Cannot define ${truncateForErrorMessage(line.trim())}`;
   const isList = (text: string) => text.trim().startsWith("[[");
   return isList(line) !== isList(lines[(first ?? 0) - 1] ?? "")
     ? `${thing}: it is ${where} with different brackets; use the same form in both places`

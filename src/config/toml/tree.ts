@@ -90,7 +90,7 @@ export const dottedKeySegmentsOf = (key: AST.TOMLKey): string[] =>
   key.keys.map((part) => part.type === "TOMLBare" ? part.name : part.value);
 
 /** Truncates a text for an error message to its first line and at most 60 characters. */
-export function truncateForMessage(text: string): string {
+export function truncateForErrorMessage(text: string): string {
   const line = text.split("\n")[0] ?? "";
   return line.length > 60 || line !== text ? `${line.slice(0, 57)}…` : line;
 }

@@ -5,12 +5,12 @@
 import {
   type AgentExecutionEnvironment,
   agentInvocationOf,
-  attributeNameOfCheckAgent,
   commandTimeoutOfCheckAgent,
   explainInvalidCheckAgentParams,
   fileCheckWeightOf,
-  type Operation,
+  nodeAttributeForCheckResult,
   type RawAgentRunResult,
+  type ResourceAgentOperation,
 } from "../../engine/executor/mod.ts";
 import {
   advanceRiseFallCounter,
@@ -37,14 +37,14 @@ const exited = (status: number, reason = ""): RawAgentRunResult & { kind: "exite
 });
 
 export async function runCheckAgentOperation(
-  operation: Operation,
+  operation: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
   signal: AbortSignal,
 ): Promise<RawAgentRunResult> {
   const { action, resource } = operation;
   const { params } = resource;
   const path = `${host.stateDir}/check-${resource.id}`;
-  const name = attributeNameOfCheckAgent(resource);
+  const name = nodeAttributeForCheckResult(resource);
   if (action === "stop") {
     await Deno.remove(path).catch(ignoreMissing);
     return { ...exited(OCF.success), attribute: { name, value: null } };
@@ -122,7 +122,9 @@ const userExists = new Map<string, boolean>();
  * Returns the user that runs the check: `user`, else `default_user` unless that account is known
  * not to exist. The account is looked up at each start. Undefined means root.
  */
-async function userOf({ action, resource: { params } }: Operation): Promise<string | undefined> {
+async function userOf(
+  { action, resource: { params } }: ResourceAgentOperation,
+): Promise<string | undefined> {
   const { user, default_user: fallback } = params;
   if (user || !fallback) return user || undefined;
   if (action === "start" || !userExists.has(fallback)) {
@@ -133,7 +135,7 @@ async function userOf({ action, resource: { params } }: Operation): Promise<stri
 }
 
 async function attempt(
-  operation: Operation,
+  operation: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
   signal: AbortSignal,
 ): Promise<{ readonly result: HealthCheckResult; readonly score?: number }> {

@@ -5,7 +5,7 @@
  * process of each state-changing operation is recorded in a file. Before its first operation on a
  * resource, a new daemon waits for the old agent to exit, or kills it after its timeout.
  */
-import { type Instant, instant, type ResourceId } from "../../model/mod.ts";
+import { asInstant, type Instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { SpawnedChild } from "../../host/process/child.ts";
 import { signalProcessGroup } from "../../host/process/kill.ts";
@@ -67,7 +67,7 @@ export class OrphanedAgentProcessTracker {
     const text = readTextSync(this.#pathOf(resource));
     if (!text.ok) return null;
     const [pid = "", startedAt = "", until = ""] = text.value.trim().split(" ");
-    return { pid: Number(pid), startedAt, until: instant(Number(until)) };
+    return { pid: Number(pid), startedAt, until: asInstant(Number(until)) };
   }
 
   #pathOf(resource: ResourceId): string {

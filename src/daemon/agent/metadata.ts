@@ -7,6 +7,7 @@
  * agent's last saved traits, or long provisional timeouts. Failed queries are repeated.
  */
 import {
+  AGENT_TIMEOUT_WITHOUT_METADATA,
   AGENT_TRAITS_WITHOUT_METADATA,
   type AgentExecutionEnvironment,
   agentInvocationOf,
@@ -18,7 +19,6 @@ import {
   createOneOffOperation,
   METADATA_QUERY_TIMEOUT,
   parseMetadataQueryOutcome,
-  TIMEOUT_WITHOUT_METADATA,
 } from "../../engine/executor/mod.ts";
 import {
   formatAgentRef,
@@ -179,7 +179,7 @@ export class AgentTraitsCache {
       : isProvisional
       ? [
         { ...AGENT_TRAITS_WITHOUT_METADATA, problem },
-        `timeouts of ${formatMillis(TIMEOUT_WITHOUT_METADATA)}`,
+        `timeouts of ${formatMillis(AGENT_TIMEOUT_WITHOUT_METADATA)}`,
       ]
       : [NONE, "the default timeouts"];
     const warning = `Agent meta-data unavailable: ${name}: ${problem}. Using ${timeouts} for ` +

@@ -1,5 +1,5 @@
 /** Sends SIGCONT to a service. After SIGSTOP it would ignore its stop command until a timeout. */
-import type { Operation } from "../../engine/executor/mod.ts";
+import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import { fullSystemdUnitName, isInProcessAgent } from "../../model/mod.ts";
 import { PROCESS_TREE_ID_VARIABLE } from "../../host/process/kill.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
@@ -12,7 +12,7 @@ import { runHostUtility } from "../../host/process/run_tool.ts";
  * - the descendants of both.
  */
 export async function resumeSuspendedService(
-  { resource: { agent }, pidFiles = [] }: Operation,
+  { resource: { agent }, pidFiles = [] }: ResourceAgentOperation,
   mark: string | undefined,
 ): Promise<void> {
   if (isInProcessAgent(agent)) return;

@@ -10,10 +10,10 @@ import {
   interpretAgentOutcome,
   isCheckAgent,
   needsStatusCheckAfterStop,
-  type Operation,
   type RawAgentRunResult,
-  type RefusedToolCall,
+  type RefusedPacemakerCommand,
   reinterpretStopFromStatusCall,
+  type ResourceAgentOperation,
 } from "../../engine/executor/mod.ts";
 import {
   type AgentAction,
@@ -28,9 +28,9 @@ import {
 } from "../../model/mod.ts";
 import type { SpawnedChild } from "../../host/process/child.ts";
 import {
-  type ProcessOptions,
   retryTransientSpawn,
   runProgram,
+  type RunProgramOptions,
 } from "../../host/process/program.ts";
 import { runLocalHealthCheck } from "../checks/probe/local_check.ts";
 import { resumeSuspendedService } from "./resume_service.ts";
@@ -57,7 +57,7 @@ export class AgentRunner {
   readonly #services: ServiceExitWatcher;
   readonly #starts = new SystemdUnitAdoptionPolicy(monotonicNow);
   readonly #output = new AgentOutputLogFilter();
-  readonly #lastOperations = new Map<ResourceId, Operation>();
+  readonly #lastOperations = new Map<ResourceId, ResourceAgentOperation>();
 
   /**
    * @param finished called once for each operation, but never within `run`.
@@ -78,14 +78,14 @@ export class AgentRunner {
    * Logs that an agent called a Pacemaker command and hb refused the call. Logs nothing if this
    * daemon has never run that resource's agent.
    */
-  logRefusal(call: RefusedToolCall): void {
+  logRefusal(call: RefusedPacemakerCommand): void {
     const operation = this.#lastOperations.get(call.resource);
     if (operation === undefined) return;
     const secrets = secretsOf(operation.resource, operation.secrets);
     for (const message of this.#output.refusal(call, secrets, bootNow())) this.log(message);
   }
 
-  run(operation: Operation): void {
+  run(operation: ResourceAgentOperation): void {
     const controller = new AbortController();
     this.#running.set(operation.id, controller);
     const start = bootNow();
@@ -97,7 +97,10 @@ export class AgentRunner {
     });
   }
 
-  async #execute(operation: Operation, signal: AbortSignal): Promise<RawAgentRunResult> {
+  async #execute(
+    operation: ResourceAgentOperation,
+    signal: AbortSignal,
+  ): Promise<RawAgentRunResult> {
     const { attempt, resource: { id } } = operation;
     if (attempt !== undefined) {
       const checkResult = await workQueue.run(
@@ -130,7 +133,7 @@ export class AgentRunner {
    * queue.
    */
   async #runQueued(
-    operation: Operation,
+    operation: ResourceAgentOperation,
     options: RunOptions & { signal: AbortSignal },
   ): Promise<RawAgentRunResult> {
     const begin = (): Promise<RawAgentRunResult> =>
@@ -143,7 +146,10 @@ export class AgentRunner {
    * Runs the operation after any agent that an earlier daemon left running for the resource has
    * exited.
    */
-  async #runAlone(operation: Operation, signal: AbortSignal): Promise<RawAgentRunResult> {
+  async #runAlone(
+    operation: ResourceAgentOperation,
+    signal: AbortSignal,
+  ): Promise<RawAgentRunResult> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
     const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newProcessTreeId() } : {};
@@ -212,16 +218,16 @@ const CHANGES_STATE: ReadonlySet<AgentAction> = new Set([
 
 /** Runs one operation to its end. Never rejects. */
 export const runAgentOperation = (
-  operation: Operation,
+  operation: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
   options: RunOptions = {},
 ): Promise<RawAgentRunResult> =>
   retryTransientSpawn(() => runOnce(operation, host, options), operation.timeout, options.signal);
 
-type RunOptions = Pick<ProcessOptions, "signal" | "spawned" | "sparedMark">;
+type RunOptions = Pick<RunProgramOptions, "signal" | "spawned" | "sparedMark">;
 
 async function runOnce(
-  operation: Operation,
+  operation: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
   options: RunOptions,
 ): Promise<RawAgentRunResult> {
@@ -289,8 +295,8 @@ const CANCELLED: RawAgentRunResult = { kind: "timedOut", after: 0, output: "" };
 const DONE: RawAgentRunResult = { kind: "exited", status: 0, output: "", notes: [] };
 
 async function runBuiltIn(
-  operation: Operation,
-  run: (operation: Operation, signal: AbortSignal) => Promise<RawAgentRunResult>,
+  operation: ResourceAgentOperation,
+  run: (operation: ResourceAgentOperation, signal: AbortSignal) => Promise<RawAgentRunResult>,
   signal?: AbortSignal,
 ): Promise<RawAgentRunResult> {
   const controller = new AbortController();

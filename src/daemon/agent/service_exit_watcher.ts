@@ -6,7 +6,7 @@
  * The PID comes from systemd or, for other agents, from the service's PID file if it has one. A
  * wrong PID only costs one extra monitor.
  */
-import type { Operation, RawAgentRunResult } from "../../engine/executor/mod.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import { fullSystemdUnitName, type ResourceId } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { ProcessExitWatcher } from "../../host/process/exit_watcher.ts";
@@ -30,7 +30,10 @@ export class ServiceExitWatcher {
    * Watches the service's main process. Call it after each operation that started the resource or
    * found it running.
    */
-  async watchMainProcess(operation: Operation, outcome: RawAgentRunResult): Promise<void> {
+  async watchMainProcess(
+    operation: ResourceAgentOperation,
+    outcome: RawAgentRunResult,
+  ): Promise<void> {
     const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
     // If a systemd service has no MainPID right after its start, its main process has already
@@ -53,7 +56,7 @@ export class ServiceExitWatcher {
 
 /** Returns the PID of the service's main process, or 0 if it is unknown. */
 async function mainProcess(
-  { resource: { agent }, action, pidFiles = [] }: Operation,
+  { resource: { agent }, action, pidFiles = [] }: ResourceAgentOperation,
   outcome: RawAgentRunResult,
 ): Promise<number> {
   if (outcome.kind !== "exited") return 0;

@@ -7,7 +7,7 @@
  * adopts a unit that became active during the current sequence of starts on this node, such as a
  * takeover.
  */
-import type { InterpretedAgentResult, Operation } from "../../engine/executor/mod.ts";
+import type { InterpretedAgentResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { Millis, ResourceId } from "../../model/mod.ts";
 
 /**
@@ -36,7 +36,7 @@ export class SystemdUnitAdoptionPolicy {
    * of starts began. A systemd service that was active before that time is restarted instead of
    * adopted.
    */
-  begin(operation: Operation): Operation {
+  begin(operation: ResourceAgentOperation): ResourceAgentOperation {
     const { id, action, resource } = operation;
     if (action === "stop") this.#expiresAt = -Infinity;
     if (action !== "start") return operation;
@@ -48,7 +48,10 @@ export class SystemdUnitAdoptionPolicy {
       : operation;
   }
 
-  end({ id, action, resource }: Operation, verdict: InterpretedAgentResult["verdict"]): void {
+  end(
+    { id, action, resource }: ResourceAgentOperation,
+    verdict: InterpretedAgentResult["verdict"],
+  ): void {
     if (this.#starting.delete(id)) this.#expiresAt = this.now() + MAX_PAUSE;
     if (action !== "probe" && action !== "stop") return;
     if (verdict === "stopped" || verdict === "done") this.#stopped.add(resource.id);

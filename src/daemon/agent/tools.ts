@@ -10,7 +10,7 @@
  * link, so only that script has to move if /run is mounted `noexec`.
  */
 import { createHash } from "node:crypto";
-import { TOOL_NAMES_FOR_AGENTS } from "../../interop/tools/mod.ts";
+import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
 import { ok, quoteShellArgument, refuse, type Result } from "../../base/mod.ts";
 import { CRM_COMMANDS_FALLBACK_DIRECTORY } from "./client_directory.ts";
 import { makeDirectory, statOrNull } from "../../host/file/stat.ts";
@@ -60,7 +60,7 @@ export function installPacemakerToolsForAgents(
   const script = statOrNull(PERL)?.isFile ? inPerl(socket) : inShell();
   const client = installClient(script, [directory, fallback]);
   const target = client.ok ? client.value : Deno.execPath();
-  for (const tool of TOOL_NAMES_FOR_AGENTS) link(target, `${directory}/${tool}`);
+  for (const tool of TOOL_NAMES_ON_AGENT_PATH) link(target, `${directory}/${tool}`);
   for (const name of SYSTEM_PROGRAMS) link(`/usr/sbin/${name}`, `${directory}/${name}`);
   return client.ok ? [] : [
     `Cannot install the tool client for resource agents: ${client.problem}. Agents run ${target} ` +

@@ -11,7 +11,11 @@ import { readText } from "../../host/file/text_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
-import { createHttpClient, type SelectedProxy, selectProxyForUrl } from "../../host/net/proxy.ts";
+import {
+  createHttpClientIgnoringProxyEnv,
+  type SelectedProxy,
+  selectProxyForUrl,
+} from "../../host/net/proxy.ts";
 
 /** The delays between attempts. A failover may disconnect this host for a while. */
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
@@ -109,11 +113,11 @@ async function openClient(
   const texts = await Promise.all(authorities.map((path) => readText(path)));
   const caCerts = texts.flatMap((text) => text.ok ? [text.value] : []);
   try {
-    return createHttpClient({ ...options, caCerts });
+    return createHttpClientIgnoringProxyEnv({ ...options, caCerts });
   } catch {
     // A single invalid CA certificate makes Deno reject the whole list. Use only Deno's built-in
     // certificate authorities in that case.
-    return createHttpClient(options);
+    return createHttpClientIgnoringProxyEnv(options);
   }
 }
 

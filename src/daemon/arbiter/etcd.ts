@@ -11,17 +11,22 @@
  * are linearizable. Source: etcd.io, "KV API guarantees" and "Lease API".
  */
 import type {
+  ArbiterClient,
   ArbiterRequest,
   ArbiterResponse,
-  ArbiterStoreClient,
   ArbiterVoteState,
 } from "../../engine/arbiter/mod.ts";
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import type { ArbiterWriteTestResult } from "../../views/status/mod.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
-import { type EtcdCall, EtcdGateway, isJsonFields, type JsonFields } from "./etcd_gateway.ts";
+import {
+  type EtcdCall,
+  EtcdGateway,
+  isUntypedJsonObject,
+  type UntypedJsonObject,
+} from "./etcd_gateway.ts";
 
-export class EtcdArbiterVoteClient implements ArbiterStoreClient {
+export class EtcdArbiterVoteClient implements ArbiterClient {
   readonly #gateway: EtcdGateway;
   readonly #key: string;
   readonly #turn: string;
@@ -125,7 +130,7 @@ export class EtcdArbiterVoteClient implements ArbiterStoreClient {
     }];
     const answer = await call("kv/txn", { compare, success: writes, failure: this.#reads });
     const isWritten = answer.succeeded === true;
-    const revision = text((answer.header as JsonFields | undefined)?.revision);
+    const revision = text((answer.header as UntypedJsonObject | undefined)?.revision);
     return { revision, record: isWritten ? null : readRecord(answer) };
   }
 
@@ -191,7 +196,7 @@ interface Turn {
  * Builds the state of the arbiter's vote from an etcd transaction that read KEY (the node that has
  * the vote) and KEY/turn (the last node that had it).
  */
-function readRecord(answer: JsonFields): ArbiterVoteState {
+function readRecord(answer: UntypedJsonObject): ArbiterVoteState {
   const [held, turn] = readKeys(answer.responses);
   const revision = turn === undefined ? "0" : text(turn.mod_revision);
   if (held !== undefined) {
@@ -205,18 +210,18 @@ function readRecord(answer: JsonFields): ArbiterVoteState {
 }
 
 /** Returns the key-value pair of each range response, or undefined for a missing key. */
-function readKeys(responses: unknown): readonly (JsonFields | undefined)[] {
+function readKeys(responses: unknown): readonly (UntypedJsonObject | undefined)[] {
   if (!Array.isArray(responses) || responses.length !== 2) throw invalidResponse(responses);
   return responses.map((response) => {
-    const range = isJsonFields(response) ? response.response_range : null;
-    if (!isJsonFields(range)) throw invalidResponse(response);
+    const range = isUntypedJsonObject(response) ? response.response_range : null;
+    if (!isUntypedJsonObject(range)) throw invalidResponse(response);
     const found = Array.isArray(range.kvs) ? range.kvs[0] : undefined;
-    return isJsonFields(found) ? found : undefined;
+    return isUntypedJsonObject(found) ? found : undefined;
   });
 }
 
 function readTurn(turn: unknown): Turn {
-  const { by, ttl } = isJsonFields(turn) ? turn : {};
+  const { by, ttl } = isUntypedJsonObject(turn) ? turn : {};
   if (typeof by !== "string" || typeof ttl !== "number") {
     throw new Error(`the key /turn contains ${JSON.stringify(turn)}, which hb did not write`);
   }

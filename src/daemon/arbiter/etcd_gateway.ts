@@ -5,12 +5,12 @@
 import type { Result } from "../../base/mod.ts";
 import { type ArbiterConfig, type Millis, truncateWithEllipsis } from "../../model/mod.ts";
 import { readText, readTextSync } from "../../host/file/text_file.ts";
-import { createHttpClient } from "../../host/net/proxy.ts";
+import { createHttpClientIgnoringProxyEnv } from "../../host/net/proxy.ts";
 
-export type JsonFields = Readonly<Record<string, unknown>>;
+export type UntypedJsonObject = Readonly<Record<string, unknown>>;
 
 /** Calls one method of etcd's API. @throws if the request fails. */
-export type EtcdCall = (method: string, body: unknown) => Promise<JsonFields>;
+export type EtcdCall = (method: string, body: unknown) => Promise<UntypedJsonObject>;
 
 /** The size limit of a response. The expected responses have a few hundred bytes. */
 const MAX_ANSWER = 64 * 1024;
@@ -102,7 +102,7 @@ export class EtcdGateway {
     method: string,
     body: unknown,
     signal: AbortSignal,
-  ): Promise<JsonFields> {
+  ): Promise<UntypedJsonObject> {
     const { username } = this.config;
     if (username === null) return await this.#post(endpoint, method, body, signal);
     const hadToken = this.#token !== null;
@@ -130,7 +130,7 @@ export class EtcdGateway {
     method: string,
     body: unknown,
     signal: AbortSignal,
-  ): Promise<JsonFields> {
+  ): Promise<UntypedJsonObject> {
     this.#client ??= openClient(this.config, this.caBundles);
     const response = await fetch(`${endpoint}/v3/${method}`, {
       method: "POST",
@@ -144,7 +144,7 @@ export class EtcdGateway {
     // A streaming method wraps its message in `result`, or returns an `error` with status 200.
     const { error, result } = fields;
     if (!response.ok || error !== undefined) throw refusal(response.status, fields);
-    return isJsonFields(result) ? result : fields;
+    return isUntypedJsonObject(result) ? result : fields;
   }
 }
 
@@ -172,7 +172,7 @@ function openClient(
   const own = certFile === null || keyFile === null
     ? {}
     : { cert: readPem(certFile), key: readPem(keyFile) };
-  return createHttpClient({ caCerts, ...own, http1: true, http2: false });
+  return createHttpClientIgnoringProxyEnv({ caCerts, ...own, http1: true, http2: false });
 }
 
 function readPem(path: string): string {
@@ -193,10 +193,10 @@ async function readBounded(response: Response): Promise<string> {
   return text;
 }
 
-function readFields(text: string, status: number): JsonFields {
+function readFields(text: string, status: number): UntypedJsonObject {
   try {
     const fields: unknown = JSON.parse(text);
-    if (isJsonFields(fields)) return fields;
+    if (isUntypedJsonObject(fields)) return fields;
   } catch {
     // Invalid JSON is reported below.
   }
@@ -215,7 +215,7 @@ function adviceOn(status: number, body: string): string {
   return body.includes("CommonName") ? "; use username and a client certificate without a CN" : "";
 }
 
-export const isJsonFields = (value: unknown): value is JsonFields =>
+export const isUntypedJsonObject = (value: unknown): value is UntypedJsonObject =>
   typeof value === "object" && value !== null;
 
 /**
@@ -225,8 +225,8 @@ export const isJsonFields = (value: unknown): value is JsonFields =>
  * - The token was issued before etcd's users changed: "revision of auth store is old".
  * - The token is missing: "user name is empty".
  */
-function refusal(status: number, { message, error }: JsonFields): Error {
-  const errorMessage = message ?? (isJsonFields(error) ? error.message : error);
+function refusal(status: number, { message, error }: UntypedJsonObject): Error {
+  const errorMessage = message ?? (isUntypedJsonObject(error) ? error.message : error);
   const why = typeof errorMessage === "string" ? errorMessage : `HTTP status ${status}`;
   const isToken = status === 401 || /auth token|auth store is old|user name is empty/.test(why);
   return isToken ? new TokenRefused(why) : new Error(why);

@@ -1,10 +1,10 @@
 /** Reads cluster.toml and the keys file. */
 import {
   checkConfigAgainstHost,
+  type ConfigParseResult,
   type ConfigProblem,
   formatConfigProblem,
   parseConfig,
-  type ParsedConfig,
   parseKeysFile,
   reasonToRefuseLiveConfigChange,
 } from "../../config/mod.ts";
@@ -16,7 +16,7 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import { readPreviousDaemonState } from "../state/state.ts";
-import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
+import { type DaemonOptions, daemonPathsOf, mayHostStillRunResources } from "./paths.ts";
 import { type FileFingerprint, fileFingerprintOf } from "../../host/file/stat.ts";
 import { collectHostFacts, hostname } from "../../host/facts/host.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -70,7 +70,7 @@ export async function readConfigAndKeysAtStartup(
   const { config: path, node } = options;
   const paths = daemonPathsOf(options);
   const files = await readConfigAndKeys(path, node, "start");
-  if (!mayHaveRunningResources(paths)) return files;
+  if (!mayHostStillRunResources(paths)) return files;
   const { configText } = await readPreviousDaemonState(paths.state, paths.copies);
   if (configText === null || (files.ok && files.value.text === configText)) return files;
   const saved = await clusterFilesOf(configText, null, path, node, "start");
@@ -143,7 +143,7 @@ export async function validateConfigTextForReload(
  * usable keys.
  */
 function fatalHostProblems(
-  parsed: ParsedConfig,
+  parsed: ConfigParseResult,
   config: ClusterConfig,
   self: NodeName,
   path: string,

@@ -5,7 +5,7 @@ import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import {
   buildClusterEventTimeline,
   type ClusterEventTimeline,
-  type EventHistorySource,
+  type EventHistoryFetchers,
   type LocalEventHistory,
   type PeerEventHistory,
 } from "../../views/status/mod.ts";
@@ -26,7 +26,7 @@ export interface ClusterEventHistoryDependencies extends EventHistoryTransferDep
   readonly snapshot: () => ClusterStatusSnapshot;
 }
 
-export class ClusterEventHistory implements EventHistorySource {
+export class ClusterEventHistory implements EventHistoryFetchers {
   readonly transfers: EventHistoryTransfers;
 
   constructor(

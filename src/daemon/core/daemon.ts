@@ -37,8 +37,8 @@ import { type LoadedConfigAndKeys, validateConfigTextForReload } from "./cluster
 import { type ControlServer, openControlSocket } from "../http/control_server.ts";
 import {
   absolutePath,
-  buildAgentHostSettings,
-  buildFenceAgentHostConfig,
+  buildAgentExecutionEnvironment,
+  buildFenceAgentPathsAndNames,
   type DaemonOptions,
   type DaemonPaths,
 } from "./paths.ts";
@@ -52,7 +52,7 @@ import { LiveStatusFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
 import { logSummaryKeyOf, SummarizingEventLog } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
-import type { StateAfterStartupHeartbeat } from "./early_heartbeat.ts";
+import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
 import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 import { ConfigSourceTexts, SAVED_CONFIG_UNUSABLE_WARNING } from "../state/saved_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
@@ -75,11 +75,11 @@ import { FenceOperationRunner } from "../fence/run_fence.ts";
 import { detectWatchdogResetOncePerBoot } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { OpenedStateDirectory, StateDirectoryWriter } from "../state/state.ts";
-import { StatusEndpoint } from "../http/status_endpoint.ts";
+import { StatusHttpServer } from "../http/status_endpoint.ts";
 import { withPacemakerToolEndpoint } from "../http/tool_endpoint.ts";
 import { missingVipRestorer } from "../vip/vip.ts";
-import { changedHostName } from "./node_name.ts";
-import { RestartHintWriter } from "./restart_hint_writer.ts";
+import { newHostNameIfRenamed } from "./node_name.ts";
+import { EarlyHeartbeatDataWriter } from "./restart_hint_writer.ts";
 import { DaemonBackgroundServices } from "./services.ts";
 import { ConfigFileDriftWatcher } from "./unloaded_file.ts";
 
@@ -102,8 +102,8 @@ export class Daemon {
    */
   readonly #failover: FailoverReadinessMonitor | null;
   readonly #lease: LeaseFile;
-  readonly #restartHint: RestartHintWriter;
-  readonly #endpoint: StatusEndpoint;
+  readonly #restartHint: EarlyHeartbeatDataWriter;
+  readonly #endpoint: StatusHttpServer;
   readonly #nodeHistory: LocalEventAndStatusStore;
   readonly #clusterHistory: ClusterEventHistory;
   readonly #history: ConfigHistory;
@@ -135,7 +135,7 @@ export class Daemon {
     { store, generation, saved, config: kept }: OpenedStateDirectory,
     private readonly crashLoop: CrashLoopBackoff,
     private readonly signals: DaemonSignals,
-    earlyHeartbeat: StateAfterStartupHeartbeat | null,
+    earlyHeartbeat: DaemonStateAfterEarlyHeartbeat | null,
     heartbeat: Heartbeat3Identity | null,
   ) {
     const { config: file, text, keys, self } = files;
@@ -204,19 +204,19 @@ export class Daemon {
       (warning) => this.#logger.warning(warning),
     );
     this.#runner = new AgentRunner(
-      buildAgentHostSettings(config.name, self, paths),
+      buildAgentExecutionEnvironment(config.name, self, paths),
       (operation, outcome, took) =>
         this.#driver.post({ kind: "agentFinished", operation, outcome, wall: wallNow(), took }),
       (resource) => this.#driver.post({ kind: "processEnded", resource }),
       ({ level, text }) => this.#logger[level](text),
     );
     const fencer = new FenceOperationRunner(
-      buildFenceAgentHostConfig(config.name, self),
+      buildFenceAgentPathsAndNames(config.name, self),
       (operation, outcome, took) =>
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
-    this.#restartHint = new RestartHintWriter(store, paths.runtime, options.version);
+    this.#restartHint = new EarlyHeartbeatDataWriter(store, paths.runtime, options.version);
     this.#reloader = new ConfigReloader(options, paths.runtime, {
       logger: () => this.#logger,
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
@@ -278,7 +278,7 @@ export class Daemon {
     const feed = new LiveStatusFeed(() =>
       renderStatusPageUpdate(this.#document(), incidents.peek())
     );
-    this.#endpoint = new StatusEndpoint(
+    this.#endpoint = new StatusHttpServer(
       createStatusHttpApp(() => this.#document(), [], () => feed.open(), () => incidents.get())
         .fetch,
       (problem) => this.#logger.error(problem),
@@ -371,7 +371,10 @@ export class Daemon {
   }
 
   #askAgents({ name, resources }: ClusterConfig): Promise<AgentTraitsMap> {
-    return this.#catalog.load(resources, buildAgentHostSettings(name, this.#self, this.paths));
+    return this.#catalog.load(
+      resources,
+      buildAgentExecutionEnvironment(name, this.#self, this.paths),
+    );
   }
 
   #document(): StatusDocument {
@@ -397,7 +400,7 @@ export class Daemon {
       programs: this.#services.programs,
       rejected: this.#reloader.rejected,
       hasUnloadedFile: this.#unloadedFile.exists,
-      changedHostName: changedHostName(this.options),
+      changedHostName: newHostNameIfRenamed(this.options),
       ...this.#failover && { failover: this.#failover.view },
       arbiterWriteCheck: this.#services.arbiterWrites.result,
     };
@@ -508,7 +511,7 @@ export class Daemon {
     complain(`Self-fencing this host now: ${why}`);
     selfFenceHost(
       this.#config.fencing.panic,
-      createHostPowerControl(buildFenceAgentHostConfig(this.#config.name, this.#self)),
+      createHostPowerControl(buildFenceAgentPathsAndNames(this.#config.name, this.#self)),
       complain,
     );
   }

@@ -12,7 +12,7 @@
  * A late wake includes the datagrams that are queued in the kernel. So the engine sees its peers'
  * heartbeats before it evaluates their timeouts and its own lease.
  */
-import type { Operation } from "../../engine/executor/mod.ts";
+import type { ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { ArbiterRequest } from "../../engine/arbiter/mod.ts";
 import type { FenceAgentOperation } from "../../engine/fencing/mod.ts";
 import {
@@ -29,15 +29,15 @@ import {
   type ResourceId,
 } from "../../model/mod.ts";
 import type {
+  AdminOrAgentRequest,
   ClusterStatusSnapshot,
-  ConfigFileTask,
+  ConfigFileStageOrInstallTask,
   ConfigFileTaskResult,
-  Datagram,
   Effect,
   EngineExitCode,
   EngineInput,
   Event,
-  Request,
+  ReceivedLinkDatagram,
   SavedState,
 } from "../../engine/node/mod.ts";
 import type { OperatorRequestReply } from "../../views/status/mod.ts";
@@ -72,8 +72,8 @@ export interface EngineEffectHandlers {
   wall(): number;
   send(datagram: Uint8Array, to: NodeName | null, messageKind: MessageKind): void;
   /** Returns the received datagrams that the engine has not seen yet, in any order. */
-  waiting(): readonly Datagram[];
-  runAgent(operation: Operation): void;
+  waiting(): readonly ReceivedLinkDatagram[];
+  runAgent(operation: ResourceAgentOperation): void;
   cancelAgent(operation: number): void;
   runFence(operation: FenceAgentOperation): void;
   askArbiter(request: ArbiterRequest): void;
@@ -96,7 +96,7 @@ export interface EngineEffectHandlers {
    * error.
    */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
-  file(task: ConfigFileTask): Promise<ConfigFileTaskResult>;
+  file(task: ConfigFileStageOrInstallTask): Promise<ConfigFileTaskResult>;
   /**
    * Receives the revision and text of the loaded cluster.toml, at startup and after each change.
    */
@@ -204,7 +204,7 @@ export class Driver {
    * Passes an operator's request to the engine, and resolves to the reply.
    * @param by the operator, if known.
    */
-  request(request: Request, by: string | null): Promise<OperatorRequestReply> {
+  request(request: AdminOrAgentRequest, by: string | null): Promise<OperatorRequestReply> {
     if (this.#isOver) return Promise.resolve("the daemon is shutting down");
     const id = ++this.#requests;
     return new Promise((resolve) => {
@@ -388,7 +388,7 @@ export class Driver {
     return [...left, ...instead];
   }
 
-  #notBegun({ id }: Operation): EngineInput {
+  #notBegun({ id }: ResourceAgentOperation): EngineInput {
     const outcome = { kind: "notSpawned", why: STALLED, transient: true } as const;
     return { kind: "agentFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
   }

@@ -15,11 +15,11 @@
  * - hb's version, the node's name, the configuration or the keys differ.
  */
 import { asNodeName, type ClusterKey, firstClusterKey, type Instant } from "../../model/mod.ts";
-import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
+import { type FullHeartbeatMessage, MessageCodec, PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow } from "../../host/system/clock.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
 import { type FileFingerprint, fileFingerprintOf } from "../../host/file/stat.ts";
-import { isReservedGeneration, lockStateDirectory } from "../state/own_directory.ts";
+import { isGenerationReservedOnDisk, lockStateDirectory } from "../state/own_directory.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { LinkManager } from "../link/links.ts";
@@ -30,7 +30,7 @@ import { readTextSync } from "../../host/file/text_file.ts";
  * A restarted daemon sends its first heartbeat before the rest of its startup. This is what it
  * keeps from that step: its generation, the open links and the lock on the state directory.
  */
-export interface StateAfterStartupHeartbeat {
+export interface DaemonStateAfterEarlyHeartbeat {
   /** This daemon's generation, which is already reserved on disk. */
   readonly generation: number;
   /** When the daemon sent its first heartbeat, which has the sequence number 1. */
@@ -45,11 +45,11 @@ export interface StateAfterStartupHeartbeat {
  * Sends one heartbeat from the data that the previous daemon left in /run (the restart hint).
  * Returns null and sends nothing if that data is missing or out of date.
  */
-export function sendStartupHeartbeat(
+export function sendEarlyHeartbeat(
   options: DaemonOptions,
   paths: DaemonPaths,
-): StateAfterStartupHeartbeat | null {
-  const taken = claimStartupHeartbeatData(options, paths);
+): DaemonStateAfterEarlyHeartbeat | null {
+  const taken = claimEarlyHeartbeatData(options, paths);
   if (taken === null) return null;
   const { hint, key, unlock } = taken;
   const links = new LinkManager();
@@ -77,7 +77,7 @@ export function sendStartupHeartbeat(
  * daemon left, and the signing key. It also holds the lock on the state directory, so no other
  * daemon can use that data.
  */
-export interface ClaimedStartupHeartbeatData {
+export interface ClaimedEarlyHeartbeatData {
   readonly hint: EarlyHeartbeatData;
   readonly key: ClusterKey;
   readonly unlock: () => void;
@@ -88,10 +88,10 @@ export interface ClaimedStartupHeartbeatData {
  * locks the state directory, then reads and deletes the data. Returns null if the lock fails, or if
  * the data is missing or out of date.
  */
-export function claimStartupHeartbeatData(
+export function claimEarlyHeartbeatData(
   options: DaemonOptions,
   paths: DaemonPaths,
-): ClaimedStartupHeartbeatData | null {
+): ClaimedEarlyHeartbeatData | null {
   const unlock = lockStateDirectory(paths.state);
   if (!unlock.ok) return null;
   const left = readAndDeleteEarlyHeartbeatData(paths.runtime, options.version);
@@ -108,7 +108,7 @@ function isHintCurrent(
 ): boolean {
   const lease = new LeaseFile(runtime, bootId()).read();
   return lease?.generation === left.succeeds &&
-    isReservedGeneration(state, left.generation) &&
+    isGenerationReservedOnDisk(state, left.generation) &&
     left.self === asNodeName(options.node ?? hostname()) &&
     left.config.path === options.config &&
     isSame(left.config) && isSame(left.keys);
@@ -122,7 +122,9 @@ function keyIn(path: string): ClusterKey | null {
   return text.ok ? firstClusterKey(text.value) : null;
 }
 
-const keepaliveOf = ({ configDigest, succeeds, version }: EarlyHeartbeatData): Heartbeat => ({
+const keepaliveOf = (
+  { configDigest, succeeds, version }: EarlyHeartbeatData,
+): FullHeartbeatMessage => ({
   kind: "keepalive",
   phase: "starting",
   epoch: null,

@@ -3,8 +3,8 @@ import { describeBug } from "../../base/mod.ts";
 import { type Event, type Millis, millisBetween } from "../../model/mod.ts";
 import {
   type FailoverPredictionInput,
+  FailoverPredictionTracker,
   type FailoverReadinessView,
-  FailoverTracker,
 } from "../../engine/node/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -32,7 +32,7 @@ export interface FailoverReadinessMonitorCallbacks {
 }
 
 export class FailoverReadinessMonitor {
-  #tracker = new FailoverTracker();
+  #tracker = new FailoverPredictionTracker();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   #lastBug: string | null = null;
@@ -88,7 +88,7 @@ export class FailoverReadinessMonitor {
     try {
       return this.#tracker.advance(input, bootNow());
     } catch (error) {
-      this.#tracker = new FailoverTracker();
+      this.#tracker = new FailoverPredictionTracker();
       const bug = describeBug(error);
       if (bug !== this.#lastBug) {
         this.host.warn(`Cannot assess failover readiness: ${bug}. Please report this bug`);

@@ -1,6 +1,6 @@
 /** Executes the engine's operations on cluster.toml. */
 import { hashOfConfigText } from "../../config/mod.ts";
-import type { ConfigFileTask, ConfigFileTaskResult } from "../../engine/node/mod.ts";
+import type { ConfigFileStageOrInstallTask, ConfigFileTaskResult } from "../../engine/node/mod.ts";
 import { testRunHealthChecks } from "../checks/probe/try_checks.ts";
 import { TwoPhaseFileReplacement } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -13,7 +13,7 @@ export interface ConfigLoader {
 }
 
 export async function runConfigFileTask(
-  task: ConfigFileTask,
+  task: ConfigFileStageOrInstallTask,
   path: string,
   loader: ConfigLoader,
 ): Promise<ConfigFileTaskResult> {
@@ -46,7 +46,7 @@ const manualEdit = (path: string): string =>
   "for all nodes with: hb apply FILE --force";
 
 async function write(
-  task: Exclude<ConfigFileTask, { action: "discard" }>,
+  task: Exclude<ConfigFileStageOrInstallTask, { action: "discard" }>,
   path: string,
   before: string,
   loader: ConfigLoader,

@@ -22,7 +22,7 @@ const hasState = (directory: string): boolean =>
  * directories under an older release. In all other cases, returns the options unchanged.
  * @param paths the directories that the instance would normally use.
  */
-export async function withLegacyDirectories(
+export async function withOldReleaseStateAndRunDirs(
   options: DaemonOptions,
   paths: DaemonPaths,
   isOldSystemd: boolean,

@@ -21,7 +21,7 @@ export interface ClusterEngineOptions {
   readonly saved: SavedState | null;
   readonly lease: InheritedLease | null;
   /**
-   * When this daemon sent its first heartbeat during startup (`sendStartupHeartbeat`), or null if
+   * When this daemon sent its first heartbeat during startup (`sendEarlyHeartbeat`), or null if
    * it did not.
    */
   readonly earlyHeartbeatAt: Instant | null;

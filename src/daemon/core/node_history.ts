@@ -1,7 +1,7 @@
 /**
  * This node's saved history: its events, the record of active nodes over time, and the last status.
  */
-import { baseResourceId } from "../../engine/executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../engine/executor/mod.ts";
 import {
   type ClusterConfig,
   type NodeName,
@@ -53,7 +53,9 @@ export class LocalEventAndStatusStore {
 
   #unitsIn(event: Event): readonly string[] | undefined {
     if (!("resource" in event)) return undefined;
-    return this.#parts.get(baseResourceId(event.resource))?.parents.map(({ name }) => name);
+    return this.#parts.get(resourceIdWithoutInstanceNumber(event.resource))?.parents.map((
+      { name },
+    ) => name);
   }
 
   /** The history fields of the status document. */

@@ -11,7 +11,7 @@ import { readTextSync } from "../../host/file/text_file.ts";
 import {
   type DaemonOptions,
   type DaemonPaths,
-  mayHaveRunningResources,
+  mayHostStillRunResources,
   NODE_NAME_FILE,
 } from "./paths.ts";
 
@@ -21,7 +21,7 @@ export function daemonOptionsWithNodeName(
   paths: DaemonPaths,
 ): DaemonOptions {
   if (options.node !== undefined) return options;
-  const kept = mayHaveRunningResources(paths)
+  const kept = mayHostStillRunResources(paths)
     ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`)
     : null;
   return { ...options, node: (kept?.ok && kept.value) || hostname(), isNamedByHost: true };
@@ -50,5 +50,5 @@ export function saveNodeName(
  * Returns the new host name if the host was renamed after this node took its name from it.
  * Otherwise returns null.
  */
-export const changedHostName = ({ node, isNamedByHost }: DaemonOptions): string | null =>
+export const newHostNameIfRenamed = ({ node, isNamedByHost }: DaemonOptions): string | null =>
   isNamedByHost && hostname() !== node ? hostname() : null;

@@ -70,7 +70,7 @@ export function daemonPathsOf(options: DaemonOptions): DaemonPaths {
  * True if resources may still be running: a daemon has started in this boot and has not shut down
  * cleanly.
  */
-export const mayHaveRunningResources = ({ copies }: DaemonPaths): boolean =>
+export const mayHostStillRunResources = ({ copies }: DaemonPaths): boolean =>
   statOrNull(copies) !== null;
 
 const directoryOf = (path: string): string => absolutePath(path).replace(/\/[^/]*$/, "");
@@ -87,7 +87,7 @@ const systemdDirectory = (variable: string): string | undefined =>
  * Builds the settings that resource agents need on this host: their directories and the daemon's
  * socket. `paths` is null if agents run without a daemon.
  */
-export const buildAgentHostSettings = (
+export const buildAgentExecutionEnvironment = (
   cluster: string,
   node: NodeName,
   paths: DaemonPaths | null,
@@ -103,7 +103,7 @@ export const buildAgentHostSettings = (
 });
 
 /** Describes where this host's fence agents are installed. */
-export const buildFenceAgentHostConfig = (
+export const buildFenceAgentPathsAndNames = (
   cluster: string,
   node: NodeName,
 ): FenceAgentPathsAndNames => ({

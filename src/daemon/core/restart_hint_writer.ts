@@ -8,7 +8,7 @@ import { writeEarlyHeartbeatData } from "../state/restart_hint.ts";
 import type { StateDirectoryWriter } from "../state/state.ts";
 import type { LoadedConfigAndKeys } from "./cluster_files.ts";
 
-export class RestartHintWriter {
+export class EarlyHeartbeatDataWriter {
   /** The generation that is reserved for the next daemon, or null if none is reserved yet. */
   #generation: number | null = null;
 

@@ -3,9 +3,9 @@
  * one heartbeat right away. Only then does it load the rest of the program (`start_daemon.ts`),
  * because loading is slow.
  */
-import { type DaemonOptions, daemonPathsOf, mayHaveRunningResources } from "./paths.ts";
-import { sendStartupHeartbeat } from "./early_heartbeat.ts";
-import { withLegacyDirectories } from "./legacy_instance.ts";
+import { type DaemonOptions, daemonPathsOf, mayHostStillRunResources } from "./paths.ts";
+import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
+import { withOldReleaseStateAndRunDirs } from "./legacy_instance.ts";
 import { daemonOptionsWithNodeName } from "./node_name.ts";
 import { enableRealtimePriority, protectFromSwapAndOomKiller } from "../../host/system/realtime.ts";
 import { DaemonSignals } from "../../host/system/signals.ts";
@@ -21,7 +21,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
   const refusal = enableRealtimePriority();
   const signals = new DaemonSignals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
-  const located = await withLegacyDirectories(
+  const located = await withOldReleaseStateAndRunDirs(
     initialOptions,
     daemonPathsOf(initialOptions),
     isOldSystemd,
@@ -29,10 +29,10 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
   );
   const paths = daemonPathsOf(located);
   const options = daemonOptionsWithNodeName(located, paths);
-  if (options.cleanup !== undefined && !mayHaveRunningResources(paths)) return 0;
+  if (options.cleanup !== undefined && !mayHostStillRunResources(paths)) return 0;
   if (options.cleanup === "local") {
-    const { stopAbandonedResources } = await import("./stop_abandoned.ts");
-    return await stopAbandonedResources(options, paths) ? 0 : 1;
+    const { stopResourcesLeftByCrashedDaemon } = await import("./stop_abandoned.ts");
+    return await stopResourcesLeftByCrashedDaemon(options, paths) ? 0 : 1;
   }
   if (options.cleanup === "handover") signals.requestShutdown();
   const crashLoop = new CrashLoopBackoff(paths.runtime);
@@ -42,7 +42,7 @@ export async function runDaemon(initialOptions: DaemonOptions): Promise<number> 
     const status = await delayStartAfterCrashes(delay, { options, paths, crashLoop, signals });
     if (status !== null) return status;
   }
-  const earlyHeartbeat = sendStartupHeartbeat(options, paths);
+  const earlyHeartbeat = sendEarlyHeartbeat(options, paths);
   const refusals = [...refusal === null ? [] : [refusal], ...protectFromSwapAndOomKiller()];
   const { startDaemon } = await import("./start_daemon.ts");
   return await startDaemon({ options, paths, crashLoop, signals, earlyHeartbeat, refusals });

@@ -4,9 +4,9 @@
  */
 import {
   type ClusterConfig,
-  connectivityAttributes,
   type Event,
   type NodeName,
+  vipConnectivityAttributeUpdates,
 } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, EngineInput } from "../../engine/node/mod.ts";
 import { alertForEvent, type SupervisedProgramStatus } from "../../views/status/mod.ts";
@@ -21,13 +21,13 @@ import { Watchdog } from "../fence/watchdog.ts";
 import { PingNodeMonitor } from "../ping/pings.ts";
 import { VirtualIpPinger } from "../ping/virtual_ip_pings.ts";
 import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
-import { closedLinkPorts } from "../../host/facts/closed_link_ports.ts";
+import { warnOfFirewalledHeartbeatPorts } from "../../host/facts/closed_link_ports.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { runHostUtility } from "../../host/process/run_tool.ts";
 import { collectHostFacts } from "../../host/facts/host.ts";
 import { PrivateRunDirectory } from "../checks/readiness/private_run.ts";
 import { StartPrerequisiteVerifier } from "../checks/readiness/verifier.ts";
-import { resourceVirtualIps } from "../checks/readiness/verify.ts";
+import { addressesOfVipResources } from "../checks/readiness/verify.ts";
 import { ProgramSupervisor } from "../programs/program_supervisor.ts";
 import { StrayCandidateScanner } from "../checks/strays/scanner.ts";
 import { VipInterfaceMonitor } from "../vip/address_interfaces.ts";
@@ -101,12 +101,12 @@ export class DaemonBackgroundServices {
       complain,
     );
     this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
-    hostAddressTracker.configure(resourceVirtualIps(config.resources), config.links, self);
+    hostAddressTracker.configure(addressesOfVipResources(config.resources), config.links, self);
     this.#addresses = new VipInterfaceMonitor(self, hostAddressTracker, missingVipRestorer, {
       onSwitch: (resource, isOn) =>
         post({ kind: "addressInterface", resource, state: isOn ? "up" : "down" }),
       onConnectivity: (resource, connectivity) => {
-        for (const write of connectivityAttributes(resource, connectivity)) {
+        for (const write of vipConnectivityAttributeUpdates(resource, connectivity)) {
           const request = { kind: "attribute", node: self, scope: "reboot", ...write } as const;
           post({ kind: "request", id: 0, request, wall: wallNow() });
         }
@@ -136,7 +136,7 @@ export class DaemonBackgroundServices {
    * firewall-cmd is slow.
    */
   async #warnOfFirewall(): Promise<void> {
-    const closed = await closedLinkPorts(this.config, this.self, {
+    const closed = await warnOfFirewalledHeartbeatPorts(this.config, this.self, {
       runTool: (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
       readFile: readText,
       hostFacts: collectHostFacts,
@@ -158,7 +158,11 @@ export class DaemonBackgroundServices {
    */
   configure(config: ClusterConfig): void {
     this.config = config;
-    hostAddressTracker.configure(resourceVirtualIps(config.resources), config.links, this.self);
+    hostAddressTracker.configure(
+      addressesOfVipResources(config.resources),
+      config.links,
+      this.self,
+    );
     this.pings.configure(config.pings);
     this.#sbd.configure(config.fencing);
     this.arbiterWrites.configure(config.arbiter);

@@ -5,7 +5,7 @@ import { wallNow } from "../../host/system/clock.ts";
 import { type LoadedConfigAndKeys, readConfigAndKeysAtStartup } from "./cluster_files.ts";
 import { Daemon, EXIT_INTERNAL_ERROR } from "./daemon.ts";
 import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
-import type { StateAfterStartupHeartbeat } from "./early_heartbeat.ts";
+import type { DaemonStateAfterEarlyHeartbeat } from "./early_heartbeat.ts";
 import { saveNodeName } from "./node_name.ts";
 import { reapInheritedChildren } from "../../host/process/child.ts";
 import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
@@ -14,7 +14,7 @@ import { type OpenedStateDirectory, openStateDirectory } from "../state/state.ts
 import type { DaemonSignals } from "../../host/system/signals.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { printError } from "../log/log.ts";
-import { stopAbandonedResources } from "./stop_abandoned.ts";
+import { stopResourcesLeftByCrashedDaemon } from "./stop_abandoned.ts";
 
 const BAD_CONFIGURATION = 78;
 const START_FAILED = 1;
@@ -28,7 +28,7 @@ export interface DaemonStartContext {
    * Describes the heartbeat that the daemon sent early in its startup, before it had loaded the
    * rest of its code. Null if it sent none.
    */
-  readonly earlyHeartbeat: StateAfterStartupHeartbeat | null;
+  readonly earlyHeartbeat: DaemonStateAfterEarlyHeartbeat | null;
   /**
    * A warning for each process setting that the operating system refused, such as real-time
    * priority.
@@ -52,7 +52,7 @@ export async function delayStartAfterCrashes(
 ): Promise<number | null> {
   printError(text);
   const [isStopped, isShutDown] = await Promise.all([
-    stopAbandonedResources(options, paths),
+    stopResourcesLeftByCrashedDaemon(options, paths),
     awaitWithTimeout(wait, signals.shutdown),
   ]);
   if (!isShutDown) return null;
@@ -128,7 +128,7 @@ async function refuseStart(
 ): Promise<number> {
   problems.forEach(printError);
   crashLoop.note(problems[0] ?? "");
-  await stopAbandonedResources(options, paths);
+  await stopResourcesLeftByCrashedDaemon(options, paths);
   // After a configuration error, systemd does not restart the daemon (RestartPreventExitStatus).
   // Reset the crash count, so that the next manual start is not delayed.
   if (status === BAD_CONFIGURATION) crashLoop.forget();

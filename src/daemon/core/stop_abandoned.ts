@@ -16,10 +16,10 @@ import { type Logger, openLogger, printError } from "../log/log.ts";
 import { lockStateDirectory } from "../state/own_directory.ts";
 import { readPreviousDaemonState, StateDirectoryWriter } from "../state/state.ts";
 import {
-  buildAgentHostSettings,
+  buildAgentExecutionEnvironment,
   type DaemonOptions,
   type DaemonPaths,
-  mayHaveRunningResources,
+  mayHostStillRunResources,
 } from "./paths.ts";
 
 /**
@@ -33,11 +33,11 @@ const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
  * Stops the resources that a crashed daemon left running. Does nothing while another daemon runs.
  * @returns false if managed resources may still be running.
  */
-export async function stopAbandonedResources(
+export async function stopResourcesLeftByCrashedDaemon(
   options: DaemonOptions,
   paths: DaemonPaths,
 ): Promise<boolean> {
-  if (!mayHaveRunningResources(paths)) return true;
+  if (!mayHostStillRunResources(paths)) return true;
   const lock = statOrNull(paths.state)?.isDirectory ? lockStateDirectory(paths.state) : null;
   if (lock?.ok === false) return cannotStop(`the state directory ${paths.state} is locked`);
   try {
@@ -107,7 +107,7 @@ async function runStops(
   paths: DaemonPaths,
   logger: Logger,
 ): Promise<void> {
-  const host = buildAgentHostSettings(config.name, self, paths);
+  const host = buildAgentExecutionEnvironment(config.name, self, paths);
   const done = Promise.withResolvers<void>();
   const runner = new AgentRunner(
     host,

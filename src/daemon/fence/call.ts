@@ -1,5 +1,5 @@
 /** Types and helpers that are shared by all kinds of fence devices. */
-import type { AgentInvocation, RawAgentRunResult } from "../../engine/executor/mod.ts";
+import type { RawAgentRunResult, ResourceAgentCommandAndEnv } from "../../engine/executor/mod.ts";
 import type { FenceAgentOperation, FenceAgentResult } from "../../engine/fencing/mod.ts";
 import { stripControlCodes } from "../../base/mod.ts";
 import { type NodeName, truncateWithEllipsis } from "../../model/mod.ts";
@@ -19,7 +19,7 @@ export interface FenceAgentPathsAndNames {
 }
 
 /** The program, arguments and environment of one call of a fence agent. */
-export interface FenceAgentInvocation extends AgentInvocation {
+export interface FenceAgentInvocation extends ResourceAgentCommandAndEnv {
   /** The text for standard input, if any. */
   readonly input?: string;
 }

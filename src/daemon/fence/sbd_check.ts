@@ -7,7 +7,7 @@ import {
   sbdDiskPathsOf,
 } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
-import { findSbd, type SbdProcess } from "./sbd_process.ts";
+import { findRunningSbdDaemon, type SbdProcess } from "./sbd_process.ts";
 
 const COMMAND_TIMEOUT: Millis = 20_000;
 /** sbd's default I/O timeout in seconds. It feeds the watchdog for that long after a disk hangs. */
@@ -24,7 +24,7 @@ export async function checkSbd(
   root = "",
 ): Promise<Result<SbdProcess, string>> {
   try {
-    const daemon = await findSbd(`${root}/proc`);
+    const daemon = await findRunningSbdDaemon(`${root}/proc`);
     if (!daemon.ok) return daemon;
     const problem = await compareDisks(device, daemon.value, root) ??
       await checkHeaders(device, node, daemon.value, root);

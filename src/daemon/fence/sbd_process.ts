@@ -19,7 +19,7 @@ interface Process {
   readonly title: string;
 }
 
-export async function findSbd(proc: string): Promise<Result<SbdProcess, string>> {
+export async function findRunningSbdDaemon(proc: string): Promise<Result<SbdProcess, string>> {
   const processes: Process[] = [];
   for await (const { name } of Deno.readDir(proc)) {
     const process = /^\d+$/.test(name) ? await readSbdProcess(proc, name) : null;

@@ -6,7 +6,7 @@
  * so the socket with a new cookie is the latest connection.
  */
 import { type FfiByteBuffer, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
-import { listOwnSockets, readSocketOption } from "../../host/net/socket.ts";
+import { listSocketsOfThisProcess, readSocketOption } from "../../host/net/socket.ts";
 
 export interface AcceptedSocket {
   readonly fd: number;
@@ -24,7 +24,7 @@ export class AcceptedSocketFdFinder {
    * every accept.
    */
   latest(): AcceptedSocket | null {
-    const all = listOwnSockets().filter(({ address }) => this.isNamed(address))
+    const all = listSocketsOfThisProcess().filter(({ address }) => this.isNamed(address))
       .flatMap(({ fd }) => readAccepted(fd) ?? []);
     const fresh = all.filter(({ cookie }) => !this.#known.has(cookie));
     this.#known = new Set(all.map(({ cookie }) => cookie));

@@ -7,7 +7,7 @@ import { makeDirectory } from "../../host/file/stat.ts";
 import { formatUserNameAndUid, lookUpGroupId } from "../../host/facts/host.ts";
 import {
   type HttpCaller,
-  type HttpClientIdentity,
+  type HttpCallerWithConnectionLimitKey,
   type HttpHandler,
   HttpServer,
   UNKNOWN_HTTP_CALLER,
@@ -128,7 +128,7 @@ function serve(path: string, listener: Deno.UnixListener, handler: HttpHandler):
   };
 }
 
-const admissionOf = (uid: number | null): HttpClientIdentity =>
+const admissionOf = (uid: number | null): HttpCallerWithConnectionLimitKey =>
   uid === null
     ? { peer: "unknown", asker: UNKNOWN_HTTP_CALLER }
     : { peer: String(uid), asker: new User(uid) };

@@ -3,14 +3,14 @@ import { serializeResponseHead } from "./response.ts";
 import type { DuplexByteStream } from "./request.ts";
 
 /** True for an event stream. It has no length, and its connection carries no further request. */
-export const isEventStream = ({ body, headers }: Response): boolean =>
+export const isServerSentEventsResponse = ({ body, headers }: Response): boolean =>
   body !== null && headers.get("content-type") === "text/event-stream";
 
 /**
  * Resolves when the stream or the connection has ended.
  * @param send writes to the connection, and throws if the client does not read.
  */
-export async function sendEventStream(
+export async function sendServerSentEventsResponse(
   line: DuplexByteStream,
   response: Response,
   send: (bytes: Uint8Array) => Promise<void>,

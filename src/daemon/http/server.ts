@@ -8,7 +8,7 @@
 import { escapeUnprintable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { serializeRejection, serializeResponse } from "./response.ts";
-import { isEventStream, sendEventStream } from "./event_stream.ts";
+import { isServerSentEventsResponse, sendServerSentEventsResponse } from "./event_stream.ts";
 import { type DuplexByteStream, HttpRequestReader } from "./request.ts";
 import { BlockingRateLimiter } from "./throttle.ts";
 import {
@@ -54,7 +54,7 @@ interface Listener<Peer extends Connection> {
   close(): void;
 }
 
-export interface HttpClientIdentity {
+export interface HttpCallerWithConnectionLimitKey {
   /**
    * Identifies the client for the per-client connection limit, for example by user ID or IP
    * address. Null if the client may not connect.
@@ -67,7 +67,7 @@ export interface HttpServerOptions<Peer extends Connection> {
   readonly listener: Listener<Peer>;
   readonly handler: HttpHandler;
   readonly bounds: ConnectionLimits;
-  readonly clientOf: (connection: Peer) => HttpClientIdentity;
+  readonly clientOf: (connection: Peer) => HttpCallerWithConnectionLimitKey;
   readonly arrivesWithin?: Millis;
   /** Limits the request rate. Without it, requests are handled as they arrive. */
   readonly throttle?: BlockingRateLimiter;
@@ -151,11 +151,15 @@ export class HttpServer<Peer extends Connection> {
       const answer = await new Promise<Response>((resolve) =>
         workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
       );
-      if (isEventStream(answer)) {
+      if (isServerSentEventsResponse(answer)) {
         // Mark the event stream's connection as idle, so that it can be closed to make room for a
         // new client.
         this.#connections.markIdle(client);
-        return await sendEventStream(connection, answer, (bytes) => send(connection, bytes));
+        return await sendServerSentEventsResponse(
+          connection,
+          answer,
+          (bytes) => send(connection, bytes),
+        );
       }
       await send(connection, await serializeResponse(answer, request.method, again));
       if (!again || !this.#isOpen) return;

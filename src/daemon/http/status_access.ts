@@ -67,7 +67,7 @@ function readToken(path: string): Result<string, string> {
  * Load balancers have no token, so the health endpoints also respond without one, but only with
  * `ok` or `no`. Load balancers need only the status code, and this body reveals no names.
  */
-export async function handleIfAuthorized(
+export async function serveWithTokenCheck(
   token: string | null,
   request: Request,
   asker: HttpCaller,

@@ -5,8 +5,8 @@ import type { HttpStatusEndpointConfig, Millis } from "../../model/mod.ts";
 import { isAllowedHostHeader } from "../../views/status/mod.ts";
 import { type HttpHandler, HttpServer, UNKNOWN_HTTP_CALLER } from "./server.ts";
 import {
-  handleIfAuthorized,
   readStatusPortCredentials,
+  serveWithTokenCheck,
   type StatusPortCredentials,
 } from "./status_access.ts";
 import { BlockingRateLimiter } from "./throttle.ts";
@@ -22,7 +22,7 @@ const MAX_RESPONSES_PER_SECOND = 50;
 
 type Port = TlsListener | Deno.TcpListener;
 
-export class StatusEndpoint {
+export class StatusHttpServer {
   /** The configuration with which the port is open, or is being opened. */
   #config: HttpStatusEndpointConfig = {};
   #access: StatusPortCredentials | null = null;
@@ -100,7 +100,7 @@ export class StatusEndpoint {
         listener,
         handler: (request, asker) =>
           this.#refusal(request) ??
-            handleIfAuthorized(this.#access?.token ?? null, request, asker, this.handler),
+            serveWithTokenCheck(this.#access?.token ?? null, request, asker, this.handler),
         bounds: BOUNDS,
         throttle: new BlockingRateLimiter(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({

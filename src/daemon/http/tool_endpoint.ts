@@ -8,12 +8,15 @@
  * The format is simple enough for a few lines of Perl (`agent/tools.ts`).
  */
 import * as v from "valibot";
-import { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "../../engine/executor/mod.ts";
+import {
+  REFUSED_PACEMAKER_COMMAND_SCHEMA,
+  type RefusedPacemakerCommand,
+} from "../../engine/executor/mod.ts";
 import {
   AGENT_CALL_QUERY_STRING,
   didToolCallFailWithMessage,
+  FAILED_TOOL_CALL_URL_PATH,
   runImitatedTool,
-  TOOL_REFUSAL_CONTROL_PATH,
 } from "../../interop/tools/mod.ts";
 import { escapeUnprintable, ok } from "../../base/mod.ts";
 import { asResourceId } from "../../model/mod.ts";
@@ -28,13 +31,13 @@ const PATH = "/tool";
 export const withPacemakerToolEndpoint = (
   handler: HttpHandler,
   document: () => StatusDocument,
-  refused: (call: RefusedToolCall) => void = () => {},
+  refused: (call: RefusedPacemakerCommand) => void = () => {},
 ): HttpHandler =>
 (request, asker) => {
   if (request.method !== "POST") return handler(request, asker);
   const { pathname, search } = new URL(request.url);
   if (pathname === PATH) return answerTool(request, asker, handler, document, refused);
-  if (pathname === TOOL_REFUSAL_CONTROL_PATH) return acceptRefusal(request, refused);
+  if (pathname === FAILED_TOOL_CALL_URL_PATH) return acceptRefusal(request, refused);
   return handler(request, search === AGENT_CALL_QUERY_STRING ? asAgent(asker) : asker);
 };
 
@@ -46,9 +49,12 @@ const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_HTT
 
 async function acceptRefusal(
   request: Request,
-  refused: (call: RefusedToolCall) => void,
+  refused: (call: RefusedPacemakerCommand) => void,
 ): Promise<Response> {
-  const call = v.safeParse(REFUSED_TOOL_CALL_SCHEMA, await request.json().catch(() => null));
+  const call = v.safeParse(
+    REFUSED_PACEMAKER_COMMAND_SCHEMA,
+    await request.json().catch(() => null),
+  );
   if (!call.success) return Response.json({ problem: "the report is malformed" }, { status: 400 });
   refused(call.output);
   return Response.json({ problem: null });
@@ -59,7 +65,7 @@ async function answerTool(
   asker: HttpCaller,
   handler: HttpHandler,
   document: () => StatusDocument,
-  refused: (call: RefusedToolCall) => void,
+  refused: (call: RefusedPacemakerCommand) => void,
 ): Promise<Response> {
   const [name = "", node = "", instance = "", ...args] = (await request.text()).split("\0");
   const by = instance === "" ? asker : asAgent(asker);

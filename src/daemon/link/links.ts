@@ -11,12 +11,12 @@ import {
   type LinkName,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Datagram } from "../../engine/node/mod.ts";
+import type { ReceivedLinkDatagram } from "../../engine/node/mod.ts";
 import { type NetworkInterfaces, readNetworkInterfaces } from "../../host/net/interfaces.ts";
 import type { LinkEventHandlers, LinkTransport, OutgoingMessageKind } from "./transport.ts";
 import { NetworkLink } from "./network_link.ts";
 import { SerialLink } from "./serial_link.ts";
-import { LinkMonitor } from "./monitor.ts";
+import { NetworkInterfaceChangeWatcher } from "./monitor.ts";
 
 /**
  * The number of datagrams that are buffered before `listen`, about as many as the kernel buffers.
@@ -24,7 +24,7 @@ import { LinkMonitor } from "./monitor.ts";
 const MAX_KEPT = 1000;
 
 export class LinkManager {
-  readonly #monitor: LinkMonitor;
+  readonly #monitor: NetworkInterfaceChangeWatcher;
   #events: LinkEventHandlers | null = null;
   /** Datagrams and state changes that arrived before `listen`. */
   readonly #buffered: ((events: LinkEventHandlers) => void)[] = [];
@@ -33,7 +33,7 @@ export class LinkManager {
   #watch: (interfaces: NetworkInterfaces) => void = () => {};
 
   constructor() {
-    this.#monitor = new LinkMonitor(() => this.#review());
+    this.#monitor = new NetworkInterfaceChangeWatcher(() => this.#review());
   }
 
   /** Starts delivering events, beginning with the buffered ones. */
@@ -77,7 +77,7 @@ export class LinkManager {
   }
 
   /** Datagrams that have arrived on any link and were not delivered yet. */
-  waiting(): readonly Datagram[] {
+  waiting(): readonly ReceivedLinkDatagram[] {
     return [...this.#links.values()].flatMap((link) =>
       link.waiting().map((bytes) => ({ link: link.config.name, bytes }))
     );

@@ -22,7 +22,7 @@ const FALLBACK_POLL_INTERVAL_MS = 2000;
 const BATCH_MS = 25;
 const MAX_BATCH_MS = 200;
 
-export class LinkMonitor {
+export class NetworkInterfaceChangeWatcher {
   readonly #timer: ReturnType<typeof setInterval>;
   /** An eventfd that interrupts the poll when the monitor is closed. */
   #ending = -1;

@@ -15,13 +15,13 @@ import {
   attachSocketFilter,
   BPF_ACCEPT_PACKET,
   BPF_DROP_PACKET,
-  BPF_IP_HEADER_OFFSET,
   BPF_JUMP_IF_EQUAL,
   BPF_LOAD_WORD,
+  BPF_SKF_NET_OFF,
   type BpfInstruction,
 } from "../../host/net/socket_filter.ts";
 import {
-  listOwnSockets,
+  listSocketsOfThisProcess,
   readQueuedDatagrams,
   readSocketOption,
   sendSocketDatagram,
@@ -169,7 +169,7 @@ function sentBy(senders: readonly string[]): readonly BpfInstruction[] {
   });
   const isIpv6 = senders.some((sender) => parseIpv4(sender) === null);
   return [
-    [BPF_LOAD_WORD, 0, 0, BPF_IP_HEADER_OFFSET + (isIpv6 ? SOURCE_IPV6 : SOURCE)],
+    [BPF_LOAD_WORD, 0, 0, BPF_SKF_NET_OFF + (isIpv6 ? SOURCE_IPV6 : SOURCE)],
     ...known.map((last, at): BpfInstruction => [
       BPF_JUMP_IF_EQUAL,
       known.length - at,
@@ -258,7 +258,7 @@ function whyNotListening(error: unknown, port: number): string {
 
 /** This process's UDP sockets on `port`. */
 const udpDescriptors = (port: number): readonly number[] =>
-  listOwnSockets().filter(({ fd, address }) => {
+  listSocketsOfThisProcess().filter(({ fd, address }) => {
     const name = new DataView(address.buffer);
     const family = name.getUint16(0, true);
     return (family === AF_INET || family === AF_INET6) && name.getUint16(2) === port &&

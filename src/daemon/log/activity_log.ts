@@ -6,9 +6,9 @@ import * as v from "valibot";
 import type { Millis } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import {
-  ACTIVITY_HISTORY_SCHEMA,
-  extendActivityHistory,
-  type ResourceActivityHistory,
+  ACTIVE_NODE_HISTORY_SCHEMA,
+  type ActiveNodeHistory,
+  extendActiveNodeHistory,
 } from "../../views/status/mod.ts";
 import { replaceFileWithoutFsync, writeFileDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
@@ -29,7 +29,7 @@ const MAX_MIB = 16;
 const NAME = "activity.json";
 
 export class ActiveNodeHistoryFile {
-  #activity: ResourceActivityHistory;
+  #activity: ActiveNodeHistory;
   #savedAt = wallNow();
 
   constructor(private readonly directory: string) {
@@ -37,7 +37,7 @@ export class ActiveNodeHistoryFile {
     globalThis.addEventListener("unload", () => this.#saveLast());
   }
 
-  list(): ResourceActivityHistory {
+  list(): ActiveNodeHistory {
     return this.#activity;
   }
 
@@ -52,7 +52,7 @@ export class ActiveNodeHistoryFile {
    */
   async #sample(snapshot: () => ClusterStatusSnapshot): Promise<void> {
     const now = wallNow();
-    this.#activity = extendActivityHistory(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
+    this.#activity = extendActiveNodeHistory(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
     if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
     this.#savedAt = now;
     // A failure is ignored. Nothing depends on this file, and a failed state write is already
@@ -70,10 +70,10 @@ export class ActiveNodeHistoryFile {
 }
 
 /** Returns an empty record if the file is missing or invalid. */
-function read(path: string): ResourceActivityHistory {
+function read(path: string): ActiveNodeHistory {
   const text = readTextSync(path, MAX_MIB);
   try {
-    const found = v.safeParse(ACTIVITY_HISTORY_SCHEMA, text.ok ? JSON.parse(text.value) : []);
+    const found = v.safeParse(ACTIVE_NODE_HISTORY_SCHEMA, text.ok ? JSON.parse(text.value) : []);
     return found.success ? found.output : [];
   } catch {
     return [];

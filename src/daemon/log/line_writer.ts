@@ -9,7 +9,7 @@ export interface LogDestinationHandle {
   close(): void;
 }
 
-export interface LineWriterTarget {
+export interface LogDestinationCallbacks {
   /**
    * Opens the destination. Called before the first line is written, and again after an error or
    * `reopen`.
@@ -45,7 +45,7 @@ export class LineWriter {
   #beforeOpening: (() => Promise<unknown>) | null = null;
   #problem: string | null = null;
 
-  constructor(private readonly target: LineWriterTarget) {}
+  constructor(private readonly target: LogDestinationCallbacks) {}
 
   write(line: string): void {
     if (this.#waiting.length >= MAX_WAITING) return this.#emit("the write queue is full");

@@ -6,7 +6,7 @@ import type { LogLevel } from "./line.ts";
  * The key by which similar log lines are summarized. Lines with the same `topic` describe the same
  * kind of event for different resources.
  */
-export interface LogSummaryKey {
+export interface LogLineTopicAndResource {
   readonly topic: string;
   readonly resource: string;
 }
@@ -35,7 +35,7 @@ export class SummarizingEventLog {
    * Logs a line. If many resources have just logged the same topic, the line is written at debug
    * level instead and counted for a summary.
    */
-  log(level: LogLevel, text: string, subject: LogSummaryKey | null): void {
+  log(level: LogLevel, text: string, subject: LogLineTopicAndResource | null): void {
     if (subject === null || level === "debug") return this.write(level, text);
     const { topic, resource } = subject;
     const { logged, omitted } = this.#bursts.get(topic) ?? this.#begin(topic, level);
@@ -70,7 +70,7 @@ export class SummarizingEventLog {
  * Returns the topic and resource by which an event's log line can be summarized with similar ones.
  * Returns null for an event that is always logged in full, such as a failed operation.
  */
-export function logSummaryKeyOf(event: Event): LogSummaryKey | null {
+export function logSummaryKeyOf(event: Event): LogLineTopicAndResource | null {
   switch (event.kind) {
     case "action":
       return { topic: `Scheduled ${event.action} on ${event.node}`, resource: event.resource };

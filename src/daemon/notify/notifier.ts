@@ -9,11 +9,11 @@ import {
   type Event,
   type Millis,
   type NodeName,
-  NOTIFY_STATES,
   type NotifyScript,
-  type NotifyScriptState,
   resourceHierarchyByName,
   type ResourceHierarchyEntry,
+  VRRP_NOTIFY_STATES,
+  type VrrpNotifyState,
 } from "../../model/mod.ts";
 import {
   type ClusterStatusSnapshot,
@@ -61,7 +61,7 @@ export class NotifyScriptDispatcher {
     const saved = readTextSync(stateFile);
     for (const line of saved.ok ? saved.value.split("\n") : []) {
       const [resource = "", word] = line.split(" ");
-      const state = NOTIFY_STATES.find((each) => each === word);
+      const state = VRRP_NOTIFY_STATES.find((each) => each === word);
       if (state !== undefined && state !== "STOP") this.#states.set(resource, state);
     }
   }
@@ -144,7 +144,7 @@ export class NotifyScriptDispatcher {
     }
   }
 
-  #commandOf(script: NotifyScript, state: NotifyScriptState): readonly string[] {
+  #commandOf(script: NotifyScript, state: VrrpNotifyState): readonly string[] {
     if (!script.appendState) return script.command;
     const base = script.priority[this.self];
     const weight = Math.trunc((this.#scores.get(script.resource) ?? 0) / 10);

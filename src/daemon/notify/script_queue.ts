@@ -3,7 +3,7 @@ import {
   findSecretsInParams,
   type Millis,
   type NotifyScript,
-  type NotifyScriptState,
+  type VrrpNotifyState,
 } from "../../model/mod.ts";
 import { awaitWithTimeout } from "../../host/system/time_limit.ts";
 import { EXEC_AS_USER_SCRIPT } from "../../host/process/as_user.ts";
@@ -19,7 +19,7 @@ export type NotifyScriptLogger = (level: "info" | "warning", text: string) => vo
 
 interface Call {
   readonly script: NotifyScript;
-  readonly state: NotifyScriptState;
+  readonly state: VrrpNotifyState;
   readonly command: readonly string[];
 }
 

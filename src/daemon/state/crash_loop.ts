@@ -8,11 +8,11 @@
  */
 import * as v from "valibot";
 import {
+  castSchemaType,
   type Infer,
   type Instant,
   type Millis,
   millisBetween,
-  narrowSchemaType,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { notifySystemd } from "../log/systemd.ts";
@@ -40,13 +40,13 @@ const LAST_RUN_SCHEMA = v.object({
    * When this run of the daemon began. If a crash loop delayed the start, this is the end of that
    * delay.
    */
-  begun: narrowSchemaType<Instant>(v.pipe(v.number(), v.finite())),
+  begun: castSchemaType<Instant>(v.pipe(v.number(), v.finite())),
   /** The number of consecutive runs before this one that ended soon after they began. */
   count: v.pipe(v.number(), v.integer()),
   /** Why the run ended, or null if it recorded no reason. */
   why: v.nullable(v.string()),
 });
-export interface LastDaemonRun extends Infer<typeof LAST_RUN_SCHEMA> {}
+export interface PreviousDaemonRunRecord extends Infer<typeof LAST_RUN_SCHEMA> {}
 
 export interface DaemonStartDelay {
   readonly count: number;
@@ -58,7 +58,10 @@ export interface DaemonStartDelay {
  * previous run. The result also counts the consecutive runs, up to that one, that exited soon after
  * their start.
  */
-export function daemonStartDelayAfter(last: LastDaemonRun | null, now: Instant): DaemonStartDelay {
+export function computeCrashLoopStartDelay(
+  last: PreviousDaemonRunRecord | null,
+  now: Instant,
+): DaemonStartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = millisBetween(last.begun, now);
   // A negative run time is possible: the recorded start time is the end of the start delay, and the
@@ -85,7 +88,7 @@ export class CrashLoopBackoff {
   readonly #path: string;
   /** Exits are counted only under systemd, because nothing else restarts the daemon. */
   readonly #isCounting = Deno.env.get("NOTIFY_SOCKET") !== undefined;
-  #own: LastDaemonRun | null = null;
+  #own: PreviousDaemonRunRecord | null = null;
 
   constructor(directory: string) {
     this.#path = `${directory}/last-life`;
@@ -99,7 +102,7 @@ export class CrashLoopBackoff {
     if (!this.#isCounting) return null;
     const last = this.#read();
     const now = bootNow();
-    const { count, wait } = daemonStartDelayAfter(last, now);
+    const { count, wait } = computeCrashLoopStartDelay(last, now);
     this.#write({ begun: now + wait as Instant, count, why: null });
     if (wait === 0) return null;
     const why = last?.why ?? "the daemon was killed or exited without reporting a reason";
@@ -131,7 +134,7 @@ export class CrashLoopBackoff {
     }
   }
 
-  #read(): LastDaemonRun | null {
+  #read(): PreviousDaemonRunRecord | null {
     try {
       const read = v.safeParse(LAST_RUN_SCHEMA, JSON.parse(Deno.readTextFileSync(this.#path)));
       return read.success ? read.output : null;
@@ -143,7 +146,7 @@ export class CrashLoopBackoff {
   /**
    * Saves the record of this run. If the write fails, this run is not counted towards a crash loop.
    */
-  #write(run: LastDaemonRun): void {
+  #write(run: PreviousDaemonRunRecord): void {
     this.#own = run;
     try {
       Deno.writeTextFileSync(this.#path, JSON.stringify(run), { mode: 0o600 });

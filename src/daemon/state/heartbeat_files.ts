@@ -1,6 +1,6 @@
 /** Reads the keys and allocates the generation for a member of a Heartbeat 3 cluster. */
 import { parseAuthkeys, type ParsedAuthkeysFile } from "../../interop/heartbeat3/protocol/mod.ts";
-import type { HeartbeatConfig, WallTime } from "../../model/mod.ts";
+import type { Heartbeat3CompatConfig, WallTime } from "../../model/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { writeFileDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -23,7 +23,7 @@ const GENERATION = "hb_generation";
 
 /** Reads authkeys and increments the generation. `state` is hb's state directory. */
 export async function loadHeartbeat3Identity(
-  { authkeys: path }: HeartbeatConfig,
+  { authkeys: path }: Heartbeat3CompatConfig,
   state: string,
   wall: WallTime,
 ): Promise<Result<Heartbeat3Identity, string>> {

@@ -29,7 +29,7 @@ export function parseGenerationFile(text: string): Result<number, string> {
  * True if the generation file contains `generation`. The previous daemon writes that number to
  * reserve it for its successor; see `StateDirectoryWriter.reserveNextGeneration`.
  */
-export function isReservedGeneration(directory: string, generation: number): boolean {
+export function isGenerationReservedOnDisk(directory: string, generation: number): boolean {
   const text = readTextSync(`${directory}/${GENERATION_FILE_NAME}`);
   const stored = text.ok ? parseGenerationFile(text.value) : text;
   return stored.ok && stored.value === generation;

@@ -11,8 +11,8 @@ import {
   brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_NAME_SCHEMA,
   LINK_CONFIG_SCHEMA,
-  NAME_SCHEMA,
   type NodeName,
 } from "../../model/mod.ts";
 import { replaceFileWithoutFsync } from "../../host/file/durable_file.ts";
@@ -32,9 +32,9 @@ const RESTART_HINT_SCHEMA = v.object({
   generation: GENERATION_SCHEMA,
   /** The generation of the daemon that wrote this file. */
   succeeds: GENERATION_SCHEMA,
-  cluster: NAME_SCHEMA,
+  cluster: LENGTH_LIMITED_NAME_SCHEMA,
   self: brandedNameSchema<NodeName>(),
-  configDigest: NAME_SCHEMA,
+  configDigest: LENGTH_LIMITED_NAME_SCHEMA,
   links: v.array(LINK_CONFIG_SCHEMA),
   encrypt: v.optional(v.boolean(), false),
   /**

@@ -26,7 +26,7 @@ import {
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
 import { NLM_F_CREATE, NLM_F_EXCL, sendNetlinkChangesWithoutAck } from "../../host/net/netlink.ts";
-import type { HostAddressTracker } from "./host_addresses.ts";
+import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
 import {
   buildVipInterfaceAddress,
   findVipInterface,
@@ -63,7 +63,7 @@ export class VipAddressChangeBatch {
 
   constructor(
     private readonly repairs: Pick<MissingVipRestorer, "forget" | "supervisor">,
-    private readonly host: HostAddressTracker,
+    private readonly host: VipInterfaceReadinessTracker,
   ) {}
 
   add(resource: ResourceId, vips: readonly VipParams[], signal: AbortSignal): void {
@@ -147,7 +147,7 @@ export class VipAddressChangeBatch {
 const addable = (
   vip: VipParams,
   place: NetworkInterface,
-  host: HostAddressTracker,
+  host: VipInterfaceReadinessTracker,
 ): readonly InterfaceAddress<IpAddress>[] =>
   place.up && matchingInterfaceAddresses(place, vip.address).length === 0 &&
     host.obstacle(vip, place) === null

@@ -11,7 +11,6 @@
 import {
   carrierLossAttributeName,
   type ClusterConfig,
-  CONNECTIVITY_LEVELS,
   type Instant,
   isAttachedToLink,
   isVirtualIp,
@@ -21,16 +20,17 @@ import {
   nodeAttributesUsedBy,
   type NodeName,
   type ResourceId,
+  VIP_CONNECTIVITY_LEVELS,
   type VirtualIpConnectivity,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { DefaultRouteMonitor } from "./default_routes.ts";
-import type { HostAddressTracker } from "./host_addresses.ts";
+import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
 import { matchingInterfaceAddresses, readVipParams, type VipParams } from "./params.ts";
 import type { MissingVipRestorer } from "./repairs.ts";
 
-export interface VipInterfaceCallbacks {
+export interface VipNetworkInterfaceListener {
   /** Called when the resource's interface is enabled or disabled. */
   onSwitch(id: ResourceId, isOn: boolean): void;
   /** Called with the initial connectivity, and after each change. */
@@ -72,9 +72,9 @@ export class VipInterfaceMonitor {
 
   constructor(
     private readonly self: NodeName,
-    private readonly host: HostAddressTracker,
+    private readonly host: VipInterfaceReadinessTracker,
     private readonly repairs: Pick<MissingVipRestorer, "isTracked">,
-    private readonly events: VipInterfaceCallbacks,
+    private readonly events: VipNetworkInterfaceListener,
   ) {}
 
   review(interfaces: NetworkInterfaces, config: ClusterConfig): void {
@@ -116,8 +116,8 @@ export class VipInterfaceMonitor {
     const isActive = placed.some(({ vip, place }) =>
       this.repairs.isTracked(id, vip) || matchingInterfaceAddresses(place, vip.address).length > 0
     );
-    const isLoss =
-      CONNECTIVITY_LEVELS.indexOf(current) > CONNECTIVITY_LEVELS.indexOf(reported ?? "full");
+    const isLoss = VIP_CONNECTIVITY_LEVELS.indexOf(current) >
+      VIP_CONNECTIVITY_LEVELS.indexOf(reported ?? "full");
     const [last, previous] = watched.lostAt;
     const flaps = last !== undefined && previous !== undefined &&
       millisBetween(previous, last) < FLAP_WINDOW;

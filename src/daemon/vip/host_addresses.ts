@@ -52,7 +52,7 @@ interface LinkAddress extends HostAddress {
   readonly interface: string;
 }
 
-export class HostAddressTracker {
+export class VipInterfaceReadinessTracker {
   /**
    * All virtual IPs ever configured. The set never shrinks, because an address can outlive its
    * removal from the configuration.

@@ -8,17 +8,17 @@ import {
   removeAddressFromInterface,
   secondaryAddressesOf,
 } from "../../host/net/interfaces.ts";
-import type { HostAddressTracker } from "./host_addresses.ts";
+import type { VipInterfaceReadinessTracker } from "./host_addresses.ts";
 import { buildVipInterfaceAddress, matchingInterfaceAddresses, type VipParams } from "./params.ts";
 
 /**
  * True if the host's address was added after the virtual IP. The virtual IP is then the primary
  * address of the subnet, and the source of the host's connections.
  */
-export function vipDisplacesHostAddress(
+export function isHostAddressSecondaryToVip(
   vip: VipParams,
   place: NetworkInterface,
-  host: HostAddressTracker,
+  host: VipInterfaceReadinessTracker,
 ): boolean {
   const secondaries = host.on(place).filter(({ isSecondary }) => isSecondary);
   return secondaries.length > 0 &&
@@ -35,7 +35,7 @@ export function vipDisplacesHostAddress(
 export const doesVipHideNodeIsolation = (
   vip: VipParams,
   place: NetworkInterface,
-  host: HostAddressTracker,
+  host: VipInterfaceReadinessTracker,
 ): boolean => host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
 
 /** Removes the virtual IP from the interface. Returns false if the kernel refuses. */
@@ -48,6 +48,6 @@ export const removeVipFromInterface = (vip: VipParams, place: NetworkInterface):
  * Removes the virtual IP and adds it again, so that it becomes a secondary address of its subnet.
  * Its connections survive.
  */
-export const makeVipSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
+export const reAddVipAsSecondaryAddress = (vip: VipParams, place: NetworkInterface): boolean =>
   removeVipFromInterface(vip, place) &&
   addAddressToInterface(place.index, buildVipInterfaceAddress(vip, place)).ok;

@@ -12,7 +12,7 @@
  */
 import { type Instant, type Millis, millisBetween, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import type { LogSummaryKey } from "../log/mass_events.ts";
+import type { LogLineTopicAndResource } from "../log/mass_events.ts";
 import {
   type NetworkInterface,
   type NetworkInterfaces,
@@ -20,15 +20,15 @@ import {
 } from "../../host/net/interfaces.ts";
 import { createVipOnInterface, type VipOnInterface } from "./address.ts";
 import {
-  type HostAddressTracker,
   INTERFACE_NOT_READY_TEXTS,
   type InterfaceNotReadyReason,
+  type VipInterfaceReadinessTracker,
 } from "./host_addresses.ts";
 import {
   doesVipHideNodeIsolation,
-  makeVipSecondary,
+  isHostAddressSecondaryToVip,
+  reAddVipAsSecondaryAddress,
   removeVipFromInterface,
-  vipDisplacesHostAddress,
 } from "./host_precedence.ts";
 import {
   buildVipInterfaceAddress,
@@ -50,7 +50,7 @@ export interface VipRestoreCallbacks {
   hasOnlinePeer(): boolean;
   /** Called if an address is missing and will not be restored. */
   onLost(resource: ResourceId): void;
-  log(text: string, subject: LogSummaryKey): void;
+  log(text: string, subject: LogLineTopicAndResource): void;
 }
 
 /**
@@ -111,7 +111,10 @@ export class MissingVipRestorer {
   readonly #due = new Set<Tracked>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(private readonly steps: StartSteps, private readonly host: HostAddressTracker) {}
+  constructor(
+    private readonly steps: StartSteps,
+    private readonly host: VipInterfaceReadinessTracker,
+  ) {}
 
   /** Records that the address is on this interface, or has just been added to it. */
   track(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
@@ -163,7 +166,7 @@ export class MissingVipRestorer {
       const { resource, vip } = tracked;
       const place = placeWith(vip, interfaces);
       if (place === null) void this.#begin(tracked);
-      else if (vipDisplacesHostAddress(vip, place, host)) {
+      else if (isHostAddressSecondaryToVip(vip, place, host)) {
         if (supervisor.mayClaim(resource)) this.#reorder(tracked, place, interfaces);
       } else if (
         doesVipHideNodeIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())
@@ -194,7 +197,7 @@ export class MissingVipRestorer {
     place: NetworkInterface,
     interfaces: NetworkInterfaces,
   ): void {
-    const isDone = makeVipSecondary(vip, place);
+    const isDone = reAddVipAsSecondaryAddress(vip, place);
     if (isDone) this.steps.announce(resource, vip, createVipOnInterface(vip, place, interfaces));
     const topic = isDone ? "Virtual IP made secondary" : "Cannot make virtual IP secondary";
     const text = `${

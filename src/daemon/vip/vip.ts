@@ -4,7 +4,7 @@
  * Each action reads the kernel's state first, and start and stop are idempotent. The exit codes are
  * OCF's (Resource Agent API 1.1, 4.3), so the engine treats it like any other agent.
  */
-import type { Operation, RawAgentRunResult } from "../../engine/executor/mod.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { Result } from "../../base/mod.ts";
 import {
   type AgentAction,
@@ -16,9 +16,9 @@ import {
 import { VipAddressChangeBatch } from "./address_batch.ts";
 import { type GratuitousArpRepeatSettings, GratuitousArpSender } from "./gratuitous_arp.ts";
 import {
-  HostAddressTracker,
   INTERFACE_NOT_READY_TEXTS,
   type InterfaceNotReadyReason,
+  VipInterfaceReadinessTracker,
 } from "./host_addresses.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workPriorityOfAction, workQueue } from "../../host/system/work_queue.ts";
@@ -87,7 +87,7 @@ const announcer = new GratuitousArpSender();
  */
 const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
-export const hostAddressTracker: HostAddressTracker = new HostAddressTracker();
+export const hostAddressTracker: VipInterfaceReadinessTracker = new VipInterfaceReadinessTracker();
 
 export const missingVipRestorer: MissingVipRestorer = new MissingVipRestorer({
   async checkConflict(address) {
@@ -132,7 +132,7 @@ const batch = new VipAddressChangeBatch(missingVipRestorer, hostAddressTracker);
  * remove many addresses. Afterwards, the caller must queue `runVipAction` to run the action itself.
  */
 export function queueVipAddressChanges(
-  { action, resource, isLocal }: Operation,
+  { action, resource, isLocal }: ResourceAgentOperation,
   signal: AbortSignal,
   node: NodeName,
 ): void {
@@ -148,7 +148,7 @@ export function queueVipAddressChanges(
  * more.
  */
 export async function runVipAction(
-  operation: Operation,
+  operation: ResourceAgentOperation,
   signal: AbortSignal,
   node: NodeName,
 ): Promise<RawAgentRunResult> {

@@ -71,7 +71,7 @@ interface OwnRecord {
   readonly ttl: Millis;
 }
 
-export interface ArbiterView {
+export interface ArbiterLeaseStatus {
   readonly kind: ArbiterConfig["kind"];
   readonly key: string;
   /** Whether this node has the vote. */
@@ -214,7 +214,7 @@ export class ArbiterLease {
     return this.until !== null && now < this.until;
   }
 
-  view(now: Instant): ArbiterView {
+  view(now: Instant): ArbiterLeaseStatus {
     const { kind, key } = this.#config;
     const held = this.holds(now);
     const leaseFor = held ? millisBetween(now, this.until ?? now) : null;

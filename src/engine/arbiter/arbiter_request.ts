@@ -1,5 +1,5 @@
 /** The requests and responses that every kind of consensus store supports. */
-import type { UnionByKind } from "../../base/mod.ts";
+import type { DiscriminatedUnionOnKind } from "../../base/mod.ts";
 import type { Millis, NodeName } from "../../model/mod.ts";
 
 /**
@@ -8,7 +8,7 @@ import type { Millis, NodeName } from "../../model/mod.ts";
  */
 export type ArbiterVoteState =
   & { readonly revision: string }
-  & UnionByKind<{
+  & DiscriminatedUnionOnKind<{
     /** The last owner has released the vote. */
     free: null;
     /** Node `by` has the vote. `lease` is the ID of its lease in the store. */
@@ -22,7 +22,7 @@ export type ArbiterVoteState =
 
 export type ArbiterRequest =
   & { readonly id: number }
-  & UnionByKind<{
+  & DiscriminatedUnionOnKind<{
     look: null;
     /**
      * Acquires the arbiter's vote.
@@ -54,6 +54,6 @@ export type ArbiterResponse =
  * The daemon's client for a consensus store. Responses are linearizable, and the promise never
  * rejects.
  */
-export interface ArbiterStoreClient {
+export interface ArbiterClient {
   ask(request: ArbiterRequest): Promise<ArbiterResponse>;
 }

@@ -11,10 +11,10 @@
  * - `ArbiterLease` never counts a vote that it has begun to release or that another generation
  *   acquired. `membership` accounts for a lease inherited from the previous generation.
  */
-export { ArbiterLease, type ArbiterView } from "./arbiter_lease.ts";
+export { ArbiterLease, type ArbiterLeaseStatus } from "./arbiter_lease.ts";
 export type {
+  ArbiterClient,
   ArbiterRequest,
   ArbiterResponse,
-  ArbiterStoreClient,
   ArbiterVoteState,
 } from "./arbiter_request.ts";

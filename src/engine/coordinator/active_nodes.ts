@@ -4,7 +4,7 @@
  * - the location of each group, clone or standalone resource;
  * - the node chosen to keep the resources after a split brain.
  */
-import { baseResourceId } from "../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
@@ -13,7 +13,7 @@ import {
   findResourceStopEvidence,
   type Instant,
   isMember,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   millisBetween,
   type NodeName,
   resourceHierarchyByName,
@@ -23,16 +23,16 @@ import {
   type UnitName,
 } from "../../model/mod.ts";
 import {
-  activeNodesOf,
   configuredInstancesOf,
   type ConfiguredResourceInstance,
   isWronglyActiveOnSeveralNodes,
+  nodesWithActiveUnitMember,
   type PlannedAction,
 } from "../scheduler/mod.ts";
 import {
   chooseSplitBrainWinner,
-  type SplitBrainCandidate,
   type SplitBrainWinner,
+  type SplitBrainWinnerCandidate,
 } from "./split_brain.ts";
 
 /**
@@ -40,7 +40,7 @@ import {
  * Any other node can be assumed not to run the resource, even if its state is unknown
  * (docs/internals/safety.md, "Stop evidence").
  */
-export class LastActiveNodes {
+export class LastActiveNodeTracker {
   readonly #lastNodes = new Map<ResourceId, NodeName>();
   /**
    * For each resource, the nodes that reported it active and are not yet known to have stopped it.
@@ -124,7 +124,7 @@ export class LastActiveNodes {
       const node = nodes.find(({ name }) => name === lastNode);
       const report = node?.resources?.[id];
       if (report?.state === "started" || node?.ordered[id] !== undefined) continue;
-      const part = parts.get(baseResourceId(id));
+      const part = parts.get(resourceIdWithoutInstanceNumber(id));
       const meta = part === undefined
         ? {}
         : effectiveMetaAttributes(part, config.defaults, overrides);
@@ -175,7 +175,7 @@ interface UnitLocation {
  * Tracks the node on which each group or standalone resource runs, and on which each promotable
  * clone is promoted. Emits an event when one of them recovers or moves. Other clones are ignored.
  */
-export class UnitLocationTracker {
+export class ResourceUnitMoveTracker {
   readonly #known = new Map<UnitName, UnitLocation>();
 
   observe(units: readonly Unit[], nodes: readonly ClusterNodeState[]): readonly Event[] {
@@ -184,7 +184,7 @@ export class UnitLocationTracker {
       const promoted = clone?.meta.promotable === true;
       if (clone !== null && !promoted) return [];
       const holds = ({ resources }: ClusterNodeState) =>
-        isUnitFullyActive(members.map(({ id }) => resources?.[id]), promoted);
+        isUnitFullyActiveOnNode(members.map(({ id }) => resources?.[id]), promoted);
       const known = this.#known.get(name);
       const last = nodes.find((node) => node.name === known?.node);
       if (known?.holds === true && last !== undefined && holds(last)) return [];
@@ -260,7 +260,7 @@ export class SplitBrainResolver {
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
       const activeNodes = isWronglyActiveOnSeveralNodes(unit, nodes, view)
-        ? activeNodesOf(unit, nodes)
+        ? nodesWithActiveUnitMember(unit, nodes)
         : [];
       if (known === undefined && activeNodes.length < 2) return [];
       if (known === undefined) {
@@ -308,7 +308,7 @@ function activeCopyOn(
   name: NodeName,
   nodes: readonly ClusterNodeState[],
   { cutOffFor }: SplitBrainResolverInput,
-): SplitBrainCandidate {
+): SplitBrainWinnerCandidate {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";
   const lacksStorage = node?.unfencing !== undefined;

@@ -19,7 +19,9 @@ import { bansInRuntimeSettings, pendingMoves, runtimeOverridesIn } from "../sett
  * A node's state, without the actions that the DC has ordered on it. `version` changes whenever the
  * state of its resources changes.
  */
-export type ObservedNodeState = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
+export type NodeStateWithoutDcOrders = Omit<ClusterNodeState, "ordered"> & {
+  readonly version: string;
+};
 
 export interface ClusterStateInputs {
   readonly config: ClusterConfig;
@@ -73,7 +75,7 @@ export const buildClusterState = (
 });
 
 export const nodesWithInFlightActions = (
-  nodes: readonly ObservedNodeState[],
+  nodes: readonly NodeStateWithoutDcOrders[],
   ordered: (node: NodeName) => ReadonlyMap<ResourceId, DispatchedActionName>,
-): readonly (ObservedNodeState & ClusterNodeState)[] =>
+): readonly (NodeStateWithoutDcOrders & ClusterNodeState)[] =>
   nodes.map((node) => ({ ...node, ordered: Object.fromEntries(ordered(node.name)) }));

@@ -8,6 +8,7 @@
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterDecisionReason,
   type ClusterNodeState,
   earliestInstant,
   type Epoch,
@@ -20,7 +21,6 @@ import {
   mustStopWithoutQuorum,
   type NodeName,
   type NodeReport,
-  type Reason,
   type RuntimeSettingsByKey,
   type Unit,
   type UnitName,
@@ -28,10 +28,10 @@ import {
 import {
   type BlockedUnit,
   configuredInstancesOf,
-  nextScheduleInput,
   nodeReadinessComparisonKey,
   type PlacementDecision,
   type PlannedAction,
+  plannerInputForNextPlan,
 } from "../scheduler/mod.ts";
 import { leaseExemptionOf, runtimeOverridesIn } from "../settings/mod.ts";
 import {
@@ -40,14 +40,18 @@ import {
   InFlightActions,
 } from "../transition/mod.ts";
 import type { DispatchedAction } from "../wire/mod.ts";
-import { LastActiveNodes, SplitBrainResolver, UnitLocationTracker } from "./active_nodes.ts";
+import {
+  LastActiveNodeTracker,
+  ResourceUnitMoveTracker,
+  SplitBrainResolver,
+} from "./active_nodes.ts";
 import { FailcountCleanupBarrier, type FailcountCleanupBarrierInput } from "./cleanup_wait.ts";
 import {
   buildClusterState,
   type ClusterStateInputs,
   type CoordinatorEpochState,
+  type NodeStateWithoutDcOrders,
   nodesWithInFlightActions,
-  type ObservedNodeState,
 } from "./cluster_state.ts";
 import {
   type ConfirmedEndedGeneration,
@@ -56,11 +60,11 @@ import {
 } from "./coordinator_fencing.ts";
 import { FailbackDelayTimer } from "./failback_delay.ts";
 import {
+  advanceRestartsToStartPhase,
   endImpossibleMoves,
-  finishRestartsOnceStopped,
-  updatePendingMoves,
+  updateRequestedMoves,
 } from "./moves_and_restarts.ts";
-import { type PlanCacheKey, Planner, type PlanWithInput } from "./planner.ts";
+import { type PlanCacheKey, Planner, type PlanWithInputClusterState } from "./planner.ts";
 import { RemovedResourceTracker } from "./removed_resources.ts";
 import { delayActionsForRenamedResources } from "./renamed_resources.ts";
 import { ReplanNeedDetector } from "./seen_resources.ts";
@@ -72,7 +76,7 @@ export interface CoordinatorInput
     FailcountCleanupBarrierInput,
     Omit<CoordinatorFencingInput, "fencing"> {
   readonly units: readonly Unit[];
-  readonly nodes: readonly ObservedNodeState[];
+  readonly nodes: readonly NodeStateWithoutDcOrders[];
   readonly cutOffFor: (node: NodeName) => number | null;
   /** This node is shutting down. Blocked resources are then expected, and are not logged. */
   readonly leaving: boolean;
@@ -96,8 +100,8 @@ export class Coordinator {
   readonly #notices = new CloneNotificationTracker();
   readonly #splitBrainResolver = new SplitBrainResolver();
   readonly #splitBrains = new SplitBrainRecorder();
-  readonly #lastActiveNodes = new LastActiveNodes();
-  readonly #unitLocations = new UnitLocationTracker();
+  readonly #lastActiveNodes = new LastActiveNodeTracker();
+  readonly #unitLocations = new ResourceUnitMoveTracker();
   #blocked: readonly BlockedUnit[] = [];
   /** Since when each unit has been blocked. */
   readonly #waitingSince = new Map<UnitName, Instant>();
@@ -129,7 +133,7 @@ export class Coordinator {
   }
 
   /** The last plan and its input. */
-  get last(): PlanWithInput | null {
+  get last(): PlanWithInputClusterState | null {
     return this.#planner.last;
   }
 
@@ -201,7 +205,11 @@ export class Coordinator {
       nodes,
       now,
     );
-    const asked = finishRestartsOnceStopped(endImpossibleMoves(current, view, nodes), view, nodes);
+    const asked = advanceRestartsToStartPhase(
+      endImpossibleMoves(current, view, nodes),
+      view,
+      nodes,
+    );
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };
     const cacheKey = this.#cacheKeyOf(known);
@@ -211,7 +219,7 @@ export class Coordinator {
     // that confirmation, so a plan would fence the node again.
     const transition = awaitsCleanup || ended.length > 0 ? null : this.#planner.plan(
       cacheKey,
-      () => nextScheduleInput(this.last, buildClusterState(known, nodes, this.memory)),
+      () => plannerInputForNextPlan(this.last, buildClusterState(known, nodes, this.memory)),
       now,
     );
     if (transition === null) {
@@ -246,7 +254,7 @@ export class Coordinator {
         ...this.#blockedEvents(blocked, view.leaving),
         ...begun.map(actionEvent),
       ],
-      settings: updatePendingMoves(settings, transition, view, nodes),
+      settings: updateRequestedMoves(settings, transition, view, nodes),
       ended,
     };
   }
@@ -359,7 +367,7 @@ export class Coordinator {
  * True if the resources are only waiting for a start, stop or probe that is in progress. They are
  * then not reported as blocked, because that operation has its own timeout.
  */
-const isUnderWay = (reason: Reason, members: ReadonlySet<NodeName>): boolean =>
+const isUnderWay = (reason: ClusterDecisionReason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||
   (reason.kind === "unknown" && members.has(reason.node));
 

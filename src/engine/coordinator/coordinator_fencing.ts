@@ -2,10 +2,16 @@
  * The DC's side of fencing: which nodes must be fenced, the progress of each, and the confirmed
  * results.
  */
-import { Fencer, type FencerInput, type NodeToFence, provesTargetFenced } from "../fencing/mod.ts";
+import {
+  doesAttemptProveNodeFenced,
+  Fencer,
+  type FencerInput,
+  type NodeToFence,
+} from "../fencing/mod.ts";
 import type { Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterDecisionReason,
   type Epoch,
   type Event,
   type FenceAction,
@@ -18,16 +24,15 @@ import {
   NEVER,
   type NodeName,
   powerFenceDevicesOf,
-  type Reason,
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { PlannedFencing } from "../scheduler/mod.ts";
 import {
   clearFenceConfirmation,
   clearFenceRequest,
+  type DaemonStillRunningPredicate,
   fenceConfirmationsIn,
   fenceRequestsIn,
-  type GenerationLivenessPredicate,
 } from "../settings/mod.ts";
 
 export interface CoordinatorFencingInput extends Omit<FencerInput, "fencing"> {
@@ -35,7 +40,7 @@ export interface CoordinatorFencingInput extends Omit<FencerInput, "fencing"> {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly settings: RuntimeSettingsByKey;
-  readonly isGenerationAlive: GenerationLivenessPredicate;
+  readonly isGenerationAlive: DaemonStillRunningPredicate;
   readonly isReachable: (node: NodeName) => boolean;
   /**
    * Whether the node is absent: no member receives its heartbeats, and its lease has certainly
@@ -208,7 +213,7 @@ function withoutCompletedRequests(
         attempt.target === node && attempt.wall >= requestedAt * 1000 &&
         (attempt.action === action ||
           (action === "reboot" && isStorageFenceAttempt(config.fencing, attempt))) &&
-        provesTargetFenced(config.fencing, attempt)
+        doesAttemptProveNodeFenced(config.fencing, attempt)
       );
       return isDone ? clearFenceRequest(all, node, self) : all;
     },
@@ -216,7 +221,7 @@ function withoutCompletedRequests(
   );
 }
 
-const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
+const FAILURES: readonly ClusterDecisionReason["kind"][] = ["notStoppedThere", "failedThere"];
 
 /**
  * Returns the nodes to fence. Nodes that administrators requested are always included. Nodes from

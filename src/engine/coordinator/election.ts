@@ -4,9 +4,9 @@
  */
 import { assert } from "../../base/mod.ts";
 import { compareEpochs, type Epoch, type NoDcReason, type NodeName } from "../../model/mod.ts";
-import type { Heartbeat, SenderLifecyclePhase } from "../wire/mod.ts";
+import type { FullHeartbeatMessage, SenderLifecyclePhase } from "../wire/mod.ts";
 
-export interface ElectionInput {
+export interface DcElectionInput {
   readonly self: NodeName;
   readonly generation: number;
   readonly phase: SenderLifecyclePhase;
@@ -37,10 +37,10 @@ export interface ElectionInput {
    * The peers that exchange heartbeats with this node in both directions, each with its latest
    * heartbeat.
    */
-  readonly peers: readonly { readonly name: NodeName; readonly keepalive: Heartbeat }[];
+  readonly peers: readonly { readonly name: NodeName; readonly keepalive: FullHeartbeatMessage }[];
 }
 
-export type ElectionResult =
+export type DcElectionDecision =
   /** This node remains DC in its current epoch. */
   | { readonly kind: "lead" }
   | { readonly kind: "claim"; readonly epoch: Epoch }
@@ -62,7 +62,7 @@ export type ElectionResult =
  * broken link does not unseat a working DC. A node without enough votes never leads, so no node
  * waits for it.
  */
-export function electCoordinator(view: ElectionInput): ElectionResult {
+export function electCoordinator(view: DcElectionInput): DcElectionDecision {
   const result = electIgnoringVotes(view);
   const isLater = !("epoch" in result) || compareEpochs(result.epoch, view.accepted) >= 0;
   assert(isLater, "a generation never returns to an earlier epoch");
@@ -70,7 +70,7 @@ export function electCoordinator(view: ElectionInput): ElectionResult {
   return leads && !view.able ? { kind: "unable" } : result;
 }
 
-function electIgnoringVotes(view: ElectionInput): ElectionResult {
+function electIgnoringVotes(view: DcElectionInput): DcElectionDecision {
   const { accepted, leading, peers } = view;
   const claims = peers.flatMap(({ name, keepalive: { leads, epoch } }) =>
     leads !== null && epoch?.node === name ? [{ name, epoch, hasQuorum: leads.quorum }] : []
@@ -118,7 +118,7 @@ function electIgnoringVotes(view: ElectionInput): ElectionResult {
  * Such a DC does not resign on its own. It could be elected again, and the other nodes may be
  * unable to plan too.
  */
-function shouldReplace(dc: NodeName, view: ElectionInput): boolean {
+function shouldReplace(dc: NodeName, view: DcElectionInput): boolean {
   const { self, phase, able, hasAllReports, lacksRevision, peers } = view;
   const heartbeat = peers.find(({ name }) => name === dc)?.keepalive;
   const { missingReports = [], leads, lent } = heartbeat ?? {};
@@ -131,7 +131,7 @@ function shouldReplace(dc: NodeName, view: ElectionInput): boolean {
     );
 }
 
-function electWithoutClaims(view: ElectionInput): ElectionResult {
+function electWithoutClaims(view: DcElectionInput): DcElectionDecision {
   const { self, phase, order, hasVote, lacksRevision, hears, peers } = view;
   if (phase === "starting") return { kind: "apart", because: { kind: "starting" } };
   if (phase === "releasing") {
@@ -160,7 +160,7 @@ function electWithoutClaims(view: ElectionInput): ElectionResult {
 }
 
 /** The peers that follow a third node as DC. */
-const followersOfOthers = ({ self, peers }: ElectionInput) =>
+const followersOfOthers = ({ self, peers }: DcElectionInput) =>
   peers.flatMap(({ name: follower, keepalive: { coordinator, epoch } }) =>
     coordinator === null || coordinator === self || coordinator === follower
       ? []
@@ -168,13 +168,13 @@ const followersOfOthers = ({ self, peers }: ElectionInput) =>
   );
 
 /** Whether a peer has seen a later epoch than the one that this node accepted. */
-function isOutdated({ accepted, peers }: ElectionInput): boolean {
+function isOutdated({ accepted, peers }: DcElectionInput): boolean {
   return peers.some(({ keepalive }) =>
     keepalive.highest > (accepted?.counter ?? 0) || compareEpochs(keepalive.epoch, accepted) > 0
   );
 }
 
-function claim({ self, generation, highest, peers }: ElectionInput): ElectionResult {
+function claim({ self, generation, highest, peers }: DcElectionInput): DcElectionDecision {
   const seen = Math.max(highest, ...peers.map(({ keepalive }) => keepalive.highest));
   return { kind: "claim", epoch: { counter: seen + 1, node: self, generation } };
 }

@@ -10,7 +10,7 @@ import {
   type ClusterNodeState,
   type Instant,
   instantAfter,
-  isConnectivityAttribute,
+  isVipConnectivityAttribute,
   NEVER,
   nodeAttributesUsedBy,
 } from "../../model/mod.ts";
@@ -52,7 +52,7 @@ function conditionsOf({ locations }: ClusterConfig, nodes: readonly ClusterNodeS
     node.reach,
     nodeReadinessComparisonKey(node),
     Object.entries(node.attributes).filter(([name]) =>
-      read.has(name) || isConnectivityAttribute(name)
+      read.has(name) || isVipConnectivityAttribute(name)
     ),
   ]));
 }

@@ -5,15 +5,16 @@
  * Invariants: a DC follows itself, in an epoch of its current generation. Epochs only increase.
  */
 import {
-  AbsentNodeTracker,
   hasQuorum,
   lastHeartbeatOfAlivePeer,
   liveEchoFor,
   type Membership,
+  UnreachableNodeEvidenceTracker,
 } from "../membership/mod.ts";
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterDecisionReason,
   compareEpochs,
   type Epoch,
   type Event,
@@ -22,20 +23,19 @@ import {
   mustStopWithoutQuorum,
   type NodeName,
   type PendingFencing,
-  type Reason,
   type RecognizedDcAndEpoch,
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import { fenceConfirmationsIn } from "../settings/mod.ts";
 import type {
   DcPartitionStatus,
-  Heartbeat,
+  FullHeartbeatMessage,
   NodeGeneration,
   SenderLifecyclePhase,
 } from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
-import { electCoordinator, type ElectionResult } from "./election.ts";
-import { MissingReportDetector } from "./missing_reports.ts";
+import { type DcElectionDecision, electCoordinator } from "./election.ts";
+import { OverduePeerReportDetector } from "./missing_reports.ts";
 import type { PeerReportStore } from "./reports.ts";
 
 export interface QuorumState {
@@ -44,9 +44,9 @@ export interface QuorumState {
   readonly of: number;
 }
 
-const DUPLICATE_NAME: ElectionResult = { kind: "apart", because: { kind: "twin" } };
+const DUPLICATE_NAME: DcElectionDecision = { kind: "apart", because: { kind: "twin" } };
 
-type MutualPeer = { readonly name: NodeName; readonly keepalive: Heartbeat };
+type MutualPeer = { readonly name: NodeName; readonly keepalive: FullHeartbeatMessage };
 
 export class Leadership {
   /**
@@ -73,7 +73,7 @@ export class Leadership {
    * The result of the last DC election. Initially it says that this node has no DC, because it has
    * just started.
    */
-  #electionResult: ElectionResult = { kind: "apart", because: { kind: "started" } };
+  #electionResult: DcElectionDecision = { kind: "apart", because: { kind: "started" } };
   /** Whether this partition lacks quorum but would have it with the arbiter's vote. */
   lacksVote = false;
   #members: readonly NodeName[] = [];
@@ -81,7 +81,7 @@ export class Leadership {
    * Tracks which unreachable nodes have certainly lost their lease. It is used only while this node
    * is the DC.
    */
-  absences: AbsentNodeTracker;
+  absences: UnreachableNodeEvidenceTracker;
   /**
    * The unreachable nodes whose changes the DC is sure to know. A node is added once its lease has
    * expired and the DC has then received current reports from a quorum. Those reports contain every
@@ -90,7 +90,7 @@ export class Leadership {
   #readSince: ReadonlySet<NodeName> = new Set();
   /** This node cannot install the latest configuration revision. */
   lacksRevision = false;
-  readonly missing: MissingReportDetector;
+  readonly missing: OverduePeerReportDetector;
 
   constructor(
     private readonly self: NodeName,
@@ -101,8 +101,8 @@ export class Leadership {
     private readonly reports: PeerReportStore,
     private readonly random: Random,
   ) {
-    this.absences = new AbsentNodeTracker(membership);
-    this.missing = new MissingReportDetector(self, membership, reports);
+    this.absences = new UnreachableNodeEvidenceTracker(membership);
+    this.missing = new OverduePeerReportDetector(self, membership, reports);
   }
 
   /** The members of this node's partition, as its DC lists them. Empty if there is no DC. */
@@ -128,12 +128,12 @@ export class Leadership {
    * The reason why this node has no DC. Null if it has a DC, and also if it is the candidate for DC
    * but lacks the votes.
    */
-  get noCoordinatorReason(): Reason | null {
+  get noCoordinatorReason(): ClusterDecisionReason | null {
     return this.#electionResult.kind === "apart" ? this.#electionResult.because : null;
   }
 
   /** The reason why this node's partition cannot dispatch actions. Null if it can. */
-  blockedReason(config: ClusterConfig): Reason | null {
+  blockedReason(config: ClusterConfig): ClusterDecisionReason | null {
     const result = this.#electionResult;
     if (result.kind === "apart") return result;
     const dc = this.coordinator;
@@ -230,13 +230,13 @@ export class Leadership {
     return node === null || epoch === null ? null : { node, epoch };
   }
 
-  #apply(result: ElectionResult, now: Instant): readonly Event[] {
+  #apply(result: DcElectionDecision, now: Instant): readonly Event[] {
     switch (result.kind) {
       case "lead":
         return [];
       case "claim":
         this.coordinating = new Coordinator(result.epoch, this.random.fork(), now);
-        this.absences = new AbsentNodeTracker(this.membership);
+        this.absences = new UnreachableNodeEvidenceTracker(this.membership);
         this.#readSince = new Set();
         return this.#accept(result.epoch, this.self);
       case "follow":
@@ -410,13 +410,13 @@ export class Leadership {
     if (name === this.self) return true;
     const keepalive = lastHeartbeatOfAlivePeer(this.membership.peer(name));
     return keepalive !== null && this.accepted !== null &&
-      followsCoordinator(keepalive, this.self, this.accepted);
+      doesSenderFollowDcInEpoch(keepalive, this.self, this.accepted);
   }
 }
 
 /** Whether the heartbeat's sender follows `coordinator` in `epoch`. */
-export const followsCoordinator = (
-  keepalive: Heartbeat,
+export const doesSenderFollowDcInEpoch = (
+  keepalive: FullHeartbeatMessage,
   coordinator: NodeName,
   epoch: Epoch,
 ): boolean => keepalive.coordinator === coordinator && compareEpochs(keepalive.epoch, epoch) === 0;

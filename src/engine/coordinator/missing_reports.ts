@@ -33,7 +33,7 @@ interface Wait {
   readonly version: number | undefined;
 }
 
-export class MissingReportDetector {
+export class OverduePeerReportDetector {
   readonly #waits = new Map<NodeName, Wait>();
   #overdue: readonly NodeName[] = [];
 

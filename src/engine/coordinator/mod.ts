@@ -13,16 +13,16 @@ export { intersectsEveryQuorum, isAcknowledgementQuorum } from "./acknowledgemen
 export {
   buildClusterState,
   EMPTY_COORDINATOR_EPOCH_STATE,
+  type NodeStateWithoutDcOrders,
   nodesWithInFlightActions,
-  type ObservedNodeState,
 } from "./cluster_state.ts";
 export { Coordinator, type CoordinatorDecision, type CoordinatorInput } from "./coordinator.ts";
 export {
   type ConfirmedEndedGeneration,
   type CoordinatorFencingInput,
 } from "./coordinator_fencing.ts";
-export { electCoordinator, type ElectionInput } from "./election.ts";
-export { followsCoordinator, Leadership } from "./leadership.ts";
+export { type DcElectionInput, electCoordinator } from "./election.ts";
+export { doesSenderFollowDcInEpoch, Leadership } from "./leadership.ts";
 export { DampenedPingCounts } from "./ping_scores.ts";
 export { PeerReportStore } from "./reports.ts";
-export { chooseSplitBrainWinner, type SplitBrainCandidate } from "./split_brain.ts";
+export { chooseSplitBrainWinner, type SplitBrainWinnerCandidate } from "./split_brain.ts";

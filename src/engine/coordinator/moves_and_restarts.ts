@@ -3,11 +3,11 @@
  * resources colocated with it run on the new node. A restart stops the resource everywhere, then
  * starts it on its previous node.
  */
-import { baseResourceId } from "../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   type NodeName,
   resourceHierarchyByName,
   type ResourceId,
@@ -24,8 +24,8 @@ import {
   clearPendingMove,
   nodeToRestartOn,
   pendingMoves,
-  requestMove,
   runtimeOverridesIn,
+  setPendingMove,
   setRuntimeOverride,
 } from "../settings/mod.ts";
 
@@ -49,7 +49,7 @@ export const endImpossibleMoves = (
   }, settings);
 
 const hasArrived = ({ members, clone }: Unit, target: ClusterNodeState | undefined): boolean =>
-  isUnitFullyActive(
+  isUnitFullyActiveOnNode(
     members.map(({ id }) => target?.resources?.[id]),
     clone?.meta.promotable === true,
   );
@@ -62,7 +62,7 @@ const gainsPromotedRole = (
 ): boolean =>
   actions.some(({ kind, node, resource }) =>
     kind === "promote" && node === target?.name && !target.resources?.[resource]?.promoted &&
-    members.some(({ id }) => id === baseResourceId(resource))
+    members.some(({ id }) => id === resourceIdWithoutInstanceNumber(resource))
   );
 
 /**
@@ -74,7 +74,7 @@ const gainsPromotedRole = (
  * - Those actions may free capacity for the moving resources.
  * - A colocated resource that has not moved yet would pull them back to the old node.
  */
-export const updatePendingMoves = (
+export const updateRequestedMoves = (
   settings: RuntimeSettingsByKey,
   { placements, actions }: TransitionPlan,
   { units, self, config }: MoveAndRestartContext,
@@ -96,7 +96,7 @@ export const updatePendingMoves = (
     const target = nodes.find((node) => node.name === to);
     if (destinations.length === 0 || unit === undefined || hasArrived(unit, target)) {
       const tied = colocationClosureOf(config, [name]);
-      const isTied = (id: string) => tied.has(baseResourceId(id as ResourceId));
+      const isTied = (id: string) => tied.has(resourceIdWithoutInstanceNumber(id as ResourceId));
       const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||
         nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
       return hasPendingActions ? all : clearPendingMove(all, name, self, 0);
@@ -104,7 +104,7 @@ export const updatePendingMoves = (
     if (to !== null) return all;
     const chosen = destinations.find((node) => node === placement?.node) ??
       destinations[0] as NodeName;
-    return requestMove(all, name, chosen, self, 0);
+    return setPendingMove(all, name, chosen, self, 0);
   }, settings);
 
 /**
@@ -112,7 +112,7 @@ export const updatePendingMoves = (
  * start again, and requests a move back to their previous node. A restart is dropped if its
  * resources are no longer configured.
  */
-export function finishRestartsOnceStopped(
+export function advanceRestartsToStartPhase(
   settings: RuntimeSettingsByKey,
   { self, config, units }: MoveAndRestartContext,
   nodes: readonly ClusterNodeState[],
@@ -128,7 +128,7 @@ export function finishRestartsOnceStopped(
     const unit = units.find(({ members }) => members.some(({ id }) => resources.has(id)));
     return previousNode === null || !canReturn(unit, previousNode, nodes)
       ? ended
-      : requestMove(ended, unit.name, previousNode, self, 0);
+      : setPendingMove(ended, unit.name, previousNode, self, 0);
   }, settings);
 }
 
@@ -156,7 +156,10 @@ const isActiveOn = (
   { resources, ordered }: ClusterNodeState,
   wanted: ReadonlySet<ResourceId>,
 ): boolean =>
-  Object.keys(ordered).some((id) => wanted.has(baseResourceId(id as ResourceId))) ||
+  Object.keys(ordered).some((id) =>
+    wanted.has(resourceIdWithoutInstanceNumber(id as ResourceId))
+  ) ||
   Object.entries(resources ?? {}).some(([id, { state, busy }]) =>
-    wanted.has(baseResourceId(id as ResourceId)) && (state !== "stopped" || busy !== null)
+    wanted.has(resourceIdWithoutInstanceNumber(id as ResourceId)) &&
+    (state !== "stopped" || busy !== null)
   );

@@ -7,14 +7,14 @@ import {
   computePlan,
   computePlanInStages,
   hasChangeNotCausedByPlan,
-  inputForCycleRetry,
-  isPausedBySchedulingCycle,
-  retryDelayAfterPlanCycle,
+  inputForRetryAfterPlanLoop,
+  isPausedByPlanLoop,
+  retryDelayAfterPlanLoop,
   type ScheduleInput,
   type TransitionPlan,
 } from "../scheduler/mod.ts";
 
-export interface PlanWithInput {
+export interface PlanWithInputClusterState {
   readonly input: ScheduleInput;
   readonly transition: TransitionPlan;
 }
@@ -66,7 +66,7 @@ const MAX_STAGED_ATTEMPTS = 5;
 
 export class Planner {
   #cacheKey: PlanCacheKey = [];
-  #last: PlanWithInput | null = null;
+  #last: PlanWithInputClusterState | null = null;
   #planning: Planning | null = null;
   #attempts = 0;
   /** The time at which the rate limiter's leaky bucket is empty. */
@@ -81,7 +81,7 @@ export class Planner {
    */
   #retryAt: Instant = NEVER;
 
-  get last(): PlanWithInput | null {
+  get last(): PlanWithInputClusterState | null {
     return this.#last;
   }
 
@@ -135,7 +135,7 @@ export class Planner {
       this.#planning = null;
     } else if (this.#mustWait(now)) return null;
     this.#attempts += 1;
-    const known = isRetry ? inputForCycleRetry(input()) : input();
+    const known = isRetry ? inputForRetryAfterPlanLoop(input()) : input();
     if (sizeOf(known) < MIN_STAGED_SIZE || this.#attempts > MAX_STAGED_ATTEMPTS) {
       return this.#finish(cacheKey, known, computePlan(known), now);
     }
@@ -174,9 +174,9 @@ export class Planner {
       instantAfter(now, MIN_PLAN_INTERVAL),
       instantAfter(this.#bucketEmptyAt, -bucketCapacity(size)),
     ) as Instant;
-    if (!isPausedBySchedulingCycle(transition)) this.#retryAt = NEVER;
+    if (!isPausedByPlanLoop(transition)) this.#retryAt = NEVER;
     else if (this.#retryAt === NEVER) {
-      this.#retryAt = instantAfter(now, retryDelayAfterPlanCycle(input));
+      this.#retryAt = instantAfter(now, retryDelayAfterPlanLoop(input));
     }
     this.#cacheKey = cacheKey;
     this.#last = { input, transition };

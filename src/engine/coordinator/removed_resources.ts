@@ -6,7 +6,7 @@
  * order. It also clears their runtime settings, which would otherwise apply to a new resource of
  * that name.
  */
-import { baseResourceId, localStopOrder } from "../executor/mod.ts";
+import { localStopOrder, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
@@ -17,7 +17,7 @@ import {
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { TransitionPlan } from "../scheduler/mod.ts";
-import { clearResourceSettings } from "../settings/mod.ts";
+import { clearResourceRuntimeSettings } from "../settings/mod.ts";
 
 interface View {
   readonly self: NodeName;
@@ -64,10 +64,12 @@ export class RemovedResourceTracker {
       ...ready.map(({ resource, kind }) => [resource, kind]),
       ...nodes.flatMap(({ ordered }) => Object.entries(ordered)),
     ].flatMap(([id, kind]) =>
-      kind === "stop" || kind === "demote" ? baseResourceId(id as ResourceId) : []
+      kind === "stop" || kind === "demote" ? resourceIdWithoutInstanceNumber(id as ResourceId) : []
     ));
     const actions = transition.actions.map((action) =>
-      this.#dependents.get(baseResourceId(action.resource))?.isDisjointFrom(stopping) === false
+      this.#dependents.get(resourceIdWithoutInstanceNumber(action.resource))?.isDisjointFrom(
+          stopping,
+        ) === false
         ? { ...action, waits: true }
         : action
     );
@@ -88,6 +90,6 @@ export class RemovedResourceTracker {
     if (!quorum || !nodes.filter(isMember).every(agrees)) return settings;
     const isRemoved = (name: string): boolean =>
       nodes.every(isMember) ? !this.#configured.has(name) : this.#removed.has(name);
-    return clearResourceSettings(settings, isRemoved, self, 0);
+    return clearResourceRuntimeSettings(settings, isRemoved, self, 0);
   }
 }

@@ -6,8 +6,8 @@
  * the probe of the new name finds the service, the node drops the old name. Otherwise the old name
  * stops, and the new name starts after that.
  */
-import { baseResourceId } from "../executor/mod.ts";
-import { type ClusterState, isMember, possibleNewIdsOfResource } from "../../model/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
+import { candidateIdsOfRenamedResource, type ClusterState, isMember } from "../../model/mod.ts";
 import { type PlannedAction, resourceStatusOn, type TransitionPlan } from "../scheduler/mod.ts";
 
 export function delayActionsForRenamedResources(
@@ -20,7 +20,7 @@ export function delayActionsForRenamedResources(
     const node = nodes.find(({ name }) => name === action.node);
     const definition = node?.resources?.[action.resource]?.definition;
     if (node === undefined || !isMember(node)) continue;
-    for (const id of possibleNewIdsOfResource(action.resource, definition, definitions)) {
+    for (const id of candidateIdsOfRenamedResource(action.resource, definition, definitions)) {
       successors.add(id);
       // Delay the action until the node has probed the resource under its new name. Do not wait for
       // a node that is shutting down, because it may never load the configuration with that name.
@@ -31,7 +31,7 @@ export function delayActionsForRenamedResources(
   if (successors.size === 0) return transition;
   const actions = transition.actions.map((action) =>
     unprobed.has(action) ||
-      (action.kind === "start" && successors.has(baseResourceId(action.resource)))
+      (action.kind === "start" && successors.has(resourceIdWithoutInstanceNumber(action.resource)))
       ? { ...action, waits: true }
       : action
   );

@@ -8,9 +8,9 @@ import type {
   ResourceId,
   ResourceReport,
 } from "../../model/mod.ts";
-import type { ObservedNodeState } from "./cluster_state.ts";
+import type { NodeStateWithoutDcOrders } from "./cluster_state.ts";
 
-interface Known extends Pick<ObservedNodeState, "version" | "resources"> {
+interface Known extends Pick<NodeStateWithoutDcOrders, "version" | "resources"> {
   readonly revision: number;
 }
 
@@ -22,7 +22,7 @@ export class ReplanNeedDetector {
    * affect planning.
    */
   revisionOf(
-    { name, version, resources }: ObservedNodeState,
+    { name, version, resources }: NodeStateWithoutDcOrders,
     ordered: ReadonlyMap<ResourceId, DispatchedActionName>,
   ): number {
     const known = this.#known.get(name);

@@ -2,7 +2,7 @@
 import { assert } from "../../base/mod.ts";
 import type { Millis, NodeName, ResourceReport, Unit } from "../../model/mod.ts";
 
-export interface SplitBrainCandidate {
+export interface SplitBrainWinnerCandidate {
   readonly node: NodeName;
   /** The node has no access to shared storage, because it has not been unfenced. */
   readonly lacksStorage?: boolean;
@@ -39,7 +39,7 @@ export interface SplitBrainWinner {
  */
 export function chooseSplitBrainWinner(
   unit: Unit,
-  copies: readonly SplitBrainCandidate[],
+  copies: readonly SplitBrainWinnerCandidate[],
 ): SplitBrainWinner {
   const together = overlapDurationOf(unit, copies);
   const judged = copies.map((copy) => ({
@@ -72,11 +72,11 @@ export function chooseSplitBrainWinner(
   return { node: first.node, rule, together };
 }
 
-function activeDurationOf(unit: Unit, { resources }: SplitBrainCandidate): Millis {
+function activeDurationOf(unit: Unit, { resources }: SplitBrainWinnerCandidate): Millis {
   return Math.max(0, ...unit.members.map(({ id }) => resources[id]?.startedFor ?? 0));
 }
 
-function overlapDurationOf(unit: Unit, copies: readonly SplitBrainCandidate[]): Millis {
+function overlapDurationOf(unit: Unit, copies: readonly SplitBrainWinnerCandidate[]): Millis {
   const [, second = 0] = copies.map((copy) => activeDurationOf(unit, copy)).sort((a, b) => b - a);
   return second;
 }

@@ -27,12 +27,12 @@ import {
   isHardFailure,
 } from "./agent/exit_status.ts";
 import {
-  clearMonitors,
+  clearMonitorScheduleAndResults,
   monitorKeyOf,
   rescheduleMonitor,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
-import type { Operation, RawAgentRunResult } from "./operation.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "./operation.ts";
 import { didSystemdUnitCrashAtStart, extractAgentExitReason } from "./agent/output.ts";
 import {
   addToOperationHistory,
@@ -42,9 +42,9 @@ import {
   markResourceStopped,
 } from "./resource_record.ts";
 import { adjustResultOfUnavailableAgent } from "./stop_evidence.ts";
-import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
+import { didOutputEndWaitingForSystemd } from "./agent/systemd_scripts.ts";
 
-export interface AppliedOperationResult {
+export interface OperationResultConsequences {
   readonly events: readonly Event[];
   /**
    * Whether the resource's report to the DC has changed. False for a monitor that repeats its
@@ -61,7 +61,7 @@ interface OperationContext {
 }
 
 interface Result {
-  readonly operation: Operation;
+  readonly operation: ResourceAgentOperation;
   readonly meaning: InterpretedAgentResult;
   readonly entry: FinishedOperationReport;
   readonly ended: OperationContext;
@@ -70,10 +70,10 @@ interface Result {
 }
 
 /** Applies a cancelled operation. Its result is unknown, and it may have been partly executed. */
-export function applyCancellation(
+export function applyCancelledOperation(
   record: ExecutorResourceState,
   action: AgentAction,
-): AppliedOperationResult {
+): OperationResultConsequences {
   const changed = PARTIAL_IF_CANCELLED.has(action);
   if (changed) record.state = "failed";
   if (action === "promote") record.promoted = true;
@@ -90,10 +90,10 @@ const PARTIAL_IF_CANCELLED: ReadonlySet<AgentAction> = new Set([
 
 export function applyOperationResult(
   record: ExecutorResourceState,
-  operation: Operation,
+  operation: ResourceAgentOperation,
   outcome: RawAgentRunResult,
   ended: OperationContext,
-): AppliedOperationResult {
+): OperationResultConsequences {
   const { action, interval, role } = operation;
   const isProbeOrMonitor = action === "probe" || action === "monitor";
   const noResultReason = isProbeOrMonitor ? missingResultReason(record, operation, outcome) : null;
@@ -150,7 +150,7 @@ export function applyOperationResult(
  */
 function missingResultReason(
   { startedAt }: ExecutorResourceState,
-  { action, resource }: Operation,
+  { action, resource }: ResourceAgentOperation,
   outcome: RawAgentRunResult,
 ): string | null {
   if (outcome.kind === "notSpawned") {
@@ -158,7 +158,7 @@ function missingResultReason(
     return keepsState ? outcome.why : null;
   }
   const isSystemdUnresponsive = outcome.kind === "timedOut" && resource.agent.class === "systemd" &&
-    wasAwaitingSystemd(outcome.output);
+    didOutputEndWaitingForSystemd(outcome.output);
   return isSystemdUnresponsive ? extractAgentExitReason(outcome.output) : null;
 }
 
@@ -168,11 +168,11 @@ function missingResultReason(
  */
 function applyMissingResult(
   record: ExecutorResourceState,
-  operation: Operation,
+  operation: ResourceAgentOperation,
   why: string,
   isLasting: boolean,
   { now }: OperationContext,
-): AppliedOperationResult {
+): OperationResultConsequences {
   const { action } = operation;
   const wasReported = record.monitorProblem !== null;
   record.monitorProblem = truncateWithEllipsis(why, MAX_SENT_EXPLANATION_LENGTH);
@@ -192,7 +192,7 @@ function applyMissingResult(
  */
 function checkCrash(
   record: ExecutorResourceState,
-  { action, resource }: Operation,
+  { action, resource }: ResourceAgentOperation,
   outcome: RawAgentRunResult,
   meaning: InterpretedAgentResult,
   { startFailureIsFatal, now }: OperationContext,
@@ -233,7 +233,7 @@ const stateOf = ({ state, promoted }: ExecutorResourceState): string => `${state
 /** Fails a monitor that finds a promotable instance in the wrong role. */
 function checkRole(
   record: ExecutorResourceState,
-  { action }: Operation,
+  { action }: ResourceAgentOperation,
   meaning: InterpretedAgentResult,
 ): InterpretedAgentResult {
   if (action !== "monitor" || meaning.verdict !== "running" || !isPromotable(record)) {
@@ -358,7 +358,7 @@ function applyStart(record: ExecutorResourceState, result: Result): void {
 }
 
 function applyStop(record: ExecutorResourceState, { meaning, entry, ended }: Result): void {
-  clearMonitors(record);
+  clearMonitorScheduleAndResults(record);
   if (meaning.verdict !== "done") {
     record.state = "stopFailed";
     record.promoted ||= meaning.promoted && isPromotable(record);
@@ -380,13 +380,13 @@ function applyDemote(record: ExecutorResourceState, result: Result): void {
   if (meaning.verdict !== "done") {
     record.promoted = configuredOnFail(record, entry) === "block";
     record.state = "failed";
-    clearMonitors(record);
+    clearMonitorScheduleAndResults(record);
     return recordOperationFailure(record, entry, isHardFailure(meaning), now);
   }
   record.promoted = false;
   const failure = record.state === "failed" ? record.lastFailure : null;
   if (failure !== null && configuredOnFail(record, failure) !== "demote") {
-    return clearMonitors(record);
+    return clearMonitorScheduleAndResults(record);
   }
   applyRole(record, now);
 }
@@ -437,7 +437,7 @@ const resultKeyOf = ({ verdict, status, text }: InterpretedAgentResult): string 
 /** Whether a recurring monitor has the same result as in its previous run. */
 const isRepeated = (
   record: ExecutorResourceState,
-  operation: Operation,
+  operation: ResourceAgentOperation,
   meaning: InterpretedAgentResult,
 ): boolean =>
   operation.action === "monitor" &&

@@ -10,7 +10,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 
-export interface CloneSettings {
+export interface EffectiveCloneMetaAttributes {
   readonly max: number;
   readonly nodeMax: number;
   /** True for a globally unique clone, whose instances have their own names: `web:0`, `web:1`, … */
@@ -21,7 +21,8 @@ export interface CloneSettings {
 }
 
 /** Returns a resource id without the instance number of a unique clone: `web:1` becomes `web`. */
-export const baseResourceId = (id: ResourceId): ResourceId => stripInstanceSuffix(id) as ResourceId;
+export const resourceIdWithoutInstanceNumber = (id: ResourceId): ResourceId =>
+  stripInstanceSuffix(id) as ResourceId;
 
 /**
  * Returns every resource that can run on a node, with its clone settings. A globally unique clone
@@ -29,7 +30,7 @@ export const baseResourceId = (id: ResourceId): ResourceId => stripInstanceSuffi
  */
 export function resourceInstancesOf(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
-): readonly (readonly [ResourceConfig, CloneSettings | null])[] {
+): readonly (readonly [ResourceConfig, EffectiveCloneMetaAttributes | null])[] {
   const clones = traitsByResource(config);
   return config.resources.flatMap((resource) => {
     const clone = clones.get(resource.id) ?? null;
@@ -43,7 +44,7 @@ export function resourceInstancesOf(
 
 function traitsByResource(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
-): ReadonlyMap<ResourceId, CloneSettings> {
+): ReadonlyMap<ResourceId, EffectiveCloneMetaAttributes> {
   const runnableNodes = config.nodes.filter(({ witness }) => !witness).length;
   return new Map(
     unitsOf(config).flatMap((unit) => {
@@ -62,7 +63,11 @@ function traitsByResource(
  * Returns a clone's settings, with the defaults from Pacemaker Explained 2.1, "Clones" and
  * "Promotable clones".
  */
-function traitsOfClone(all: ResourceMetaAttributes, unique: boolean, nodes: number): CloneSettings {
+function traitsOfClone(
+  all: ResourceMetaAttributes,
+  unique: boolean,
+  nodes: number,
+): EffectiveCloneMetaAttributes {
   const promoted = { max: all.promotedMax ?? 1, nodeMax: all.promotedNodeMax ?? 1 };
   return {
     max: all.cloneMax ?? nodes,
@@ -79,7 +84,7 @@ function traitsOfClone(all: ResourceMetaAttributes, unique: boolean, nodes: numb
  */
 export function cloneMetaVariables(
   id: ResourceId,
-  clone: CloneSettings,
+  clone: EffectiveCloneMetaAttributes,
 ): Readonly<Record<string, string>> {
   const { max, nodeMax, unique, notify, promoted } = clone;
   return {

@@ -5,13 +5,13 @@
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
+  asInstant,
   type DispatchedActionId,
   type DispatchedActionName,
   EffectQueue,
   type Event,
   type FailureClearReason,
   type Instant,
-  instant,
   NEVER,
   type ResourceConfig,
   type ResourceId,
@@ -19,32 +19,32 @@ import {
 } from "../../model/mod.ts";
 import { actionTimeoutOf } from "./agent/agent_traits.ts";
 import { areAllChangedResourcesBusy, ResourceReportDeltaTracker } from "./changes.ts";
-import { baseResourceId } from "./clone_traits.ts";
+import { resourceIdWithoutInstanceNumber } from "./clone_traits.ts";
 import {
-  type AppliedOperationResult,
-  applyCancellation,
+  applyCancelledOperation,
   applyOperationResult,
+  type OperationResultConsequences,
 } from "./apply_result.ts";
 import {
-  appliesConfiguredDefinition,
+  actionAppliesResourceConfig,
+  crmMetaVariablesKeptAfterStart,
   liveMigrationOf,
-  metaVariablesValidAfterStart,
-  type RequestedAction,
+  type RequestedResourceAction,
   shouldCancelRunningAction,
-  shouldStoreMetaVariables,
+  shouldKeepCrmMetaVariables,
 } from "./requested_action.ts";
 import { ResourceFailureClearer } from "./failure/failure_clearing.ts";
 import { HealthCheckScheduler } from "./monitoring/health_checks.ts";
 import { interpretAgentOutcome } from "./agent/exit_status.ts";
 import {
-  clearMonitors,
+  clearMonitorScheduleAndResults,
   findDueMonitor,
   monitorsDueAt,
   scheduleImmediateMonitor,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
-import type { ExecutorEffect, FinishedOperation, Operation } from "./operation.ts";
-import { OperationFactory } from "./operation_factory.ts";
+import type { ExecutorEffect, FinishedOperation, ResourceAgentOperation } from "./operation.ts";
+import { AgentOperationFactory } from "./operation_factory.ts";
 import {
   type ExecutorResourceState,
   hasResourceFinishedStopping,
@@ -57,7 +57,7 @@ import {
   newExecutorResourceState,
   pendingActionOf,
 } from "./resource_record.ts";
-import type { ExecutorSettings } from "./executor_rules.ts";
+import type { ResourceExecutorConfig } from "./executor_rules.ts";
 import {
   resourceReportOf,
   resourceStatesToSave,
@@ -68,7 +68,7 @@ import {
 import { PausedMonitors, type ResourceIdPredicate } from "./monitoring/paused_monitors.ts";
 import { nextStopActionsWithoutDc } from "./local_stop.ts";
 import { sharesAgentWithRemovedResource, wasRenamedTo } from "./renames.ts";
-import type { StopStep } from "./stop_order.ts";
+import type { LocalStopOrDemoteStep } from "./stop_order.ts";
 import { OperationQueue } from "./operation_queue.ts";
 
 export class Executor {
@@ -94,14 +94,14 @@ export class Executor {
     changed: (record, events) => this.#noteChange(record, events),
     save: () => this.#saved += 1,
   });
-  readonly #operations = new OperationFactory(() => this.#rules);
+  readonly #operations = new AgentOperationFactory(() => this.#rules);
   #saved = 0;
   /** The time of the last call of `tick` or `finished`. */
-  #lastInput = instant(0);
-  #rules: ExecutorSettings;
+  #lastInput = asInstant(0);
+  #rules: ResourceExecutorConfig;
 
   constructor(
-    rules: ExecutorSettings,
+    rules: ResourceExecutorConfig,
     saved: SavedResourceStates,
     private readonly digest: (resource: ResourceConfig) => string,
   ) {
@@ -128,7 +128,7 @@ export class Executor {
    * Applies a new configuration. New resources are probed, and removed ones are kept until they
    * stop.
    */
-  configure(rules: ExecutorSettings, now: Instant): void {
+  configure(rules: ResourceExecutorConfig, now: Instant): void {
     this.#rules = rules;
     const wanted = new Map(rules.instances.map((each) => [each[0].id, each]));
     for (const record of this.#records.values()) {
@@ -193,7 +193,7 @@ export class Executor {
    * a DC. Resources for which `spared` returns true keep running.
    * @returns true once no resource is left to stop.
    */
-  stopLocally(order: readonly StopStep[], spared: ResourceIdPredicate): boolean {
+  stopLocally(order: readonly LocalStopOrDemoteStep[], spared: ResourceIdPredicate): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
     for (const [record, action] of nextStopActionsWithoutDc(order, records)) {
       this.#begin(record, { action, meta: {}, isLocal: true });
@@ -303,7 +303,9 @@ export class Executor {
     // The instances of a globally unique clone are stored as `web:0`, `web:1`, …, so compare their
     // base names.
     for (const record of this.#records.values()) {
-      if (id === null || baseResourceId(record.id) === id) this.#failures.cleanUp(record, why);
+      if (id === null || resourceIdWithoutInstanceNumber(record.id) === id) {
+        this.#failures.cleanUp(record, why);
+      }
     }
   }
 
@@ -322,7 +324,9 @@ export class Executor {
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {
-      if (resources.has(baseResourceId(record.id))) this.#failures.noteReady(record);
+      if (resources.has(resourceIdWithoutInstanceNumber(record.id))) {
+        this.#failures.noteReady(record);
+      }
     }
   }
 
@@ -339,7 +343,7 @@ export class Executor {
     this.reprobe((id) => resumed.has(id));
   }
 
-  #begin(record: ExecutorResourceState, requested: RequestedAction): void {
+  #begin(record: ExecutorResourceState, requested: RequestedResourceAction): void {
     if (record.running === null) return this.#execute(record, requested);
     record.next = requested;
     this.#changes.note(record);
@@ -356,16 +360,17 @@ export class Executor {
     if (succeeded !== null) return this.#conclude(record, succeeded, this.#lastInput);
     record.running.cancelled = true;
     const { id, action } = record.running.operation;
-    if (this.#workload.withdraw(id)) this.#end(record, action, applyCancellation(record, action));
-    else this.#effects.push({ kind: "cancelAgent", operation: id });
+    if (this.#workload.withdraw(id)) {
+      this.#end(record, action, applyCancelledOperation(record, action));
+    } else this.#effects.push({ kind: "cancelAgent", operation: id });
   }
 
-  #execute(record: ExecutorResourceState, requested: RequestedAction): void {
+  #execute(record: ExecutorResourceState, requested: RequestedResourceAction): void {
     const { action, meta } = requested;
     if (action === "start") this.#failures.noteStart(record);
-    if (shouldStoreMetaVariables(action)) record.meta = metaVariablesValidAfterStart(meta);
+    if (shouldKeepCrmMetaVariables(action)) record.meta = crmMetaVariablesKeptAfterStart(meta);
     const operation = this.#operations.action(record, requested);
-    if (appliesConfiguredDefinition(action)) {
+    if (actionAppliesResourceConfig(action)) {
       // Record the new definition before the agent runs, because the service may use it as soon as
       // the operation begins.
       record.runningAs = operation.resource;
@@ -374,14 +379,14 @@ export class Executor {
     }
     record.migration = liveMigrationOf(requested) ?? record.migration;
     if (action !== "notify" && action !== "announce") {
-      clearMonitors(record);
+      clearMonitorScheduleAndResults(record);
       this.#checks.reset(record);
     }
     this.#run(record, operation);
     this.#changes.note(record);
   }
 
-  #run(record: ExecutorResourceState, operation: Operation, isRetry = false): void {
+  #run(record: ExecutorResourceState, operation: ResourceAgentOperation, isRetry = false): void {
     assert(record.running === null, "a resource has one operation at a time");
     record.running = { operation, cancelled: false, needsRecheck: false, isRetry };
     this.#byOperation.set(operation.id, record);
@@ -392,7 +397,7 @@ export class Executor {
    * Runs a health check's operation and returns its id. It may run at the same time as the
    * resource's own operation.
    */
-  #runForHealthCheck(operation: Operation): number {
+  #runForHealthCheck(operation: ResourceAgentOperation): number {
     this.#effects.push({ kind: "runAgent", operation });
     return operation.id;
   }
@@ -441,7 +446,7 @@ export class Executor {
     const { startFailureIsFatal } = this.#rules;
     const isAdoption = done.action === "probe" && record.runningAs === null;
     const conclusion = cancelled
-      ? applyCancellation(record, done.action)
+      ? applyCancelledOperation(record, done.action)
       : applyOperationResult(record, done, outcome, { wall, took, now, startFailureIsFatal });
     this.#end(record, done.action, conclusion);
     if (needsRecheck) scheduleImmediateMonitor(record, now);
@@ -462,7 +467,7 @@ export class Executor {
    */
   #dropFormerName(record: ExecutorResourceState, successor: ResourceId): void {
     this.#cancel(record);
-    clearMonitors(record);
+    clearMonitorScheduleAndResults(record);
     markResourceStopped(record);
     this.#noteChange(record, [{ kind: "renamed", resource: successor, from: record.id }]);
     this.#dropRemoved([record]);
@@ -477,7 +482,7 @@ export class Executor {
   #end(
     record: ExecutorResourceState,
     done: AgentAction,
-    { events, changesReport }: AppliedOperationResult,
+    { events, changesReport }: OperationResultConsequences,
   ): void {
     keepDefinitionOfRemovedResource(record, record.running?.operation.resource ?? null);
     if (record.running !== null) this.#byOperation.delete(record.running.operation.id);

@@ -1,5 +1,5 @@
 /** The executor's settings, derived from the configuration and the agents' meta-data. */
-import { virtualIpsOf } from "../../config/mod.ts";
+import { configuredVipAddresses } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -7,14 +7,14 @@ import {
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { AGENT_TRAITS_WITHOUT_METADATA, type AgentTraitsMap } from "./agent/agent_traits.ts";
-import { type CloneSettings, resourceInstancesOf } from "./clone_traits.ts";
+import { type EffectiveCloneMetaAttributes, resourceInstancesOf } from "./clone_traits.ts";
 
-export interface ExecutorSettings {
+export interface ResourceExecutorConfig {
   /**
    * Every resource that this node can run, paired with the settings of its clone. The settings are
    * null if the resource is not cloned.
    */
-  readonly instances: readonly (readonly [ResourceConfig, CloneSettings | null])[];
+  readonly instances: readonly (readonly [ResourceConfig, EffectiveCloneMetaAttributes | null])[];
   readonly agents: AgentTraitsMap;
   /**
    * True once the agents' meta-data is known. No probe runs before that, because the meta-data
@@ -30,11 +30,11 @@ export interface ExecutorSettings {
  * Derives the executor's settings. A witness has no resources. @param agents null if their
  * meta-data is not known yet.
  */
-export const deriveExecutorSettings = (
+export const deriveResourceExecutorConfig = (
   config: ClusterConfig,
   agents: AgentTraitsMap | null,
   self: NodeName,
-): ExecutorSettings => ({
+): ResourceExecutorConfig => ({
   instances: isWitness(config, self) ? [] : resourceInstancesOf(config),
   agents: agents ??
     new Map(
@@ -43,7 +43,7 @@ export const deriveExecutorSettings = (
   areAgentsKnown: agents !== null,
   startFailureIsFatal: config.options.startFailureIsFatal,
   retryFailed: config.retryFailed,
-  virtualIps: virtualIpsOf(config),
+  virtualIps: configuredVipAddresses(config),
 });
 
 const isWitness = ({ nodes }: ClusterConfig, self: NodeName): boolean =>

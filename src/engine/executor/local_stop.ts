@@ -6,30 +6,30 @@
  * take over regardless, so this node stops as many resources as it can.
  */
 import { isIpAddressAgent } from "../../model/mod.ts";
-import { baseResourceId } from "./clone_traits.ts";
+import { resourceIdWithoutInstanceNumber } from "./clone_traits.ts";
 import {
   type ExecutorResourceState,
   hasResourceFinishedStopping,
   isPromotable,
   pendingActionOf,
 } from "./resource_record.ts";
-import { reverseOrderStopSteps, type StopStep } from "./stop_order.ts";
+import { type LocalStopOrDemoteStep, reverseOrderStopSteps } from "./stop_order.ts";
 
-type Action = StopStep["action"];
+type Action = LocalStopOrDemoteStep["action"];
 
 /** Returns the operations that can begin now. @param records the resources that must stop. */
 export function nextStopActionsWithoutDc(
-  order: readonly StopStep[],
+  order: readonly LocalStopOrDemoteStep[],
   records: readonly ExecutorResourceState[],
 ): ReadonlyMap<ExecutorResourceState, Action> {
   // Treat a resource that has not been probed yet as still running. The resources that it depends
   // on must therefore not stop yet.
   const remaining = records.filter((record) => !hasResourceFinishedStopping(record));
-  const instances = Map.groupBy(remaining, ({ id }) => baseResourceId(id));
+  const instances = Map.groupBy(remaining, ({ id }) => resourceIdWithoutInstanceNumber(id));
   const configured = new Set(order.map(({ resource }) => resource));
   const removed = [...instances.keys()].filter((id) => !configured.has(id));
   const ready = new Set(remaining.filter(managesAddress));
-  const unfinished = new Set<StopStep>();
+  const unfinished = new Set<LocalStopOrDemoteStep>();
   for (const step of [...order, ...reverseOrderStopSteps(removed)]) {
     const due = instances.get(step.resource)?.filter((each) => nextAction(each) === step.action);
     const isBlocked = step.after.some((each) => unfinished.has(each));

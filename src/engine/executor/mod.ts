@@ -21,12 +21,19 @@
  */
 export { type AgentLogMessage, AgentOutputLogFilter } from "./agent/agent_log.ts";
 export * from "./agent/agent_traits.ts";
-export { REFUSED_TOOL_CALL_SCHEMA, type RefusedToolCall } from "./agent/refused_call.ts";
+export {
+  REFUSED_PACEMAKER_COMMAND_SCHEMA,
+  type RefusedPacemakerCommand,
+} from "./agent/refused_call.ts";
 export * from "./agent/check_agent.ts";
-export { baseResourceId, type CloneSettings, resourceInstancesOf } from "./clone_traits.ts";
+export {
+  type EffectiveCloneMetaAttributes,
+  resourceIdWithoutInstanceNumber,
+  resourceInstancesOf,
+} from "./clone_traits.ts";
 export * from "./agent/invocation.ts";
 export { Executor } from "./executor.ts";
-export { deriveExecutorSettings, type ExecutorSettings } from "./executor_rules.ts";
+export { deriveResourceExecutorConfig, type ResourceExecutorConfig } from "./executor_rules.ts";
 export * from "./agent/exit_status.ts";
 export * from "./agent/metadata.ts";
 export * from "./agent/metadata_query.ts";
@@ -37,7 +44,7 @@ export {
   type SavedResourceState,
   type SavedResourceStates,
 } from "./resource_report.ts";
-export { localStopOrder, type StopStep } from "./stop_order.ts";
+export { type LocalStopOrDemoteStep, localStopOrder } from "./stop_order.ts";
 export type { HealthCheckAttempt } from "./operation.ts";
 export { extractAgentExitReason, parseSystemdUnitProperties } from "./agent/output.ts";
 export { parseSystemdTimespan } from "./agent/metadata_query.ts";

@@ -1,18 +1,18 @@
 /** The types for one run of a resource agent: the operation and its outcome. */
 import type {
   AgentAction,
-  HealthCheckRequest,
   HealthCheckResult,
   HealthCheckStatus,
   Millis,
   OperationPromotionRole,
   PublishEventEffect,
   ResourceConfig,
+  SingleHealthCheckRunSettings,
   WallTime,
 } from "../../model/mod.ts";
 
 /** One run of an agent. */
-export interface Operation {
+export interface ResourceAgentOperation {
   /** Unique within one run of the daemon. */
   readonly id: number;
   readonly resource: ResourceConfig;
@@ -56,7 +56,7 @@ export interface Operation {
 }
 
 export interface HealthCheckAttempt {
-  readonly check: HealthCheckRequest;
+  readonly check: SingleHealthCheckRunSettings;
   /** All virtual IPs of the cluster. */
   readonly virtualIps: ReadonlySet<string>;
 }
@@ -69,7 +69,16 @@ export const createOneOffOperation = (
   resource: ResourceConfig,
   action: AgentAction,
   timeout: Millis,
-): Operation => ({ id: 0, resource, action, depth: 0, interval: 0, role: null, meta: {}, timeout });
+): ResourceAgentOperation => ({
+  id: 0,
+  resource,
+  action,
+  depth: 0,
+  interval: 0,
+  role: null,
+  meta: {},
+  timeout,
+});
 
 /** The raw result of an agent run. `interpretAgentOutcome` maps it to a resource state. */
 export type RawAgentRunResult =
@@ -117,7 +126,7 @@ export interface FinishedOperation {
 
 /** The effects that the executor asks the daemon to perform. */
 export type ExecutorEffect =
-  | { readonly kind: "runAgent"; readonly operation: Operation }
+  | { readonly kind: "runAgent"; readonly operation: ResourceAgentOperation }
   | { readonly kind: "cancelAgent"; readonly operation: number }
   | PublishEventEffect;
 

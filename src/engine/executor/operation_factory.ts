@@ -2,25 +2,28 @@
 import { formatAgentRef, type HealthCheck, type MonitorConfig } from "../../model/mod.ts";
 import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
 import { cloneMetaVariables } from "./clone_traits.ts";
-import type { ExecutorSettings } from "./executor_rules.ts";
+import type { ResourceExecutorConfig } from "./executor_rules.ts";
 import { roleExpectedByMonitor } from "./monitoring/monitors.ts";
-import { createOneOffOperation, type Operation } from "./operation.ts";
-import type { RequestedAction } from "./requested_action.ts";
+import { createOneOffOperation, type ResourceAgentOperation } from "./operation.ts";
+import type { RequestedResourceAction } from "./requested_action.ts";
 import { type ExecutorResourceState, resourceConfigForAction } from "./resource_record.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
 
-export class OperationFactory {
+export class AgentOperationFactory {
   #lastId = 0;
 
-  constructor(private readonly rules: () => ExecutorSettings) {}
+  constructor(private readonly rules: () => ResourceExecutorConfig) {}
 
   /**
    * Builds the agent operation for a requested action. Call this before the action changes
    * `record`, because the operation depends on the resource's previous definition and health check
    * status.
    */
-  action(record: ExecutorResourceState, { action, meta, isLocal }: RequestedAction): Operation {
+  action(
+    record: ExecutorResourceState,
+    { action, meta, isLocal }: RequestedResourceAction,
+  ): ResourceAgentOperation {
     const mayBeFrozen = (action === "stop" || action === "demote") &&
       record.config?.check !== undefined &&
       (record.state === "failed" || record.check?.state !== "passing");
@@ -34,15 +37,15 @@ export class OperationFactory {
     });
   }
 
-  probe(record: ExecutorResourceState): Operation {
+  probe(record: ExecutorResourceState): ResourceAgentOperation {
     return this.#query(record, "probe", PROBE);
   }
 
-  monitor(record: ExecutorResourceState, monitor: MonitorConfig): Operation {
+  monitor(record: ExecutorResourceState, monitor: MonitorConfig): ResourceAgentOperation {
     return this.#query(record, "monitor", monitor);
   }
 
-  checkAttempt(record: ExecutorResourceState, check: HealthCheck): Operation {
+  checkAttempt(record: ExecutorResourceState, check: HealthCheck): ResourceAgentOperation {
     return {
       ...createOneOffOperation(
         resourceConfigForAction(record, "monitor"),
@@ -58,7 +61,7 @@ export class OperationFactory {
     record: ExecutorResourceState,
     action: "probe" | "monitor",
     monitor: MonitorConfig,
-  ): Operation {
+  ): ResourceAgentOperation {
     const { depth, interval, timeout } = monitor;
     const resource = resourceConfigForAction(record, action);
     const role = action === "monitor" ? roleExpectedByMonitor(record) : null;
@@ -67,9 +70,9 @@ export class OperationFactory {
 
   #build(
     record: ExecutorResourceState,
-    base: Omit<Operation, "id" | "timeout">,
+    base: Omit<ResourceAgentOperation, "id" | "timeout">,
     timeout = actionTimeoutOf(base.resource, base.action, this.rules().agents),
-  ): Operation {
+  ): ResourceAgentOperation {
     const cloneMeta = record.clone === null ? {} : cloneMetaVariables(record.id, record.clone);
     const traits = this.rules().agents.get(formatAgentRef(base.resource.agent));
     const reload = base.action === "reload" ? traits?.reload ?? null : null;

@@ -18,7 +18,7 @@ import {
   millisBetween,
   NEVER,
 } from "../../model/mod.ts";
-import type { Operation } from "./operation.ts";
+import type { ResourceAgentOperation } from "./operation.ts";
 
 /**
  * An agent that has run for this long is assumed to be blocked, and no longer counts toward the
@@ -27,14 +27,14 @@ import type { Operation } from "./operation.ts";
 const MAX_BUSY_TIME: Millis = 2000;
 
 export class OperationQueue {
-  readonly #builtIn = new Map<number, Operation>();
-  readonly #orders = new Map<number, Operation>();
-  readonly #monitors = new Map<number, Operation>();
+  readonly #builtIn = new Map<number, ResourceAgentOperation>();
+  readonly #orders = new Map<number, ResourceAgentOperation>();
+  readonly #monitors = new Map<number, ResourceAgentOperation>();
   /** The start time of each running operation. */
   readonly #begun = new Map<number, Instant>();
   #slotFreeAt: Instant = NEVER;
 
-  submit(operation: Operation): void {
+  submit(operation: ResourceAgentOperation): void {
     const limited = isMonitor(operation) ? this.#monitors : this.#orders;
     (isBuiltIn(operation) ? this.#builtIn : limited).set(operation.id, operation);
   }
@@ -52,12 +52,12 @@ export class OperationQueue {
    * Dequeues the operations that may begin now.
    * @param limit the maximum number of concurrent agents.
    */
-  begin(limit: number, now: Instant): readonly Operation[] {
+  begin(limit: number, now: Instant): readonly ResourceAgentOperation[] {
     const free = take(this.#builtIn, Infinity).sort((one, other) =>
       Number(isMonitor(one)) - Number(isMonitor(other))
     );
     let freeSlots = limit - this.#busyStartTimes(now).length;
-    const begun: Operation[] = [];
+    const begun: ResourceAgentOperation[] = [];
     for (const queue of [this.#orders, this.#monitors]) {
       const next = take(queue, Math.max(0, freeSlots));
       freeSlots -= next.length;
@@ -83,14 +83,15 @@ export class OperationQueue {
   }
 }
 
-function take(queue: Map<number, Operation>, count: number): Operation[] {
+function take(queue: Map<number, ResourceAgentOperation>, count: number): ResourceAgentOperation[] {
   if (queue.size === 0) return [];
   const taken = queue.values().take(count).toArray();
   for (const { id } of taken) queue.delete(id);
   return taken;
 }
 
-const isMonitor = ({ action }: Operation): boolean => action === "probe" || action === "monitor";
+const isMonitor = ({ action }: ResourceAgentOperation): boolean =>
+  action === "probe" || action === "monitor";
 
-const isBuiltIn = ({ resource, action }: Operation): boolean =>
+const isBuiltIn = ({ resource, action }: ResourceAgentOperation): boolean =>
   isInProcessAgent(resource.agent) || action === "announce";

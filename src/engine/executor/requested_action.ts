@@ -9,7 +9,7 @@ import type {
   NodeName,
 } from "../../model/mod.ts";
 
-export interface RequestedAction {
+export interface RequestedResourceAction {
   readonly action: DispatchedActionName;
   /** Additional `CRM_meta` variables for the agent. */
   readonly meta: Readonly<Record<string, string>>;
@@ -51,30 +51,32 @@ export function shouldCancelRunningAction(
 }
 
 /** Whether the resource runs with its currently configured definition after this action. */
-export const appliesConfiguredDefinition = (action: AgentAction): boolean =>
+export const actionAppliesResourceConfig = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 
 /**
  * Whether the action's `CRM_meta` variables must be stored for later operations. They are stored so
  * that a reload receives the same clone variables as the start did.
  */
-export const shouldStoreMetaVariables = (action: AgentAction): boolean =>
+export const shouldKeepCrmMetaVariables = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from";
 
 /**
  * Returns the `CRM_meta` variables that remain valid after the start: all except those of
  * notifications and migrations.
  */
-export const metaVariablesValidAfterStart = (
-  meta: RequestedAction["meta"],
-): RequestedAction["meta"] =>
+export const crmMetaVariablesKeptAfterStart = (
+  meta: RequestedResourceAction["meta"],
+): RequestedResourceAction["meta"] =>
   Object.fromEntries(Object.entries(meta).filter(([name]) => !/^(notify|migrate)_/.test(name)));
 
 /**
  * Returns the direction and the peer of a live migration, from Pacemaker's `migrate_source` and
  * `migrate_target` variables.
  */
-export function liveMigrationOf({ action, meta }: RequestedAction): LiveMigrationReport | null {
+export function liveMigrationOf(
+  { action, meta }: RequestedResourceAction,
+): LiveMigrationReport | null {
   const { migrate_target: target, migrate_source: source } = meta;
   if (action === "migrate_to" && target !== undefined) {
     return { kind: "to", node: target as NodeName };

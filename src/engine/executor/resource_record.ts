@@ -13,15 +13,15 @@ import {
   type Instant,
   type LiveMigrationReport,
   type Millis,
-  type OperationFailures,
+  type OperationFailCountRecord,
   type ResourceConfig,
   type ResourceId,
   type ResourceState,
 } from "../../model/mod.ts";
 import type { RetryBackoff } from "./failure/backoff.ts";
-import type { CloneSettings } from "./clone_traits.ts";
-import { appliesConfiguredDefinition, type RequestedAction } from "./requested_action.ts";
-import type { Operation } from "./operation.ts";
+import type { EffectiveCloneMetaAttributes } from "./clone_traits.ts";
+import { actionAppliesResourceConfig, type RequestedResourceAction } from "./requested_action.ts";
+import type { ResourceAgentOperation } from "./operation.ts";
 
 /** The mutable state of one local resource. Only the `Executor` changes it. */
 export interface ExecutorResourceState {
@@ -32,7 +32,7 @@ export interface ExecutorResourceState {
    */
   config: ResourceConfig | null;
   /** The traits of the resource's clone. Null if it is not cloned. */
-  clone: CloneSettings | null;
+  clone: EffectiveCloneMetaAttributes | null;
   /** The definition with which the resource was started. Null if it is not running. */
   runningAs: ResourceConfig | null;
   state: ResourceState;
@@ -50,9 +50,9 @@ export interface ExecutorResourceState {
    * action in `next` waits until it ends.
    */
   running: RunningOperation | null;
-  next: RequestedAction | null;
+  next: RequestedResourceAction | null;
   instruction: (DispatchedActionId & { readonly finished: boolean }) | null;
-  failures: readonly OperationFailures[];
+  failures: readonly OperationFailCountRecord[];
   failedAt: Instant | null;
   lastFailure: FinishedOperationReport | null;
   /** The digest of the resource's definition at the time of its last failure. */
@@ -112,7 +112,7 @@ export interface ExecutorResourceState {
 }
 
 interface RunningOperation {
-  readonly operation: Operation;
+  readonly operation: ResourceAgentOperation;
   cancelled: boolean;
   /**
    * True if one of the service's processes exited during this operation. The operation's result may
@@ -134,7 +134,7 @@ const HISTORY_LIMIT = 8;
 
 export function newExecutorResourceState(
   config: ResourceConfig,
-  clone: CloneSettings | null,
+  clone: EffectiveCloneMetaAttributes | null,
 ): ExecutorResourceState {
   return {
     id: config.id,
@@ -180,7 +180,7 @@ export function resourceConfigForAction(
   record: ExecutorResourceState,
   action: AgentAction,
 ): ResourceConfig {
-  const definition = appliesConfiguredDefinition(action)
+  const definition = actionAppliesResourceConfig(action)
     ? record.config ?? record.runningAs
     : record.runningAs ?? record.config;
   assert(definition !== null, "a resource that is not configured is kept with what it runs as");

@@ -5,21 +5,21 @@
 import * as v from "valibot";
 import {
   brandedNameSchema,
+  castSchemaType,
   formatAgentRef,
-  historyEntrySchema,
   type Infer,
   type Instant,
   liveMigrationReportSchema,
   MAX_SENT_EXPLANATION_LENGTH,
   millisBetween,
-  narrowSchemaType,
-  operationFailuresSchema,
-  recordByNameSchema,
+  nameKeyedRecordSchema,
+  operationFailCountSchema,
+  operationHistoryEntrySchema,
   RESOURCE_CONFIG_SCHEMA,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
-  SAVED_FIELD_SCHEMAS,
+  SAVED_STATE_FIELD_SCHEMAS,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
 import { type AgentTraitsMap, canReloadDefinition } from "./agent/agent_traits.ts";
@@ -63,19 +63,19 @@ export function resourceReportOf(
   };
 }
 
-const moment = narrowSchemaType<Instant>(SAVED_FIELD_SCHEMAS.number);
+const moment = castSchemaType<Instant>(SAVED_STATE_FIELD_SCHEMAS.number);
 
 /** The state of one resource that survives a daemon restart. */
 const SAVED_RESOURCE = v.object({
-  failures: v.optional(v.array(operationFailuresSchema(SAVED_FIELD_SCHEMAS)), []),
+  failures: v.optional(v.array(operationFailCountSchema(SAVED_STATE_FIELD_SCHEMAS)), []),
   failedAt: v.nullable(moment),
-  lastFailure: v.nullable(historyEntrySchema(SAVED_FIELD_SCHEMAS)),
+  lastFailure: v.nullable(operationHistoryEntrySchema(SAVED_STATE_FIELD_SCHEMAS)),
   failedAs: v.optional(v.string()),
   backoff: v.optional(
     v.object({
-      failures: SAVED_FIELD_SCHEMAS.number,
+      failures: SAVED_STATE_FIELD_SCHEMAS.number,
       at: moment,
-      wall: SAVED_FIELD_SCHEMAS.number,
+      wall: SAVED_STATE_FIELD_SCHEMAS.number,
       passedElsewhere: v.boolean(),
     }),
   ),
@@ -87,13 +87,15 @@ const SAVED_RESOURCE = v.object({
   running: v.nullable(RESOURCE_CONFIG_SCHEMA),
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
-  migration: SAVED_FIELD_SCHEMAS.addedLater(liveMigrationReportSchema(SAVED_FIELD_SCHEMAS)),
+  migration: SAVED_STATE_FIELD_SCHEMAS.addedLater(
+    liveMigrationReportSchema(SAVED_STATE_FIELD_SCHEMAS),
+  ),
   /** The additional `CRM_meta` variables that the agent received when it started the resource. */
-  meta: v.optional(recordByNameSchema(v.string()), {}),
+  meta: v.optional(nameKeyedRecordSchema(v.string()), {}),
 });
 export interface SavedResourceState extends Infer<typeof SAVED_RESOURCE> {}
 
-export const SAVED_RESOURCE_STATES_SCHEMA = recordByNameSchema(
+export const SAVED_RESOURCE_STATES_SCHEMA = nameKeyedRecordSchema(
   SAVED_RESOURCE,
   brandedNameSchema<ResourceId>(),
 );

@@ -13,7 +13,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 
-export interface StopStep {
+export interface LocalStopOrDemoteStep {
   /**
    * The resource's id without an instance number. For a cloned resource, the step covers every
    * local instance.
@@ -24,15 +24,15 @@ export interface StopStep {
    * The steps that must finish before this one. The order is transitive: the steps that those wait
    * for must have finished too.
    */
-  readonly after: readonly StopStep[];
+  readonly after: readonly LocalStopOrDemoteStep[];
 }
 
-interface Step extends StopStep {
+interface Step extends LocalStopOrDemoteStep {
   readonly after: Step[];
 }
 
 /** The demotions and the stops of a resource, group or clone, each in execution order. */
-type Steps = Readonly<Record<StopStep["action"], readonly Step[]>>;
+type Steps = Readonly<Record<LocalStopOrDemoteStep["action"], readonly Step[]>>;
 type Order = Omit<OrderConstraint, "id" | "requireAll">;
 type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "orders" | "orderSets">;
 
@@ -43,7 +43,7 @@ const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "prom
  * caller skips the demote step of a resource that is not promoted. It also stops virtual IPs
  * immediately, regardless of this order.
  */
-export function localStopOrder(config: Configured): readonly StopStep[] {
+export function localStopOrder(config: Configured): readonly LocalStopOrDemoteStep[] {
   const named = stepsByName(config);
   const stepsOf = (name: string, action: OrderConstraintAction): readonly Step[] =>
     action === "stop" || action === "demote" ? named.get(name)?.[action] ?? [] : [];

@@ -140,7 +140,7 @@ export function updateFenceDeviceHealth(
 }
 
 /** The time of the running call's timeout, or else of the next monitor. */
-export function fenceDeviceQueueDeadline(
+export function nextFenceTimeoutOrMonitorAt(
   { call, monitorDueAt, isRemoved }: FenceDeviceQueue,
 ): Instant {
   if (call !== null) return call.givenUpAt;

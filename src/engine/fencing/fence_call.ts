@@ -24,7 +24,7 @@ const CALLS_BEFORE_ANSWER = 2;
 /** Extra time for the order and the result to cross the network. */
 const ANSWER_MARGIN: Millis = 30_000;
 
-export interface FenceCall {
+export interface DispatchedFenceCall {
   readonly by: NodeName;
   readonly order: FenceOrder;
   /** Whether the executing node has begun the call, so that the DC need not resend the order. */
@@ -32,14 +32,14 @@ export interface FenceCall {
   readonly givenUpAt: Instant;
 }
 
-export interface FenceCallResult {
-  readonly call: FenceCall;
+export interface DispatchedFenceCallResult {
+  readonly call: DispatchedFenceCall;
   /** Null if the call succeeded. */
   readonly problem: string | null;
 }
 
-export class FenceCallTracker {
-  readonly #underWay = new Map<number, FenceCall>();
+export class DispatchedFenceCallTracker {
+  readonly #underWay = new Map<number, DispatchedFenceCall>();
   /** The fence devices that each node is still calling because a different DC ordered it. */
   readonly #foreign = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
   readonly #failing = new Map<NodeName, ReadonlySet<FenceDeviceName>>();
@@ -56,7 +56,7 @@ export class FenceCallTracker {
   }
 
   /** Returns the unfinished fence device call against the node `target`, or null. */
-  of(target: NodeName): FenceCall | null {
+  of(target: NodeName): DispatchedFenceCall | null {
     return this.#all().find(({ order }) => order.target === target) ?? null;
   }
 
@@ -80,11 +80,14 @@ export class FenceCallTracker {
    * Processes a node's report of its fence attempts and devices. Returns the results of the fence
    * calls that have ended.
    */
-  confirm(node: NodeName, { attempts, devices }: FencingReport): readonly FenceCallResult[] {
+  confirm(
+    node: NodeName,
+    { attempts, devices }: FencingReport,
+  ): readonly DispatchedFenceCallResult[] {
     const failing = devices.filter(({ state }) => state === "failed");
     this.#failing.set(node, new Set(failing.map(({ device }) => device)));
     const foreign = new Set<FenceDeviceName>();
-    const over: FenceCallResult[] = [];
+    const over: DispatchedFenceCallResult[] = [];
     for (const { id, state, device, why } of attempts) {
       if (compareEpochs(id.epoch, this.epoch) !== 0) {
         if (state === "underWay") foreign.add(device);
@@ -103,7 +106,7 @@ export class FenceCallTracker {
    * Called when a node leaves the membership. Marks the fence calls that it was making as failed,
    * because their results are unknown.
    */
-  drop(node: NodeName): readonly FenceCallResult[] {
+  drop(node: NodeName): readonly DispatchedFenceCallResult[] {
     this.#foreign.delete(node);
     this.#failing.delete(node);
     return this.#all().filter(({ by }) => by === node)
@@ -112,14 +115,14 @@ export class FenceCallTracker {
       );
   }
 
-  giveUp(now: Instant): readonly FenceCallResult[] {
+  giveUp(now: Instant): readonly DispatchedFenceCallResult[] {
     return this.#all().filter(({ givenUpAt }) => givenUpAt <= now)
       .map((call) =>
         this.#end(call, "the node that ran the fence agent did not report a result in time")
       );
   }
 
-  #end(call: FenceCall, problem: string | null): FenceCallResult {
+  #end(call: DispatchedFenceCall, problem: string | null): DispatchedFenceCallResult {
     this.#underWay.delete(call.order.serial);
     return { call, problem };
   }
@@ -128,7 +131,7 @@ export class FenceCallTracker {
     return earliestInstant(...this.#all().map(({ givenUpAt }) => givenUpAt));
   }
 
-  #all(): readonly FenceCall[] {
+  #all(): readonly DispatchedFenceCall[] {
     return [...this.#underWay.values()];
   }
 }

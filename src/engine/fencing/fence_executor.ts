@@ -23,14 +23,14 @@ import {
 import { FenceAttemptHistory, isSameDispatchedActionId } from "./attempts.ts";
 import {
   type FenceDeviceQueue,
-  fenceDeviceQueueDeadline,
   newFenceDeviceCall,
   newFenceDeviceQueue,
+  nextFenceTimeoutOrMonitorAt,
   type QueuedFenceOrder,
   reconfigureFenceDeviceQueue,
   updateFenceDeviceHealth,
 } from "./device_queue.ts";
-import { hasFenceAgent } from "./fence_level.ts";
+import { isFenceDeviceCalledViaAgent } from "./fence_level.ts";
 import {
   type FenceAgentResult,
   type FenceCallVerdict,
@@ -76,7 +76,7 @@ export class FenceExecutor {
     this.fencing = fencing;
     this.unfencer.configure(fencing, now);
     const usable = fencing.devices.filter((device) =>
-      hasFenceAgent(device) && device.from.includes(this.self)
+      isFenceDeviceCalledViaAgent(device) && device.from.includes(this.self)
     );
     const names = new Set(usable.map(({ name }) => name));
     for (const queue of this.#queues.values()) {
@@ -230,7 +230,7 @@ export class FenceExecutor {
   deadline(): Instant {
     return earliestInstant(
       this.unfencer.deadline(),
-      ...[...this.#queues.values()].map(fenceDeviceQueueDeadline),
+      ...[...this.#queues.values()].map(nextFenceTimeoutOrMonitorAt),
     );
   }
 

@@ -11,7 +11,7 @@ import {
   powerFenceDevicesOf,
 } from "../../model/mod.ts";
 
-export interface FenceStep {
+export interface FenceLevelDeviceAction {
   readonly device: FenceDeviceConfig;
   readonly action: FenceAction;
   /** Whether the device must confirm afterwards that the target is off. */
@@ -21,9 +21,9 @@ export interface FenceStep {
 /** One level of the fencing topology. Its steps run in sequence. */
 export interface FenceLevel {
   /** The steps that must all succeed for the level to succeed. */
-  readonly proving: readonly FenceStep[];
+  readonly proving: readonly FenceLevelDeviceAction[];
   /** The power-on steps that complete a reboot. Their failure is ignored. */
-  readonly after: readonly FenceStep[];
+  readonly after: readonly FenceLevelDeviceAction[];
 }
 
 /**
@@ -36,7 +36,9 @@ export function fenceLevelsOf(
   action: FenceAction,
 ): readonly FenceLevel[] {
   const own = devices.filter(({ targets }) => Object.hasOwn(targets, target));
-  const usable = action === "on" ? own.filter((one) => hasFenceAgent(one) && !one.unfencing) : own;
+  const usable = action === "on"
+    ? own.filter((one) => isFenceDeviceCalledViaAgent(one) && !one.unfencing)
+    : own;
   const numbers = [...new Set(usable.map(({ level }) => level))].sort((one, other) => one - other);
   return numbers.map((number) => levelOf(usable.filter(({ level }) => level === number), action));
 }
@@ -58,7 +60,9 @@ export function withOnlyPowerOffLevels(fencing: FencingConfig, target: NodeName)
 function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): FenceLevel {
   const asked = devices.map((device) => ({ device, action: actionOf(device, action) }));
   if (devices.length < 2) return { proving: asked.map(stepOf), after: [] };
-  const rebooted = asked.filter((each) => each.action === "reboot" && hasFenceAgent(each.device));
+  const rebooted = asked.filter((each) =>
+    each.action === "reboot" && isFenceDeviceCalledViaAgent(each.device)
+  );
   return {
     proving: asked.map(({ device, action }) =>
       stepOf({ device, action: action === "reboot" ? "off" : action })
@@ -70,14 +74,16 @@ function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): Fe
 const actionOf = (device: FenceDeviceConfig, action: FenceAction): FenceAction =>
   action === "on" ? action : device.unfencing ? "off" : device.action ?? action;
 
-const stepOf = ({ device, action }: Omit<FenceStep, "verify">): FenceStep => ({
+const stepOf = (
+  { device, action }: Omit<FenceLevelDeviceAction, "verify">,
+): FenceLevelDeviceAction => ({
   device,
   action,
-  verify: action === "off" && device.verify && hasFenceAgent(device),
+  verify: action === "off" && device.verify && isFenceDeviceCalledViaAgent(device),
 });
 
 /** Whether the device has an agent that can be called. */
-export const hasFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
+export const isFenceDeviceCalledViaAgent = ({ agent }: FenceDeviceConfig): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
@@ -86,7 +92,7 @@ export const hasFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
  *
  * With this proof, a new DC does not fence the target again while the target may be booting.
  */
-export function provesTargetFenced(
+export function doesAttemptProveNodeFenced(
   { devices }: FencingConfig,
   { state, action, device: name, target }: FenceAttempt,
 ): boolean {

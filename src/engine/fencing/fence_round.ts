@@ -1,6 +1,6 @@
 /** One pass through a node's fencing levels: the next device to call, and the results so far. */
 import type { FenceAction, FenceDeviceName, FencingConfig, NodeName } from "../../model/mod.ts";
-import { type FenceLevel, fenceLevelsOf, type FenceStep } from "./fence_level.ts";
+import { type FenceLevel, type FenceLevelDeviceAction, fenceLevelsOf } from "./fence_level.ts";
 
 export interface FenceRound {
   readonly action: FenceAction;
@@ -44,7 +44,7 @@ export const beginFenceRound = (
 });
 
 /** The next device and action in this pass through the fencing levels. Null if the pass is over. */
-export function nextFenceStep({ levels, level, step }: FenceRound): FenceStep | null {
+export function nextFenceStep({ levels, level, step }: FenceRound): FenceLevelDeviceAction | null {
   const { proving, after } = levels[level] ?? NO_LEVEL;
   return [...proving, ...after][step] ?? null;
 }

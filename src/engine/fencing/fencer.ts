@@ -13,18 +13,18 @@ import {
   type NodeName,
   type PendingFencing,
 } from "../../model/mod.ts";
-import { type FenceCallResult, FenceCallTracker } from "./fence_call.ts";
+import { type DispatchedFenceCallResult, DispatchedFenceCallTracker } from "./fence_call.ts";
 import type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
 import { NodeFencingProcedure } from "./target_fencing.ts";
 
 export class Fencer {
-  readonly #calls: FenceCallTracker;
+  readonly #calls: DispatchedFenceCallTracker;
   readonly #targets = new Map<NodeName, NodeFencingProcedure>();
   readonly #results: ConfirmedFenceResult[] = [];
   readonly #events: Event[] = [];
 
   constructor(epoch: Epoch, private readonly random: Random) {
-    this.#calls = new FenceCallTracker(epoch);
+    this.#calls = new DispatchedFenceCallTracker(epoch);
   }
 
   /**
@@ -60,7 +60,7 @@ export class Fencer {
     for (const result of this.#calls.drop(node)) this.#take(result);
   }
 
-  #take(result: FenceCallResult): void {
+  #take(result: DispatchedFenceCallResult): void {
     const target = this.#targets.get(result.call.order.target);
     target?.take(result);
     if (target !== undefined) this.#collect(target);

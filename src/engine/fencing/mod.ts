@@ -37,4 +37,4 @@ export type {
 } from "./fence_operation.ts";
 export { Fencer } from "./fencer.ts";
 export type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
-export { provesTargetFenced } from "./fence_level.ts";
+export { doesAttemptProveNodeFenced } from "./fence_level.ts";

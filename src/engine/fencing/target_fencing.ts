@@ -17,8 +17,12 @@ import {
   reasonToRefuseFencing,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
-import type { FenceCallResult, FenceCallTracker } from "./fence_call.ts";
-import { fenceLevelsOf, type FenceStep, withOnlyPowerOffLevels } from "./fence_level.ts";
+import type { DispatchedFenceCallResult, DispatchedFenceCallTracker } from "./fence_call.ts";
+import {
+  type FenceLevelDeviceAction,
+  fenceLevelsOf,
+  withOnlyPowerOffLevels,
+} from "./fence_level.ts";
 import {
   advanceFenceRoundOnFailure,
   advanceFenceRoundOnRefusal,
@@ -43,7 +47,7 @@ const PAUSE_AFTER_SUCCESS: Millis = 10_000;
 /** The inputs for advancing the fencing of one node. */
 interface StepContext {
   readonly view: FencerInput;
-  readonly calls: FenceCallTracker;
+  readonly calls: DispatchedFenceCallTracker;
   readonly now: Instant;
 }
 
@@ -103,7 +107,7 @@ export class NodeFencingProcedure {
   }
 
   /** Whether fencing is no longer needed and no call is running or still required. */
-  isOver(calls: FenceCallTracker): boolean {
+  isOver(calls: DispatchedFenceCallTracker): boolean {
     return !this.#isWanted && calls.of(this.target) === null && !this.#needsPowerOn;
   }
 
@@ -121,7 +125,7 @@ export class NodeFencingProcedure {
     return this.#round?.passed === true && nextFenceStep(this.#round) !== null;
   }
 
-  deadline(calls: FenceCallTracker): Instant {
+  deadline(calls: DispatchedFenceCallTracker): Instant {
     if (calls.of(this.target) !== null) return NEVER;
     if (this.#round !== null) return this.#resetAt;
     return this.#isWanted ? this.#nextRoundAt : NEVER;
@@ -135,7 +139,7 @@ export class NodeFencingProcedure {
   }
 
   /** Handles the result of a call for this target. */
-  take({ call, problem }: FenceCallResult): void {
+  take({ call, problem }: DispatchedFenceCallResult): void {
     if (this.#round === null) return;
     this.#setRound(
       problem === null
@@ -216,7 +220,7 @@ export class NodeFencingProcedure {
    * Begins the action of one fence device. Returns false if it has to wait for a busy device or the
    * target's watchdog.
    */
-  #beginStep(round: FenceRound, step: FenceStep, context: StepContext): boolean {
+  #beginStep(round: FenceRound, step: FenceLevelDeviceAction, context: StepContext): boolean {
     const refusal = reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
       this.#setRound(advanceFenceRoundOnRefusal(round, refusal));
@@ -264,7 +268,11 @@ export class NodeFencingProcedure {
     }
   }
 
-  #call(round: FenceRound, { device, action }: FenceStep, context: StepContext): boolean {
+  #call(
+    round: FenceRound,
+    { device, action }: FenceLevelDeviceAction,
+    context: StepContext,
+  ): boolean {
     const { view, calls, now } = context;
     const nodes = this.#executors(device, context);
     const by = nodes[round.tries % nodes.length];
@@ -295,7 +303,7 @@ export class NodeFencingProcedure {
    * monitor failed come last.
    */
   #executors(
-    device: FenceStep["device"],
+    device: FenceLevelDeviceAction["device"],
     { view: { usable }, calls }: StepContext,
   ): readonly NodeName[] {
     const may = usable.filter((node) => device.from.includes(node));

@@ -45,7 +45,7 @@ export interface UnreachableNodeStopEvidence {
   readonly isShutdownFinal: boolean;
 }
 
-export class AbsentNodeTracker {
+export class UnreachableNodeEvidenceTracker {
   #members: readonly NodeName[] = [];
   #hadArbiter = false;
   #settledAt: Instant | null = null;

@@ -63,7 +63,7 @@ export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readon
  * Returns a value that changes whenever a peer's generation or reachability changes. Such a change
  * makes this node send a heartbeat immediately.
  */
-export const peerReachabilitySummary = (peers: Peers, config: Config, now: Instant): unknown =>
+export const peerReachabilityFingerprint = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>
     peer.kind === "alive"
       ? [peer.generation, isDirectlyReachable(peer, config, now), peer.twins]
@@ -85,7 +85,7 @@ export const lastMessageFromEachPeer = (
  * two-way contact with this node. Its recent heartbeat must list the sender's generation as alive,
  * and must acknowledge no later datagram from the sender.
  */
-export const isConfirmedFreshByPeer = (
+export const doesThirdNodeRuleOutReplay = (
   { from, generation, seq }: ReceivedDatagram,
   peers: Peers,
   maxAge: Millis,

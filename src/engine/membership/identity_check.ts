@@ -20,17 +20,17 @@ import {
   millisBetween,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
-import { isConfirmedFreshByPeer } from "./echoes.ts";
+import type { FullHeartbeatMessage, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
+import { doesThirdNodeRuleOutReplay } from "./echoes.ts";
 import type { Peer } from "./peer.ts";
 import { SentDatagramLog } from "./sent_log.ts";
-import { UnverifiedGenerations } from "./unverified_generations.ts";
+import { PossiblyReplayedPeerGenerations } from "./unverified_generations.ts";
 
 /**
  * The result of checking whether a message from a peer's new generation is current or may be a
  * replay.
  */
-export interface PeerGenerationVerdict {
+export interface PeerReplayCheckResult {
   /**
    * True if the sender has proved that its messages are current and not replayed. This node then
    * trusts them.
@@ -39,11 +39,11 @@ export interface PeerGenerationVerdict {
   readonly events: readonly Event[];
 }
 
-const NOT_YET: PeerGenerationVerdict = { accepted: false, events: [] };
+const NOT_YET: PeerReplayCheckResult = { accepted: false, events: [] };
 
 export class PeerGenerationVerifier {
   readonly #sent = new SentDatagramLog();
-  readonly #unverified = new UnverifiedGenerations();
+  readonly #unverified = new PossiblyReplayedPeerGenerations();
   /**
    * The time at which this node began to trust each peer's current daemon. After the peer restarts,
    * it must acknowledge a message that this node sent after that time. This proves that the peer's
@@ -83,7 +83,7 @@ export class PeerGenerationVerifier {
     peers: ReadonlyMap<NodeName, Peer>,
     maxAge: Millis,
     now: Instant,
-  ): PeerGenerationVerdict {
+  ): PeerReplayCheckResult {
     const { from, generation, seq, hops, message } = received;
     const known = peers.get(from) ?? { kind: "unseen" };
     this.#unverified.note(from, { generation, seq, direct: hops === 0 }, now);
@@ -92,7 +92,7 @@ export class PeerGenerationVerifier {
     const isSuccessor = known.kind !== "unseen" && message.succeeds === known.generation;
     const isCurrent = isSuccessor || this.#isCurrent(from, message, maxAge, now) ||
       (from !== this.self && known.kind !== "alive" &&
-        isConfirmedFreshByPeer(received, peers, maxAge, now));
+        doesThirdNodeRuleOutReplay(received, peers, maxAge, now));
     if (!isCurrent) return NOT_YET;
     if (from === this.self) {
       this.#duplicateAt = now;
@@ -108,7 +108,7 @@ export class PeerGenerationVerifier {
     return { accepted: true, events: [] };
   }
 
-  #isCurrent(from: NodeName, message: Heartbeat, maxAge: Millis, now: Instant): boolean {
+  #isCurrent(from: NodeName, message: FullHeartbeatMessage, maxAge: Millis, now: Instant): boolean {
     const echoedSentAt = this.echoedSentAtOf(message);
     const earliest = this.#acceptedAt.get(from) ?? -Infinity;
     return echoedSentAt !== null && echoedSentAt >= earliest && this.isFresh(message, maxAge, now);
@@ -118,7 +118,7 @@ export class PeerGenerationVerifier {
    * Returns true if the heartbeat acknowledges a message that this node sent at most `maxAge` ms
    * ago.
    */
-  isFresh(message: Heartbeat, maxAge: Millis, now: Instant): boolean {
+  isFresh(message: FullHeartbeatMessage, maxAge: Millis, now: Instant): boolean {
     const echoedSentAt = this.echoedSentAtOf(message);
     return echoedSentAt !== null && millisBetween(echoedSentAt, now) <= maxAge;
   }
@@ -127,7 +127,7 @@ export class PeerGenerationVerifier {
    * Finds which of this node's messages the peer's heartbeat acknowledges, and returns its send
    * time. Returns null if the heartbeat acknowledges no message from this run of the daemon.
    */
-  echoedSentAtOf({ hears }: Heartbeat): Instant | null {
+  echoedSentAtOf({ hears }: FullHeartbeatMessage): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
     return echo === undefined ? null : this.#sent.sentAt(echo.seq);
   }
@@ -160,7 +160,7 @@ export class PeerGenerationVerifier {
    * The peer's heartbeat needs no replay check, because even a replayed one cannot acknowledge a
    * future message.
    */
-  detectRollback({ hears }: Heartbeat): void {
+  detectRollback({ hears }: FullHeartbeatMessage): void {
     this.#isRolledBack ||= hears.some((each) =>
       this.#isOwn(each) && (each.twins || each.seq > this.#sent.last)
     );
@@ -188,7 +188,7 @@ export class PeerGenerationVerifier {
    * that its messages are not replayed. Whenever the result changes, this node sends a heartbeat
    * immediately.
    */
-  latest(): ReturnType<UnverifiedGenerations["latest"]> {
+  latest(): ReturnType<PossiblyReplayedPeerGenerations["latest"]> {
     return this.#unverified.latest();
   }
 }

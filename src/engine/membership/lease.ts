@@ -16,9 +16,9 @@ import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
  * it too, but only for this fraction of its remaining arbiter lease. The margin allows for clock
  * rates that differ by 10%.
  */
-export const ARBITER_VOTE_SHARING_FRACTION = 0.88;
+export const SHARED_ARBITER_LEASE_FRACTION = 0.88;
 
-export interface LeaseParams {
+export interface PeerLeaseTiming {
   /**
    * The duration of a lease. When a peer acknowledges a message, the lease runs from the time at
    * which this node sent that message.
@@ -34,7 +34,10 @@ export interface LeaseParams {
 }
 
 /** The time at which the lease from this peer expires. */
-export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseParams): Instant {
+export function peerLeaseEnd(
+  peer: Peer,
+  { lease, inheritedUntil, none }: PeerLeaseTiming,
+): Instant {
   switch (peer.kind) {
     case "alive":
       if (peer.echoedSentAt !== null) return instantAfter(peer.echoedSentAt, lease);
@@ -57,7 +60,7 @@ export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseP
  */
 export function peerMayTakeOver(
   peer: Peer,
-  { lease, inheritedUntil }: LeaseParams,
+  { lease, inheritedUntil }: PeerLeaseTiming,
   now: Instant,
 ): boolean {
   if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
@@ -94,13 +97,13 @@ export const peerTakeoverTimerStart = (
  * In a two-node cluster, a peer whose heartbeat declares it isolated grants this node a lease.
  * Returns the end of that lease, or null if the peer does not declare itself isolated.
  */
-export function isolatedPeerLeaseEnd(peer: Peer, lease: Millis): Instant | null {
+export function endOfLeaseFromIsolatedPeer(peer: Peer, lease: Millis): Instant | null {
   if (peer.kind !== "alive" || peer.isolatedAt === null) return null;
   return peer.keepalive?.isolated === true ? instantAfter(peer.isolatedAt, lease) : null;
 }
 
 /** Votes that count for this node until a given time. */
-export interface ExpiringVotes {
+export interface VotesWithExpiryTime {
   readonly votes: number;
   readonly until: Instant;
 }
@@ -109,7 +112,7 @@ export interface ExpiringVotes {
  * The time until which the grants add up to more than half of `total` votes. Null if they never do.
  */
 export function majorityLeaseEndOf(
-  grants: readonly ExpiringVotes[],
+  grants: readonly VotesWithExpiryTime[],
   total: number,
 ): Instant | null {
   let sum = 0;
@@ -120,5 +123,5 @@ export function majorityLeaseEndOf(
   return null;
 }
 
-const byLatestExpiry = (one: ExpiringVotes, other: ExpiringVotes): number =>
+const byLatestExpiry = (one: VotesWithExpiryTime, other: VotesWithExpiryTime): number =>
   one.until === other.until ? 0 : other.until - one.until;

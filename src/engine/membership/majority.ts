@@ -24,13 +24,13 @@ import {
   type QuorumConfig,
 } from "../../model/mod.ts";
 import {
-  type ExpiringVotes,
-  isolatedPeerLeaseEnd,
-  type LeaseParams,
+  endOfLeaseFromIsolatedPeer,
   majorityLeaseEndOf,
   peerLeaseEnd,
+  type PeerLeaseTiming,
   peerMayTakeOver,
   peerTakeoverTimerStart,
+  type VotesWithExpiryTime,
 } from "./lease.ts";
 import { lastMessageFromEachPeer } from "./echoes.ts";
 import type { IsolationDetector } from "./isolation.ts";
@@ -343,7 +343,7 @@ export class MajorityLease {
     );
   }
 
-  #leaseParamsOf(name: NodeName): LeaseParams {
+  #leaseParamsOf(name: NodeName): PeerLeaseTiming {
     return {
       lease: this.lease,
       inheritedUntil: this.#inheritedLeaseEnd(name),
@@ -362,7 +362,7 @@ export class MajorityLease {
 
   #majorityOf({ peers, arbiter, lent }: InheritedLease): Instant {
     const [quorumConfig] = this.#quorumConfigs;
-    const grants = Object.entries(peers).map(([name, until]): ExpiringVotes => ({
+    const grants = Object.entries(peers).map(([name, until]): VotesWithExpiryTime => ({
       votes: votesIn(quorumConfig, name),
       until,
     }));
@@ -431,7 +431,7 @@ export class MajorityLease {
     const counts = this.#quorumConfigs.every((quorumConfig) =>
       this.#isPair(quorumConfig) && votesFor(peer, quorumConfig)
     );
-    return (counts ? isolatedPeerLeaseEnd(peer, this.lease) : null) ?? DISTANT_PAST;
+    return (counts ? endOfLeaseFromIsolatedPeer(peer, this.lease) : null) ?? DISTANT_PAST;
   }
 
   hasQuorumLease(now: Instant): boolean {
@@ -498,7 +498,7 @@ export class MajorityLease {
   /** Returns the time until which the voters that granted this node a lease form a majority. */
   #majorityLease(quorumConfig: VoteTable, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
     const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, quorumConfig))
-      .map(([name, peer]): ExpiringVotes => ({
+      .map(([name, peer]): VotesWithExpiryTime => ({
         votes: votesIn(quorumConfig, name),
         until: endOf(name, peer),
       }));
@@ -510,11 +510,11 @@ export class MajorityLease {
 
   #majorityEndUnder(
     quorumConfig: VoteTable,
-    peers: readonly ExpiringVotes[],
+    peers: readonly VotesWithExpiryTime[],
     arbiter: Instant,
   ): Instant | null {
-    const own: ExpiringVotes = { votes: votesIn(quorumConfig, this.#self), until: NEVER };
-    const arbiterGrant: ExpiringVotes = {
+    const own: VotesWithExpiryTime = { votes: votesIn(quorumConfig, this.#self), until: NEVER };
+    const arbiterGrant: VotesWithExpiryTime = {
       votes: quorumConfig.arbiter === null ? 0 : 1,
       until: arbiter,
     };

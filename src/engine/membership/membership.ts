@@ -16,25 +16,25 @@ import {
   NEVER,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
-import { type PeerGenerationVerdict, PeerGenerationVerifier } from "./identity_check.ts";
-import { isDirectlyReachable, peerEchoesOf, peerReachabilitySummary } from "./echoes.ts";
+import type { FullHeartbeatMessage, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
+import { PeerGenerationVerifier, type PeerReplayCheckResult } from "./identity_check.ts";
+import { isDirectlyReachable, peerEchoesOf, peerReachabilityFingerprint } from "./echoes.ts";
 import { IsolationDetector } from "./isolation.ts";
 import { UnverifiedPeerTakeoverDelay } from "./takeover_hold.ts";
 import { MajorityLease, type MajorityLeaseConfig } from "./majority.ts";
 import {
   type AlivePeer,
   applyPeerTimeouts,
-  hasShutDown,
+  hasPeerSentFinalHeartbeat,
   isPeerOffline,
   lastHeartbeatOfAlivePeer,
   liveEchoFor,
-  LongestHeartbeatGaps,
+  LongestHeartbeatGapTracker,
+  millisSinceHeartbeatFromPeer,
   newAlivePeer,
-  nextPeerTimeoutAt,
+  nextPeerLateOrDeadInstant,
   type Peer,
   senderReceivesDirectlyFrom,
-  timeSinceHeartbeat,
 } from "./peer.ts";
 import { PeerLinks } from "./peer_links.ts";
 import type { VoteCount } from "./quorum.ts";
@@ -49,7 +49,7 @@ export class Membership {
   readonly #peers = new Map<NodeName, Peer>();
   /** The state of each link to each peer. */
   readonly links = new PeerLinks();
-  #longestGaps = new LongestHeartbeatGaps();
+  #longestGaps = new LongestHeartbeatGapTracker();
   /** Checks that messages from a peer's new generation are not replays. */
   readonly identity: PeerGenerationVerifier;
   readonly isolation: IsolationDetector;
@@ -93,7 +93,9 @@ export class Membership {
   configure(config: Config): void {
     // Reset the heartbeat gap statistics, because gaps measured under another deadtime are not
     // comparable.
-    if (config.deadtime !== this.#config.deadtime) this.#longestGaps = new LongestHeartbeatGaps();
+    if (config.deadtime !== this.#config.deadtime) {
+      this.#longestGaps = new LongestHeartbeatGapTracker();
+    }
     this.#config = config;
     const names = config.nodes.map((node) => node.name).filter((name) => name !== this.self);
     for (const name of this.names) if (!names.includes(name)) this.#peers.delete(name);
@@ -151,7 +153,7 @@ export class Membership {
    * Checks that a message is not a replay. This is needed until the sender's generation has been
    * verified.
    */
-  identify(received: ReceivedDatagram, now: Instant): PeerGenerationVerdict {
+  identify(received: ReceivedDatagram, now: Instant): PeerReplayCheckResult {
     const { message } = received;
     const isEcho = message?.kind === "keepalive" && this.identity.isFresh(message, this.lease, now);
     this.takeoverHold.note(received, isEcho, now);
@@ -185,7 +187,7 @@ export class Membership {
       if (sameGeneration) this.#peers.set(from, { ...before, offset });
       return null;
     }
-    if (hasShutDown(before, generation)) return [];
+    if (hasPeerSentFinalHeartbeat(before, generation)) return [];
     const onLink = () => hops === 0 ? this.links.receive(from, link, now) : [];
     // A duplicate datagram or a fragment proves that the link works, but not that the peer is still
     // alive. The duplicate may be old, and the fragment has no timestamp.
@@ -197,7 +199,7 @@ export class Membership {
           kind: "peerAlive",
           node: from,
           generation,
-          after: timeSinceHeartbeat(before, now),
+          after: millisSinceHeartbeatFromPeer(before, now),
         } as const,
       ]),
     ];
@@ -246,7 +248,7 @@ export class Membership {
   #receiveHeartbeat(
     { from, seq }: ReceivedDatagram,
     updated: AlivePeer,
-    heartbeat: Heartbeat,
+    heartbeat: FullHeartbeatMessage,
     echoedAt: Instant | null,
     now: Instant,
   ): readonly Event[] {
@@ -322,7 +324,7 @@ export class Membership {
       return earliestInstant(
         unseen
           ? instantAfter(this.#startedAt, initdead)
-          : nextPeerTimeoutAt(peer, warntime, deadtime),
+          : nextPeerLateOrDeadInstant(peer, warntime, deadtime),
         this.links.deadline(node, deadtime),
       );
     });
@@ -507,7 +509,7 @@ export class Membership {
    * if the summary changes.
    */
   echoSummary(now: Instant): unknown {
-    return [this.identity.latest(), peerReachabilitySummary(this.#peers, this.#config, now)];
+    return [this.identity.latest(), peerReachabilityFingerprint(this.#peers, this.#config, now)];
   }
 
   /** Whether the peer's datagrams arrive directly, and not only through a relay. */

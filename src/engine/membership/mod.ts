@@ -7,7 +7,8 @@
  * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
  * that peer a lease, which starts when the peer sent the message (`echoedSentAt`). A node without
  * leases from a majority stops its resources (`hasQuorumLease`) before other nodes can declare it
- * dead. `AbsentNodeTracker` is the DC's side of the same rule. See `docs/internals/safety.md`.
+ * dead. `UnreachableNodeEvidenceTracker` is the DC's side of the same rule. See
+ * `docs/internals/safety.md`.
  *
  * In a two-node cluster no majority survives the loss of a node. `IsolationDetector` and
  * `UnverifiedPeerTakeoverDelay` handle a node of such a cluster that receives no packets.
@@ -19,9 +20,9 @@
  * - A pause of this process does not count against its peers (`discountPause`).
  * - A lease expires before the peer that granted it can declare this node dead.
  */
-export { AbsentNodeTracker, type UnreachableNodeStopEvidence } from "./absences.ts";
-export type { PeerGenerationVerdict } from "./identity_check.ts";
-export { ARBITER_VOTE_SHARING_FRACTION } from "./lease.ts";
+export { UnreachableNodeEvidenceTracker, type UnreachableNodeStopEvidence } from "./absences.ts";
+export type { PeerReplayCheckResult } from "./identity_check.ts";
+export { SHARED_ARBITER_LEASE_FRACTION } from "./lease.ts";
 export { LEASE_FRACTION } from "../../model/mod.ts";
 export { Membership } from "./membership.ts";
 export {

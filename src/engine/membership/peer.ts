@@ -10,7 +10,7 @@ import {
   type NodeName,
   RollingMaxDuration,
 } from "../../model/mod.ts";
-import type { Heartbeat, PeerEcho } from "../wire/mod.ts";
+import type { FullHeartbeatMessage, PeerEcho } from "../wire/mod.ts";
 import type { MinObservedPeerClockOffset } from "./message_age.ts";
 
 export type Peer = UnseenPeer | AlivePeer | UnreachablePeer;
@@ -60,7 +60,7 @@ export interface AlivePeer {
   readonly graceSince: Instant;
   readonly late: boolean;
   /** The latest heartbeat of the peer's current generation. Null if none has arrived yet. */
-  readonly keepalive: Heartbeat | null;
+  readonly keepalive: FullHeartbeatMessage | null;
   /**
    * The sequence number of the latest heartbeat. An older heartbeat that arrives later is ignored.
    */
@@ -146,7 +146,7 @@ export function applyPeerTimeouts(
 }
 
 /** The time at which the peer becomes late or dead if no heartbeat arrives. */
-export function nextPeerTimeoutAt(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
+export function nextPeerLateOrDeadInstant(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
   if (peer.kind !== "alive") return NEVER;
   return instantAfter(peer.lastHeartbeatAt, peer.late ? deadtime : Math.min(warntime, deadtime));
 }
@@ -180,30 +180,34 @@ export const newAlivePeer = (
   isolatedAt: null,
 });
 
-export const timeSinceHeartbeat = (peer: Peer, now: Instant): Millis | null =>
+export const millisSinceHeartbeatFromPeer = (peer: Peer, now: Instant): Millis | null =>
   peer.kind === "unseen" ? null : millisBetween(peer.lastHeartbeatAt, now);
 
 /** The peer's last heartbeat. Null if it is not alive or has sent none. */
-export const lastHeartbeatOfAlivePeer = (peer: Peer): Heartbeat | null =>
+export const lastHeartbeatOfAlivePeer = (peer: Peer): FullHeartbeatMessage | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
 /**
  * Returns the entry in which a heartbeat acknowledges the messages of node `name`. Returns
  * undefined if the heartbeat's sender does not consider that node alive.
  */
-export const liveEchoFor = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
-  hears.find(({ node, alive }) => alive && node === name);
+export const liveEchoFor = (
+  { hears }: FullHeartbeatMessage,
+  name: NodeName,
+): PeerEcho | undefined => hears.find(({ node, alive }) => alive && node === name);
 
 /** Whether the heartbeat's sender receives datagrams from `name` directly, without a relay. */
-export const senderReceivesDirectlyFrom = (keepalive: Heartbeat | null, name: NodeName): boolean =>
-  keepalive !== null && liveEchoFor(keepalive, name)?.direct === true;
+export const senderReceivesDirectlyFrom = (
+  keepalive: FullHeartbeatMessage | null,
+  name: NodeName,
+): boolean => keepalive !== null && liveEchoFor(keepalive, name)?.direct === true;
 
 /** Whether this generation of the peer has sent its final heartbeat. */
-export const hasShutDown = (peer: Peer, generation: number): boolean =>
+export const hasPeerSentFinalHeartbeat = (peer: Peer, generation: number): boolean =>
   peer.kind === "silent" && peer.cause === "left" && peer.generation === generation;
 
 /** Tracks the longest gap between each peer's heartbeats in the last one to two days. */
-export class LongestHeartbeatGaps {
+export class LongestHeartbeatGapTracker {
   readonly #worst = new Map<NodeName, RollingMaxDuration>();
 
   note(node: NodeName, silent: Millis, now: Instant): void {

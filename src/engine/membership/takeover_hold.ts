@@ -20,7 +20,7 @@ import {
   NEVER,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
+import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
 /**
@@ -135,7 +135,7 @@ const needsHold = (config: ClusterConfig): boolean =>
  * quorum and needs this node to gain it.
  */
 function mayRunResources(
-  { phase, isolated, coordinator }: Heartbeat,
+  { phase, isolated, coordinator }: FullHeartbeatMessage,
   { waitForAll }: ClusterConfig,
 ): boolean {
   if (phase === "releasing" || coordinator !== null) return true;

@@ -29,7 +29,7 @@ interface UnverifiedGeneration {
  */
 const MAX_GENERATIONS_PER_NODE = 3;
 
-export class UnverifiedGenerations {
+export class PossiblyReplayedPeerGenerations {
   readonly #known = new Map<NodeName, readonly UnverifiedGeneration[]>();
 
   note(

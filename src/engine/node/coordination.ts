@@ -11,8 +11,8 @@ import {
   type CoordinatorFencingInput,
   type CoordinatorInput,
   EMPTY_COORDINATOR_EPOCH_STATE,
+  type NodeStateWithoutDcOrders,
   nodesWithInFlightActions,
-  type ObservedNodeState,
 } from "../coordinator/mod.ts";
 import { Random } from "../../base/mod.ts";
 import {
@@ -88,7 +88,7 @@ export class Coordination {
   }
 
   #buildClusterState(
-    seen: readonly ObservedNodeState[],
+    seen: readonly NodeStateWithoutDcOrders[],
     view: ActiveConfigWithRuntimeState,
     now: Instant,
   ): ClusterState {
@@ -147,7 +147,7 @@ export class Coordination {
     if (now < this.#rehearseAt || !isStandby) return;
     this.#rehearseAt = instantAfter(now, REHEARSE_EVERY);
     const known = view();
-    const nodes = deriveNodeStates(this.parts, known, now).map((node): ObservedNodeState =>
+    const nodes = deriveNodeStates(this.parts, known, now).map((node): NodeStateWithoutDcOrders =>
       node.name === coordinator ? { ...node, standing: "offline", resources: null } : node
     );
     this.#rehearsal = new Coordinator(accepted, new Random(0), now);
@@ -156,7 +156,7 @@ export class Coordination {
 
   #coordinatorView(
     view: ActiveConfigWithRuntimeState,
-    nodes: readonly ObservedNodeState[],
+    nodes: readonly NodeStateWithoutDcOrders[],
     now: Instant,
   ): CoordinatorInput {
     const { self, reports, lifecycle: { phase } } = this.parts;
@@ -208,7 +208,7 @@ export class Coordination {
    * such peers, so that it can spread resources over all nodes. Joining takes one exchange of
    * messages, or longer on busy hosts.
    */
-  #isWaitingForJoins(nodes: readonly ObservedNodeState[], config: ClusterConfig): boolean {
+  #isWaitingForJoins(nodes: readonly NodeStateWithoutDcOrders[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();
     const joining = peers.filter(({ keepalive }) => keepalive.phase !== "releasing");
     return joining.some(({ name }) =>

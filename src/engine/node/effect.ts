@@ -1,5 +1,5 @@
 /** The side effects that the engine requests. The driver executes them in order. */
-import type { Operation } from "../executor/mod.ts";
+import type { ResourceAgentOperation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceAgentOperation } from "../fencing/mod.ts";
 import type { Event, InheritedLease, NodeName, ResourceConfig } from "../../model/mod.ts";
@@ -21,7 +21,7 @@ export type Effect =
      */
     readonly messageKind?: WireMessage["kind"];
   }
-  | { readonly kind: "runAgent"; readonly operation: Operation }
+  | { readonly kind: "runAgent"; readonly operation: ResourceAgentOperation }
   /** Kills an operation's process group. An `agentFinished` input still follows. */
   | { readonly kind: "cancelAgent"; readonly operation: number }
   /**

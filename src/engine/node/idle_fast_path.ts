@@ -17,7 +17,7 @@ import {
 } from "../../model/mod.ts";
 import {
   equalsIgnoringHeartbeatCounters,
-  type Heartbeat,
+  type FullHeartbeatMessage,
   isEventHistoryMessageKind,
   type ReceivedDatagram,
 } from "../wire/mod.ts";
@@ -42,7 +42,7 @@ const PEER_TIMEOUTS = ["membership"];
  */
 const MAY_REPEAT: readonly EngineInput["kind"][] = ["wake", "datagram", "agentFinished"];
 
-export class IdleFastPath {
+export class IdleNodeStepFastPath {
   /**
    * When `Node.step` must next run its full update instead of the fast path. Null if this node is
    * not idle.
@@ -85,7 +85,7 @@ export class IdleFastPath {
   /**
    * Notes whether a message carries new information. @param last the sender's previous heartbeat.
    */
-  noteMessage(message: ReceivedDatagram, last: Heartbeat | null): void {
+  noteMessage(message: ReceivedDatagram, last: FullHeartbeatMessage | null): void {
     this.#hasNews ||= !isRepetition(message, last);
     const isFragment = message.verified && message.message === null && message.refused === null;
     const isTransfer = message.verified && isEventHistoryMessageKind(message.message?.kind);
@@ -162,5 +162,7 @@ const isHeartbeatEffect = (effect: Effect): boolean =>
   (effect.kind === "send" && (effect.messageKind === "beat" || effect.messageKind === "keepalive"));
 
 /** True if the datagram carries no information beyond the sender's previous heartbeat. */
-const isRepetition = ({ message, first }: ReceivedDatagram, last: Heartbeat | null): boolean =>
-  message === null ? !first : equalsIgnoringHeartbeatCounters(message, last);
+const isRepetition = (
+  { message, first }: ReceivedDatagram,
+  last: FullHeartbeatMessage | null,
+): boolean => message === null ? !first : equalsIgnoringHeartbeatCounters(message, last);

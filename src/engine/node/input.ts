@@ -24,7 +24,7 @@ import type {
 import type { EventHistoryMessage } from "../wire/mod.ts";
 import type { ResourceReadinessProblem } from "./readiness/findings.ts";
 
-export interface Datagram {
+export interface ReceivedLinkDatagram {
   readonly link: LinkName;
   readonly bytes: Uint8Array;
 }
@@ -35,8 +35,8 @@ export type EngineInput =
    * holds the datagrams that arrived in the meantime. The engine reads them first, so that it does
    * not wrongly declare a peer dead.
    */
-  | { readonly kind: "wake"; readonly queued?: readonly Datagram[] }
-  | { readonly kind: "datagram" } & Datagram
+  | { readonly kind: "wake"; readonly queued?: readonly ReceivedLinkDatagram[] }
+  | { readonly kind: "datagram" } & ReceivedLinkDatagram
   /**
    * Several local inputs, combined into one `Node.step` call. This saves time, because each call
    * goes through all resources.
@@ -91,7 +91,7 @@ export type EngineInput =
   | {
     readonly kind: "request";
     readonly id: number;
-    readonly request: Request;
+    readonly request: AdminOrAgentRequest;
     /** The requesting user, such as `alice (uid 1001)`. Absent if unknown. */
     readonly by?: string;
     /**
@@ -123,7 +123,7 @@ export type EngineInput =
   | { readonly kind: "leave" };
 
 /** A request from an administrator or a resource agent. */
-export type Request =
+export type AdminOrAgentRequest =
   | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Expiring & Forced
   /**
    * Moves a unit once, without leaving a constraint. If `to` is null, the best other node is

@@ -6,7 +6,12 @@
  * Exceptions, such as unmanaged resources, are defined in `lease_exemption.ts`. While the node
  * stops its resources, it is not the DC and starts nothing.
  */
-import { baseResourceId, type Executor, localStopOrder, type StopStep } from "../executor/mod.ts";
+import {
+  type Executor,
+  type LocalStopOrDemoteStep,
+  localStopOrder,
+  resourceIdWithoutInstanceNumber,
+} from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";
 import { isTwoNodeCluster, LEASE_FRACTION, type Membership } from "../membership/mod.ts";
 import {
@@ -49,7 +54,9 @@ type ResourcePredicate = (id: ResourceId) => boolean;
 export class NodeLifecycle {
   #phase: Exclude<SenderLifecyclePhase, "releasing"> = "starting";
   #localStop: LocalStopState | null = null;
-  #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
+  #stopOrder:
+    | { readonly config: ClusterConfig; readonly steps: readonly LocalStopOrDemoteStep[] }
+    | null = null;
   #leaving = false;
   /**
    * When this node began to wait for its peers during a shutdown, or null if it is not waiting. The
@@ -225,7 +232,7 @@ export class NodeLifecycle {
     );
     return (id) =>
       this.exemption.covers(id) ||
-      (promotable.has(baseResourceId(id)) && this.executor.isUnpromoted(id));
+      (promotable.has(resourceIdWithoutInstanceNumber(id)) && this.executor.isUnpromoted(id));
   }
 
   /**
@@ -259,7 +266,7 @@ export class NodeLifecycle {
     return events;
   }
 
-  #stopSteps(config: ClusterConfig): readonly StopStep[] {
+  #stopSteps(config: ClusterConfig): readonly LocalStopOrDemoteStep[] {
     if (this.#stopOrder?.config !== config) {
       this.#stopOrder = { config, steps: localStopOrder(config) };
     }

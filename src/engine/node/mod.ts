@@ -35,7 +35,7 @@ export type { Event } from "../../model/mod.ts";
 export type { FailoverPredictionInput } from "./failover/hypothetical_states.ts";
 export {
   describeWhyFailoverIsBlocked,
-  FailoverTracker,
+  FailoverPredictionTracker,
   isUnitUnableToFailOver,
 } from "./failover/tracker.ts";
 export type { FailoverReadinessView, UnitFailoverPrediction } from "./failover/view.ts";
@@ -47,22 +47,22 @@ export { LeftoverResourceStopper } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeEngineOptions } from "./node_init.ts";
 export type { ResourceReadinessProblem, StandbyReadinessProblem } from "./readiness/findings.ts";
-export type { UnpassedReadinessCheck } from "./readiness/view.ts";
+export type { ResourceNotVerifiedStartable } from "./readiness/view.ts";
 export {
+  type ChangedHealthCheckToTest,
   chooseStartupConfig,
   type ConfigActivationStatus,
   type ConfigChangeRequest,
-  type ConfigFileTask,
+  type ConfigFileStageOrInstallTask,
   type ConfigFileTaskResult,
   describeProposedHealthCheckResult,
   isProposedHealthCheckRejected,
   type NodeHealthCheckTestResults,
   outdatedTwoNodePeerWarning,
-  type ProposedHealthCheck,
   type ProposedHealthCheckResult,
   type SavedConfigState,
 } from "../reconfiguration/mod.ts";
-export { LocalLinkStates } from "./messaging/own_links.ts";
+export { LocalLinkStateTracker } from "./messaging/own_links.ts";
 export * from "./saved_state.ts";
 export * from "./snapshot/snapshot.ts";
 export { buildUnitViews } from "./snapshot/unit_view.ts";

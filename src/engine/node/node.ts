@@ -1,5 +1,5 @@
 /** The state machine of one cluster node. `step` takes every input and returns every effect. */
-import { deriveExecutorSettings } from "../executor/mod.ts";
+import { deriveResourceExecutorConfig } from "../executor/mod.ts";
 import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer } from "../membership/mod.ts";
 import {
@@ -17,10 +17,10 @@ import {
 import {
   type ActiveConfig,
   type ActiveConfigWithRuntimeState,
-  ConfigMismatchTracker,
   isConfigFileChangeRequest,
+  PeerConfigMismatchTracker,
 } from "../reconfiguration/mod.ts";
-import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
+import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination } from "./coordination.ts";
@@ -42,7 +42,7 @@ import {
   requiresReadyDestinationNode,
 } from "./readiness/planned_move.ts";
 import { validateAndApplyAdminRequest } from "./requests/requests.ts";
-import { IdleFastPath } from "./idle_fast_path.ts";
+import { IdleNodeStepFastPath } from "./idle_fast_path.ts";
 import { deriveNodeStates, hasNodeShutDownCleanly } from "./node_states.ts";
 import type { ClusterStatusSnapshot } from "./snapshot/snapshot.ts";
 import { StorageFencingTracker } from "./safeguards/storage_access.ts";
@@ -59,9 +59,9 @@ export class Node {
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
   readonly #dispatch: ActionDispatcher;
-  readonly #mismatches = new ConfigMismatchTracker();
+  readonly #mismatches = new PeerConfigMismatchTracker();
   readonly #deadlines: ComponentDeadlines;
-  readonly #fastPath: IdleFastPath;
+  readonly #fastPath: IdleNodeStepFastPath;
   readonly #storage: StorageFencingTracker;
   /**
    * When `step` should next be called. A later call reveals that the process was delayed or paused.
@@ -81,7 +81,7 @@ export class Node {
     );
     this.#coordination = new Coordination(this.#parts);
     this.#dispatch = new ActionDispatcher(this.#parts);
-    this.#fastPath = new IdleFastPath(this.#parts);
+    this.#fastPath = new IdleNodeStepFastPath(this.#parts);
     this.#storage = new StorageFencingTracker(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
@@ -366,7 +366,12 @@ export class Node {
     }
   }
 
-  #handleHeartbeat(from: NodeName, generation: number, keepalive: Heartbeat, now: Instant): void {
+  #handleHeartbeat(
+    from: NodeName,
+    generation: number,
+    keepalive: FullHeartbeatMessage,
+    now: Instant,
+  ): void {
     const { change, leadership, outbox, reports } = this.#parts;
     const { highest, report, phase } = keepalive;
     leadership.highest = Math.max(leadership.highest, highest);
@@ -419,7 +424,7 @@ export class Node {
     membership.configure(members);
     leadership.resetAbsences();
     links.configure(config.links);
-    executor.configure(deriveExecutorSettings(config, change.agents, self), now);
+    executor.configure(deriveResourceExecutorConfig(config, change.agents, self), now);
     safeguards.configure(config, now);
   }
 

@@ -1,5 +1,5 @@
 /** Constructs and connects the components of a node. `Node` passes each input to them in turn. */
-import { deriveExecutorSettings, Executor } from "../executor/mod.ts";
+import { deriveResourceExecutorConfig, Executor } from "../executor/mod.ts";
 import { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
@@ -7,16 +7,16 @@ import { ConfigActivationStateMachine, ConfigTransactions } from "../reconfigura
 import { MessageCodec } from "../wire/mod.ts";
 import { VirtualIpTakeoverGuard } from "./safeguards/address_hold.ts";
 import { TransientAttributes } from "./requests/attributes.ts";
-import { ExternalCheckResults } from "./resources/external_results.ts";
+import { StandbyHealthCheckResultStore } from "./resources/external_results.ts";
 import { DatagramInbox } from "./messaging/inbox.ts";
 import { LeaseExemptionTracker } from "./safeguards/lease_exemption.ts";
 import { NodeLifecycle } from "./lifecycle.ts";
 import { RuntimeSettingExpirer } from "./requests/setting_expiry.ts";
-import { ManualChangeDetector } from "./resources/manual_control.ts";
+import { ManualStartStopRiskTracker } from "./resources/manual_control.ts";
 import { type NodeEngineOptions, stateSavedInThisBoot } from "./node_init.ts";
 import { NodeEntries } from "./node_entries.ts";
 import { Outbox } from "./messaging/outbox.ts";
-import { LocalLinkStates } from "./messaging/own_links.ts";
+import { LocalLinkStateTracker } from "./messaging/own_links.ts";
 import { LoadThrottle } from "./load_throttle.ts";
 import { SavedStateWriteTracker } from "./persistence.ts";
 import { ResourceReadinessTracker } from "./readiness/readiness.ts";
@@ -37,7 +37,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
   const codec = new MessageCodec(name, self, generation, init.keys, peers, init.release, encrypt);
   codec.admitInherited(lease?.heard ?? {});
   const membership = new Membership(members, self, generation, now, lease);
-  const rules = deriveExecutorSettings(config, init.agents, self);
+  const rules = deriveResourceExecutorConfig(config, init.agents, self);
   const executor = new Executor(
     rules,
     resources,
@@ -77,7 +77,7 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
     entries,
     executor,
     exemption,
-    external: new ExternalCheckResults(self),
+    external: new StandbyHealthCheckResultStore(self),
     inbox: new DatagramInbox(self, codec, membership),
     leadership,
     settingExpiry: new RuntimeSettingExpirer(self, runtimeSettings, leadership, wall),
@@ -89,8 +89,8 @@ export function createNodeEngineComponents(init: NodeEngineOptions) {
       exemption,
       shutdown,
     ),
-    links: new LocalLinkStates(self, config.links),
-    manualControl: new ManualChangeDetector(self, executor, reports, runtimeSettings),
+    links: new LocalLinkStateTracker(self, config.links),
+    manualControl: new ManualStartStopRiskTracker(self, executor, reports, runtimeSettings),
     membership,
     outbox: new Outbox(codec, membership, executor, init),
     throttle: new LoadThrottle(init.processors),

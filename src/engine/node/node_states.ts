@@ -6,7 +6,7 @@
  * the node's resources have stopped (`model/state/stop_evidence.ts`).
  */
 import { resourceInstancesOf } from "../executor/mod.ts";
-import { followsCoordinator, type ObservedNodeState } from "../coordinator/mod.ts";
+import { doesSenderFollowDcInEpoch, type NodeStateWithoutDcOrders } from "../coordinator/mod.ts";
 import {
   type AlivePeer,
   isTwoNodeCluster,
@@ -40,7 +40,7 @@ import {
   leaseExemptionOf,
   nodeAttributesOrUtilizationOf,
 } from "../settings/mod.ts";
-import type { Heartbeat, SenderLifecyclePhase } from "../wire/mod.ts";
+import type { FullHeartbeatMessage, SenderLifecyclePhase } from "../wire/mod.ts";
 import type { NodeEngineComponents } from "./node_parts.ts";
 
 /** This node's components, the cluster view and the current time. */
@@ -52,7 +52,7 @@ export function deriveNodeStates(
   parts: NodeEngineComponents,
   view: ActiveConfigWithRuntimeState,
   now: Instant,
-): readonly ObservedNodeState[] {
+): readonly NodeStateWithoutDcOrders[] {
   const sources = { ...parts, ...view, now };
   return view.config.nodes.map(({ name }) => {
     const seen = name === parts.self ? ownNodeState(sources) : peerState(name, sources);
@@ -63,7 +63,7 @@ export function deriveNodeStates(
   });
 }
 
-function ownNodeState(sources: Sources): ObservedNodeState {
+function ownNodeState(sources: Sources): NodeStateWithoutDcOrders {
   const { self, lifecycle: { phase }, executor, leadership, safeguards, now } = sources;
   const standing = leadership.coordinator === null
     ? "joining"
@@ -95,7 +95,7 @@ function unfencingState(
   { unfencing }: FencingReport,
   wasFenced: boolean,
   { config }: Sources,
-): Pick<ObservedNodeState, "unfencing"> {
+): Pick<NodeStateWithoutDcOrders, "unfencing"> {
   if (unfencing === undefined && unfencingDevicesOf(config.fencing, name).length === 0) return {};
   const state = wasFenced ? "blocked" : unfencing?.state ?? "blocked";
   return state === "done" ? {} : { unfencing: state };
@@ -116,7 +116,7 @@ function attributesOf(
   };
 }
 
-function peerState(name: NodeName, sources: Sources): ObservedNodeState {
+function peerState(name: NodeName, sources: Sources): NodeStateWithoutDcOrders {
   const report = sources.reports.of(name);
   const outdated = report === null ? [] : sources.manualControl.outdatedIn(report);
   return {
@@ -137,8 +137,8 @@ function peerState(name: NodeName, sources: Sources): ObservedNodeState {
 }
 
 type SeenResources =
-  & Pick<ObservedNodeState, "name" | "standing" | "sameConfig" | "resources">
-  & Partial<Pick<ObservedNodeState, "unclean" | "fenceProblem" | "departure">>;
+  & Pick<NodeStateWithoutDcOrders, "name" | "standing" | "sameConfig" | "resources">
+  & Partial<Pick<NodeStateWithoutDcOrders, "unclean" | "fenceProblem" | "departure">>;
 
 function peerResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
@@ -297,12 +297,12 @@ const isInThisEpoch = (
 /** True if the node `name` is a cluster member and accepts the same DC as the local node. */
 const isFollower = (
   name: NodeName,
-  keepalive: Heartbeat,
+  keepalive: FullHeartbeatMessage,
   { self, leadership: { coordinating, members }, membership }: Sources,
 ): boolean =>
   coordinating === null
     ? members.includes(name)
-    : membership.isMutual(name) && followsCoordinator(keepalive, self, coordinating.epoch);
+    : membership.isMutual(name) && doesSenderFollowDcInEpoch(keepalive, self, coordinating.epoch);
 
 /**
  * Returns two facts about an absent node: whether its lease has expired, and whether its shutdown

@@ -12,11 +12,11 @@ import {
   type Infer,
   MAX_SAVED_EPOCH,
   MAX_SAVED_LOGICAL_TIMESTAMP,
+  nameKeyedRecordSchema,
   type NodeName,
   PEER_GENERATION_RECORD_SCHEMA,
-  recordByNameSchema,
   type ResourceId,
-  SAVED_FIELD_SCHEMAS,
+  SAVED_STATE_FIELD_SCHEMAS,
   wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
 import { SAVED_CONFIG_REVISION_SCHEMA } from "../reconfiguration/mod.ts";
@@ -25,11 +25,11 @@ const stamp = wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP);
 
 export const SAVED_STATE_SCHEMA = v.object({
   /** The fence device calls that this node has made. */
-  fencing: v.optional(v.array(fenceAttemptSchema(SAVED_FIELD_SCHEMAS)), []),
+  fencing: v.optional(v.array(fenceAttemptSchema(SAVED_STATE_FIELD_SCHEMAS)), []),
   /** Digests of the fence devices with which this node was unfenced in the same boot. */
   unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes. Valid only in the same boot. */
-  attributes: v.optional(recordByNameSchema(v.string()), {}),
+  attributes: v.optional(nameKeyedRecordSchema(v.string()), {}),
   /**
    * The kernel's boot ID. Saved readings of the monotonic clock (`Instant`) are valid only within
    * the same boot.
@@ -39,12 +39,12 @@ export const SAVED_STATE_SCHEMA = v.object({
   generation: v.optional(GENERATION_SCHEMA, 0),
   /** The highest epoch counter seen. */
   epoch: wholeNumberSchemaUpTo(MAX_SAVED_EPOCH),
-  settings: recordByNameSchema(buildRuntimeSettingSchema(v.string(), v.string(), stamp)),
+  settings: nameKeyedRecordSchema(buildRuntimeSettingSchema(v.string(), v.string(), stamp)),
   /**
    * Tracks requests that must run only once, such as a cleanup. It maps the runtime setting of each
    * request to the logical timestamp of the last one that this node executed.
    */
-  cleaned: recordByNameSchema(stamp),
+  cleaned: nameKeyedRecordSchema(stamp),
   resources: SAVED_RESOURCE_STATES_SCHEMA,
   /**
    * Some resources may keep running when this node loses its lease (`LeaseExemptionTracker`). This
@@ -57,7 +57,7 @@ export const SAVED_STATE_SCHEMA = v.object({
    * state.
    */
   nodes: v.optional(
-    recordByNameSchema(PEER_GENERATION_RECORD_SCHEMA, brandedNameSchema<NodeName>()),
+    nameKeyedRecordSchema(PEER_GENERATION_RECORD_SCHEMA, brandedNameSchema<NodeName>()),
   ),
   /** The state of cluster-wide changes of cluster.toml. Absent if an older hb saved the state. */
   revision: v.optional(SAVED_CONFIG_REVISION_SCHEMA),

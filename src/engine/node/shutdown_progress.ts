@@ -8,7 +8,7 @@
  * The DC sends no message about an omitted stop, so the node watches the reports instead. The
  * shutdown has stalled if no related operation and no fencing has run for a while.
  */
-import { baseResourceId, type Executor } from "../executor/mod.ts";
+import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
@@ -50,7 +50,10 @@ export class ShutdownStallDetector {
     const active = this.executor.active();
     const hasChanged = active.join() !== this.#active;
     if (hasChanged) {
-      this.#related = resourcesLinkedByConstraints(config, active.map(baseResourceId));
+      this.#related = resourcesLinkedByConstraints(
+        config,
+        active.map(resourceIdWithoutInstanceNumber),
+      );
     }
     this.#active = active.join();
     if (this.#lastProgressAt === null || hasChanged || this.#isBusy(config, now)) {
@@ -62,7 +65,7 @@ export class ShutdownStallDetector {
   #isBusy({ nodes }: ClusterConfig, now: Instant): boolean {
     const hasOperation = (resources: Readonly<Record<ResourceId, ResourceReport>>): boolean =>
       Object.entries(resources).some(([id, { busy }]) =>
-        busy !== null && this.#related.has(baseResourceId(id as ResourceId))
+        busy !== null && this.#related.has(resourceIdWithoutInstanceNumber(id as ResourceId))
       );
     return this.leadership.pendingFences.some(({ problem }) => problem === null) ||
       hasOperation(this.executor.changesSince(0, now).resources) ||

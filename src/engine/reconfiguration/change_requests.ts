@@ -14,9 +14,9 @@ import {
   MAX_NAME_LENGTH,
   truncateWithEllipsis,
 } from "../../model/mod.ts";
-import type { RevisionInstaller } from "./installer.ts";
+import type { ConfigRevisionInstaller } from "./installer.ts";
 import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
-import { buildRevisionProposal, type NewRevisionContent } from "./new_entry.ts";
+import { buildConfigRevisionProposal, type ConfigRevisionWithoutAncestry } from "./new_entry.ts";
 import {
   CONCURRENT_CHANGE_MESSAGE,
   type ConfigChangeProposer,
@@ -69,7 +69,7 @@ export class ConfigChangeRequestHandler {
   constructor(
     private readonly replica: ConfigTransactionReplica,
     private readonly loaded: LoadedConfigRevisionTracker,
-    private readonly installer: RevisionInstaller,
+    private readonly installer: ConfigRevisionInstaller,
     private readonly proposer: ConfigChangeProposer,
   ) {}
 
@@ -96,7 +96,7 @@ export class ConfigChangeRequestHandler {
       return null;
     }
     const revision = this.#revisionOf(request, by, now);
-    const draft = buildRevisionProposal(
+    const draft = buildConfigRevisionProposal(
       this.replica,
       this.loaded,
       this.#contentOf(request),
@@ -196,7 +196,7 @@ export class ConfigChangeRequestHandler {
 
   #contentOf(
     { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
-  ): NewRevisionContent {
+  ): ConfigRevisionWithoutAncestry {
     const hash = hashOfConfigText(text);
     // `expects` lists the hashes of the cluster.toml files that a node may overwrite with the new
     // text. If this node has already loaded the new text, add the hashes of its earlier files. A

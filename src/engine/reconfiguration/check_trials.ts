@@ -9,12 +9,12 @@
  * outage that it is meant to end.
  */
 import * as v from "valibot";
-import { baseResourceId, type Executor } from "../executor/mod.ts";
+import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import {
   type ChangedHealthCheck,
   changedHealthChecks,
+  configuredVipAddresses,
   parseConfig,
-  virtualIpsOf,
 } from "../../config/mod.ts";
 import {
   brandedNameSchema,
@@ -28,7 +28,7 @@ import {
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import type { ConfigActivationStateMachine } from "./config_change.ts";
-import type { ProposedHealthCheck } from "./config_io.ts";
+import type { ChangedHealthCheckToTest } from "./config_io.ts";
 
 const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
   resource: brandedNameSchema<ResourceId>(),
@@ -64,13 +64,13 @@ export const isProposedHealthCheckRejected = (
   { verdict, excuse }: ProposedHealthCheckResult,
 ): boolean => verdict !== "passed" && excuse === null;
 
-export interface ProposedHealthCheckDependencies {
+export interface ProposedHealthCheckContext {
   readonly change: ConfigActivationStateMachine;
   readonly executor: Executor;
   readonly runtimeSettings: { readonly unmanaged: { here(id: ResourceId): boolean } };
 }
 
-interface PlannedTrial extends ProposedHealthCheck, ChangedHealthCheck {
+interface PlannedTrial extends ChangedHealthCheckToTest, ChangedHealthCheck {
   /** The state of the resource's current check. Null if it has none. */
   readonly current: NonNullable<ResourceReport["check"]>["state"] | null;
   readonly isUnmanaged: boolean;
@@ -83,15 +83,18 @@ interface PlannedTrial extends ProposedHealthCheck, ChangedHealthCheck {
  */
 export function selectTestableHealthChecks(
   text: string,
-  { change, executor, runtimeSettings }: ProposedHealthCheckDependencies,
+  { change, executor, runtimeSettings }: ProposedHealthCheckContext,
   now: Instant,
 ): readonly PlannedTrial[] {
   const running = Object.entries(executor.changesSince(0, now).resources)
     .filter(([, report]) => isTestable(report));
   const config = running.length === 0 ? null : parseConfig(text, "the file").config;
   if (config === null) return [];
-  const instances = Map.groupBy(running, ([id]) => baseResourceId(id as ResourceId));
-  const virtualIps = virtualIpsOf(config);
+  const instances = Map.groupBy(
+    running,
+    ([id]) => resourceIdWithoutInstanceNumber(id as ResourceId),
+  );
+  const virtualIps = configuredVipAddresses(config);
   return changedHealthChecks(change.active.config, config).flatMap((changed) => {
     const { resource, check: { role } } = changed;
     const report = instances.get(resource)?.map(([, report]) => report)

@@ -133,7 +133,10 @@ function obstacleToWitness(
  * needed only if it shortens deadtime or keepalive. All nodes must then send heartbeats at the new
  * rate before the shorter timeouts apply.
  */
-export const delayBeforeShorterTimeouts = (active: ClusterConfig, next: ClusterConfig): Millis =>
+export const delayBeforeFasterHeartbeatConfig = (
+  active: ClusterConfig,
+  next: ClusterConfig,
+): Millis =>
   next.deadtime < active.deadtime || next.keepalive < active.keepalive ? next.deadtime : 0;
 
 /** Whether the reachable nodes form a majority under the next configuration. */
@@ -207,7 +210,7 @@ export const peerKeyFingerprintsOf = (membership: Membership): KeyFingerprintsBy
 export type PeerConfigComparison = "same" | "other" | "terms";
 
 /** Emits an event whenever a peer's configuration begins or ceases to differ from this node's. */
-export class ConfigMismatchTracker {
+export class PeerConfigMismatchTracker {
   readonly #nodes = new Map<NodeName, PeerConfigComparison>();
 
   note(node: NodeName, now: PeerConfigComparison): readonly Event[] {

@@ -44,19 +44,19 @@ import {
   NEVER,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
+import type { FullHeartbeatMessage, ReceivedDatagram } from "../wire/mod.ts";
 import { type ActiveConfig, deriveActiveConfig } from "./active_config.ts";
 import {
   advertisedQuorumConfigs,
   type ConfigChangeBlocker,
   configChangeBlockersOf,
-  delayBeforeShorterTimeouts,
+  delayBeforeFasterHeartbeatConfig,
   type MembershipAndLeadership,
   type PeerConfigComparison,
   peerKeyFingerprintsOf,
 } from "./config_agreement.ts";
 import type { ReconfigurationEffect, ReconfigurationEngineInput } from "./config_io.ts";
-import { KeyRotation } from "./key_rotation.ts";
+import { ClusterKeyRotator } from "./key_rotation.ts";
 import type { StartupConfigState } from "./resume.ts";
 
 /** The status of this node's configuration relative to the other nodes. */
@@ -128,7 +128,7 @@ export class ConfigActivationStateMachine {
    * belong. That heartbeat may have been a replay. Null if there has been none.
    */
   #otherClusterSeenAt: Instant | null = null;
-  readonly #keys: KeyRotation;
+  readonly #keys: ClusterKeyRotator;
   /**
    * A cache of configuration digests. Hashing 1,000 resources is slow enough to delay a heartbeat,
    * so the cache is kept until the cluster keys change.
@@ -153,7 +153,7 @@ export class ConfigActivationStateMachine {
   constructor({ self, config, number, next, keys, agents }: ChangeInit) {
     this.#self = self;
     this.#loaded = { config, agents };
-    this.#keys = new KeyRotation(keys);
+    this.#keys = new ClusterKeyRotator(keys);
     this.#digests = new ConfigDigests(this.keys);
     this.#number = number;
     this.#next = next === null ? null : { config: next.config, agents };
@@ -185,7 +185,7 @@ export class ConfigActivationStateMachine {
   }
 
   /** The heartbeat fields that advertise this node's quorum configuration and keys. */
-  get heartbeatFields(): Pick<Heartbeat, "terms" | "keys"> {
+  get heartbeatFields(): Pick<FullHeartbeatMessage, "terms" | "keys"> {
     return { terms: this.#advertisedQuorumConfig, keys: this.#keys.fingerprints };
   }
 
@@ -211,7 +211,7 @@ export class ConfigActivationStateMachine {
     if (this.#stage !== "proposed" || this.#next === null || this.#agreedAt === null) {
       return this.#retryAt ?? NEVER;
     }
-    const duration = delayBeforeShorterTimeouts(this.#loaded.config, this.#next.config);
+    const duration = delayBeforeFasterHeartbeatConfig(this.#loaded.config, this.#next.config);
     return this.#retryAt ?? instantAfter(this.#agreedAt, duration);
   }
 
@@ -220,7 +220,7 @@ export class ConfigActivationStateMachine {
    * same during a change, if one node's active configuration is the other's pending one.
    */
   compareWith(
-    { terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">,
+    { terms, configDigest }: Pick<FullHeartbeatMessage, "terms" | "configDigest">,
   ): PeerConfigComparison {
     if (terms !== null && (this.#isNext(terms.inForce) || this.#isChangingToActive(terms))) {
       return "same";

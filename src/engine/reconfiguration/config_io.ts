@@ -18,16 +18,16 @@ interface FileChange {
 }
 
 /** A changed health check, to be run against this node's instance of the service. */
-export interface ProposedHealthCheck extends HealthCheckAttempt {
+export interface ChangedHealthCheckToTest extends HealthCheckAttempt {
   readonly check: HealthCheck;
 }
 
-export type ConfigFileTask =
+export type ConfigFileStageOrInstallTask =
   /**
    * Validates the new configuration text for this host, and saves it durably in a temporary file
    * beside cluster.toml. Then runs the changed health checks (`trials`) to test them.
    */
-  | { readonly action: "stage"; readonly trials?: readonly ProposedHealthCheck[] } & FileChange
+  | { readonly action: "stage"; readonly trials?: readonly ChangedHealthCheckToTest[] } & FileChange
   /**
    * Replaces cluster.toml with `text`, by way of a temporary file, and reloads it. The old file is
    * kept as a backup, whose name ends with the value of `backup`.
@@ -83,10 +83,10 @@ export type ReconfigurationEffect =
     readonly next: ClusterConfig | null;
   }
   /**
-   * Asks the daemon to run a `ConfigFileTask` on cluster.toml. The engine requests no further task
-   * until the result arrives as a `fileAnswered` input.
+   * Asks the daemon to run a `ConfigFileStageOrInstallTask` on cluster.toml. The engine requests no
+   * further task until the result arrives as a `fileAnswered` input.
    */
-  | { readonly kind: "file" } & ConfigFileTask
+  | { readonly kind: "file" } & ConfigFileStageOrInstallTask
   /**
    * Tells the daemon which revision of cluster.toml the engine has loaded. The engine emits this
    * effect at startup and after each change.

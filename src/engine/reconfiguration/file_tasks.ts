@@ -1,6 +1,6 @@
 /** Runs one task on cluster.toml at a time, so that two writes never overlap. */
 import type { Instant } from "../../model/mod.ts";
-import type { ConfigFileTask, ConfigFileTaskResult } from "./config_io.ts";
+import type { ConfigFileStageOrInstallTask, ConfigFileTaskResult } from "./config_io.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
 type Continuation = (result: ConfigFileTaskResult, now: Instant) => void;
@@ -18,7 +18,7 @@ export class ConfigFileTaskRunner {
    * Starts a task on cluster.toml. Does nothing while another task runs, so the caller must try
    * again later.
    */
-  start(task: ConfigFileTask, continuation: Continuation): void {
+  start(task: ConfigFileStageOrInstallTask, continuation: Continuation): void {
     if (this.isBusy) return;
     this.#continuation = continuation;
     this.replica.out.push({ kind: "file", ...task });

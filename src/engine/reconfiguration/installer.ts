@@ -23,7 +23,7 @@ import type { ConfigTransactionReplica } from "./replica.ts";
 
 const RETRY_INSTALL: Millis = 3000;
 
-export class RevisionInstaller {
+export class ConfigRevisionInstaller {
   #running: {
     readonly entry: EncryptedConfigRevision;
     readonly text: string;

@@ -9,7 +9,7 @@
  * The rotation does not wait for unreachable nodes. A node that returns with only old keys is
  * rejected, and both sides log that.
  */
-import { keyFingerprintOf } from "../../config/mod.ts";
+import { clusterKeyFingerprintOf } from "../../config/mod.ts";
 import {
   type ClusterKey,
   type ClusterKeys,
@@ -27,7 +27,7 @@ import {
  */
 export type KeyFingerprintsByNode = readonly (readonly [NodeName, readonly string[] | null])[];
 
-export class KeyRotation {
+export class ClusterKeyRotator {
   /** The keys in the most recently loaded keys file. */
   #keys: ClusterKeys;
   /** The keys of the previous keys file that are still accepted. */
@@ -105,7 +105,7 @@ export class KeyRotation {
   }
 
   #fingerprint(key: ClusterKey): string {
-    const known = this.#known.get(key) ?? keyFingerprintOf(key);
+    const known = this.#known.get(key) ?? clusterKeyFingerprintOf(key);
     this.#known.set(key, known);
     return known;
   }

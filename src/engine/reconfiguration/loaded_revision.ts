@@ -8,40 +8,44 @@ import {
   type ConfigRevision,
   type Infer,
   type Instant,
-  NAME_SCHEMA,
+  LENGTH_LIMITED_NAME_SCHEMA,
   REVISION_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
 import {
+  ANCESTOR_CONFIG_REVISION_SCHEMA,
   COMMITTED_REVISION_REGISTER,
   configInstallResultRegisterOf,
   type EncryptedConfigRevision,
   keyedDigestOfConfigText,
-  REVISION_ANCESTOR_SCHEMA,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
 export const SAVED_CONFIG_REVISION_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
-  hash: NAME_SCHEMA,
+  hash: LENGTH_LIMITED_NAME_SCHEMA,
   /**
    * While the loaded cluster.toml is not committed by the cluster, this lists the hashes of the
    * files that this node loaded before it. The oldest comes first.
    */
-  earlier: v.array(NAME_SCHEMA),
+  earlier: v.array(LENGTH_LIMITED_NAME_SCHEMA),
   /** The last committed revision that this node has loaded. */
-  passed: v.nullable(REVISION_ANCESTOR_SCHEMA),
+  passed: v.nullable(ANCESTOR_CONFIG_REVISION_SCHEMA),
   /**
    * The proposed version of cluster.toml that this node has validated, or null. `id` identifies the
    * proposal. `over` is the hash of the node's own cluster.toml at the time of the validation.
    */
-  staged: v.nullable(v.object({ id: NAME_SCHEMA, over: NAME_SCHEMA })),
+  staged: v.nullable(
+    v.object({ id: LENGTH_LIMITED_NAME_SCHEMA, over: LENGTH_LIMITED_NAME_SCHEMA }),
+  ),
   /**
    * The version of cluster.toml that this node discarded, because another partition committed a
    * conflicting one. `backup` is the file name suffix of its backup copy. The field is reset to
    * null with the next version.
    */
-  discarded: v.nullable(v.object({ number: WHOLE_NUMBER_SCHEMA, backup: NAME_SCHEMA })),
+  discarded: v.nullable(
+    v.object({ number: WHOLE_NUMBER_SCHEMA, backup: LENGTH_LIMITED_NAME_SCHEMA }),
+  ),
 });
 export interface SavedConfigRevision extends Infer<typeof SAVED_CONFIG_REVISION_SCHEMA> {}
 

@@ -1,7 +1,7 @@
 /**
  * Changes the configuration and the keys of a running cluster.
  *
- *     hb apply ─► Transactions ─► cluster.toml ─► reload ─► ConfigChange ─► ActiveConfig
+ *     hb apply ─► Transactions ─► cluster.toml ─► reload ─► ConfigActivationStateMachine ─► ActiveConfig
  *
  * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */
@@ -11,12 +11,12 @@ export {
   isProposedHealthCheckRejected,
   type ProposedHealthCheckResult,
 } from "./check_trials.ts";
-export { ConfigMismatchTracker } from "./config_agreement.ts";
+export { PeerConfigMismatchTracker } from "./config_agreement.ts";
 export { ConfigActivationStateMachine, type ConfigActivationStatus } from "./config_change.ts";
 export {
-  type ConfigFileTask,
+  type ChangedHealthCheckToTest,
+  type ConfigFileStageOrInstallTask,
   type ConfigFileTaskResult,
-  type ProposedHealthCheck,
   type ReconfigurationEffect,
   type ReconfigurationEngineInput,
 } from "./config_io.ts";
@@ -31,4 +31,4 @@ export {
   type NodeHealthCheckTestResults,
 } from "./transactions.ts";
 export { outdatedTwoNodePeerWarning } from "./two_node_peer.ts";
-export { type ConfigValidationView } from "./two_step_requests.ts";
+export { type ConfigValidationResultsByNode } from "./two_step_requests.ts";

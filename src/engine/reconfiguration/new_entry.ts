@@ -19,16 +19,16 @@ import {
 import type { ConfigTransactionReplica } from "./replica.ts";
 
 type Ancestry = Pick<ConfigRevisionContent, "ancestors" | "completeFrom" | "reloaded">;
-export type NewRevisionContent = Omit<ConfigRevisionContent, keyof Ancestry>;
+export type ConfigRevisionWithoutAncestry = Omit<ConfigRevisionContent, keyof Ancestry>;
 
 /**
  * Builds a Paxos proposal for a new version of cluster.toml, with its ballot. Returns null if the
  * proposal would make the replicated runtime settings exceed their size limit.
  */
-export function buildRevisionProposal(
+export function buildConfigRevisionProposal(
   replica: ConfigTransactionReplica,
   loaded: LoadedConfigRevisionTracker,
-  content: NewRevisionContent,
+  content: ConfigRevisionWithoutAncestry,
   revision: ConfigRevision,
   now: Instant,
 ): { readonly ballot: SettingLogicalTimestamp; readonly entry: EncryptedConfigRevision } | null {

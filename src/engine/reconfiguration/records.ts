@@ -9,7 +9,7 @@ import {
   brandedNameSchema,
   type ClusterKeys,
   type Infer,
-  NAME_SCHEMA,
+  LENGTH_LIMITED_NAME_SCHEMA,
   type NodeName,
   REVISION_SCHEMA,
   type RuntimeSettingsByKey,
@@ -21,9 +21,9 @@ import { ReplicatedJsonRegister } from "./register.ts";
 
 const REVISION_ENTRY_SCHEMA = v.object({
   /** The Paxos ballot that first proposed this revision. */
-  id: NAME_SCHEMA,
+  id: LENGTH_LIMITED_NAME_SCHEMA,
   /** The id of the committed revision that this one follows, or null for the first. */
-  after: v.nullable(NAME_SCHEMA),
+  after: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   revision: REVISION_SCHEMA,
   /** The encrypted `ConfigRevisionContent`, which includes the text of cluster.toml. */
   sealed: v.string(),
@@ -31,10 +31,10 @@ const REVISION_ENTRY_SCHEMA = v.object({
 /** A revision of cluster.toml, in the form in which it is proposed and replicated. */
 export interface EncryptedConfigRevision extends Infer<typeof REVISION_ENTRY_SCHEMA> {}
 
-export const REVISION_ANCESTOR_SCHEMA = v.object({
-  id: NAME_SCHEMA,
+export const ANCESTOR_CONFIG_REVISION_SCHEMA = v.object({
+  id: LENGTH_LIMITED_NAME_SCHEMA,
   number: WHOLE_NUMBER_SCHEMA,
-  hash: NAME_SCHEMA,
+  hash: LENGTH_LIMITED_NAME_SCHEMA,
 });
 
 /**
@@ -48,9 +48,9 @@ const REVISION_CONTENT_SCHEMA = v.object({
    * The hashes of the cluster.toml versions that this revision may replace. A node whose file has
    * another hash rejects the revision. Null (`--force`) means that any version may be replaced.
    */
-  expects: v.nullable(v.array(NAME_SCHEMA)),
+  expects: v.nullable(v.array(LENGTH_LIMITED_NAME_SCHEMA)),
   /** The most recent committed revisions before this one, oldest first. */
-  ancestors: v.array(REVISION_ANCESTOR_SCHEMA),
+  ancestors: v.array(ANCESTOR_CONFIG_REVISION_SCHEMA),
   /**
    * The revision number from which `ancestors` has no gaps. Every committed revision between that
    * number and this revision is listed there.
@@ -60,7 +60,7 @@ const REVISION_CONTENT_SCHEMA = v.object({
    * The hashes of recent earlier versions of cluster.toml that were never committed cluster-wide,
    * but only reloaded from disk.
    */
-  reloaded: v.array(NAME_SCHEMA),
+  reloaded: v.array(LENGTH_LIMITED_NAME_SCHEMA),
   withoutQuorum: v.boolean(),
   /**
    * If true, the configuration change is accepted even if a health check that it changes fails its
@@ -102,7 +102,7 @@ export const COMMITTED_REVISION_REGISTER = new ReplicatedJsonRegister<EncryptedC
 );
 
 const VOTE_SCHEMA = v.object({
-  ballot: NAME_SCHEMA,
+  ballot: LENGTH_LIMITED_NAME_SCHEMA,
   state: v.picklist(["prepared", "accepted", "rejected"]),
   why: v.string(),
   /** The results of the node's trial runs of changed health checks. Absent if it ran none. */
@@ -111,7 +111,7 @@ const VOTE_SCHEMA = v.object({
 export interface ConfigChangePaxosVote extends Infer<typeof VOTE_SCHEMA> {}
 
 const INSTALL_RECORD_SCHEMA = v.object({
-  id: NAME_SCHEMA,
+  id: LENGTH_LIMITED_NAME_SCHEMA,
   number: WHOLE_NUMBER_SCHEMA,
   /**
    * The result of installing the revision on the node. "replaced" means that it succeeded, but the
@@ -120,7 +120,7 @@ const INSTALL_RECORD_SCHEMA = v.object({
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),
 });
-export interface RevisionInstallRecord extends Infer<typeof INSTALL_RECORD_SCHEMA> {}
+export interface ConfigInstallResultRecord extends Infer<typeof INSTALL_RECORD_SCHEMA> {}
 
 const LOADED_RECORD_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
@@ -128,11 +128,11 @@ const LOADED_RECORD_SCHEMA = v.object({
    * The hash of the loaded cluster.toml, keyed with the current cluster key. After a key rotation
    * it can differ from `revision.digest`, which may still use the old key.
    */
-  digest: NAME_SCHEMA,
+  digest: LENGTH_LIMITED_NAME_SCHEMA,
   /** True if the revision is uncommitted and the node may propose it. */
   mayPropose: v.boolean(),
 });
-export interface LoadedRevisionRecord extends Infer<typeof LOADED_RECORD_SCHEMA> {}
+export interface LoadedConfigRevisionRecord extends Infer<typeof LOADED_RECORD_SCHEMA> {}
 
 function perNode<Value>(
   name: string,
@@ -151,11 +151,11 @@ function perNode<Value>(
  * node writes only its own.
  */
 export const paxosVoteRegisterOf = perNode<ConfigChangePaxosVote>("vote", VOTE_SCHEMA);
-export const configInstallResultRegisterOf = perNode<RevisionInstallRecord>(
+export const configInstallResultRegisterOf = perNode<ConfigInstallResultRecord>(
   "install",
   INSTALL_RECORD_SCHEMA,
 );
-export const loadedRevisionRegisterOf = perNode<LoadedRevisionRecord>(
+export const loadedConfigRevisionRegisterOf = perNode<LoadedConfigRevisionRecord>(
   "loaded",
   LOADED_RECORD_SCHEMA,
 );

@@ -15,14 +15,14 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import type { LoadedConfigRevisionTracker } from "./loaded_revision.ts";
-import { buildRevisionProposal } from "./new_entry.ts";
+import { buildConfigRevisionProposal } from "./new_entry.ts";
 import type { ConfigChangeProposer, PaxosRoundResult } from "./proposer.ts";
 import {
   acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
   keyedDigestOfConfigText,
-  type LoadedRevisionRecord,
-  loadedRevisionRegisterOf,
+  type LoadedConfigRevisionRecord,
+  loadedConfigRevisionRegisterOf,
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
@@ -67,7 +67,7 @@ export class ReloadedConfigCommitter {
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
     const { revision } = loaded.saved;
     replica.publish(
-      loadedRevisionRegisterOf(self),
+      loadedConfigRevisionRegisterOf(self),
       { revision, digest: this.#currentDigest(), mayPropose },
       now,
     );
@@ -120,7 +120,7 @@ export class ReloadedConfigCommitter {
       .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
     const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);
     const content = { text, expects: [saved.hash], withoutQuorum: false, fromDisk: true };
-    const draft = buildRevisionProposal(replica, loaded, content, { ...latest, number }, now);
+    const draft = buildConfigRevisionProposal(replica, loaded, content, { ...latest, number }, now);
     const attempt = { of: this.#subject, at: now };
     const onEnd = (result: PaxosRoundResult): void => void (this.#attempt = { ...attempt, result });
     if (draft === null) onEnd({ state: "refused", why: TOO_LARGE, votes: [] });
@@ -140,8 +140,8 @@ export class ReloadedConfigCommitter {
     return [this.loaded.saved.hash, ...this.#online].join();
   }
 
-  #recordOf(node: NodeName): LoadedRevisionRecord | null {
-    return loadedRevisionRegisterOf(node).read(this.replica.settings);
+  #recordOf(node: NodeName): LoadedConfigRevisionRecord | null {
+    return loadedConfigRevisionRegisterOf(node).read(this.replica.settings);
   }
 
   /**

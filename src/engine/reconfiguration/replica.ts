@@ -15,25 +15,25 @@ import {
   type SettingLogicalTimestamp,
   type WallClock,
 } from "../../model/mod.ts";
-import type { ProposedHealthCheckDependencies } from "./check_trials.ts";
+import type { ProposedHealthCheckContext } from "./check_trials.ts";
 import type { ReconfigurationEffect } from "./config_io.ts";
 import {
   type ConfigRevisionContent,
   decryptRevisionContent,
   type EncryptedConfigRevision,
-  type LoadedRevisionRecord,
-  loadedRevisionRegisterOf,
+  type LoadedConfigRevisionRecord,
+  loadedConfigRevisionRegisterOf,
   makeLogicalTimestamp,
 } from "./records.ts";
 import type { ReplicatedJsonRegister } from "./register.ts";
 
-export interface ConfigReplicaDependencies extends ProposedHealthCheckDependencies {
+export interface ConfigReplicaDependencies extends ProposedHealthCheckContext {
   readonly self: NodeName;
   readonly generation: number;
   readonly leadership: Leadership;
   readonly membership: Membership;
   readonly wall: WallClock;
-  readonly runtimeSettings: ProposedHealthCheckDependencies["runtimeSettings"] & {
+  readonly runtimeSettings: ProposedHealthCheckContext["runtimeSettings"] & {
     readonly settings: RuntimeSettingsByKey;
     adopt(settings: RuntimeSettingsByKey): readonly Event[];
   };
@@ -64,10 +64,10 @@ export class ConfigTransactionReplica {
   /**
    * The cluster.toml revision that each node last announced as loaded. Offline nodes are included.
    */
-  get loadedRecords(): readonly LoadedRevisionRecord[] {
+  get loadedRecords(): readonly LoadedConfigRevisionRecord[] {
     const { self, membership } = this.parts;
     return [self, ...membership.names].flatMap((node) =>
-      loadedRevisionRegisterOf(node).read(this.settings) ?? []
+      loadedConfigRevisionRegisterOf(node).read(this.settings) ?? []
     );
   }
 

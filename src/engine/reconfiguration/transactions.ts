@@ -21,16 +21,16 @@ import {
 import type { ProposedHealthChecksReport } from "./check_trials.ts";
 import type { ConfigFileTaskResult } from "./config_io.ts";
 import { ConfigFileTaskRunner } from "./file_tasks.ts";
-import { RevisionInstaller } from "./installer.ts";
+import { ConfigRevisionInstaller } from "./installer.ts";
 import { LoadedConfigRevisionTracker, type SavedConfigRevision } from "./loaded_revision.ts";
 import { ConfigChangeProposer } from "./proposer.ts";
 import {
   acceptedUncommittedRevision,
   COMMITTED_REVISION_REGISTER,
   committedConfigRevisionId,
+  type ConfigInstallResultRecord,
   configInstallResultRegisterOf,
   type EncryptedConfigRevision,
-  type RevisionInstallRecord,
 } from "./records.ts";
 import { RevisionReencryptor } from "./reencryption.ts";
 import { ReloadedConfigCommitter } from "./reload_commit.ts";
@@ -40,7 +40,10 @@ import {
   ConfigTransactionReplica,
 } from "./replica.ts";
 import { OutdatedTwoNodePeerTracker } from "./two_node_peer.ts";
-import { ConfigValidateThenApplyHandler, type ConfigValidationView } from "./two_step_requests.ts";
+import {
+  ConfigValidateThenApplyHandler,
+  type ConfigValidationResultsByNode,
+} from "./two_step_requests.ts";
 
 export type ConfigFileChangeRequest =
   | { readonly kind: "changeConfig" } & ConfigChangeRequest
@@ -63,7 +66,8 @@ export interface NodeHealthCheckTestResults extends ProposedHealthChecksReport {
 export interface ConfigRolloutStatus {
   readonly loaded: ConfigRevision;
   /** The last committed revision that each node has tried to install. */
-  readonly installs: readonly (Omit<RevisionInstallRecord, "id"> & { readonly node: NodeName })[];
+  readonly installs:
+    readonly (Omit<ConfigInstallResultRecord, "id"> & { readonly node: NodeName })[];
   /**
    * The most recent configuration changes that were requested on this node. Each has the revision
    * number that it proposed, in `number`.
@@ -94,7 +98,7 @@ export class ConfigTransactions {
   readonly #replica: ConfigTransactionReplica;
   readonly #loaded: LoadedConfigRevisionTracker;
   readonly #tasks: ConfigFileTaskRunner;
-  readonly #installer: RevisionInstaller;
+  readonly #installer: ConfigRevisionInstaller;
   readonly #acceptor: ConfigPaxosAcceptor;
   readonly #proposer: ConfigChangeProposer;
   readonly #requests: ConfigChangeRequestHandler;
@@ -114,7 +118,7 @@ export class ConfigTransactions {
     const replica = this.#replica = new ConfigTransactionReplica(parts);
     const loaded = this.#loaded = new LoadedConfigRevisionTracker(replica, text, saved, now);
     const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
-    this.#installer = new RevisionInstaller(replica, loaded, tasks);
+    this.#installer = new ConfigRevisionInstaller(replica, loaded, tasks);
     this.#acceptor = new ConfigPaxosAcceptor(replica, loaded, tasks);
     this.#proposer = new ConfigChangeProposer(replica);
     this.#requests = new ConfigChangeRequestHandler(
@@ -249,7 +253,7 @@ export class ConfigTransactions {
     return this.#replica.out.drain();
   }
 
-  distributedFile(now: Instant): ConfigValidationView | null {
+  distributedFile(now: Instant): ConfigValidationResultsByNode | null {
     return this.#twoStep.view(now);
   }
 

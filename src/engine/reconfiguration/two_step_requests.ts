@@ -17,7 +17,7 @@ import {
 } from "./records.ts";
 import type { ConfigTransactionReplica } from "./replica.ts";
 
-export interface ConfigValidationView {
+export interface ConfigValidationResultsByNode {
   readonly digest: string;
   /**
    * Each node's result: "can" if it has validated the file, "cannot" if that failed, and "has" if
@@ -81,7 +81,7 @@ export class ConfigValidateThenApplyHandler {
       : null;
   }
 
-  view(now: Instant): ConfigValidationView | null {
+  view(now: Instant): ConfigValidationResultsByNode | null {
     const { settings, onlinePeers, parts: { self } } = this.replica;
     const outcome = this.requests.outcomes.get(REQUEST.id);
     if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
@@ -96,15 +96,17 @@ export class ConfigValidateThenApplyHandler {
     return { digest, verdicts };
   }
 
-  #viewCommitted(): ConfigValidationView | null {
+  #viewCommitted(): ConfigValidationResultsByNode | null {
     const { settings, parts: { change } } = this.replica;
     const head = COMMITTED_REVISION_REGISTER.read(settings);
     if (head === null) return null;
-    const verdicts = change.active.order.flatMap((node): ConfigValidationView["verdicts"] => {
-      const install = configInstallResultRegisterOf(node).read(settings);
-      if (install?.id !== head.id) return [];
-      return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];
-    });
+    const verdicts = change.active.order.flatMap(
+      (node): ConfigValidationResultsByNode["verdicts"] => {
+        const install = configInstallResultRegisterOf(node).read(settings);
+        if (install?.id !== head.id) return [];
+        return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];
+      },
+    );
     return { digest: head.revision.digest, verdicts };
   }
 }

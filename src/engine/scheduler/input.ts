@@ -1,5 +1,6 @@
 /** The scheduler's complete input: the configuration and the cluster state. */
 import type {
+  ClusterDecisionReason,
   ColocationConstraint,
   ColocationSetConstraint,
   LocationConstraint,
@@ -8,9 +9,8 @@ import type {
   OperationOptions,
   OrderConstraint,
   OrderSetConstraint,
-  Reason,
   ResourceMetaAttributes,
-  Role,
+  ResourceRole,
   Score,
   TicketConstraint,
 } from "../../model/mod.ts";
@@ -18,7 +18,7 @@ import type {
 export interface SchedulerInput {
   /** The wall clock time in seconds since 1970, for date rules and failure expiry. */
   readonly now: number;
-  readonly options: ClusterOptions;
+  readonly options: SchedulerClusterProperties;
   /** Whether this partition has quorum. */
   readonly quorum: boolean;
   /** The nodes, in configuration order. */
@@ -28,7 +28,7 @@ export interface SchedulerInput {
    */
   readonly resources: readonly SchedulerResourceInput[];
   /** Returns the resource defaults for an orphaned resource. If absent, there are no defaults. */
-  readonly defaultsOf?: (agent: AgentName) => ResourceMetaAttributes;
+  readonly defaultsOf?: (agent: AgentClassProviderType) => ResourceMetaAttributes;
   readonly constraints: SchedulerConstraints;
   readonly tickets: readonly SchedulerTicketState[];
   /** The state of each resource on each node, in the order in which it was recorded. */
@@ -67,7 +67,7 @@ export interface SchedulerInput {
    * even if another node now scores higher. The id names a standalone resource, a group, a clone or
    * an instance of a unique clone.
    */
-  readonly intended?: ReadonlyMap<string, PreviouslyChosenNodes>;
+  readonly intended?: ReadonlyMap<string, PreviousPlanTargetNodes>;
   /**
    * Marks nodes as a last resort for a resource. It maps a resource id and a node name to a rank,
    * where 0 is normal. A node runs the resource only if no node with a lower rank can.
@@ -78,7 +78,7 @@ export interface SchedulerInput {
 }
 
 /** The names of the nodes on which a resource should run and should be promoted. */
-export interface PreviouslyChosenNodes {
+export interface PreviousPlanTargetNodes {
   readonly nodes: ReadonlySet<string>;
   readonly promoted: ReadonlySet<string>;
 }
@@ -87,14 +87,14 @@ export interface PreviouslyChosenNodes {
 export interface OperationHistories {
   readonly facts: () => readonly ResourceStateOnNode[];
   /** Returns a copy of the histories with these executed actions appended in order. */
-  readonly after: (steps: readonly OperationHistoryUpdate[]) => OperationHistories;
+  readonly after: (steps: readonly SimulatedHistoryEntry[]) => OperationHistories;
 }
 
 /**
  * An executed action (a fencing or a resource operation) that a simulation appends to a node's
  * operation history.
  */
-export type OperationHistoryUpdate =
+export type SimulatedHistoryEntry =
   | { readonly kind: "fenced"; readonly node: string }
   | {
     /** The operation completed with the expected result. */
@@ -105,7 +105,7 @@ export type OperationHistoryUpdate =
      * none of them, the last name is used.
      */
     readonly names: readonly string[];
-    readonly agent: AgentName;
+    readonly agent: AgentClassProviderType;
     readonly task: string;
     readonly interval: Millis;
     /** The expected exit status. */
@@ -115,7 +115,7 @@ export type OperationHistoryUpdate =
 
 /** The reason why an action cannot begin. */
 export interface BlockedActionReason {
-  readonly reason: Reason;
+  readonly reason: ClusterDecisionReason;
   /**
    * True if the action is blocked only temporarily, until a running operation or probe finishes.
    */
@@ -163,7 +163,7 @@ export interface SchedulerConstraints {
 }
 
 /** Pacemaker's cluster properties. */
-export interface ClusterOptions {
+export interface SchedulerClusterProperties {
   readonly clusterName: string | null;
   readonly noQuorumPolicy: "stop" | "freeze" | "ignore" | "demote" | "fence";
   readonly symmetric: boolean;
@@ -230,7 +230,7 @@ export interface SchedulerNodeInput {
   readonly probes: boolean;
 }
 
-export interface AgentName {
+export interface AgentClassProviderType {
   /** The agent standard, such as `ocf`, `lsb`, `systemd`, `stonith` or `hb`. */
   readonly class: string;
   readonly provider: string | null;
@@ -252,7 +252,7 @@ interface ResourceBase {
 
 export interface SchedulerPrimitiveInput extends ResourceBase {
   readonly kind: "primitive";
-  readonly agent: AgentName;
+  readonly agent: AgentClassProviderType;
   /**
    * The id of the container resource that this resource runs in, if any. It can be probed only
    * while the container runs.
@@ -300,9 +300,9 @@ export interface ResourceStateOnNode {
    * The agent recorded in the operation history. It is needed to stop a resource that is no longer
    * configured.
    */
-  readonly agent: AgentName;
+  readonly agent: AgentClassProviderType;
   /** The resource's role on this node, or `unknown` if it has not been probed there. */
-  readonly role: Role;
+  readonly role: ResourceRole;
   /** The resource has a failure that is displayed but not recovered (on-fail = ignore). */
   readonly failureIgnored: boolean;
   /**
@@ -314,14 +314,14 @@ export interface ResourceStateOnNode {
    * The role to which the resource must change because of a failure. Null if no failure forces a
    * role.
    */
-  readonly nextRole: Role | null;
+  readonly nextRole: ResourceRole | null;
   /** The reason why the probe could not run, such as `not installed`. Absent if it ran. */
   readonly probeFailure?: string;
   /**
    * The nodes from which the resource is banned because its agent returned a hard or fatal OCF
    * error.
    */
-  readonly bans: readonly AgentErrorBan[];
+  readonly bans: readonly BanCausedByAgentError[];
   /**
    * The pending operation, such as `start`, `stop`, `monitor` or `migrate_to`. Null if there is
    * none.
@@ -349,7 +349,7 @@ export interface ResourceStateOnNode {
   readonly shutdownLock?: "held" | "expired";
 }
 
-export interface AgentErrorBan {
+export interface BanCausedByAgentError {
   /** The banned node, or null for all nodes. */
   readonly node: string | null;
   readonly why: string;
@@ -423,7 +423,7 @@ export interface SchedulerFailCount {
   readonly lasting?: boolean;
 }
 
-export type SimulatedEvent =
+export type SimulatedNodeOrFailureEvent =
   /** `down` is a sudden node failure, and `up` makes the node a full member. */
   | { readonly kind: "down" | "up" | "standby"; readonly node: string }
   /** A monitor fails on this node, which increments the resource's fail count. */

@@ -22,7 +22,7 @@
  *     act/     createResourceActions            create the actions from the current role to the next
  *     run.ts   applyObstacles                   make actions with an obstacle unrunnable
  *     act/     scheduleFencing…                 fence unclean nodes and shut down leaving nodes
- *     order/   applyOrderings                   turn orderings into edges and propagate flags
+ *     order/   resolveAndPropagateOrderings                   turn orderings into edges and propagate flags
  *     order/   selectActionsForPlan             select the required, runnable actions
  *
  * Imports between directories: order ─► assign, act ─► graph ─► state; unpack ─► graph.
@@ -32,7 +32,7 @@
  * it.
  *
  * Invariants, which `tests/unit/engine/scheduler/verify.ts` checks
- * - Each plan is computed from the whole cluster state. `nextScheduleInput` carries over the
+ * - Each plan is computed from the whole cluster state. `plannerInputForNextPlan` carries over the
  *   previous plan's targets, not its actions.
  * - A healthy resource moves only to a node on which it will stay.
  * - No resource starts while it may still run elsewhere, unless it allows `overlap`.
@@ -43,28 +43,28 @@
  * Comments name the corresponding Pacemaker function, for example `pcmk__create_graph`.
  */
 export {
-  activeNodesOf,
   colocationClosureOf,
   computePlan,
   computePlanInStages,
   configuredInstancesOf,
   type ConfiguredResourceInstance,
-  currentSchedulerInput,
   forecastPlan,
   hasChangeNotCausedByPlan,
   initialScheduleInput,
-  inputForCycleRetry,
-  isPausedBySchedulingCycle,
+  inputForRetryAfterPlanLoop,
+  isPausedByPlanLoop,
   isWronglyActiveOnSeveralNodes,
-  nextScheduleInput,
   nodeReadinessComparisonKey,
+  nodesWithActiveUnitMember,
+  plannerInputForNextPlan,
+  type PredictedPlanAndOutcome,
   predictPlanOutcomeInStages,
-  type PreviousPlan,
-  type ProjectedPlan,
+  type PreviousPlanWithInput,
   resourcesLinkedByConstraints,
   resourceStatusOn,
-  retryDelayAfterPlanCycle,
+  retryDelayAfterPlanLoop,
   type ScheduleInput,
+  schedulerInputOfCurrentState,
   withSimulatedEvents,
 } from "./planner/mod.ts";
 export {
@@ -78,15 +78,14 @@ export {
 } from "./transition_plan.ts";
 
 export type {
-  AgentErrorBan,
-  AgentName,
-  ClusterOptions,
+  AgentClassProviderType,
+  BanCausedByAgentError,
   LiveMigrationState,
   OperationHistories,
-  OperationHistoryUpdate,
   RecurringOperationState,
   ResourceStateOnNode,
   SchedulerCloneInput,
+  SchedulerClusterProperties,
   SchedulerConstraints,
   SchedulerFailCount,
   SchedulerGroupInput,
@@ -96,13 +95,14 @@ export type {
   SchedulerPrimitiveInput,
   SchedulerResourceInput,
   SchedulerTicketState,
-  SimulatedEvent,
+  SimulatedHistoryEntry,
+  SimulatedNodeOrFailureEvent,
 } from "./input.ts";
 export { runScheduler } from "./run.ts";
 export {
   allocationScoreLinesOf,
   glibMergeSort,
-  hasWorseRankThanAssignedNode,
+  isLessPreferredThanAssignedNode,
 } from "./assign/mod.ts";
 export { unpackWorkingSet } from "./unpack/mod.ts";
 export { schedulerInputAfterPlan } from "./outcome.ts";
@@ -111,19 +111,19 @@ export {
   nodeHealthColorScoresFor,
   parseScoreText,
 } from "./score_text.ts";
-export { compareVersions, evaluateRule, type RuleContext } from "./rule.ts";
+export { compareVersions, evaluateRule, type RuleEvaluationContext } from "./rule.ts";
 export {
   childrenOf,
   type Clone,
   currentNodeOf,
   type GraphAction,
   type Group,
-  nameInOperationHistory,
   type NodeScoreComponent,
   OperationHistoryNameIndex,
   type Primitive,
   primitivesOf,
   type Resource,
+  resourceAliasInOperationHistory,
   roleRank,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,

@@ -7,10 +7,10 @@
 import { parsesAsBooleanTrue } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type {
-  OperationHistoryUpdate,
   ResourceStateOnNode,
   SchedulerInput,
   SchedulerNodeInput,
+  SimulatedHistoryEntry,
 } from "./input.ts";
 import {
   enclosingCloneOf,
@@ -62,8 +62,8 @@ export function schedulerInputAfterPlan(
 const stepsOf = (
   order: readonly GraphAction[],
   names: OperationHistoryNameIndex,
-): readonly OperationHistoryUpdate[] =>
-  order.flatMap((action): readonly OperationHistoryUpdate[] => {
+): readonly SimulatedHistoryEntry[] =>
+  order.flatMap((action): readonly SimulatedHistoryEntry[] => {
     const { resource, node, task, interval, meta } = action;
     if (node === null) return [];
     if (task === "stonith") {

@@ -3,11 +3,11 @@
  *
  * An expression is false if the context lacks what it tests, such as a node or an operation.
  */
-import type { AgentName } from "./input.ts";
+import type { AgentClassProviderType } from "./input.ts";
 import type { AttributeRule, DateRule, Millis, Rule } from "../../model/mod.ts";
 import { matchesDateSpec } from "./date_spec.ts";
 
-export interface RuleContext {
+export interface RuleEvaluationContext {
   /** Seconds since 1970. */
   readonly now: number;
   /**
@@ -18,11 +18,11 @@ export interface RuleContext {
   /** The resource's parameters, for expressions with value-source = param. */
   readonly params?: ReadonlyMap<string, string>;
   readonly meta?: ReadonlyMap<string, string>;
-  readonly agent?: AgentName;
+  readonly agent?: AgentClassProviderType;
   readonly operation?: { readonly name: string; readonly interval: Millis };
 }
 
-export function evaluateRule(rule: Rule, context: RuleContext): boolean {
+export function evaluateRule(rule: Rule, context: RuleEvaluationContext): boolean {
   switch (rule.kind) {
     case "all":
       return rule.of.every((part) => evaluateRule(part, context));
@@ -47,7 +47,7 @@ export function evaluateRule(rule: Rule, context: RuleContext): boolean {
   }
 }
 
-function attributeHolds(rule: AttributeRule, context: RuleContext): boolean {
+function attributeHolds(rule: AttributeRule, context: RuleEvaluationContext): boolean {
   if (context.attributes === null) return false;
   const actual = context.attributes.get(rule.attribute) ?? null;
   if (rule.operation === "defined") return actual !== null;
@@ -74,7 +74,7 @@ function attributeHolds(rule: AttributeRule, context: RuleContext): boolean {
   }
 }
 
-function wantedValue(rule: AttributeRule, { params, meta }: RuleContext): string | null {
+function wantedValue(rule: AttributeRule, { params, meta }: RuleEvaluationContext): string | null {
   if (rule.value === undefined || rule.value === "") return null;
   switch (rule.valueSource ?? "literal") {
     case "literal":

@@ -19,7 +19,7 @@ import {
 } from "./assign/mod.ts";
 import {
   addInternalConstraints,
-  applyOrderings,
+  resolveAndPropagateOrderings,
   selectActionsForPlan,
   unpackOrderConstraints,
 } from "./order/mod.ts";
@@ -58,7 +58,7 @@ export function* runSchedulerInStages(
   applyObstacles(working);
   scheduleFencingAndShutdowns(working);
   yield;
-  applyOrderings(working);
+  resolveAndPropagateOrderings(working);
   yield;
   selectActionsForPlan(working);
   return working;

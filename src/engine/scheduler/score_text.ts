@@ -1,6 +1,6 @@
 /** Parses scores from node attributes and CIBs. */
 import { INFINITY, type Score } from "../../model/mod.ts";
-import type { ClusterOptions } from "./input.ts";
+import type { SchedulerClusterProperties } from "./input.ts";
 
 /** The score of each node health colour. */
 export interface NodeHealthColorScores {
@@ -33,7 +33,7 @@ export function parseScoreText(text: string, health: NodeHealthColorScores | nul
 
 /** The score of each health colour under this node-health-strategy. Source: Pacemaker Explained. */
 export function nodeHealthColorScoresFor(
-  { strategy, red, yellow, green }: ClusterOptions["nodeHealth"],
+  { strategy, red, yellow, green }: SchedulerClusterProperties["nodeHealth"],
 ): NodeHealthColorScores {
   switch (strategy) {
     case "none":

@@ -1,9 +1,9 @@
 /** A plan: the ordered actions with their reasons, and the units that are blocked. */
 import type {
+  ClusterDecisionReason,
   DispatchedActionName,
   Millis,
   NodeName,
-  Reason,
   ResourceId,
   Score,
   UnitName,
@@ -24,7 +24,7 @@ export interface TransitionPlan {
 export interface PlannedFencing {
   readonly node: NodeName;
   readonly action: "off" | "reboot";
-  readonly because: Reason;
+  readonly because: ClusterDecisionReason;
   /**
    * The delay before fencing, which lets the node with the more important resources win a fence
    * race.
@@ -50,7 +50,7 @@ export interface PlannedAction {
   readonly waits: boolean;
   /** The meta attributes that the agent receives (OCF_RESKEY_CRM_meta_…). */
   readonly meta: Readonly<Record<string, string>>;
-  readonly because: Reason;
+  readonly because: ClusterDecisionReason;
 }
 
 /** An id such as `start vip on node1`, which is unique within a plan. */
@@ -97,12 +97,12 @@ export interface PlacementCandidateNode {
   /**
    * Why the node cannot run the resource, or cannot run every member of the group. Null if it can.
    */
-  readonly against: Reason | null;
+  readonly against: ClusterDecisionReason | null;
   readonly total: Score;
-  readonly parts: readonly PlacementScorePart[];
+  readonly parts: readonly NodeScoreContribution[];
 }
 
-export interface PlacementScorePart {
+export interface NodeScoreContribution {
   /**
    * The source of this part of a node's score. `move` comes from an administrator's move command.
    * `stay` keeps the resource on its current node, because its start on another node is blocked.

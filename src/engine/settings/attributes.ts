@@ -2,7 +2,7 @@
  * Reads and writes permanent node attributes, utilization and cluster properties in the runtime
  * settings.
  */
-import { isPrototypeKey, ok, refuse, type Result } from "../../base/mod.ts";
+import { isObjectPrototypeProperty, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   jsonByteLength,
   MAX_NAME_LENGTH,
@@ -57,7 +57,7 @@ export const setClusterProperty = (
   setFreeFormValue(settings, RUNTIME_SETTING_KINDS.property, [name], value, now);
 
 /** The cluster properties that agents have set. */
-export const clusterPropertiesIn = (
+export const clusterPropertiesInRuntimeSettings = (
   settings: RuntimeSettingsByKey,
 ): Readonly<Record<string, string>> => RUNTIME_SETTING_KINDS.property.valuesIn(settings);
 
@@ -80,7 +80,7 @@ function setFreeFormValue<Names extends readonly [...string[], string]>(
 ): Result<RuntimeSettingsByKey, string> {
   const key = kind.keyOf(names);
   if (key.length > MAX_NAME_LENGTH) return refuse(`The name is too long: ${key}`);
-  const problem = explainInvalidAttribute(names.at(-1) ?? "", value);
+  const problem = explainInvalidAttributeNameOrValue(names.at(-1) ?? "", value);
   if (problem !== null) return refuse(problem);
   const changed = kind.write(settings, names, value, ...now);
   if (value === null && key in settings) return ok(changed);
@@ -109,8 +109,11 @@ const INVALID_XML_CHAR = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
  * Returns why an attribute's name or value is invalid, or null. Other unprintable characters in a
  * value are stored unchanged and escaped on output.
  */
-export function explainInvalidAttribute(name: string, value: string | null): string | null {
-  if (!NAME.test(name) || name.length > MAX_NAME_LENGTH || isPrototypeKey(name)) {
+export function explainInvalidAttributeNameOrValue(
+  name: string,
+  value: string | null,
+): string | null {
+  if (!NAME.test(name) || name.length > MAX_NAME_LENGTH || isObjectPrototypeProperty(name)) {
     return `An attribute name must have 1 to ${MAX_NAME_LENGTH} characters, without spaces or ` +
       "control characters, and must not be a reserved name such as __proto__";
   }

@@ -7,7 +7,7 @@ import {
   resourceHierarchyByName,
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
-import type { SettingWriter } from "./setting_kind.ts";
+import type { RuntimeSettingUpdater } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 type BanName = Pick<ResourceBan, "resource" | "id" | "storedAs">;
@@ -58,7 +58,7 @@ function currentName(stored: BanName, config: ClusterConfig): BanName {
 }
 
 /** Writes a ban, or lifts it if `scope` is null. */
-export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
+export const setBan: RuntimeSettingUpdater<[name: BanName, scope: BanScope | null]> = (
   settings,
   name,
   scope,

@@ -13,7 +13,7 @@ import {
   type RuntimeSettingsByKey,
 } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
+import { RUNTIME_SETTING_KINDS, RUNTIME_SETTING_WILDCARD } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
 export type LeaseExemptResources = "all" | readonly ResourceId[];
@@ -25,7 +25,7 @@ export function leaseExemptionOf(
   const names = RUNTIME_SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
     value.split(" ")
   );
-  return names.includes(SETTING_WILDCARD) ? "all" : names as ResourceId[];
+  return names.includes(RUNTIME_SETTING_WILDCARD) ? "all" : names as ResourceId[];
 }
 
 /**
@@ -45,7 +45,7 @@ export function leaseExemptionChangeToken(
  * Replaces the list of resources that the node may keep running without a lease. An empty list
  * removes the setting.
  */
-export function writeLeaseExemption(
+export function withLeaseExemptResources(
   settings: RuntimeSettingsByKey,
   node: NodeName,
   exemption: LeaseExemptResources,
@@ -56,7 +56,7 @@ export function writeLeaseExemption(
       (all, { names }) => RUNTIME_SETTING_KINDS.exemption.write(all, names, null, by, 0),
       settings,
     );
-  return (exemption === "all" ? [SETTING_WILDCARD] : splitIntoValues(exemption)).reduce(
+  return (exemption === "all" ? [RUNTIME_SETTING_WILDCARD] : splitIntoValues(exemption)).reduce(
     (all, value, index) =>
       RUNTIME_SETTING_KINDS.exemption.write(all, [node, String(index)], value, by, 0),
     cleared,
@@ -67,13 +67,13 @@ export function writeLeaseExemption(
  * Stores in the runtime settings which resources this node may keep running without a lease,
  * together with the node's current generation.
  */
-export const publishLeaseExemption = (
+export const withLeaseExemptionAndGeneration = (
   settings: RuntimeSettingsByKey,
   { node, generation }: NodeGeneration,
   exemption: LeaseExemptResources,
 ): RuntimeSettingsByKey =>
   RUNTIME_SETTING_KINDS.exemptionAuthor.change(
-    writeLeaseExemption(settings, node, exemption, node),
+    withLeaseExemptResources(settings, node, exemption, node),
     [node],
     generation,
     node,

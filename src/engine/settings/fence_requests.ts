@@ -8,7 +8,7 @@ import type { NodeGeneration } from "../wire/mod.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** Whether the daemon process that accepted a fence request is still running. */
-export type GenerationLivenessPredicate = (asker: NodeGeneration) => boolean;
+export type DaemonStillRunningPredicate = (asker: NodeGeneration) => boolean;
 
 export interface FenceRequest {
   readonly node: NodeName;
@@ -23,7 +23,7 @@ export interface PendingFenceRequest extends FenceRequest {
   readonly requestedAt: number;
 }
 
-export const requestFence = (
+export const addFenceRequestToSettings = (
   settings: RuntimeSettingsByKey,
   { node, action }: FenceRequest,
   by: NodeGeneration,
@@ -54,7 +54,7 @@ export const recordFenceConfirmation = (
 
 export const fenceRequestsIn = (
   settings: RuntimeSettingsByKey,
-  isGenerationAlive: GenerationLivenessPredicate,
+  isGenerationAlive: DaemonStillRunningPredicate,
 ): readonly PendingFenceRequest[] =>
   RUNTIME_SETTING_KINDS.fence.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))
@@ -66,7 +66,7 @@ export const fenceRequestsIn = (
 
 export const fenceConfirmationsIn = (
   settings: RuntimeSettingsByKey,
-  isGenerationAlive: GenerationLivenessPredicate,
+  isGenerationAlive: DaemonStillRunningPredicate,
 ): readonly NodeGeneration[] =>
   RUNTIME_SETTING_KINDS.confirmed.entriesIn(settings)
     .filter(({ value: [, generation], stamp }) => isGenerationAlive({ node: stamp.by, generation }))

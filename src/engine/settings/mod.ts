@@ -7,8 +7,8 @@
  * files read and write one family of settings each.
  */
 export {
-  clusterPropertiesIn,
-  explainInvalidAttribute,
+  clusterPropertiesInRuntimeSettings,
+  explainInvalidAttributeNameOrValue,
   nodeAttributesOrUtilizationOf,
   setClusterProperty,
   setNodeAttributeOrUtilization,
@@ -23,17 +23,17 @@ export {
   currentLeaseExemptionOf,
   leaseExemptionChangeToken,
   leaseExemptionOf,
-  publishLeaseExemption,
-  writeLeaseExemption,
+  withLeaseExemptionAndGeneration,
+  withLeaseExemptResources,
 } from "./exemptions.ts";
 export {
+  addFenceRequestToSettings,
   clearFenceConfirmation,
   clearFenceRequest,
+  type DaemonStillRunningPredicate,
   fenceConfirmationsIn,
   fenceRequestsIn,
-  type GenerationLivenessPredicate,
   recordFenceConfirmation,
-  requestFence,
 } from "./fence_requests.ts";
 export {
   clearPendingMove,
@@ -42,15 +42,15 @@ export {
   nodeToRestartOn,
   pendingCleanupsForNode,
   pendingMoves,
-  requestCleanup,
-  requestMove,
   type RuntimeOverride,
   runtimeOverridesIn,
   setNodeStandby,
+  setPendingCleanup,
+  setPendingMove,
   setRuntimeOverride,
 } from "./overrides.ts";
-export { clearResourceSettings } from "./resource_settings.ts";
-export { describeSetting } from "./setting_kinds.ts";
+export { clearResourceRuntimeSettings } from "./resource_settings.ts";
+export { describeRuntimeSettingChange } from "./setting_kinds.ts";
 export {
   acknowledgeSplitBrains,
   recordSplitBrains,
@@ -59,7 +59,7 @@ export {
 } from "./split_brains.ts";
 export {
   maintenanceSettingKey,
-  removeExpiredSetting,
+  removeExpiredRuntimeSetting,
   setSettingTimeLimit,
   standbySettingKey,
   type TimeLimitedSetting,

@@ -11,13 +11,13 @@ import {
   type SettingLogicalTimestamp,
   type UnitName,
 } from "../../model/mod.ts";
-import type { SettingWriter } from "./setting_kind.ts";
-import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD } from "./setting_kinds.ts";
+import type { RuntimeSettingUpdater } from "./setting_kind.ts";
+import { RUNTIME_SETTING_KINDS, RUNTIME_SETTING_WILDCARD } from "./setting_kinds.ts";
 
 export const isNodeInStandby = (settings: RuntimeSettingsByKey, node: NodeName): boolean =>
   RUNTIME_SETTING_KINDS.standby.valueIn(settings, node) === true;
 
-export const setNodeStandby: SettingWriter<[node: NodeName, on: boolean]> = (
+export const setNodeStandby: RuntimeSettingUpdater<[node: NodeName, on: boolean]> = (
   settings,
   node,
   on,
@@ -37,30 +37,30 @@ export const pendingMoves = (settings: RuntimeSettingsByKey): readonly PendingMo
     to: nodeIn(value),
   }));
 
-const nodeIn = (place: NodeName | typeof SETTING_WILDCARD | null): NodeName | null =>
-  place === SETTING_WILDCARD ? null : place;
+const nodeIn = (place: NodeName | typeof RUNTIME_SETTING_WILDCARD | null): NodeName | null =>
+  place === RUNTIME_SETTING_WILDCARD ? null : place;
 
-export const requestMove: SettingWriter<[unit: UnitName, to: NodeName | null]> = (
+export const setPendingMove: RuntimeSettingUpdater<[unit: UnitName, to: NodeName | null]> = (
   settings,
   unit,
   to,
   ...now
-) => RUNTIME_SETTING_KINDS.move.write(settings, [unit], to ?? SETTING_WILDCARD, ...now);
+) => RUNTIME_SETTING_KINDS.move.write(settings, [unit], to ?? RUNTIME_SETTING_WILDCARD, ...now);
 
-export const clearPendingMove: SettingWriter<[unit: UnitName]> = (settings, unit, ...now) =>
+export const clearPendingMove: RuntimeSettingUpdater<[unit: UnitName]> = (settings, unit, ...now) =>
   RUNTIME_SETTING_KINDS.move.write(settings, [unit], null, ...now);
 
 /** Requests a cleanup. Null stands for all resources or all nodes. */
-export const requestCleanup: SettingWriter<
+export const setPendingCleanup: RuntimeSettingUpdater<
   [resources: readonly ResourceId[] | null, node: NodeName | null]
 > = (settings, resources, node, ...now) =>
-  (resources ?? [SETTING_WILDCARD]).reduce(
+  (resources ?? [RUNTIME_SETTING_WILDCARD]).reduce(
     (all, resource) =>
       mergeRuntimeSettings(
         all,
         RUNTIME_SETTING_KINDS.cleanup.write(
           settings,
-          [resource, node ?? SETTING_WILDCARD],
+          [resource, node ?? RUNTIME_SETTING_WILDCARD],
           "asked",
           ...now,
         ),
@@ -87,11 +87,11 @@ export const pendingCleanupsForNode = (
 ): readonly PendingCleanup[] =>
   RUNTIME_SETTING_KINDS.cleanup.entriesIn(settings)
     .filter(({ key, names: [, on], stamp }) =>
-      (on === SETTING_WILDCARD || on === node) && (done[key] ?? -1) < stamp.counter
+      (on === RUNTIME_SETTING_WILDCARD || on === node) && (done[key] ?? -1) < stamp.counter
     )
     .map(({ key, names: [resource], stamp }) => ({
       key,
-      resource: resource === SETTING_WILDCARD ? null : resource,
+      resource: resource === RUNTIME_SETTING_WILDCARD ? null : resource,
       counter: stamp.counter,
     }));
 
@@ -111,7 +111,7 @@ export type RuntimeOverride =
  * new timestamp even if its value is unchanged. It thereby wins over any earlier command that has
  * not been replicated to this node yet.
  */
-export const setRuntimeOverride: SettingWriter<[wish: RuntimeOverride]> = (
+export const setRuntimeOverride: RuntimeSettingUpdater<[wish: RuntimeOverride]> = (
   settings,
   override,
   ...now

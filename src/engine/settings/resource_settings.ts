@@ -3,7 +3,7 @@
  * themselves.
  */
 import { hasDefaultBanId, withRuntimeSetting } from "../../model/mod.ts";
-import type { SettingWriter } from "./setting_kind.ts";
+import type { RuntimeSettingUpdater } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
@@ -12,7 +12,9 @@ import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
  * Promotion bans with a custom ID are kept. DRBD sets such a ban to keep an outdated replica from
  * being promoted. The ban is needed again if a configuration rollback restores the clone.
  */
-export const clearResourceSettings: SettingWriter<[matches: (name: string) => boolean]> = (
+export const clearResourceRuntimeSettings: RuntimeSettingUpdater<
+  [matches: (name: string) => boolean]
+> = (
   settings,
   matches,
   ...now

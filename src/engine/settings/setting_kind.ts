@@ -15,12 +15,12 @@ import {
  * A function that returns the runtime settings with one setting changed. `by` is the node that
  * accepted the administrator's command.
  */
-export type SettingWriter<Of extends readonly unknown[]> = (
+export type RuntimeSettingUpdater<Of extends readonly unknown[]> = (
   settings: RuntimeSettingsByKey,
   ...args: [...Of, by: NodeName, wallSeconds: number]
 ) => RuntimeSettingsByKey;
 
-export interface SettingCodec<Value> {
+export interface RuntimeSettingValueCodec<Value> {
   readonly write: (value: Value) => string;
   /**
    * Parses the stored text of a setting. Returns null if it cannot, for example because a newer hb
@@ -66,7 +66,7 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
    */
   constructor(
     form: string,
-    private readonly value: SettingCodec<Value>,
+    private readonly value: RuntimeSettingValueCodec<Value>,
     private readonly describeChange: (text: string | null, ...names: Names) => string | null,
   ) {
     const [prefix = "", ...names] = form.split("/");
@@ -121,7 +121,7 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
   }
 
   /** Writes the setting. A null value removes it. */
-  readonly write: SettingWriter<[names: Names, value: Value | null]> = (
+  readonly write: RuntimeSettingUpdater<[names: Names, value: Value | null]> = (
     settings,
     names,
     value,
@@ -134,7 +134,7 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
   };
 
   /** Like `write`, but returns the settings untouched if the value is unchanged. */
-  readonly change: SettingWriter<[names: Names, value: Value | null]> = (
+  readonly change: RuntimeSettingUpdater<[names: Names, value: Value | null]> = (
     settings,
     names,
     ...args

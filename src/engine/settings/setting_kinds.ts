@@ -21,30 +21,30 @@ import {
   type UnitName,
   type WallTime,
 } from "../../model/mod.ts";
-import { RuntimeSettingDefinition, type SettingCodec } from "./setting_kind.ts";
+import { RuntimeSettingDefinition, type RuntimeSettingValueCodec } from "./setting_kind.ts";
 
 /**
  * The wildcard. In a key it means all resources or nodes, and in a value it lets the planner choose
  * the node.
  */
-export const SETTING_WILDCARD = "*" as const;
-type Any = typeof SETTING_WILDCARD;
+export const RUNTIME_SETTING_WILDCARD = "*" as const;
+type Any = typeof RUNTIME_SETTING_WILDCARD;
 
-const TEXT: SettingCodec<string> = { write: (text) => text, read: (text) => text };
-const FLAG: SettingCodec<boolean> = {
+const TEXT: RuntimeSettingValueCodec<string> = { write: (text) => text, read: (text) => text };
+const FLAG: RuntimeSettingValueCodec<boolean> = {
   write: (on) => on ? "on" : "off",
   read: (text) => text === "on" ? true : text === "off" ? false : null,
 };
-const TARGET_NODE: SettingCodec<NodeName | Any> = {
+const TARGET_NODE: RuntimeSettingValueCodec<NodeName | Any> = {
   write: (node) => node,
   read: (text) => text as NodeName,
 };
-const oneOf = <Word extends string>(words: readonly Word[]): SettingCodec<Word> => ({
+const oneOf = <Word extends string>(words: readonly Word[]): RuntimeSettingValueCodec<Word> => ({
   write: (word) => word,
   read: (text) => words.find((word) => word === text) ?? null,
 });
 /** A generation number. Values outside the valid range are ignored. */
-const GENERATION_CODEC: SettingCodec<number> = {
+const GENERATION_CODEC: RuntimeSettingValueCodec<number> = {
   write: String,
   read: (text) => v.is(GENERATION_SCHEMA, Number(text)) ? Number(text) : null,
 };
@@ -54,8 +54,8 @@ const GENERATION_CODEC: SettingCodec<number> = {
  * identifies the daemon that accepted the administrator's command; see `fence_requests.ts`.
  */
 const withRequester = <Value>(
-  first: SettingCodec<Value>,
-): SettingCodec<readonly [Value, number]> => ({
+  first: RuntimeSettingValueCodec<Value>,
+): RuntimeSettingValueCodec<readonly [Value, number]> => ({
   write: ([value, generation]) => `${first.write(value)} ${GENERATION_CODEC.write(generation)}`,
   read: (text) => {
     const [one = "", other = ""] = text.split(" ");
@@ -77,7 +77,7 @@ export type RuntimeSettingExpiry = "over" | {
   readonly of: number;
 };
 
-const LIFETIME: SettingCodec<RuntimeSettingExpiry> = {
+const LIFETIME: RuntimeSettingValueCodec<RuntimeSettingExpiry> = {
   write: (lifetime) =>
     lifetime === "over" ? lifetime : `${lifetime.until} ${lifetime.length} ${lifetime.of}`,
   read: (text) => {
@@ -94,7 +94,7 @@ const LIFETIME: SettingCodec<RuntimeSettingExpiry> = {
  * "ending" replaces "except". The two words have the same length, so the text cannot outgrow the
  * size limit of a setting.
  */
-const BAN: SettingCodec<BanScope> = {
+const BAN: RuntimeSettingValueCodec<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>
     [
       !promoted ? "any" : legacyRole ? "master" : "promoted",
@@ -126,7 +126,7 @@ export interface SplitBrainRecord {
   readonly nodes: readonly NodeName[];
 }
 
-const SPLIT_BRAIN: SettingCodec<SplitBrainRecord> = {
+const SPLIT_BRAIN: RuntimeSettingValueCodec<SplitBrainRecord> = {
   write: ({ began, duration, count, nodes }) => [began, duration, count, ...nodes].join(" "),
   read: (text) => {
     if (!/^(\d{1,15} ){3}\S/.test(text)) return null;
@@ -156,7 +156,7 @@ export const RUNTIME_SETTING_KINDS = {
     (text, unit) =>
       text === null
         ? null
-        : `move ${unit} ${text === SETTING_WILDCARD ? "elsewhere" : `to ${text}`}`,
+        : `move ${unit} ${text === RUNTIME_SETTING_WILDCARD ? "elsewhere" : `to ${text}`}`,
   ),
   ban: new RuntimeSettingDefinition<[string, string], BanScope>(
     "ban/RESOURCE/ID",
@@ -171,8 +171,8 @@ export const RUNTIME_SETTING_KINDS = {
     "cleanup/RESOURCE/NODE",
     TEXT,
     (_text, resource, node) => {
-      const what = resource === SETTING_WILDCARD ? "everything" : resource;
-      return `cleanup of ${what} on ${node === SETTING_WILDCARD ? "every node" : node}`;
+      const what = resource === RUNTIME_SETTING_WILDCARD ? "everything" : resource;
+      return `cleanup of ${what} on ${node === RUNTIME_SETTING_WILDCARD ? "every node" : node}`;
     },
   ),
   target: new RuntimeSettingDefinition<[string], "started" | "stopped">(
@@ -240,7 +240,9 @@ export const RUNTIME_SETTING_KINDS = {
     SPLIT_BRAIN,
     (text, unit) =>
       text === null
-        ? `split brain of ${unit === SETTING_WILDCARD ? "further resources" : unit} is acknowledged`
+        ? `split brain of ${
+          unit === RUNTIME_SETTING_WILDCARD ? "further resources" : unit
+        } is acknowledged`
         : null,
   ),
   /**
@@ -284,7 +286,7 @@ export const RUNTIME_SETTING_KINDS = {
 };
 
 /** Describes a changed setting for the log. Null for internal settings. */
-export function describeSetting(key: string, text: string | null): string | null {
+export function describeRuntimeSettingChange(key: string, text: string | null): string | null {
   for (const kind of Object.values(RUNTIME_SETTING_KINDS)) {
     const description = kind.describe(key, text);
     if (description !== undefined) return description;

@@ -4,9 +4,17 @@
  * The records are stored as runtime settings, which every node saves and forwards, even if it runs
  * an older hb. A record therefore survives restarts and changes of the DC.
  */
-import { type Millis, type RuntimeSettingsByKey, settingsSizeError } from "../../model/mod.ts";
-import type { SettingWriter } from "./setting_kind.ts";
-import { RUNTIME_SETTING_KINDS, SETTING_WILDCARD, type SplitBrainRecord } from "./setting_kinds.ts";
+import {
+  errorIfRuntimeSettingsTooLarge,
+  type Millis,
+  type RuntimeSettingsByKey,
+} from "../../model/mod.ts";
+import type { RuntimeSettingUpdater } from "./setting_kind.ts";
+import {
+  RUNTIME_SETTING_KINDS,
+  RUNTIME_SETTING_WILDCARD,
+  type SplitBrainRecord,
+} from "./setting_kinds.ts";
 
 export interface UnitSplitBrainRecord extends SplitBrainRecord {
   /**
@@ -37,18 +45,18 @@ export const unacknowledgedSplitBrainsIn = (
 ): readonly UnitSplitBrainRecord[] =>
   RUNTIME_SETTING_KINDS.splitBrain.entriesIn(settings)
     .map(({ names: [unit], value }) => ({
-      unit: unit === SETTING_WILDCARD ? null : unit,
+      unit: unit === RUNTIME_SETTING_WILDCARD ? null : unit,
       ...value,
     }));
 
 /** Adds split brains to the runtime settings, or updates those that are already recorded. */
-export const recordSplitBrains: SettingWriter<
+export const recordSplitBrains: RuntimeSettingUpdater<
   [incidents: ReadonlyMap<string, Omit<SplitBrainRecord, "count">>]
 > = (settings, incidents, ...now) => {
   const names = new Set(Object.keys(RUNTIME_SETTING_KINDS.splitBrain.valuesIn(settings)));
   const records = new Map<string, SplitBrainRecord>();
   for (const [unit, incident] of incidents) {
-    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : SETTING_WILDCARD;
+    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : RUNTIME_SETTING_WILDCARD;
     names.add(name);
     const last = RUNTIME_SETTING_KINDS.splitBrain.valueIn(settings, name);
     const isNew = last === null || incident.began > last.began + last.duration + CLOCK_TOLERANCE;
@@ -63,11 +71,11 @@ export const recordSplitBrains: SettingWriter<
     (all, [name, record]) => RUNTIME_SETTING_KINDS.splitBrain.change(all, [name], record, ...now),
     settings,
   );
-  return settingsSizeError(written) === null ? written : settings;
+  return errorIfRuntimeSettingsTooLarge(written) === null ? written : settings;
 };
 
 /** Removes the record of one unit, or all records if `unit` is null. */
-export const acknowledgeSplitBrains: SettingWriter<[unit: string | null]> = (
+export const acknowledgeSplitBrains: RuntimeSettingUpdater<[unit: string | null]> = (
   settings,
   unit,
   ...now

@@ -10,7 +10,7 @@ import {
   type WallTime,
   withRuntimeSetting,
 } from "../../model/mod.ts";
-import type { SettingWriter } from "./setting_kind.ts";
+import type { RuntimeSettingUpdater } from "./setting_kind.ts";
 import { RUNTIME_SETTING_KINDS } from "./setting_kinds.ts";
 
 /** A runtime setting (standby, maintenance or ban) that is in effect and has a time limit. */
@@ -41,7 +41,7 @@ export const maintenanceSettingKey = (node: NodeName | null): string =>
 /**
  * Makes the runtime setting `key` expire after `length`. A null `length` removes its time limit.
  */
-export const setSettingTimeLimit: SettingWriter<[key: string, length: Millis | null]> = (
+export const setSettingTimeLimit: RuntimeSettingUpdater<[key: string, length: Millis | null]> = (
   settings,
   key,
   length,
@@ -88,7 +88,11 @@ export const timeLimitedSettingsIn = (
   );
 
 /** Removes a runtime setting whose time limit has passed, and marks the limit as expired. */
-export const removeExpiredSetting: SettingWriter<[key: string]> = (settings, key, ...now) =>
+export const removeExpiredRuntimeSetting: RuntimeSettingUpdater<[key: string]> = (
+  settings,
+  key,
+  ...now
+) =>
   RUNTIME_SETTING_KINDS.lifetime.write(
     withRuntimeSetting(settings, key, null, ...now),
     [key],

@@ -8,11 +8,11 @@ import {
   type SupportedProtocolLevels,
   WHOLE_NUMBER_SCHEMA,
 } from "../../model/mod.ts";
-import { ADVERTISED_RELEASE_SCHEMA, supportsProtocolLevel } from "./levels.ts";
+import { ADVERTISED_HB_VERSION_SCHEMA, supportsProtocolLevel } from "./levels.ts";
 import {
+  type DecodedPeerMessage,
   encodePhaseForWire,
-  type Heartbeat,
-  type Message,
+  type FullHeartbeatMessage,
   MESSAGE_SCHEMA,
   NODE_GENERATION_SCHEMA,
   type NodeGeneration,
@@ -21,7 +21,7 @@ import {
 } from "./message.ts";
 
 /** A message and its header. */
-export interface AddressedMessage<Kind extends WireMessage = Message> {
+export interface AddressedMessage<Kind extends WireMessage = DecodedPeerMessage> {
   /**
    * The node and generation that the message is for; all others ignore it. Null for a broadcast.
    */
@@ -63,7 +63,10 @@ const HEADER = v.object({
 const KINDS: ReadonlySet<string> = new Set(
   MESSAGE_SCHEMA.options.map(({ entries }) => entries.kind.literal),
 );
-const RELEASE_IN = v.object({ kind: v.literal("keepalive"), release: ADVERTISED_RELEASE_SCHEMA });
+const RELEASE_IN = v.object({
+  kind: v.literal("keepalive"),
+  release: ADVERTISED_HB_VERSION_SCHEMA,
+});
 
 const utf8 = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
@@ -76,7 +79,7 @@ export function encodeMessage(
   return utf8.encode.encode(JSON.stringify({ ...message, ...changed, level, to, at }));
 }
 
-const heartbeatOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
+const heartbeatOnWire = ({ phase, hears }: FullHeartbeatMessage, level: number) => ({
   phase: encodePhaseForWire(phase),
   ...level < 2 ? {} : { hears: hears.map(toCompactEcho) },
 });

@@ -28,7 +28,7 @@ import {
 } from "./secret_body.ts";
 import { RELAY_HEADER_LENGTH } from "./relayed.ts";
 
-export interface VerifiedEnvelope extends DatagramEnvelope {
+export interface AuthenticatedDatagramEnvelope extends DatagramEnvelope {
   /**
    * The first 32 bits of the datagram's signature. They tell apart two different datagrams that
    * have the same sequence number.
@@ -138,7 +138,7 @@ export function verifyAndParseDatagram(
   bytes: Uint8Array,
   cluster: string,
   keys: ClusterKeys,
-): Result<VerifiedEnvelope, DatagramRejectionReason> {
+): Result<AuthenticatedDatagramEnvelope, DatagramRejectionReason> {
   if (bytes.length > MAX_DATAGRAM_BYTES) return refuse("oversized");
   if (MAGIC.some((byte, index) => bytes[index] !== byte)) return refuse("foreignProtocol");
   const form = bytes[MAGIC.length];

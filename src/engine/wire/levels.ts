@@ -7,9 +7,9 @@
 import * as v from "valibot";
 import {
   CURRENT_FEATURE_SET_NUMBER,
+  HB_RELEASE_INFO_SCHEMA,
   type HbReleaseInfo,
   type NodeName,
-  RELEASE_SCHEMA,
   type SupportedProtocolLevels,
 } from "../../model/mod.ts";
 
@@ -31,8 +31,8 @@ export const PROTOCOL_LEVELS: SupportedProtocolLevels = {
 const DEFAULT_RELEASE: HbReleaseInfo = { version: null, lowest: 1, highest: 1 };
 
 /** The `release` field of a heartbeat. It has the same format in every protocol level. */
-export const ADVERTISED_RELEASE_SCHEMA = v.optional(
-  v.pipe(RELEASE_SCHEMA, v.check(({ lowest, highest }) => lowest <= highest)),
+export const ADVERTISED_HB_VERSION_SCHEMA = v.optional(
+  v.pipe(HB_RELEASE_INFO_SCHEMA, v.check(({ lowest, highest }) => lowest <= highest)),
   DEFAULT_RELEASE,
 );
 

@@ -11,15 +11,15 @@ import {
   FENCE_ORDER_SCHEMA,
   GENERATION_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_NAME_SCHEMA,
   LENGTH_LIMITED_TEXT_SCHEMA,
   MAX_EPOCH,
   MAX_RESOURCE_INSTANCES,
   MAX_TRANSIENT_ATTRIBUTES,
-  NAME_SCHEMA,
+  nameKeyedRecordSchema,
   NODE_REPORT_SCHEMA,
   type NodeName,
   PENDING_FENCING_SCHEMA,
-  recordByNameSchema,
   type ResourceId,
   SETTINGS_SCHEMA,
   type UnitName,
@@ -27,7 +27,7 @@ import {
   wholeNumberSchemaUpTo,
 } from "../../model/mod.ts";
 import { EVENT_CHUNK_SCHEMA, GET_EVENTS_SCHEMA } from "./event_transfer.ts";
-import { ADVERTISED_RELEASE_SCHEMA } from "./levels.ts";
+import { ADVERTISED_HB_VERSION_SCHEMA } from "./levels.ts";
 
 const node = brandedNameSchema<NodeName>();
 
@@ -123,7 +123,7 @@ const HEARTBEAT = v.object({
    * Otherwise null.
    */
   leads: v.nullable(v.object({ members: v.array(node), quorum: v.boolean() })),
-  configDigest: NAME_SCHEMA,
+  configDigest: LENGTH_LIMITED_NAME_SCHEMA,
   /** The version number of the sender's latest report. */
   report: WHOLE_NUMBER_SCHEMA,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
@@ -149,7 +149,7 @@ const HEARTBEAT = v.object({
    * The fingerprints of the keys that the sender accepts, with its signing key first. Null if its
    * version does not send them.
    */
-  keys: v.optional(v.nullable(v.array(NAME_SCHEMA)), null),
+  keys: v.optional(v.nullable(v.array(LENGTH_LIMITED_NAME_SCHEMA)), null),
   /** Peers whose heartbeats reach the sender but whose reports do not. Absent if there are none. */
   missingReports: v.optional(v.array(node)),
   /**
@@ -165,10 +165,10 @@ const HEARTBEAT = v.object({
    */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb version and protocol levels. */
-  release: ADVERTISED_RELEASE_SCHEMA,
+  release: ADVERTISED_HB_VERSION_SCHEMA,
 });
-export interface Heartbeat extends Infer<typeof HEARTBEAT> {}
-export type DcPartitionStatus = NonNullable<Heartbeat["leads"]>;
+export interface FullHeartbeatMessage extends Infer<typeof HEARTBEAT> {}
+export type DcPartitionStatus = NonNullable<FullHeartbeatMessage["leads"]>;
 
 /**
  * An abbreviated heartbeat. It refers to an earlier full heartbeat from the same daemon run, and
@@ -190,7 +190,7 @@ const SHORT_HEARTBEAT = v.object({
   listening: duration,
   lent: v.optional(v.nullable(duration), null),
 });
-export interface ShortHeartbeat extends Infer<typeof SHORT_HEARTBEAT> {}
+export interface AbbreviatedHeartbeatMessage extends Infer<typeof SHORT_HEARTBEAT> {}
 
 const BLOCKED = v.object({
   unit: brandedNameSchema<UnitName>(),
@@ -216,7 +216,7 @@ const REPORT = v.object({
      * The node attributes that changed since the earlier report that this delta is based on. Null
      * marks a deleted attribute.
      */
-    attributes: recordByNameSchema(v.nullable(LENGTH_LIMITED_TEXT_SCHEMA)),
+    attributes: nameKeyedRecordSchema(v.nullable(LENGTH_LIMITED_TEXT_SCHEMA)),
     /**
      * The fencing part of the report, or null if it has not changed since the report that this
      * delta is based on. It is long and seldom changes.
@@ -244,7 +244,7 @@ const ORDER = v.object({
    * Extra values for the OCF agent, which receives each as the variable `OCF_RESKEY_CRM_meta_NAME`.
    * Usually there are none. For a clone notification, they list all affected resources and nodes.
    */
-  meta: recordByNameSchema(v.pipe(v.string(), v.maxLength(MAX_RESOURCE_INSTANCES * 100))),
+  meta: nameKeyedRecordSchema(v.pipe(v.string(), v.maxLength(MAX_RESOURCE_INSTANCES * 100))),
 });
 export interface DispatchedAction extends Infer<typeof ORDER> {}
 
@@ -273,7 +273,7 @@ export interface FenceRequestMessage extends Infer<typeof FENCE> {}
 const ATTRIBUTE_WRITE = v.object({
   /** Increases with each write within one generation of the sender. */
   serial: WHOLE_NUMBER_SCHEMA,
-  name: NAME_SCHEMA,
+  name: LENGTH_LIMITED_NAME_SCHEMA,
   /** Null deletes the attribute. */
   value: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The attribute's new dampening delay in milliseconds. Absent if unchanged. */
@@ -314,10 +314,10 @@ const WANT = v.object({
    * The highest sequence number that the requester has received from each addressed node. That node
    * can then tell whether its full report is already in transit. Older hb versions omit this field.
    */
-  received: v.optional(recordByNameSchema(WHOLE_NUMBER_SCHEMA)),
+  received: v.optional(nameKeyedRecordSchema(WHOLE_NUMBER_SCHEMA)),
 });
 
-export interface ResendRequest extends Infer<typeof WANT> {}
+export interface PeerRetransmitRequest extends Infer<typeof WANT> {}
 
 /** The schema of all message kinds. `tests/golden/schema` holds a snapshot of it. */
 export const MESSAGE_SCHEMA = v.variant("kind", [
@@ -333,4 +333,4 @@ export const MESSAGE_SCHEMA = v.variant("kind", [
 ]);
 export type WireMessage = Infer<typeof MESSAGE_SCHEMA>;
 /** A message as the engine sees it, with short heartbeats already expanded. */
-export type Message = Exclude<WireMessage, ShortHeartbeat>;
+export type DecodedPeerMessage = Exclude<WireMessage, AbbreviatedHeartbeatMessage>;

@@ -25,10 +25,14 @@ import {
   encodeMessage,
   type MessageDecodeError,
 } from "./addressed_message.ts";
-import { expandShortHeartbeat, type FullHeartbeat, toShortHeartbeat } from "./short_heartbeat.ts";
+import {
+  expandShortHeartbeat,
+  type ShortHeartbeatBaseline,
+  toShortHeartbeat,
+} from "./short_heartbeat.ts";
 import { isEventHistoryMessageKind } from "./event_transfer.ts";
 import { ProtocolLevelNegotiation } from "./levels.ts";
-import type { Message } from "./message.ts";
+import type { DecodedPeerMessage } from "./message.ts";
 import { unwrapRelayedDatagram } from "./relayed.ts";
 import { RetransmitBuffer } from "./retransmit_buffer.ts";
 import { ReplayWindow } from "./replay_window.ts";
@@ -54,7 +58,7 @@ export interface ReceivedDatagram {
    * - It is a fragment, and the message is still incomplete.
    * - The message is addressed to another generation.
    */
-  readonly message: Message | null;
+  readonly message: DecodedPeerMessage | null;
   /** False for a duplicate of a datagram that already arrived over another path. */
   readonly first: boolean;
   /**
@@ -99,7 +103,7 @@ interface VerifiedSender {
    * The peer's latest unabbreviated heartbeat, which is needed to expand its abbreviated ones. Null
    * if none has arrived yet.
    */
-  whole: FullHeartbeat | null;
+  whole: ShortHeartbeatBaseline | null;
 }
 
 /**
@@ -127,12 +131,16 @@ export class MessageCodec {
    * heartbeats.
    */
   #candidate:
-    | { readonly from: NodeName; readonly generation: number; readonly whole: FullHeartbeat }
+    | {
+      readonly from: NodeName;
+      readonly generation: number;
+      readonly whole: ShortHeartbeatBaseline;
+    }
     | null = null;
   readonly #common: ProtocolLevelNegotiation;
   #retransmitBuffer = new RetransmitBuffer();
   /** The last full heartbeat that this generation sent, or null. */
-  #lastFullHeartbeat: FullHeartbeat | null = null;
+  #lastFullHeartbeat: ShortHeartbeatBaseline | null = null;
   #wasShortHeartbeat = false;
 
   constructor(

@@ -3,15 +3,19 @@
  * counters.
  */
 import type { Millis } from "../../model/mod.ts";
-import type { Heartbeat, Message, ShortHeartbeat } from "./message.ts";
+import type {
+  AbbreviatedHeartbeatMessage,
+  DecodedPeerMessage,
+  FullHeartbeatMessage,
+} from "./message.ts";
 
 /** A heartbeat that was sent in full, to which short heartbeats can refer. */
-export interface FullHeartbeat {
+export interface ShortHeartbeatBaseline {
   /** The sequence number of the first datagram that carried the full heartbeat. */
   readonly seq: number;
   /** The sender's timestamp. */
   readonly at: Millis;
-  readonly keepalive: Heartbeat;
+  readonly keepalive: FullHeartbeatMessage;
 }
 
 /**
@@ -27,10 +31,10 @@ const FULL_HEARTBEAT_INTERVAL: Millis = 5000;
  * due.
  */
 export function toShortHeartbeat(
-  message: Message,
+  message: DecodedPeerMessage,
   at: Millis,
-  full: FullHeartbeat | null,
-): ShortHeartbeat | null {
+  full: ShortHeartbeatBaseline | null,
+): AbbreviatedHeartbeatMessage | null {
   const isUnchanged = message.kind === "keepalive" && full !== null &&
     at < full.at + FULL_HEARTBEAT_INTERVAL &&
     equalsIgnoringHeartbeatCounters(message, full.keepalive);
@@ -50,9 +54,9 @@ export function toShortHeartbeat(
  * peers as the full heartbeat.
  */
 export function expandShortHeartbeat(
-  { hears, listening, lent }: ShortHeartbeat,
-  full: FullHeartbeat,
-): Heartbeat | null {
+  { hears, listening, lent }: AbbreviatedHeartbeatMessage,
+  full: ShortHeartbeatBaseline,
+): FullHeartbeatMessage | null {
   const { keepalive } = full;
   if (hears.length !== keepalive.hears.length) return null;
   const echoes = keepalive.hears.map((each, at) => ({ ...each, seq: hears[at] ?? each.seq }));

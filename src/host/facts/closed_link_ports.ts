@@ -1,7 +1,7 @@
 /** Finds the heartbeat ports that firewalld blocks, for `hb check` and the daemon's start. */
 import {
-  buildFirewallCmdInvocation,
-  firewallPortOptions,
+  buildFirewallCmdArgv,
+  firewallCmdPortArguments,
   firewallRuleSetsBlockingPort,
   heartbeatFirewallPorts,
   type HostFacts,
@@ -10,7 +10,7 @@ import type { ClusterConfig, NodeName } from "../../model/mod.ts";
 import { type FirewalldHostIo, readFirewalldRules } from "./firewalld.ts";
 
 /** Returns a warning for each closed port, with the index of its link. */
-export async function closedLinkPorts(
+export async function warnOfFirewalledHeartbeatPorts(
   config: ClusterConfig,
   node: NodeName,
   host: FirewalldHostIo & { readonly hostFacts: (keysFile: string) => HostFacts },
@@ -24,7 +24,7 @@ export async function closedLinkPorts(
     if (closed.length === 0) return [];
     const when = closed.includes("runtime") ? "" : " after the next reload or reboot";
     const commands = closed.map((scope) =>
-      buildFirewallCmdInvocation(scope, ...firewallPortOptions("add", needed))
+      buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", needed))
     );
     return {
       link: needed.link,

@@ -1,9 +1,9 @@
 /** Runs firewall-cmd and reads firewalld's zones. */
 import {
-  buildFirewallCmdInvocation,
+  buildFirewallCmdArgv,
   type FirewalldRules,
+  type FirewalldRuleSetName,
   type FirewallProtocol,
-  type FirewallRuleSet,
   type FirewallZone,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -24,10 +24,10 @@ const OUTPUT_BYTES = 512 * 1024;
  */
 export async function runFirewallCmd(
   host: FirewalldHostIo,
-  scope: FirewallRuleSet,
+  scope: FirewalldRuleSetName,
   ...options: readonly string[]
 ): Promise<Result<string, string>> {
-  const argv = buildFirewallCmdInvocation(scope, ...options);
+  const argv = buildFirewallCmdArgv(scope, ...options);
   const { status, output } = await host.runTool(["timeout", "25", ...argv], OUTPUT_BYTES);
   if (status === 0) return ok(output);
   return refuse(`${argv.join(" ")}: ${status === 124 ? "timed out" : output}`);

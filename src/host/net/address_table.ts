@@ -3,7 +3,7 @@ import type { FfiByteBuffer } from "../system/libc.ts";
 import type { InterfaceAddress } from "./interface_messages.ts";
 import type { IpAddress } from "../../base/mod.ts";
 
-export class AddressTable {
+export class InterfaceIpAddressTable {
   readonly ipv4: InterfaceAddress[] = [];
   readonly ipv6: InterfaceAddress<FfiByteBuffer>[] = [];
   readonly #byKey = new Map<string, InterfaceAddress<IpAddress>>();

@@ -19,9 +19,9 @@ export async function acceptsTcpConnection(
 }
 
 /** Fetches a URL from another node as text, without a proxy. */
-export async function fetchText(url: string, limit: Millis): Promise<Result<string, string>> {
-  const { createHttpClient } = await import("./proxy.ts");
-  const client = createHttpClient({});
+export async function fetchUrlAsText(url: string, limit: Millis): Promise<Result<string, string>> {
+  const { createHttpClientIgnoringProxyEnv } = await import("./proxy.ts");
+  const client = createHttpClientIgnoringProxyEnv({});
   try {
     const signal = AbortSignal.timeout(limit);
     const response = await fetch(url, { signal, redirect: "error", client });

@@ -10,7 +10,7 @@ import { ok, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
 import type { FfiByteBuffer, SystemError } from "../system/libc.ts";
-import { AddressTable } from "./address_table.ts";
+import { InterfaceIpAddressTable } from "./address_table.ts";
 import {
   decodeAddressMessage,
   decodeInterfaceMessage,
@@ -53,7 +53,7 @@ export class InterfaceCache {
   #expiresAt = 0;
   #links: readonly NetworkInterface[] | null = null;
   /** The addresses of each interface, by its index. */
-  readonly #addresses = new Map<number, AddressTable>();
+  readonly #addresses = new Map<number, InterfaceIpAddressTable>();
   #snapshot: NetworkInterfaces | null = null;
 
   /**
@@ -123,7 +123,7 @@ export class InterfaceCache {
     const entry = decodeAddressMessage(message);
     if (entry === null) return;
     const { index, key, address } = entry;
-    const known = this.#addresses.get(index) ?? new AddressTable();
+    const known = this.#addresses.get(index) ?? new InterfaceIpAddressTable();
     this.#addresses.set(index, known);
     known.set(key, message.type === RTM_NEWADDR ? address : null);
   }

@@ -16,7 +16,7 @@ import {
   SOCK_RAW,
   SOL_SOCKET,
   type SystemError,
-  systemErrorOf,
+  systemErrorFromErrno,
 } from "../system/libc.ts";
 import { openSocket, sendSocketDatagram } from "./socket.ts";
 
@@ -240,7 +240,7 @@ function receiveAnswer(socket: number, maxMessages: number): Result<Answer, Syst
       if (type === NLMSG_DONE) return ok({ messages, isTorn });
       if (type === NLMSG_ERROR) {
         const errno = -body.getInt32(0, true);
-        return errno === 0 ? ok({ messages, isTorn }) : refuse(systemErrorOf(errno));
+        return errno === 0 ? ok({ messages, isTorn }) : refuse(systemErrorFromErrno(errno));
       }
       messages.push({ type, body });
     }

@@ -16,7 +16,7 @@ const VARIABLES: readonly string[] = ["http_proxy", "https_proxy", "all_proxy", 
  * Creates an HTTP client that uses no proxy unless `options` names one. Deno has no option for
  * that, so the proxy variables are hidden meanwhile.
  */
-export function createHttpClient(options: ClientOptions): Deno.HttpClient {
+export function createHttpClientIgnoringProxyEnv(options: ClientOptions): Deno.HttpClient {
   const hidden = Object.entries(Deno.env.toObject()).filter(([name]) => VARIABLES.includes(name));
   for (const [name] of hidden) Deno.env.delete(name);
   try {

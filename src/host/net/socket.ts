@@ -67,7 +67,7 @@ export function readSocketOption(fd: number, name: number, length: number): Data
  * Lists this process's sockets with their local addresses (struct sockaddr), because Deno does not
  * expose descriptors.
  */
-export function listOwnSockets(): readonly {
+export function listSocketsOfThisProcess(): readonly {
   readonly fd: number;
   readonly address: FfiByteBuffer;
 }[] {

@@ -29,7 +29,7 @@ export const BPF_JUMP_IF_EQUAL = 0x15;
 const RETURN = 0x06;
 
 /** SKF_NET_OFF, which makes an offset relative to the IP header instead of the socket's payload. */
-export const BPF_IP_HEADER_OFFSET = 0x1_0000_0000 - 0x10_0000;
+export const BPF_SKF_NET_OFF = 0x1_0000_0000 - 0x10_0000;
 
 /** The return instructions that accept and drop a packet. */
 export const BPF_ACCEPT_PACKET: BpfInstruction = [RETURN, 0, 0, 0xffffffff];

@@ -28,7 +28,7 @@ import {
   O_CLOEXEC,
   O_WRONLY,
   type SystemError,
-  systemErrorOf,
+  systemErrorFromErrno,
 } from "../system/libc.ts";
 import {
   resetChildPriority,
@@ -123,7 +123,7 @@ function spawn(start: ShellSpawnOptions, gate: number): Result<SpawnedChild, Sys
   libc().posix_spawn_file_actions_destroy(actions);
   if (errno !== 0) {
     reaper.stopIfIdle();
-    return refuse(systemErrorOf(errno));
+    return refuse(systemErrorFromErrno(errno));
   }
   const id = new DataView(pid.buffer).getInt32(0, true);
   // Read the child's start time before lowering its priority. The read blocks until the child has

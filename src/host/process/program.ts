@@ -1,7 +1,7 @@
 /**
  * Runs a program with a timeout, captures its output, and kills its descendants if it times out.
  */
-import type { AgentInvocation, RawAgentRunResult } from "../../engine/executor/mod.ts";
+import type { RawAgentRunResult, ResourceAgentCommandAndEnv } from "../../engine/executor/mod.ts";
 import { instantAfter, type Millis, redactSecretsInText } from "../../model/mod.ts";
 import { DEFAULT_OUTPUT_TAIL_BYTES, ProgramInputPipe, ProgramOutputFile } from "./stdio.ts";
 import { SHELL_PATH, type ShellSpawnOptions, type SpawnedChild, startChild } from "./child.ts";
@@ -16,7 +16,7 @@ import {
 import { diagnoseExecFailure, isFile } from "./exec_problem.ts";
 import { awaitWithTimeout } from "../system/time_limit.ts";
 
-export interface ProcessOptions {
+export interface RunProgramOptions {
   readonly timeout: Millis;
   /** Called when the process has been spawned. */
   readonly spawned?: (child: SpawnedChild) => void;
@@ -65,8 +65,8 @@ export async function retryTransientSpawn(
  * timeout, its process group and the descendants that left the group are killed.
  */
 export async function runProgram(
-  invocation: AgentInvocation,
-  options: ProcessOptions,
+  invocation: ResourceAgentCommandAndEnv,
+  options: RunProgramOptions,
 ): Promise<RawAgentRunResult> {
   const output = new ProgramOutputFile();
   const trimming = setInterval(() => output.trim(), TRIM_EVERY);
@@ -169,7 +169,7 @@ const isMaybeNotBegun = (status: number, output: string): boolean =>
  * in hb's wrapper shell, which saves one exec.
  */
 function scriptOf(
-  { programs, args }: AgentInvocation,
+  { programs, args }: ResourceAgentCommandAndEnv,
 ): Pick<ShellSpawnOptions, "script" | "operands"> {
   const [option, script, ...operands] = args;
   return programs[0] === SHELL_PATH && option === "-c" && script !== undefined
@@ -178,8 +178,8 @@ function scriptOf(
 }
 
 function startOf(
-  invocation: AgentInvocation,
-  { keep = "all" }: ProcessOptions,
+  invocation: ResourceAgentCommandAndEnv,
+  { keep = "all" }: RunProgramOptions,
   mark: string,
   output: string,
   input = "/dev/null",
@@ -195,8 +195,8 @@ function startOf(
 
 async function ending(
   child: SpawnedChild,
-  invocation: AgentInvocation,
-  { timeout, signal, keptBytes = DEFAULT_OUTPUT_TAIL_BYTES, secrets = [] }: ProcessOptions,
+  invocation: ResourceAgentCommandAndEnv,
+  { timeout, signal, keptBytes = DEFAULT_OUTPUT_TAIL_BYTES, secrets = [] }: RunProgramOptions,
   output: ProgramOutputFile,
 ): Promise<RawAgentRunResult> {
   const start = bootNow();
@@ -226,7 +226,7 @@ type NotSpawned = RawAgentRunResult & { readonly kind: "notSpawned" };
 /** Returns why the program was never executed, or null if it ran and `status` is its own. */
 async function whyNotBegun(
   status: number,
-  { programs, env }: AgentInvocation,
+  { programs, env }: ResourceAgentCommandAndEnv,
   output: string,
 ): Promise<NotSpawned | null> {
   if (status !== NOT_BEGUN && !isMaybeNotBegun(status, output)) return null;
@@ -248,7 +248,7 @@ async function whyNotBegun(
   };
 }
 
-function whyNowhere(programs: AgentInvocation["programs"]): string {
+function whyNowhere(programs: ResourceAgentCommandAndEnv["programs"]): string {
   const [first] = programs;
   if (programs.length === 1) return `${first} does not exist; install it`;
   const folders = programs.map((program) => program.slice(0, program.lastIndexOf("/")));

@@ -8,7 +8,7 @@ export interface ShellScriptResult {
 }
 
 /** Standard input: a text, or the running executable. */
-export type ShellScriptInput = string | { readonly executable: true };
+export type ShellScriptStdin = string | { readonly executable: true };
 
 export interface RootShell {
   /**
@@ -16,7 +16,7 @@ export interface RootShell {
    * in `input`. The script can compare `$input_bytes` with what it has read, to detect truncated
    * input.
    */
-  readonly run: (script: string, input?: ShellScriptInput) => Promise<ShellScriptResult>;
+  readonly run: (script: string, input?: ShellScriptStdin) => Promise<ShellScriptResult>;
   readonly close: () => Promise<void>;
 }
 
@@ -79,7 +79,7 @@ export async function openRootShell(
     return root;
   }
   const { sudo, password } = root.value;
-  const run = async (script: string, input: ShellScriptInput = ""): Promise<ShellScriptResult> => {
+  const run = async (script: string, input: ShellScriptStdin = ""): Promise<ShellScriptResult> => {
     const bytes = typeof input === "string" ? encode(input) : await Deno.readFile(Deno.execPath());
     const text = `${PREAMBLE}input_bytes=${bytes.length}; ${script}`;
     const command = `${sudo} sh -c ${quoteShellArgument(text)}`;

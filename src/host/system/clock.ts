@@ -1,5 +1,5 @@
 /** The system clocks. The engine never reads them; it receives the time with each input. */
-import { type Instant, instant, type Millis, type WallTime } from "../../model/mod.ts";
+import { asInstant, type Instant, type Millis, type WallTime } from "../../model/mod.ts";
 import { libc } from "./libc.ts";
 
 /**
@@ -12,7 +12,7 @@ const CLOCK_MONOTONIC = 1;
 const timespec = new BigInt64Array(2);
 
 /** Milliseconds since this host booted, with a fraction. */
-export const bootNow = (): Instant => instant(readClock(CLOCK_BOOTTIME));
+export const bootNow = (): Instant => asInstant(readClock(CLOCK_BOOTTIME));
 
 /** Reads CLOCK_MONOTONIC, the clock that systemd uses for its timestamps. */
 export const monotonicNow = (): Millis => readClock(CLOCK_MONOTONIC);

@@ -190,11 +190,13 @@ export function libc(): ReturnType<typeof open> {
  */
 export function lastSystemError(): SystemError {
   const location = libc().__errno_location();
-  return systemErrorOf(location === null ? 0 : new Deno.UnsafePointerView(location).getInt32());
+  return systemErrorFromErrno(
+    location === null ? 0 : new Deno.UnsafePointerView(location).getInt32(),
+  );
 }
 
 /** Describes an errno from another source, such as a netlink response. */
-export function systemErrorOf(errno: number): SystemError {
+export function systemErrorFromErrno(errno: number): SystemError {
   const name = getOwnProperty<ErrnoName>(NAMES, String(errno)) ?? `errno ${errno}`;
   const words = libc().strerror(errno);
   const text = words === null ? "error" : new Deno.UnsafePointerView(words).getCString();

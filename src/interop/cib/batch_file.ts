@@ -50,13 +50,13 @@ export interface ExportedCibDigests {
  * the original configuration. `source` is the digest of the embedded cluster.toml, and `written` is
  * the XML.
  */
-export interface PcsBatchFileBaseline {
+export interface PcsBatchFileAsFirstWritten {
   readonly base: string;
   readonly source: string;
   readonly written: string;
 }
 
-export interface PcsXmlBatchFile<Stamp = PcsBatchFileBaseline | ExportedCibDigests> {
+export interface PcsXmlBatchFile<Stamp = PcsBatchFileAsFirstWritten | ExportedCibDigests> {
   readonly stamp: Stamp;
   readonly xml: string;
   readonly source: string;

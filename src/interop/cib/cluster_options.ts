@@ -1,6 +1,9 @@
 /** Reads the cluster properties (`crm_config`). Names and defaults follow Pacemaker 2.1. */
 import { INFINITY, parsePacemakerBoolean, parsesAsBooleanTrue } from "../../model/mod.ts";
-import { type ClusterOptions, nodeHealthColorScoresFor } from "../../engine/scheduler/mod.ts";
+import {
+  nodeHealthColorScoresFor,
+  type SchedulerClusterProperties,
+} from "../../engine/scheduler/mod.ts";
 import { elementAtPath, type XmlElement } from "./element.ts";
 import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import type { CibReadContext } from "./reading.ts";
@@ -22,7 +25,7 @@ export function schedulerOptionsFromCibProperties(
   cib: XmlElement,
   properties: NvPairs,
   unfencing: boolean,
-): ClusterOptions {
+): SchedulerClusterProperties {
   const flag = (name: string, byDefault: boolean): boolean =>
     parsePacemakerBoolean(properties.get(name)) ?? byDefault;
   const fencingEnabled = flag("stonith-enabled", true);
@@ -62,7 +65,7 @@ function readNoQuorumPolicy(
   cib: XmlElement,
   value: string | undefined,
   fencingEnabled: boolean,
-): ClusterOptions["noQuorumPolicy"] {
+): SchedulerClusterProperties["noQuorumPolicy"] {
   const policy = readCibEnumValue(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
   if (policy !== "suicide") return policy;
   const once = parsesAsBooleanTrue(cib.attributes["no-quorum-panic"]) ||
@@ -70,7 +73,7 @@ function readNoQuorumPolicy(
   return fencingEnabled && once ? "fence" : "stop";
 }
 
-function readNodeHealth(properties: NvPairs): ClusterOptions["nodeHealth"] {
+function readNodeHealth(properties: NvPairs): SchedulerClusterProperties["nodeHealth"] {
   const score = (name: string, byDefault: number): number => {
     const value = properties.get(name);
     return value === undefined ? byDefault : readCibScore(value);

@@ -10,7 +10,7 @@ export {
 } from "../../base/xml/mod.ts";
 
 /** Returns the root element, or an error message with line and column. Text nodes are ignored. */
-export function parseXml(xml: string): Result<XmlElement, string> {
+export function parseCibXml(xml: string): Result<XmlElement, string> {
   const root = parse(xml);
   return root.ok ? root : refuse(`Cannot read the CIB: ${root.problem}`);
 }

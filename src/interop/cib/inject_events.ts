@@ -7,7 +7,7 @@ import type {
   SchedulerInput,
   SchedulerPrimitiveInput,
   SchedulerResourceInput,
-  SimulatedEvent,
+  SimulatedNodeOrFailureEvent,
 } from "../../engine/scheduler/mod.ts";
 import {
   childElementsNamed,
@@ -24,11 +24,15 @@ import { readCibInteger } from "./value.ts";
  */
 export const injectSimulatedEvents = (
   cib: XmlElement,
-  changes: readonly SimulatedEvent[],
+  changes: readonly SimulatedNodeOrFailureEvent[],
   known: SchedulerInput,
 ): XmlElement => changes.reduce((before, change) => injectEvent(before, change, known), cib);
 
-function injectEvent(cib: XmlElement, change: SimulatedEvent, known: SchedulerInput): XmlElement {
+function injectEvent(
+  cib: XmlElement,
+  change: SimulatedNodeOrFailureEvent,
+  known: SchedulerInput,
+): XmlElement {
   const id = known.nodes.find(({ name }) => name === change.node)?.id ?? change.node;
   const there = childElementsNamed(firstChildElementNamed(cib, "status"), "node_state").find((
     { attributes },
@@ -56,7 +60,7 @@ const MEMBER = { crmd: "online", join: "member", expected: "member" };
  */
 function withFailure(
   state: XmlElement,
-  { resource, node }: SimulatedEvent & { readonly kind: "failed" },
+  { resource, node }: SimulatedNodeOrFailureEvent & { readonly kind: "failed" },
   known: SchedulerInput,
 ): XmlElement {
   const promoted = known.facts.some((fact) =>

@@ -69,10 +69,10 @@ function mondayOfWeek(year: number, week: number): number {
 
 const PARTS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"] as const;
 
-export type DurationParts = Readonly<Partial<Record<typeof PARTS[number], number>>>;
+export type IsoDurationComponents = Readonly<Partial<Record<typeof PARTS[number], number>>>;
 
 /** Adds a duration to `start` (seconds since 1970) with calendar arithmetic. */
-export function addDuration(start: number, parts: DurationParts): number {
+export function addIsoDurationToUnixSeconds(start: number, parts: IsoDurationComponents): number {
   const date = new Date(start * 1000);
   const day = date.getUTCDate();
   date.setUTCDate(1);
@@ -86,7 +86,7 @@ export function addDuration(start: number, parts: DurationParts): number {
 /** Reads the attributes of a `<duration>` element, such as `years` and `hours`. */
 export function parseCibDurationAttributes(
   attributes: Readonly<Record<string, string>>,
-): DurationParts {
+): IsoDurationComponents {
   const parts: Partial<Record<typeof PARTS[number], number>> = {};
   for (const part of PARTS) {
     const number = Number.parseInt(attributes[part] ?? "", 10);
@@ -106,5 +106,5 @@ export function parseIsoDuration(text: string): Millis | null {
     const number = found[index + 1];
     if (number !== undefined) parts[part] = Number(number);
   }
-  return addDuration(0, parts) * 1000;
+  return addIsoDurationToUnixSeconds(0, parts) * 1000;
 }

@@ -19,7 +19,7 @@ export {
   childElementsNamed,
   descendantsOf,
   firstChildElementNamed,
-  parseXml,
+  parseCibXml,
   type XmlElement,
   type XmlPosition,
 } from "./element.ts";
@@ -45,7 +45,7 @@ export {
   formatPcsXmlBatchFile,
   parsePcsBatchFile,
   type PcsBatchFile,
-  type PcsBatchFileBaseline,
+  type PcsBatchFileAsFirstWritten,
   pcsBatchTextDigest,
   type PcsXmlBatchFile,
 } from "./batch_file.ts";

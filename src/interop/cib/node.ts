@@ -1,6 +1,6 @@
 /** Reads the configuration and the `node_state` of each node. */
 import { compareNames, parsesAsBooleanTrue } from "../../model/mod.ts";
-import type { ClusterOptions, SchedulerNodeInput } from "../../engine/scheduler/mod.ts";
+import type { SchedulerClusterProperties, SchedulerNodeInput } from "../../engine/scheduler/mod.ts";
 import {
   childElementsNamed,
   elementAtPath,
@@ -39,7 +39,7 @@ export interface CibNode {
 export function readCibNodes(
   reading: CibReadContext,
   cib: XmlElement,
-  options: ClusterOptions,
+  options: SchedulerClusterProperties,
 ): readonly CibNode[] {
   const nodes: CibNode[] = [];
   for (const element of childElementsNamed(elementAtPath(cib, "configuration", "nodes"), "node")) {
@@ -61,14 +61,17 @@ export function readCibNodes(
   }
   nodes.sort((one, other) => compareNames(one.name, other.name));
   for (const state of childElementsNamed(firstChildElementNamed(cib, "status"), "node_state")) {
-    const node = findNodeForState(nodes, state);
+    const node = findCibNodeForStateElement(nodes, state);
     if (node !== null) readState(reading, state, node, cib, options);
   }
   return nodes;
 }
 
 /** Returns the node that a `node_state` describes, or null if it is no longer configured. */
-export function findNodeForState(nodes: readonly CibNode[], state: XmlElement): CibNode | null {
+export function findCibNodeForStateElement(
+  nodes: readonly CibNode[],
+  state: XmlElement,
+): CibNode | null {
   const { id, uname } = state.attributes;
   if (id === undefined || uname === undefined) return null;
   return nodes.find((node) => node.id.toLowerCase() === id.toLowerCase()) ??
@@ -81,7 +84,7 @@ function readNode(
   id: string,
   name: string,
   cib: XmlElement,
-  options: ClusterOptions,
+  options: SchedulerClusterProperties,
 ): CibNode {
   const { type, score } = element.attributes;
   const ping = !["member", "normal", undefined].includes(type?.toLowerCase());
@@ -115,7 +118,7 @@ function readNode(
 export const readUtilization = (pairs: NvPairs): ReadonlyMap<string, number> =>
   new Map([...pairs].map(([name, value]) => [name, readCibInteger(value) ?? 0]));
 
-function nameSite(attributes: NvPairs, { clusterName }: ClusterOptions): void {
+function nameSite(attributes: NvPairs, { clusterName }: SchedulerClusterProperties): void {
   if (attributes.has("#site-name")) return;
   const site = attributes.get("site-name") ?? clusterName;
   if (site !== null) attributes.set("#site-name", site);
@@ -126,7 +129,7 @@ function readState(
   state: XmlElement,
   node: CibNode,
   cib: XmlElement,
-  options: ClusterOptions,
+  options: SchedulerClusterProperties,
 ): void {
   for (const transient of childElementsNamed(state, "transient_attributes").slice(0, 1)) {
     const spec = { sets: "instance_attributes", overwrite: true };
@@ -149,7 +152,11 @@ export function markUnclean(node: CibNode, because: string): void {
   node.unclean ??= because;
 }
 
-function determineOnlineStatus(state: XmlElement, node: CibNode, options: ClusterOptions): void {
+function determineOnlineStatus(
+  state: XmlElement,
+  node: CibNode,
+  options: SchedulerClusterProperties,
+): void {
   const shutdown = node.attributes.get("shutdown");
   node.shutdown = shutdown !== undefined && shutdown !== "0";
   node.expectedUp = !node.shutdown && is(state, "expected", "member");

@@ -2,7 +2,7 @@
  * Merges sets of name-value pairs (`instance_attributes`, `meta_attributes`, …) in order of
  * precedence.
  */
-import { evaluateRule, type RuleContext } from "../../engine/scheduler/mod.ts";
+import { evaluateRule, type RuleEvaluationContext } from "../../engine/scheduler/mod.ts";
 import { childElementsNamed, type XmlElement } from "./element.ts";
 import type { CibReadContext } from "./reading.ts";
 import { readCibRules } from "./rule_element.ts";
@@ -23,7 +23,7 @@ export interface NvSetSelector {
 }
 
 /** The node, resource and operation that the rules of a set are evaluated against. */
-export type NvSetRuleContext = Omit<RuleContext, "now">;
+export type NvSetRuleContext = Omit<RuleEvaluationContext, "now">;
 const NOTHING: NvSetRuleContext = { attributes: null };
 
 /**

@@ -5,7 +5,7 @@ import {
   type OperationOptions,
   parsePacemakerBoolean,
 } from "../../model/mod.ts";
-import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
+import { type AgentClassProviderType, compareVersions } from "../../engine/scheduler/mod.ts";
 import {
   childElementsNamed,
   elementAtPath,
@@ -62,7 +62,7 @@ export const operationsWithOnFailBlock = (
  */
 export function effectiveOperationSettings(
   reading: CibReadContext,
-  agent: AgentName,
+  agent: AgentClassProviderType,
   operation: CibOperation | null,
   name: string,
   interval: Millis,
@@ -81,7 +81,7 @@ export function effectiveOperationSettings(
 /** Converts an operation to the scheduler's input format. */
 export function toSchedulerOperationOptions(
   reading: CibReadContext,
-  agent: AgentName,
+  agent: AgentClassProviderType,
   operation: CibOperation,
 ): OperationOptions {
   const { name, interval, enabled, element } = operation;

@@ -1,6 +1,6 @@
 /** A parsed primitive, with the context needed to interpret its operation history. */
 import type {
-  AgentName,
+  AgentClassProviderType,
   NodeHealthColorScores,
   SchedulerPrimitiveInput,
 } from "../../engine/scheduler/mod.ts";
@@ -69,7 +69,7 @@ export function readOrphanPrimitive(
   return { element, input, ...none, meta, orphan: true };
 }
 
-export const readAgentClassProviderType = ({ attributes }: XmlElement): AgentName => ({
+export const readAgentClassProviderType = ({ attributes }: XmlElement): AgentClassProviderType => ({
   class: attributes["class"] ?? "",
   provider: attributes["provider"] ?? null,
   type: attributes["type"] ?? "",
@@ -94,5 +94,5 @@ export function effectiveResourceParams(
 
 export const META_ATTRIBUTES_SET_SELECTOR = { sets: "meta_attributes" };
 
-export const ruleContextForAgent = (agent: AgentName | null): NvSetRuleContext =>
+export const ruleContextForAgent = (agent: AgentClassProviderType | null): NvSetRuleContext =>
   agent === null ? { attributes: null } : { attributes: null, agent };

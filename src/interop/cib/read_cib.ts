@@ -5,7 +5,11 @@ import {
   parsesAsBooleanTrue,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
-import type { ClusterOptions, SchedulerInput, SimulatedEvent } from "../../engine/scheduler/mod.ts";
+import type {
+  SchedulerClusterProperties,
+  SchedulerInput,
+  SimulatedNodeOrFailureEvent,
+} from "../../engine/scheduler/mod.ts";
 import { readClusterProperties, schedulerOptionsFromCibProperties } from "./cluster_options.ts";
 import { readCibConstraints } from "./constraint/constraints.ts";
 import { ConstraintResourceIdResolver } from "./constraint/names.ts";
@@ -14,7 +18,7 @@ import {
   childElementsNamed,
   descendantsOf,
   firstChildElementNamed,
-  parseXml,
+  parseCibXml,
   type XmlElement,
 } from "./element.ts";
 import { OperationDigestComparer } from "./history/digest.ts";
@@ -38,7 +42,7 @@ export interface SchedulerInputFromCib extends SchedulerInput {
    * Returns the scheduler input after simulated changes. Each change must name an existing node or
    * resource.
    */
-  readonly supposing: (changes: readonly SimulatedEvent[]) => SchedulerInput;
+  readonly supposing: (changes: readonly SimulatedNodeOrFailureEvent[]) => SchedulerInput;
 }
 
 export interface ReadCibOptions {
@@ -52,7 +56,7 @@ export function readCib(
   xml: string,
   settings: ReadCibOptions = {},
 ): Result<SchedulerInputFromCib, readonly CibProblem[]> {
-  const root = parseXml(xml);
+  const root = parseCibXml(xml);
   if (!root.ok) return refuse([{ where: "the document", text: root.problem }]);
   if (root.value.name !== "cib") {
     const text = `Cannot read the CIB: the root element is <${root.value.name}>, not <cib>`;
@@ -175,7 +179,7 @@ function usesUnfencing(configuration: XmlElement): boolean {
 
 /** Returns a predicate that is true if this partition can fence the given node. */
 function fencer(
-  options: ClusterOptions,
+  options: SchedulerClusterProperties,
   { primitives }: CibResources,
   quorum: boolean,
 ): (node: CibNode) => boolean {

@@ -1,9 +1,9 @@
 /** Reads primitives, groups and clones, expanding templates and resolving defaults. */
 import { type ResourceMetaAttributes, supportsUniqueClones } from "../../model/mod.ts";
 import type {
-  AgentName,
-  ClusterOptions,
+  AgentClassProviderType,
   SchedulerCloneInput,
+  SchedulerClusterProperties,
   SchedulerGroupInput,
   SchedulerPrimitiveInput,
   SchedulerResourceInput,
@@ -37,10 +37,13 @@ export interface CibResources {
   /** The ids of the resources that use each template, by template id. */
   readonly derived: ReadonlyMap<string, readonly string[]>;
   /** Returns the default meta attributes for an agent, which orphaned resources need. */
-  readonly defaultsOf: (agent: AgentName) => ResourceMetaAttributes;
+  readonly defaultsOf: (agent: AgentClassProviderType) => ResourceMetaAttributes;
 }
 
-export function readCibResources(reading: CibReadContext, options: ClusterOptions): CibResources {
+export function readCibResources(
+  reading: CibReadContext,
+  options: SchedulerClusterProperties,
+): CibResources {
   const reader = new ResourceReader(reading, options);
   return {
     inputs: reader.readAll(),
@@ -63,7 +66,7 @@ class ResourceReader {
   readonly #resources: XmlElement | null;
   readonly #defaults: XmlElement | null;
 
-  constructor(readonly reading: CibReadContext, readonly options: ClusterOptions) {
+  constructor(readonly reading: CibReadContext, readonly options: SchedulerClusterProperties) {
     this.#resources = elementAtPath(reading.configuration, "resources");
     this.#defaults = elementAtPath(reading.configuration, "rsc_defaults");
   }
@@ -214,7 +217,7 @@ class ResourceReader {
     this.derived.set(template, [...ids, id]);
   }
 
-  metaDefaults(agent: AgentName): ResourceMetaAttributes {
+  metaDefaults(agent: AgentClassProviderType): ResourceMetaAttributes {
     const pairs = mergeNvSets(
       this.reading,
       this.#defaults,
@@ -232,7 +235,7 @@ class ResourceReader {
    */
   #resolvedMeta(
     element: XmlElement,
-    agent: AgentName,
+    agent: AgentClassProviderType,
     parents: readonly XmlElement[],
   ): ResourceMetaAttributes {
     const pairs = parents.length === 0
@@ -241,7 +244,11 @@ class ResourceReader {
     return readResourceMeta(pairs, this.options.nodeHealth);
   }
 
-  #pairsOf(element: XmlElement, agent: AgentName, parents: readonly XmlElement[]): NvPairs {
+  #pairsOf(
+    element: XmlElement,
+    agent: AgentClassProviderType,
+    parents: readonly XmlElement[],
+  ): NvPairs {
     const pairs = this.#explicitPairs(element, agent, parents);
     return mergeNvSets(
       this.reading,
@@ -254,7 +261,7 @@ class ResourceReader {
 
   #explicitPairs(
     element: XmlElement,
-    agent: AgentName,
+    agent: AgentClassProviderType,
     parents: readonly XmlElement[],
   ): NvPairs {
     const pairs: NvPairs = new Map();
@@ -287,6 +294,6 @@ function containerOf(
 /**
  * Groups and clones have no agent, so an `rsc_expression` matches them only if it has no criteria.
  */
-const NO_AGENT: AgentName = { class: "", provider: null, type: "" };
+const NO_AGENT: AgentClassProviderType = { class: "", provider: null, type: "" };
 
 const idOf = ({ attributes }: XmlElement): string => attributes["id"] ?? "";

@@ -1,7 +1,11 @@
 /** Parses `rule` elements. Source: Pacemaker Explained, "Rules". */
 import type { Rule } from "../../model/mod.ts";
 import { childElementsNamed, firstChildElementNamed, type XmlElement } from "./element.ts";
-import { addDuration, parseCibDurationAttributes, parseIsoDateTime } from "./iso_time.ts";
+import {
+  addIsoDurationToUnixSeconds,
+  parseCibDurationAttributes,
+  parseIsoDateTime,
+} from "./iso_time.ts";
 import type { CibReadContext } from "./reading.ts";
 import { readCibEnumValue, readCibInterval } from "./value.ts";
 
@@ -129,4 +133,4 @@ function readDateRule(reading: CibReadContext, part: XmlElement): Rule {
 const endOf = (start: number | null, duration: XmlElement | null): number | null =>
   start === null || duration === null
     ? null
-    : addDuration(start, parseCibDurationAttributes(duration.attributes));
+    : addIsoDurationToUnixSeconds(start, parseCibDurationAttributes(duration.attributes));

@@ -1,7 +1,7 @@
 /**
  * Parses the scalar values of a CIB as leniently as Pacemaker does. Source: Pacemaker Explained.
  */
-import type { Millis, Role, Score } from "../../model/mod.ts";
+import type { Millis, ResourceRole, Score } from "../../model/mod.ts";
 import {
   type NodeHealthColorScores,
   parseScoreText as readText,
@@ -59,7 +59,7 @@ export const readCibInterval = (text: string | undefined): Millis =>
 /**
  * Parses a role, including the deprecated names Master and Slave. Null if the text is not a role.
  */
-export function readCibRole(text: string | undefined): Role | null {
+export function readCibRole(text: string | undefined): ResourceRole | null {
   const word = readCibEnumValue(text, [...ROLES, "slave", "master"]);
   return word === "slave" ? "unpromoted" : word === "master" ? "promoted" : word;
 }

@@ -3,10 +3,10 @@
  * conversion.
  */
 import { generateKeysFileText, parseConfig } from "../../config/mod.ts";
-import { describeFenceConflict, fenceConflicts } from "../../model/mod.ts";
+import { describeWrongNodeFencingRisk, findWrongNodeFencingRisks } from "../../model/mod.ts";
 import {
+  type ConversionSupportFile,
   ConvertedConfigBuilder,
-  type ExtraConvertedFile,
   tomlCommentLines,
   wrapTomlComment,
 } from "./draft.ts";
@@ -15,20 +15,20 @@ import { convertHeartbeat } from "./heartbeat/heartbeat.ts";
 import { convertKeepalived } from "./keepalived/keepalived.ts";
 import { convertPacemaker } from "./pacemaker/pacemaker.ts";
 import type { PcsAgentsByName } from "./pcs/agents.ts";
-import { convertPcsScripts, isPcsListing, isPcsScript } from "./pcs/script.ts";
+import { convertPcsScripts, isPcsConfigOutput, isPcsScript } from "./pcs/script.ts";
 import {
   type StatementConversionDiagnostic,
   type StatementConversionOutcome,
   StatementConversionTracker,
 } from "./statement.ts";
-import type { ConversionTask, InputFile, LocalHostFacts } from "./task.ts";
+import type { ConfigConversionContext, ConverterHostFacts, ConverterInputFile } from "./task.ts";
 
-export interface ConversionResult {
+export interface ConfigConversionResult {
   /** The text of cluster.toml. Empty if no input file was recognized. */
   readonly config: string;
   /** The text of the keys file, with a new key for all nodes. */
   readonly keys: string;
-  readonly attachments: readonly ExtraConvertedFile[];
+  readonly attachments: readonly ConversionSupportFile[];
   /** Notes on how each statement of the input files was converted, in file and line order. */
   readonly remarks: readonly StatementConversionDiagnostic[];
   /** Messages about the problems that remain in the new configuration. */
@@ -51,11 +51,11 @@ export const convertibleFileNames = (names: readonly string[]): readonly string[
 
 /** @param host facts about the local host, or null if they are unavailable. */
 export function convertConfigFiles(
-  files: readonly InputFile[],
-  randomBytes: ConversionTask["randomBytes"],
-  host: LocalHostFacts | null,
+  files: readonly ConverterInputFile[],
+  randomBytes: ConfigConversionContext["randomBytes"],
+  host: ConverterHostFacts | null,
   agents: PcsAgentsByName = new Map(),
-): ConversionResult {
+): ConfigConversionResult {
   const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
   const scripts = files.filter(isPcsScript);
@@ -111,7 +111,7 @@ const NOTHING_TO_RUN =
 
 function inOrder(
   remarks: readonly StatementConversionDiagnostic[],
-  files: readonly InputFile[],
+  files: readonly ConverterInputFile[],
 ): readonly StatementConversionDiagnostic[] {
   const places = new Map(files.map(({ name }, index) => [name, index]));
   const place = ({ statement }: StatementConversionDiagnostic) => places.get(statement.file) ?? 0;
@@ -123,13 +123,13 @@ function inOrder(
 
 /** Returns an error message for each non-empty file that no converter recognized. */
 const unread = (
-  files: readonly InputFile[],
+  files: readonly ConverterInputFile[],
   account: StatementConversionTracker,
 ): readonly string[] => {
   const read = new Set(account.statements.map(({ file }) => file));
   return files.flatMap(({ name, text }) =>
     read.has(name) || !/^[ \t]*[^\s#]/m.test(text) ? [] : [
-      isPcsListing({ name, text })
+      isPcsConfigOutput({ name, text })
         ? `Cannot convert ${name}: hb cannot read the output of pcs config. On the old cluster, ` +
           "run pcs cluster cib cib.xml, then convert cib.xml"
         : `Cannot convert ${name}: unknown file type; hb convert recognizes files by name`,
@@ -140,7 +140,7 @@ const unread = (
 function problemsOf(text: string): readonly string[] {
   const { config, problems } = parseConfig(text, "cluster.toml");
   return config !== null
-    ? fenceConflicts(config.fencing).map(describeFenceConflict)
+    ? findWrongNodeFencingRisks(config.fencing).map(describeWrongNodeFencingRisk)
     : problems.flatMap(({ severity, line, message }) =>
       severity === "error" ? [`cluster.toml, line ${line}: ${message}`] : []
     );

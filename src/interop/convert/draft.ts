@@ -3,7 +3,7 @@
  * its origin.
  */
 import { formatTomlValue, parseIpNetwork, type TomlValue } from "../../config/mod.ts";
-import { escapeUnprintable, isPrototypeKey } from "../../base/mod.ts";
+import { escapeUnprintable, isObjectPrototypeProperty } from "../../base/mod.ts";
 import type { SourceStatement, StatementConversionTracker } from "./statement.ts";
 
 /**
@@ -61,7 +61,7 @@ const MAX_NAME = 58;
 const MAX_LINE_WIDTH = 100;
 
 /** An additional file that the converted cluster needs. */
-export interface ExtraConvertedFile {
+export interface ConversionSupportFile {
   /** The path at which the administrator installs it on each node. */
   readonly path: string;
   readonly text: string;
@@ -69,7 +69,7 @@ export interface ExtraConvertedFile {
 }
 
 export class ConvertedConfigBuilder {
-  readonly attachments: ExtraConvertedFile[] = [];
+  readonly attachments: ConversionSupportFile[] = [];
   readonly #tables: ConvertedTomlTableBuilder[] = [];
 
   constructor(readonly account: StatementConversionTracker) {}
@@ -99,7 +99,8 @@ export class ConvertedConfigBuilder {
     const taken = new Set(
       this.#tables.flatMap((table) => NAMED.has(table.header) ? table.get("name") ?? [] : []),
     );
-    const isFree = (name: string) => name !== "" && !taken.has(name) && !isPrototypeKey(name);
+    const isFree = (name: string) =>
+      name !== "" && !taken.has(name) && !isObjectPrototypeProperty(name);
     let name = plain;
     for (let number = 2; !isFree(name); number += 1) name = `${plain || "resource"}-${number}`;
     return name;

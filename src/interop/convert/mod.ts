@@ -17,9 +17,13 @@
  * administrators will edit it. It keeps only their own settings, in their order, and records the
  * source of each key.
  */
-export { type ConversionResult, convertConfigFiles, convertibleFileNames } from "./convert.ts";
+export {
+  type ConfigConversionResult,
+  convertConfigFiles,
+  convertibleFileNames,
+} from "./convert.ts";
 export type { StatementConversionDiagnostic } from "./statement.ts";
-export type { InputFile, LocalHostFacts } from "./task.ts";
+export type { ConverterHostFacts, ConverterInputFile } from "./task.ts";
 export type { CibChange, NameValuePairUpdates } from "./edit/cib_change.ts";
 export { applyCibChanges, cibChangesToConfigEdit } from "./edit/apply_changes.ts";
 export { applyPcsBatchFileEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
@@ -46,9 +50,9 @@ export { agentOfPcsCommand } from "./pcs/resources.ts";
 export { agentNamesInPcsScripts, summarizePcsCommand } from "./pcs/script.ts";
 export {
   parsePcsClusterSetup,
+  parsePcsNodeArguments,
   PCS_CLUSTER_SETUP_USAGE,
   type PcsNode,
-  readPcsNodes,
 } from "./pcs/setup.ts";
 export {
   applyPcsCommand,

@@ -7,11 +7,11 @@ export interface SettingOmissionReason {
   readonly text: string;
 }
 
-export const omittedAsUnnecessary = (text: string): SettingOmissionReason => ({
+export const unnecessarySettingReason = (text: string): SettingOmissionReason => ({
   fate: "needless",
   text,
 });
-export const omittedAsUnconverted = (text: string): SettingOmissionReason => ({
+export const unconvertedSettingReason = (text: string): SettingOmissionReason => ({
   fate: "left",
   text,
 });
@@ -25,11 +25,12 @@ export const omissionReasonsByKeyword = (
   ofLeft: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, SettingOmissionReason> =>
   new Map(
-    ([[ofNeedless, omittedAsUnnecessary], [ofLeft, omittedAsUnconverted]] as const).flatMap((
-      [texts, reason],
-    ) =>
-      Object.entries(texts).flatMap(([words, text]) =>
-        words.split(" ").map((word) => [word, reason(text)] as const)
-      )
+    ([[ofNeedless, unnecessarySettingReason], [ofLeft, unconvertedSettingReason]] as const).flatMap(
+      (
+        [texts, reason],
+      ) =>
+        Object.entries(texts).flatMap(([words, text]) =>
+          words.split(" ").map((word) => [word, reason(text)] as const)
+        ),
     ),
   );

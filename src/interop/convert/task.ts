@@ -3,15 +3,15 @@ import type { HostFacts } from "../../config/mod.ts";
 import type { ConvertedConfigBuilder } from "./draft.ts";
 import { baseNameOf, type StatementConversionTracker } from "./statement.ts";
 
-export interface InputFile {
+export interface ConverterInputFile {
   /** The file name as messages show it: `ha.cf`, or the path that was given. */
   readonly name: string;
   readonly text: string;
 }
 
-export interface ConversionTask {
+export interface ConfigConversionContext {
   /** All input files. Each converter selects the files of its own format. */
-  readonly files: readonly InputFile[];
+  readonly files: readonly ConverterInputFile[];
   readonly draft: ConvertedConfigBuilder;
   readonly account: StatementConversionTracker;
   /** A cryptographically secure source of random bytes for new keys. */
@@ -19,11 +19,13 @@ export interface ConversionTask {
 }
 
 /** Facts about the host that hb convert runs on. It may be one of the nodes. */
-export type LocalHostFacts = Pick<
+export type ConverterHostFacts = Pick<
   HostFacts,
   "hostname" | "interfaces" | "fileExists" | "commandPath"
 >;
 
 /** Finds an input file by its base name, such as `ha.cf`. */
-export const findInputFile = ({ files }: ConversionTask, name: string): InputFile | null =>
-  files.find((file) => baseNameOf(file.name) === name) ?? null;
+export const findConverterInputFile = (
+  { files }: ConfigConversionContext,
+  name: string,
+): ConverterInputFile | null => files.find((file) => baseNameOf(file.name) === name) ?? null;

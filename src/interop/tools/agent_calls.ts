@@ -8,7 +8,7 @@ export const AGENT_CALL_QUERY_STRING = "?agent";
  * The control socket path to which `hb tool` reports that an agent's tool call failed, so that the
  * daemon logs it.
  */
-export const TOOL_REFUSAL_CONTROL_PATH = "/tool/refused";
+export const FAILED_TOOL_CALL_URL_PATH = "/tool/refused";
 
 /**
  * Returns true if a tool call failed with an error message. "No such object" does not count,

@@ -5,7 +5,7 @@ import {
   findPcsAgent,
   throwPcsError,
 } from "../convert/mod.ts";
-import { requirePcsHostAccess } from "./pcs/host.ts";
+import { requirePcsToolDependencies } from "./pcs/host.ts";
 import type { ImitatedToolInvocation } from "./tool.ts";
 
 const FENCE = "stonith:";
@@ -33,7 +33,7 @@ export async function listOcfProviders(
   call: ImitatedToolInvocation,
   type?: string,
 ): Promise<readonly string[]> {
-  const names = (await requirePcsHostAccess(call).listAgents()).filter((name) =>
+  const names = (await requirePcsToolDependencies(call).listAgents()).filter((name) =>
     name.startsWith("ocf:") && typeOf(name) === (type ?? typeOf(name))
   );
   return sorted(names.map((name) => name.split(":")[1] ?? ""));
@@ -52,7 +52,7 @@ export async function listAgentTypes(
     : scope === "service"
     ? ["lsb", "systemd"]
     : [scope];
-  const names = (await requirePcsHostAccess(call).listAgents()).filter((name) =>
+  const names = (await requirePcsToolDependencies(call).listAgents()).filter((name) =>
     prefixes.some((prefix) => name.startsWith(`${prefix.replace(/:$/, "")}:`))
   );
   return names.length > 0
@@ -73,7 +73,7 @@ export async function listAgentsWithSummaries(
   filter: string,
   withSummary: boolean,
 ): Promise<readonly string[]> {
-  const host = requirePcsHostAccess(call);
+  const host = requirePcsToolDependencies(call);
   const names = sorted(await host.listAgents()).filter((name) =>
     (kind === "stonith" ? [kind] : AGENT_STANDARDS).includes(name.split(":")[0] ?? "") &&
     name.replace(FENCE, "").toLowerCase().includes(filter.toLowerCase())
@@ -94,7 +94,11 @@ export async function formatPcsAgentDescription(
   typed: string,
   full: boolean,
 ): Promise<readonly string[]> {
-  const agent = findPcsAgent(typed, await requirePcsHostAccess(call).findAgents([typed]), false);
+  const agent = findPcsAgent(
+    typed,
+    await requirePcsToolDependencies(call).findAgents([typed]),
+    false,
+  );
   if (!agent.metadata?.ok) {
     throwPcsError(
       `${agent.name} has no meta-data; hb describes only OCF agents and fence_* agents`,

@@ -2,12 +2,12 @@
 import { getOwnProperty } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   hasToolOption,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import {
   type ImitatedToolInvocation,
@@ -34,7 +34,7 @@ const SPELLINGS: ToolOptionAliases = {
   verbose: "V verbose",
 };
 
-export const attrdUpdaterTool = defineToolWithOptions(
+export const attrdUpdaterTool = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<number> => {
     const command = lastGivenOptionAmong(options, [
@@ -47,7 +47,7 @@ export const attrdUpdaterTool = defineToolWithOptions(
     // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does
     // nothing.
     if (command === "refresh") return ToolExitStatus.ok;
-    const name = toolOptionValue(options, "name");
+    const name = lastValueOfToolOption(options, "name");
     if (name === undefined) {
       return printErrorAndReturnExitStatus(
         call,
@@ -57,7 +57,7 @@ export const attrdUpdaterTool = defineToolWithOptions(
     }
     switch (command) {
       case "update":
-        return await write(name, toolOptionValue(options, "update") ?? "", options, call);
+        return await write(name, lastValueOfToolOption(options, "update") ?? "", options, call);
       case "delete":
         return await write(name, null, options, call);
       case "delay only":
@@ -89,7 +89,7 @@ async function write(
       scope: "reboot",
       ...delay,
     });
-  const node = toolOptionValue(options, "node") ?? call.environment("HB_NODE");
+  const node = lastValueOfToolOption(options, "node") ?? call.environment("HB_NODE");
   return node === undefined
     ? await withClusterStatus(call, ({ snapshot }) => ask(snapshot.node))
     : await ask(node);
@@ -103,7 +103,7 @@ async function delayOf(
   options: Options,
   call: ImitatedToolInvocation,
 ): Promise<{ readonly delay?: Millis }> {
-  const text = toolOptionValue(options, "delay");
+  const text = lastValueOfToolOption(options, "delay");
   if (text === undefined) return {};
   const delay = (await import("../cib/mod.ts")).parseCibDurationMillis(text);
   if (delay !== null && delay >= 0 && Number.isSafeInteger(delay)) return { delay };
@@ -119,7 +119,7 @@ const updateDelay = (
   call: ImitatedToolInvocation,
 ): Promise<number> =>
   withClusterStatus(call, ({ snapshot }) => {
-    const wanted = toolOptionValue(options, "node") ?? snapshot.node;
+    const wanted = lastValueOfToolOption(options, "node") ?? snapshot.node;
     const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
     const value = getOwnProperty(node?.attributes.transient ?? {}, name);
     if (value !== undefined) return write(name, value, options, call);
@@ -130,7 +130,7 @@ const updateDelay = (
 /** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
 function query(name: string, options: Options, call: ImitatedToolInvocation): Promise<number> {
   return withClusterStatus(call, ({ snapshot }) => {
-    const wanted = toolOptionValue(options, "node") ?? snapshot.node;
+    const wanted = lastValueOfToolOption(options, "node") ?? snapshot.node;
     const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
     if (set.length === 0) {
       const why = `Could not query value of ${name}: attribute does not exist`;

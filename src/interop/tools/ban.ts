@@ -7,7 +7,7 @@ import { ok } from "../../base/mod.ts";
 import { banAndMoveConstraintIds } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, UnitView } from "../../engine/node/mod.ts";
 import { chooseDefaultNodeToBan, forceFieldIfDaemonSupportsIt } from "../../views/status/mod.ts";
-import { hasToolOption, type Options, toolOptionValue } from "./options.ts";
+import { hasToolOption, lastValueOfToolOption, type Options } from "./options.ts";
 import {
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
@@ -24,7 +24,7 @@ export async function banResource(
   options: Options,
   call: ImitatedToolInvocation,
 ): Promise<number> {
-  const lifetime = toolOptionValue(options, "lifetime");
+  const lifetime = lastValueOfToolOption(options, "lifetime");
   const lasts = lifetime === undefined
     ? undefined
     : (await import("../cib/mod.ts")).readCibInterval(lifetime);
@@ -35,7 +35,7 @@ export async function banResource(
       `Invalid lifetime ${lifetime}: use ISO 8601, for example PT30M`,
     );
   }
-  const named = toolOptionValue(options, "node");
+  const named = lastValueOfToolOption(options, "node");
   const node = named === undefined ? chooseDefaultNodeToBan(unit, snapshot) : ok(named);
   if (!node.ok) return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, node.problem);
   const body = {
@@ -60,7 +60,10 @@ export function clearResourceBans(
   options: Options,
   call: ImitatedToolInvocation,
 ): Promise<ImitatedToolOutcome> {
-  const [node, promoted] = [toolOptionValue(options, "node"), hasToolOption(options, "promoted")];
+  const [node, promoted] = [
+    lastValueOfToolOption(options, "node"),
+    hasToolOption(options, "promoted"),
+  ];
   const lift = () =>
     sendToolControlRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
   // If a resource agent calls this tool, the tool runs inside the daemon, and `call.config` is

@@ -8,13 +8,13 @@ import { buildCibFromConfig, cibSectionOf } from "./cib_writer/write_cib.ts";
 import {
   hasToolOption,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   parseToolOptions,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
-import { configForDisplay } from "./shown_config.ts";
+import { redactConfigUnlessSecretsWanted } from "./shown_config.ts";
 import {
   failWithNoSuchObject,
   failWithUnsupportedFeature,
@@ -85,8 +85,8 @@ export async function runCibadmin(call: ImitatedToolInvocation): Promise<Imitate
 }
 
 async function query(options: Options, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
-  const section = toolOptionValue(options, "section") ?? "all";
-  const path = toolOptionValue(options, "xpath") ?? null;
+  const section = lastValueOfToolOption(options, "section") ?? "all";
+  const path = lastValueOfToolOption(options, "xpath") ?? null;
   const file = call.environment("CIB_file");
   if (file && path === null) {
     const { withParsedXml } = await import("./cib_changes/cib_file.ts");
@@ -100,7 +100,11 @@ async function query(options: Options, call: ImitatedToolInvocation): Promise<Im
     );
   }
   return await withActiveConfig(call, async (active) => {
-    const config = await configForDisplay(call, active, hasToolOption(options, "secrets"));
+    const config = await redactConfigUnlessSecretsWanted(
+      call,
+      active,
+      hasToolOption(options, "secrets"),
+    );
     if (path === null) {
       if (section !== "status") warnOfCibOmissions(config, call);
       return withClusterStatus(

@@ -5,10 +5,10 @@ import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import { heartbeatResourcePlacementsOf } from "./heartbeat.ts";
 import {
   hasToolOption,
+  lastValueOfToolOption,
   type Options,
   parseToolOptions,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import {
   type ImitatedToolInvocation,
@@ -107,7 +107,7 @@ const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
     }),
 };
 
-export async function clStatus(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
+export async function clStatusTool(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const [name, ...args] = call.args;
   if (name === undefined || name === "-h" || name === "--help") {
     call.print([
@@ -256,7 +256,7 @@ async function parameter(
   args: readonly string[],
 ): Promise<ImitatedToolOutcome> {
   const read = parseToolOptions(args, { ...SPELLINGS, "name=": "p" });
-  const name = read.ok ? toolOptionValue(read.value, "name") : undefined;
+  const name = read.ok ? lastValueOfToolOption(read.value, "name") : undefined;
   if (!read.ok || name === undefined) {
     return printErrorAndReturnExitStatus(call, Status.wrong, "parameter name required");
   }

@@ -11,7 +11,7 @@ import { crmMonTool } from "./crm_mon.ts";
 import type { CrmRaSubcommand } from "./crm_ra.ts";
 import { crmResourceTool } from "./crm_resource.ts";
 import { runCrmSimulateCommand } from "./crm_simulate.ts";
-import { configForDisplay } from "./shown_config.ts";
+import { redactConfigUnlessSecretsWanted } from "./shown_config.ts";
 import {
   failWithUnsupportedFeature,
   type ImitatedTool,
@@ -294,7 +294,11 @@ const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
             );
           }
           const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
-          const shown = await configForDisplay(call, config, words.includes("--show-secrets"));
+          const shown = await redactConfigUnlessSecretsWanted(
+            call,
+            config,
+            words.includes("--show-secrets"),
+          );
           const found = formatCrmConfigObjects(shown, snapshot)
             .filter(({ name }) => names.length === 0 || names.includes(name));
           const lost = names.find((name) => found.every((object) => object.name !== name));

@@ -8,13 +8,13 @@ import { formatScore, INFINITY, parsesAsBooleanTrue } from "../../model/mod.ts";
 import type { ResourceStatusOnNode } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   hasToolOption,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   parseToolOptions,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import { requestCibChanges } from "./request_changes.ts";
 import {
@@ -61,7 +61,7 @@ interface Target {
   readonly name: string;
 }
 
-export const runCrmAttribute = defineToolWithOptions(
+export const runCrmAttribute = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<ImitatedToolOutcome> => {
     const target = targetOf(options, call);
@@ -70,7 +70,7 @@ export const runCrmAttribute = defineToolWithOptions(
     }
     switch (lastGivenOptionAmong(options, ["update", "delete", "query"])) {
       case "update":
-        return await write(target, toolOptionValue(options, "update") ?? "", call);
+        return await write(target, lastValueOfToolOption(options, "update") ?? "", call);
       case "delete":
         return await write(target, null, call);
       case "query":
@@ -86,8 +86,8 @@ function targetOf(options: Options, { environment }: ImitatedToolInvocation): Ta
   if (promotion === null) {
     return "-p/--promotion must be called from an OCF resource agent or with a resource ID specified";
   }
-  const name = promotion ?? toolOptionValue(options, "name") ?? "";
-  const node = toolOptionValue(options, "node") ?? null;
+  const name = promotion ?? lastValueOfToolOption(options, "name") ?? "";
+  const node = lastValueOfToolOption(options, "node") ?? null;
   const utilization = hasToolOption(options, "utilization");
   const scope = scopeOf(options, node !== null || promotion !== undefined || utilization);
   return scope === null ? "Unknown lifetime or type" : { scope, utilization, node, name };
@@ -100,7 +100,7 @@ function targetOf(options: Options, { environment }: ImitatedToolInvocation): Ta
  */
 function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
   if (!hasToolOption(options, "promotion")) return undefined;
-  const resource = toolOptionValue(options, "promotion") ?? instance;
+  const resource = lastValueOfToolOption(options, "promotion") ?? instance;
   return resource ? `master-${resource}` : null;
 }
 
@@ -111,7 +111,8 @@ function promotionOf(options: Options, instance: string | undefined): string | n
  * cluster properties.
  */
 function scopeOf(options: Options, node: boolean): Scope | null {
-  const lifetime = toolOptionValue(options, "lifetime") ?? toolOptionValue(options, "type");
+  const lifetime = lastValueOfToolOption(options, "lifetime") ??
+    lastValueOfToolOption(options, "type");
   switch (lifetime) {
     case undefined:
       if (hasToolOption(options, "promotion")) return "status";
@@ -228,7 +229,7 @@ function query(
   call: ImitatedToolInvocation,
 ): number {
   const { scope, node, name } = target;
-  const fallback = toolOptionValue(options, "default");
+  const fallback = lastValueOfToolOption(options, "default");
   const values = valuesOf(target, document);
   if (values === null && fallback === undefined) {
     call.printError(`${call.name}: Could not map name=${node} to a UUID`);
@@ -275,7 +276,7 @@ const RESOURCE_SPELLINGS: ToolOptionAliases = { ...COMMON, "resource=": "r resou
 export async function runCrmMaster(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const read = parseToolOptions(call.args, RESOURCE_SPELLINGS);
   if (!read.ok) return printErrorAndReturnExitStatus(call, ToolExitStatus.error, read.problem);
-  const resource = toolOptionValue(read.value, "resource") ??
+  const resource = lastValueOfToolOption(read.value, "resource") ??
     call.environment("OCF_RESOURCE_INSTANCE");
   if (!resource) {
     return printErrorAndReturnExitStatus(call, ToolExitStatus.error, "No resource specified");
@@ -286,18 +287,19 @@ export async function runCrmMaster(call: ImitatedToolInvocation): Promise<Imitat
   });
 }
 
-export const runCrmStandby = defineToolWithOptions(
+export const runCrmStandby = defineOptionParsingTool(
   RESOURCE_SPELLINGS,
   async (options, call): Promise<number> => {
     const command = lastGivenOptionAmong(options, ["query", "update", "delete"]) ?? "query";
     return await withClusterStatus(call, async ({ snapshot }) => {
-      const node = toolOptionValue(options, "node") ?? snapshot.node;
+      const node = lastValueOfToolOption(options, "node") ?? snapshot.node;
       const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
       if (seen === undefined) {
         return printErrorAndReturnExitStatus(call, ToolExitStatus.noSuch, `Unknown node ${node}`);
       }
       if (command !== "query") {
-        const on = command === "update" && parsesAsBooleanTrue(toolOptionValue(options, "update"));
+        const on = command === "update" &&
+          parsesAsBooleanTrue(lastValueOfToolOption(options, "update"));
         if (on && scopeOf(options, true) === "status") {
           call.printError(
             `${call.name}: warning: --lifetime reboot is not supported, so ${node} stays in ` +
@@ -324,10 +326,10 @@ const FAILCOUNT_SPELLINGS: ToolOptionAliases = {
   "interval=": "I interval",
 };
 
-export const runCrmFailcount = defineToolWithOptions(
+export const runCrmFailcount = defineOptionParsingTool(
   FAILCOUNT_SPELLINGS,
   async (options, call): Promise<number> => {
-    const resource = toolOptionValue(options, "resource");
+    const resource = lastValueOfToolOption(options, "resource");
     if (resource === undefined) {
       return printErrorAndReturnExitStatus(
         call,
@@ -335,7 +337,7 @@ export const runCrmFailcount = defineToolWithOptions(
         "No resource name specified",
       );
     }
-    const node = toolOptionValue(options, "node");
+    const node = lastValueOfToolOption(options, "node");
     if (isClearRequest(options, call)) {
       return await withClusterStatus(
         call,
@@ -348,7 +350,7 @@ export const runCrmFailcount = defineToolWithOptions(
     }
     return await withClusterStatus(call, (document) => {
       const count = countFailures(resource, node, options, document);
-      const operation = toolOptionValue(options, "operation");
+      const operation = lastValueOfToolOption(options, "operation");
       const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
       const name = `fail-count-${resource}${suffix}`;
       call.print(
@@ -364,7 +366,7 @@ export const runCrmFailcount = defineToolWithOptions(
  * `--delete`, and any other value is ignored with a warning.
  */
 function isClearRequest(options: Options, call: ImitatedToolInvocation): boolean {
-  const value = toolOptionValue(options, "update");
+  const value = lastValueOfToolOption(options, "update");
   if (value !== undefined && value !== "0") {
     call.printError("warning: ignoring deprecated option '-v' with nonzero value");
   }
@@ -384,7 +386,7 @@ function countFailures(
   )
     .find(({ id }) => (id as string) === resource)?.on
     .find((place) => (place.node as string) === on);
-  const operation = toolOptionValue(options, "operation");
+  const operation = lastValueOfToolOption(options, "operation");
   const counted =
     here?.failures.filter(({ action, interval }) =>
       operation === undefined || (action === operation && interval === intervalOf(options))
@@ -398,7 +400,7 @@ function countFailures(
  */
 function intervalOf(options: Options): number {
   const [, number, unit = "s"] = /^\s*(\d+)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/
-    .exec(toolOptionValue(options, "interval") ?? "0") ?? [];
+    .exec(lastValueOfToolOption(options, "interval") ?? "0") ?? [];
   const factor = unit.startsWith("ms") ? 1 : unit.startsWith("m") ? 60_000 : 1000;
   return Number(number ?? 0) * (unit.startsWith("h") ? 3_600_000 : factor);
 }

@@ -11,11 +11,11 @@ import { formatCrmMonText } from "./mon/text.ts";
 import { buildCrmMonView, type CrmMonView, PACEMAKER_VERSION } from "./mon/view.ts";
 import { buildCrmMonXml } from "./mon/xml.ts";
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   hasToolOption,
+  lastValueOfToolOption,
   type Options,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import {
   failWithUnsupportedFeature,
@@ -57,7 +57,7 @@ const SPELLINGS: ToolOptionAliases = {
   "daemon=": "p pid-file E external-agent e external-recipient S snmp-traps T mail-to",
 };
 
-export const crmMonTool = defineToolWithOptions(
+export const crmMonTool = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<ImitatedToolOutcome> => {
     if (hasToolOption(options, "daemon")) {
@@ -69,7 +69,7 @@ export const crmMonTool = defineToolWithOptions(
         ToolExitStatus.usage,
       );
     }
-    if ((toolOptionValue(options, "file") ?? "-") !== "-") {
+    if ((lastValueOfToolOption(options, "file") ?? "-") !== "-") {
       const instead = "crm_mon --output-as=html > FILE, or the status page";
       return failWithUnsupportedFeature(
         call,
@@ -179,7 +179,7 @@ const FORMATS: Readonly<Record<string, Format>> = {
 function formatOf(options: Options): Format | null {
   if (hasToolOption(options, "as xml")) return "old xml";
   if (hasToolOption(options, "cgi")) return "cgi";
-  return getOwnProperty(FORMATS, toolOptionValue(options, "output as") ?? "text") ?? null;
+  return getOwnProperty(FORMATS, lastValueOfToolOption(options, "output as") ?? "text") ?? null;
 }
 
 /** Returns true if `hb status` has an equivalent for each of the given crm_mon options. */
@@ -205,8 +205,8 @@ function show(
   const byNode = hasToolOption(options, "by node");
   const view = (): CrmMonView =>
     buildCrmMonView(document, {
-      node: toolOptionValue(options, "node"),
-      resource: toolOptionValue(options, "resource"),
+      node: lastValueOfToolOption(options, "node"),
+      resource: lastValueOfToolOption(options, "resource"),
     });
   switch (format) {
     case "none":

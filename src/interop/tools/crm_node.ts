@@ -1,12 +1,12 @@
 /** crm_node: prints node names, node IDs, membership and quorum. */
 import type { TextLines } from "../../base/mod.ts";
-import { isPartitionMember, type StatusDocument } from "../../views/status/mod.ts";
+import { isInLocalClusterPartition, type StatusDocument } from "../../views/status/mod.ts";
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import { printErrorAndReturnExitStatus, ToolExitStatus, withClusterStatus } from "./tool.ts";
 
@@ -23,7 +23,7 @@ const SPELLINGS: ToolOptionAliases = {
 
 const COMMANDS = ["id", "list", "name", "partition", "quorum", "name of"] as const;
 
-export const crmNodeTool = defineToolWithOptions(
+export const crmNodeTool = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<number> => {
     const command = lastGivenOptionAmong(options, COMMANDS);
@@ -66,14 +66,14 @@ function answerOf(
     case "id":
       return String(nodes.findIndex(({ name }) => name === snapshot.node) + 1);
     case "name of":
-      return nodes[Number(toolOptionValue(options, "name of")) - 1]?.name ?? null;
+      return nodes[Number(lastValueOfToolOption(options, "name of")) - 1]?.name ?? null;
     case "quorum":
       return snapshot.quorum.held ? "1" : "0";
     case "partition":
-      return nodes.filter(isPartitionMember).map(({ name }) => `${name} `).join("");
+      return nodes.filter(isInLocalClusterPartition).map(({ name }) => `${name} `).join("");
     case "list":
       return nodes.map((node, index) =>
-        `${index + 1} ${node.name} ${isPartitionMember(node) ? "member" : "lost"}`
+        `${index + 1} ${node.name} ${isInLocalClusterPartition(node) ? "member" : "lost"}`
       );
   }
 }

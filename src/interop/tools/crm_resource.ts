@@ -18,12 +18,12 @@ import { formatCrmResourceList } from "./mon/text.ts";
 import { buildCrmMonView } from "./mon/view.ts";
 import { formatOperationLines } from "./operation_lines.ts";
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   hasToolOption,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import {
   capitalizeFirst,
@@ -32,7 +32,7 @@ import {
   utilizationAttributePairs,
 } from "./pacemaker_format.ts";
 import { requestCibChanges } from "./request_changes.ts";
-import { configForDisplay } from "./shown_config.ts";
+import { redactConfigUnlessSecretsWanted } from "./shown_config.ts";
 import {
   failWithUnsupportedFeature,
   type ImitatedToolInvocation,
@@ -115,7 +115,7 @@ const COMMANDS = [
   "restart",
 ] as const;
 
-export const crmResourceTool = defineToolWithOptions(
+export const crmResourceTool = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<ImitatedToolOutcome> => {
     const missing = lastGivenOptionAmong(options, Object.keys(ALTERNATIVES));
@@ -126,8 +126,8 @@ export const crmResourceTool = defineToolWithOptions(
         getOwnProperty(ALTERNATIVES, missing) ?? "hb help",
       );
     }
-    const resource = toolOptionValue(options, "resource") ?? null;
-    const node = toolOptionValue(options, "node") ?? null;
+    const resource = lastValueOfToolOption(options, "resource") ?? null;
+    const node = lastValueOfToolOption(options, "node") ?? null;
     const command = lastGivenOptionAmong(options, COMMANDS);
     switch (command) {
       case "set":
@@ -182,7 +182,11 @@ export const crmResourceTool = defineToolWithOptions(
         return await get(resource, options, call);
       case "xml":
         return await withActiveConfig(call, async (config) => {
-          const shown = await configForDisplay(call, config, hasToolOption(options, "secrets"));
+          const shown = await redactConfigUnlessSecretsWanted(
+            call,
+            config,
+            hasToolOption(options, "secrets"),
+          );
           const element = findResourceElement(resource ?? "", shown);
           if (element === null) return notFound(resource, call);
           call.print(["Resource XML:", ...printXml(element)]);
@@ -224,7 +228,7 @@ function runQuery(
       return ToolExitStatus.ok;
     case "operations":
     case "all operations": {
-      const node = toolOptionValue(options, "node") ?? null;
+      const node = lastValueOfToolOption(options, "node") ?? null;
       call.print(
         formatOperationLines(document, { resource, node, all: command === "all operations" }),
       );
@@ -255,8 +259,8 @@ async function set(
   options: Options,
   call: ImitatedToolInvocation,
 ): Promise<ImitatedToolOutcome> {
-  const name = toolOptionValue(options, command) ?? "";
-  const value = command === "set" ? toolOptionValue(options, "value") ?? null : null;
+  const name = lastValueOfToolOption(options, command) ?? "";
+  const value = command === "set" ? lastValueOfToolOption(options, "value") ?? null : null;
   if (command === "set" && value === null) {
     return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, "-p needs a value: -v VALUE");
   }
@@ -325,7 +329,7 @@ async function get(
   options: Options,
   call: ImitatedToolInvocation,
 ): Promise<ImitatedToolOutcome> {
-  const attribute = toolOptionValue(options, "get") ?? "";
+  const attribute = lastValueOfToolOption(options, "get") ?? "";
   return await withClusterStatus(call, (document) => {
     const found = find(name, document);
     if (found === null) return notFound(name, call);

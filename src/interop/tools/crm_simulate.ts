@@ -1,11 +1,11 @@
 /** crm_simulate and crm_verify, implemented by `hb simulate` and `hb check`. */
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   hasToolOption,
+  lastValueOfToolOption,
   type Options,
   parseToolOptions,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import {
   failWithUnsupportedFeature,
@@ -64,7 +64,7 @@ export function runCrmSimulateCommand(call: ImitatedToolInvocation): ImitatedToo
 
 const VERIFY: ToolOptionAliases = { ...SOURCE, "text=": "X xml-text", "save=": "S save-xml" };
 
-export const runCrmVerifyCommand = defineToolWithOptions(
+export const runCrmVerifyCommand = defineOptionParsingTool(
   VERIFY,
   (options, call): ImitatedToolOutcome => {
     if (hasToolOption(options, "text") || hasToolOption(options, "save")) {
@@ -87,7 +87,7 @@ export const runCrmVerifyCommand = defineToolWithOptions(
  * running cluster), or null if no option selects one.
  */
 function sourceOf(options: Options): readonly string[] | null {
-  const file = toolOptionValue(options, "file");
+  const file = lastValueOfToolOption(options, "file");
   if (file !== undefined) return isTomlFile(file) ? [file] : ["--cib", file];
   if (hasToolOption(options, "pipe")) return ["--cib", "-"];
   return hasToolOption(options, "live") ? ["running"] : null;

@@ -1,12 +1,12 @@
 /** crmadmin: prints the DC, lists the nodes, and checks that a node responds. */
-import { isPartitionMember } from "../../views/status/mod.ts";
+import { isInLocalClusterPartition } from "../../views/status/mod.ts";
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   hasToolOption,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import { retryUntilTimeout } from "./retry.ts";
 import {
@@ -33,7 +33,7 @@ const SPELLINGS: ToolOptionAliases = {
 
 const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as const;
 
-export const crmadmin = defineToolWithOptions(
+export const crmadmin = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<ImitatedToolOutcome> => {
     const command = lastGivenOptionAmong(options, COMMANDS);
@@ -81,7 +81,7 @@ export const crmadmin = defineToolWithOptions(
  * crashed node remains a member for deadtime.
  */
 function ping(options: Options, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
-  const name = toolOptionValue(options, "status") ?? "";
+  const name = lastValueOfToolOption(options, "status") ?? "";
   return retryUntilTimeout(options, call, async (elapsed) => {
     const status = await call.status();
     if (!status.ok) {
@@ -92,7 +92,7 @@ function ping(options: Options, call: ImitatedToolInvocation): Promise<ImitatedT
     if (node === undefined) {
       return printErrorAndReturnExitStatus(call, ToolExitStatus.noSuch, `Unknown node ${name}`);
     }
-    if (!isPartitionMember(node)) {
+    if (!isInLocalClusterPartition(node)) {
       return printErrorAndReturnExitStatus(
         call,
         ToolExitStatus.error,

@@ -45,11 +45,11 @@ export function heartbeatResourcePlacementsOf(
  * hb_standby: moves resources away from this node once. Unlike `hb standby`, it does not prevent
  * their return.
  */
-export const hbStandby = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
+export const hbStandbyTool = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
   handOver(call, (holder, self) => holder === self, () => []);
 
 /** hb_takeover: moves resources from the other node to this one. */
-export const hbTakeover = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
+export const hbTakeoverTool = (call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> =>
   handOver(call, (holder, self) => holder !== self, (self) => [self]);
 
 async function handOver(

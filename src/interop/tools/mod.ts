@@ -15,13 +15,13 @@
 export {
   AGENT_CALL_QUERY_STRING,
   didToolCallFailWithMessage,
-  TOOL_REFUSAL_CONTROL_PATH,
+  FAILED_TOOL_CALL_URL_PATH,
 } from "./agent_calls.ts";
-export type { ClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
-export { IMITATED_TOOL_NAMES, runImitatedTool, TOOL_NAMES_FOR_AGENTS } from "./run_tool.ts";
+export type { PcsClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
+export { IMITATED_TOOL_NAMES, runImitatedTool, TOOL_NAMES_ON_AGENT_PATH } from "./run_tool.ts";
 export type {
   ConfigEditToApply,
   HbCommandsToRun,
+  ImitatedToolDependencies,
   ImitatedToolOutcome,
-  ToolDependencies,
 } from "./tool.ts";

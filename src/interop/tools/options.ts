@@ -45,7 +45,7 @@ export function parseToolOptions(
 }
 
 /** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
-export const defineToolWithOptions = <End extends ImitatedToolOutcome>(
+export const defineOptionParsingTool = <End extends ImitatedToolOutcome>(
   spellings: ToolOptionAliases,
   run: (options: Options, call: ImitatedToolInvocation) => End | Promise<End>,
   usageStatus: number = ToolExitStatus.usage,
@@ -53,7 +53,7 @@ export const defineToolWithOptions = <End extends ImitatedToolOutcome>(
 async (call: ImitatedToolInvocation): Promise<End | number> => {
   const read = parseToolOptions(call.args, spellings);
   if (!read.ok) return printErrorAndReturnExitStatus(call, usageStatus, read.problem);
-  const node = toolOptionValue(read.value, "node");
+  const node = lastValueOfToolOption(read.value, "node");
   if (node === undefined) return await run(read.value, call);
   const name = await configuredNodeName(node, call);
   const given = read.value.given.map((option) =>
@@ -76,7 +76,7 @@ async function configuredNodeName(typed: string, call: ImitatedToolInvocation): 
 }
 
 /** Returns the last value of an option, or undefined if the option is absent or has no value. */
-export const toolOptionValue = ({ given }: Options, meaning: string): string | undefined =>
+export const lastValueOfToolOption = ({ given }: Options, meaning: string): string | undefined =>
   given.findLast(([each]) => each === meaning)?.[1] ?? undefined;
 
 export const hasToolOption = ({ given }: Options, meaning: string): boolean =>

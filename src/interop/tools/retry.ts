@@ -1,11 +1,11 @@
 /** Lets a tool wait for the cluster, up to its --timeout. */
 import type { Millis } from "../../model/mod.ts";
-import { type Options, toolOptionValue } from "./options.ts";
+import { lastValueOfToolOption, type Options } from "./options.ts";
 import {
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
   printErrorAndReturnExitStatus,
-  rerunOutsideDaemon,
+  requestRerunOutsideDaemon,
   ToolExitStatus,
 } from "./tool.ts";
 
@@ -29,8 +29,8 @@ export async function retryUntilTimeout(
   attempt: Attempt,
 ): Promise<ImitatedToolOutcome> {
   const { clock } = call;
-  if (clock === undefined) return rerunOutsideDaemon(call);
-  const given = toolOptionValue(options, "timeout") ?? "0";
+  if (clock === undefined) return requestRerunOutsideDaemon(call);
+  const given = lastValueOfToolOption(options, "timeout") ?? "0";
   if (!/^[\dP]/.test(given)) {
     return printErrorAndReturnExitStatus(call, ToolExitStatus.usage, `Invalid timeout: ${given}`);
   }

@@ -2,7 +2,7 @@
 import { escapeUnprintable, escapeUnprintableLines, getOwnProperty } from "../../base/mod.ts";
 import { attrdUpdaterTool } from "./attrd_updater.ts";
 import { runCibadmin } from "./cibadmin.ts";
-import { clStatus } from "./cl_status.ts";
+import { clStatusTool } from "./cl_status.ts";
 import { crmTool } from "./crm.ts";
 import { runCrmAttribute, runCrmFailcount, runCrmMaster, runCrmStandby } from "./crm_attribute.ts";
 import { crmMonTool } from "./crm_mon.ts";
@@ -10,14 +10,14 @@ import { crmNodeTool } from "./crm_node.ts";
 import { crmResourceTool } from "./crm_resource.ts";
 import { runCrmSimulateCommand, runCrmVerifyCommand } from "./crm_simulate.ts";
 import { crmadmin } from "./crmadmin.ts";
-import { haresources2cib, hbStandby, hbTakeover, heartbeatTool } from "./heartbeat.ts";
+import { haresources2cib, hbStandbyTool, hbTakeoverTool, heartbeatTool } from "./heartbeat.ts";
 import { PACEMAKER_VERSION } from "./mon/view.ts";
 import { stonithAdminTool } from "./stonith_admin.ts";
 import {
   type ImitatedTool,
+  type ImitatedToolDependencies,
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
-  type ToolDependencies,
   ToolExitStatus,
 } from "./tool.ts";
 
@@ -42,26 +42,26 @@ const FOR_AGENTS: Readonly<Record<string, ImitatedTool>> = {
 
 const TOOLS: Readonly<Record<string, ImitatedTool>> = {
   ...FOR_AGENTS,
-  cl_status: clStatus,
+  cl_status: clStatusTool,
   crm: crmTool,
   crm_verify: runCrmVerifyCommand,
   haresources2cib,
-  hb_standby: hbStandby,
-  hb_takeover: hbTakeover,
+  hb_standby: hbStandbyTool,
+  hb_takeover: hbTakeoverTool,
   heartbeat: heartbeatTool,
   // pcs is imported on demand, so that the daemon, which loads this file, does not also load the
   // configuration converter.
-  pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
+  pcs: async (call) => (await import("./pcs/pcs.ts")).runImitatedPcsCommand(call),
 };
 
-export const TOOL_NAMES_FOR_AGENTS: readonly string[] = Object.keys(FOR_AGENTS);
+export const TOOL_NAMES_ON_AGENT_PATH: readonly string[] = Object.keys(FOR_AGENTS);
 export const IMITATED_TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
 
 /** Runs the named tool. Returns null if there is no such tool. */
 export async function runImitatedTool(
   name: string,
   args: readonly string[],
-  world: ToolDependencies,
+  world: ImitatedToolDependencies,
 ): Promise<ImitatedToolOutcome | null> {
   const tool = getOwnProperty(TOOLS, name);
   if (tool === undefined) return null;

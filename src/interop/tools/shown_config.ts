@@ -17,7 +17,7 @@ export const isCalledByAgentOrDrbdHandler = (call: ImitatedToolInvocation): bool
  * Resource agents and DRBD handlers always get the real values, which they need. They also must not
  * be delayed by the redaction, which reads the agents' meta-data.
  */
-export async function configForDisplay(
+export async function redactConfigUnlessSecretsWanted(
   call: ImitatedToolInvocation,
   config: ClusterConfig,
   showSecrets: boolean,

@@ -3,11 +3,11 @@
  * fence`.
  */
 import {
-  defineToolWithOptions,
+  defineOptionParsingTool,
   lastGivenOptionAmong,
+  lastValueOfToolOption,
   type Options,
   type ToolOptionAliases,
-  toolOptionValue,
 } from "./options.ts";
 import {
   failWithUnsupportedFeature,
@@ -56,11 +56,11 @@ const COMMANDS = [
   "register",
 ] as const;
 
-export const stonithAdminTool = defineToolWithOptions(
+export const stonithAdminTool = defineOptionParsingTool(
   SPELLINGS,
   async (options, call): Promise<ImitatedToolOutcome> => {
     const command = lastGivenOptionAmong(options, COMMANDS);
-    const name = command === undefined ? "" : toolOptionValue(options, command) ?? "";
+    const name = command === undefined ? "" : lastValueOfToolOption(options, command) ?? "";
     switch (command) {
       case "devices":
       case "devices for":
@@ -79,7 +79,7 @@ export const stonithAdminTool = defineToolWithOptions(
         // Passes --yes, because Pacemaker's stonith_admin does not prompt either.
         return { hb: [["fence", "confirm", name, "--yes", ...timeoutOption(options)]] };
       case "metadata": {
-        const agent = toolOptionValue(options, "agent") ?? "fence_…";
+        const agent = lastValueOfToolOption(options, "agent") ?? "fence_…";
         return failWithUnsupportedFeature(call, "stonith_admin --metadata", `${agent} -o metadata`);
       }
       case "installed":
@@ -111,7 +111,7 @@ export const stonithAdminTool = defineToolWithOptions(
 );
 
 const timeoutOption = (options: Options): readonly string[] => {
-  const timeout = toolOptionValue(options, "timeout");
+  const timeout = lastValueOfToolOption(options, "timeout");
   if (timeout === undefined) return [];
   return ["--timeout", /^\d+$/.test(timeout) ? `${timeout}s` : timeout];
 };

@@ -4,17 +4,17 @@
  */
 import {
   type AgentMetadataByName,
+  type ConfigParseResult,
   type ConfigTextTransform,
   parseConfig,
-  type ParsedConfig,
 } from "../../config/mod.ts";
 import type { PcsAgentsByName } from "../convert/mod.ts";
 import type { Result, TextLines } from "../../base/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { describeMissingQuorum, type StatusDocument } from "../../views/status/mod.ts";
-import type { ClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
+import type { PcsClusterSetupRequest, PcsNodeActionRequest } from "./pcs/cluster_request.ts";
 
-export interface ToolDependencies {
+export interface ImitatedToolDependencies {
   /** Writes one line to standard output, and appends a newline. */
   readonly print: (line: string) => void;
   /** Writes one line to standard error, and appends a newline. */
@@ -58,7 +58,7 @@ export interface PcsToolDependencies {
   /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
   readonly listAgents: () => Promise<readonly string[]>;
   /** Runs the request on the hosts over SSH. Returns the exit status. */
-  readonly administer: (request: PcsNodeActionRequest | ClusterSetupRequest) => Promise<number>;
+  readonly administer: (request: PcsNodeActionRequest | PcsClusterSetupRequest) => Promise<number>;
   /** Runs hb commands or applies a configuration edit. Returns the exit status. */
   readonly run: (request: HbCommandsToRun | ConfigEditToApply) => Promise<number>;
   /**
@@ -90,7 +90,7 @@ export interface ConfigEditToApply extends Pick<HbCommandsToRun, "failed"> {
   readonly afterwards?: HbCommandsToRun["hb"];
 }
 
-export interface ImitatedToolInvocation extends ToolDependencies {
+export interface ImitatedToolInvocation extends ImitatedToolDependencies {
   /** The name by which the tool was invoked. */
   readonly name: string;
   readonly args: readonly string[];
@@ -159,7 +159,9 @@ export async function withClusterStatus<End extends ImitatedToolOutcome>(
  * Returns a request to run the same command again as `hb tool NAME ARGS…`, in a process outside the
  * daemon.
  */
-export const rerunOutsideDaemon = ({ name, args }: ImitatedToolInvocation): HbCommandsToRun => ({
+export const requestRerunOutsideDaemon = (
+  { name, args }: ImitatedToolInvocation,
+): HbCommandsToRun => ({
   hb: [["tool", name, ...args]],
 });
 
@@ -173,10 +175,10 @@ export async function withActiveConfig(
   next: (
     config: ClusterConfig,
     text: string,
-    parsed: ParsedConfig,
+    parsed: ConfigParseResult,
   ) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>,
 ): Promise<ImitatedToolOutcome> {
-  if (call.config === null) return rerunOutsideDaemon(call);
+  if (call.config === null) return requestRerunOutsideDaemon(call);
   const text = await call.config();
   if (!text.ok) {
     return printErrorAndReturnExitStatus(call, ToolExitStatus.disconnected, text.problem);

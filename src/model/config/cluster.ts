@@ -78,7 +78,7 @@ export interface ClusterConfig {
   readonly notifyScripts: readonly NotifyScript[];
   readonly runs: readonly SupervisedProgramConfig[];
   /** Set if the nodes use the Heartbeat 3 protocol. Null if they use hb's own. */
-  readonly heartbeat: HeartbeatConfig | null;
+  readonly heartbeat: Heartbeat3CompatConfig | null;
   readonly log: LogConfig;
   readonly status: HttpStatusEndpointConfig;
 }
@@ -285,7 +285,7 @@ export interface PingConfig {
 }
 
 /** A cluster of Heartbeat 3 nodes in haresources mode (ha.cf: `crm off`). */
-export interface HeartbeatConfig {
+export interface Heartbeat3CompatConfig {
   /** The path of Heartbeat's authkeys file. */
   readonly authkeys: string;
   /** True if the peer's ha.cf has `auto_failback legacy`, or no auto_failback. */

@@ -3,7 +3,7 @@ import { attributeNamesInRule, type Rule } from "./rule.ts";
 import type { Score } from "../score.ts";
 
 /** A resource's current or target role. Only a promotable clone is `unpromoted` or `promoted`. */
-export type Role = "unknown" | "stopped" | "started" | "unpromoted" | "promoted";
+export type ResourceRole = "unknown" | "stopped" | "started" | "unpromoted" | "promoted";
 
 export interface LocationConstraint {
   readonly id: string;
@@ -22,7 +22,7 @@ export interface LocationConstraint {
       readonly score: Score | { readonly attribute: string };
     };
   /** The role that the score applies to, or null for all roles. */
-  readonly role: Role | null;
+  readonly role: ResourceRole | null;
   readonly discovery: "always" | "never" | "exclusive";
 }
 
@@ -33,9 +33,9 @@ export interface LocationConstraint {
 export interface ColocationConstraint {
   readonly id: string;
   readonly resource: string;
-  readonly resourceRole: Role | null;
+  readonly resourceRole: ResourceRole | null;
   readonly with: string;
-  readonly withRole: Role | null;
+  readonly withRole: ResourceRole | null;
   readonly score: Score;
   /** Nodes with the same value of this attribute count as one location. The default is `#uname`. */
   readonly nodeAttribute: string;
@@ -67,7 +67,7 @@ export interface OrderConstraint {
  * A set of resources in one constraint. If `sequential` is true, the constraint also applies
  * between the set's own members.
  */
-export interface ResourceSet {
+export interface ConstraintResourceSet {
   readonly id: string;
   readonly resources: readonly string[];
   readonly sequential: boolean;
@@ -79,7 +79,7 @@ export interface ResourceSet {
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
   readonly action: OrderConstraintAction | null;
-  readonly role: Role | null;
+  readonly role: ResourceRole | null;
   /** The set's own colocation score, or null to use the constraint's. */
   readonly score: Score | null;
 }
@@ -92,14 +92,14 @@ export interface OrderSetConstraint {
    * because the first one wins.
    */
   readonly ordersBefore?: number;
-  readonly sets: readonly ResourceSet[];
+  readonly sets: readonly ConstraintResourceSet[];
   readonly kind: "mandatory" | "optional" | "serialize";
   readonly symmetrical: boolean;
 }
 
 export interface ColocationSetConstraint {
   readonly id: string;
-  readonly sets: readonly ResourceSet[];
+  readonly sets: readonly ConstraintResourceSet[];
   readonly score: Score;
   readonly influence: boolean | null;
 }
@@ -107,7 +107,7 @@ export interface ColocationSetConstraint {
 export interface TicketConstraint {
   readonly id: string;
   readonly resource: string;
-  readonly role: Role | null;
+  readonly role: ResourceRole | null;
   readonly ticket: string;
   readonly lossPolicy: "stop" | "demote" | "fence" | "freeze";
 }

@@ -15,7 +15,7 @@ import { getOrInsertComputed } from "../../base/mod.ts";
 import type { FenceDeviceConfig, FencingConfig } from "../fencing.ts";
 import type { FenceDeviceName, NodeName } from "../names.ts";
 
-export interface FenceConflict {
+export interface WrongNodeFencingRisk {
   readonly device: FenceDeviceName;
   readonly target: NodeName;
   /**
@@ -27,13 +27,15 @@ export interface FenceConflict {
   readonly victim: NodeName;
 }
 
-const CONFLICTS = new WeakMap<FencingConfig, readonly FenceConflict[]>();
+const CONFLICTS = new WeakMap<FencingConfig, readonly WrongNodeFencingRisk[]>();
 
 /**
  * Returns the cases in which a fence device would power off the wrong node, at most one for each
  * device and target.
  */
-export const fenceConflicts = (fencing: FencingConfig): readonly FenceConflict[] =>
+export const findWrongNodeFencingRisks = (
+  fencing: FencingConfig,
+): readonly WrongNodeFencingRisk[] =>
   getOrInsertComputed(CONFLICTS, fencing, ({ devices }) => {
     const nodes = [...new Set(devices.flatMap((device) => [...targetsOf(device), ...device.from]))];
     const outlets = devices.flatMap((device) =>
@@ -59,13 +61,15 @@ export function reasonToRefuseFencing(
   device: FenceDeviceName,
   target: NodeName,
 ): string | null {
-  const conflict = fenceConflicts(fencing).find((one) =>
+  const conflict = findWrongNodeFencingRisks(fencing).find((one) =>
     one.device === device && one.target === target
   );
-  return conflict === undefined ? null : describeFenceConflict(conflict);
+  return conflict === undefined ? null : describeWrongNodeFencingRisk(conflict);
 }
 
-export function describeFenceConflict({ device, target, plug, victim }: FenceConflict): string {
+export function describeWrongNodeFencingRisk(
+  { device, target, plug, victim }: WrongNodeFencingRisk,
+): string {
   const [cause, remedy] = plug === null
     ? [
       `its management controller is also configured for ${victim}`,

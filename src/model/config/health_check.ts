@@ -4,8 +4,8 @@ import { CERTIFICATE_VALIDITY_SCHEMA, type CertificateValidity } from "../state/
 import {
   type Infer,
   LENGTH_LIMITED_TEXT_SCHEMA,
-  recordByNameSchema,
-  SAVED_FIELD_SCHEMAS,
+  nameKeyedRecordSchema,
+  SAVED_STATE_FIELD_SCHEMAS,
 } from "../schema.ts";
 
 /** The schema of a health check. Exactly one of `http`, `tcp` and `command` is set. */
@@ -17,24 +17,24 @@ export const HEALTH_CHECK_SCHEMA = v.object({
   command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
   user: v.optional(v.string()),
   /** The accepted HTTP status codes. The default is 200 to 399. */
-  status: v.optional(v.pipe(v.array(SAVED_FIELD_SCHEMAS.number), v.readonly())),
+  status: v.optional(v.pipe(v.array(SAVED_STATE_FIELD_SCHEMAS.number), v.readonly())),
   /** Text that the response body must contain. */
   body: v.optional(v.string()),
   /** The host name to use for the Host header and for TLS, instead of the one in the URL. */
   host: v.optional(v.string()),
-  headers: v.optional(recordByNameSchema(v.string())),
+  headers: v.optional(nameKeyedRecordSchema(v.string())),
   caFile: v.optional(v.string()),
   /** Limits the check to one role of a promotable clone. */
   role: v.optional(v.picklist(["promoted", "unpromoted"])),
-  interval: SAVED_FIELD_SCHEMAS.duration,
-  timeout: SAVED_FIELD_SCHEMAS.duration,
-  rise: SAVED_FIELD_SCHEMAS.number,
-  fall: SAVED_FIELD_SCHEMAS.number,
+  interval: SAVED_STATE_FIELD_SCHEMAS.duration,
+  timeout: SAVED_STATE_FIELD_SCHEMAS.duration,
+  rise: SAVED_STATE_FIELD_SCHEMAS.number,
+  fall: SAVED_STATE_FIELD_SCHEMAS.number,
 });
 export interface HealthCheck extends Infer<typeof HEALTH_CHECK_SCHEMA> {}
 
 /** The settings that are needed to run a health check once. */
-export type HealthCheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
+export type SingleHealthCheckRunSettings = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
 
 /** The result of running a health check once. `detail` is one line without secrets. */
 export type HealthCheckResult =

@@ -5,8 +5,8 @@ import { getOwnProperty } from "../../base/mod.ts";
 import {
   brandedNameSchema,
   type Infer,
-  NAME_SCHEMA,
-  recordByNameSchema,
+  LENGTH_LIMITED_NAME_SCHEMA,
+  nameKeyedRecordSchema,
   WHOLE_NUMBER_SCHEMA,
   wholeNumberSchemaUpTo,
 } from "../schema.ts";
@@ -15,8 +15,10 @@ import type { Millis } from "../time.ts";
 const NETWORK_LINK = {
   name: brandedNameSchema<LinkName>(),
   /** The network interface for nodes that `interfaces` does not list; see `linkInterfaceOnNode`. */
-  interface: NAME_SCHEMA,
-  interfaces: v.optional(recordByNameSchema(NAME_SCHEMA, brandedNameSchema<NodeName>())),
+  interface: LENGTH_LIMITED_NAME_SCHEMA,
+  interfaces: v.optional(
+    nameKeyedRecordSchema(LENGTH_LIMITED_NAME_SCHEMA, brandedNameSchema<NodeName>()),
+  ),
   port: wholeNumberSchemaUpTo(65535),
 };
 
@@ -34,13 +36,13 @@ export const LINK_CONFIG_SCHEMA = v.variant("kind", [
     kind: v.literal("ucast"),
     ...NETWORK_LINK,
     /** Each node's address on this link, all IPv4 or all IPv6. */
-    addresses: recordByNameSchema(v.string(), brandedNameSchema<NodeName>()),
+    addresses: nameKeyedRecordSchema(v.string(), brandedNameSchema<NodeName>()),
   }),
   v.object({
     kind: v.literal("serial"),
     name: brandedNameSchema<LinkName>(),
     /** The nodes at the two ends, each with its device, such as `/dev/ttyS0`. */
-    devices: recordByNameSchema(v.string(), brandedNameSchema<NodeName>()),
+    devices: nameKeyedRecordSchema(v.string(), brandedNameSchema<NodeName>()),
     baud: WHOLE_NUMBER_SCHEMA,
   }),
 ]);

@@ -1,13 +1,13 @@
 /** `[[notify]]`: scripts that run when a node's state for a resource changes, as in keepalived. */
 import type { Millis } from "../time.ts";
 
-export const NOTIFY_STATES = ["MASTER", "BACKUP", "FAULT", "STOP"] as const;
-export type NotifyScriptState = typeof NOTIFY_STATES[number];
+export const VRRP_NOTIFY_STATES = ["MASTER", "BACKUP", "FAULT", "STOP"] as const;
+export type VrrpNotifyState = typeof VRRP_NOTIFY_STATES[number];
 
 export interface NotifyScript {
   /** The resource or group whose state changes run the script. It must not be cloned. */
   readonly resource: string;
-  readonly on: readonly NotifyScriptState[];
+  readonly on: readonly VrrpNotifyState[];
   readonly command: readonly string[];
   /**
    * If true, the new state and the node's VRRP priority are appended to the command's arguments.

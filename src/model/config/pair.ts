@@ -13,12 +13,14 @@ export const isTwoNodeCluster = (
  * The smallest `deadtime` with which a two-node cluster uses ping nodes to detect isolation. With
  * less, a healthy ping node could have under 100 ms to reply.
  */
-export const MIN_ISOLATION_DEADTIME: Millis = 500;
+export const MIN_DEADTIME_FOR_PING_ISOLATION: Millis = 500;
 
 /** True if a node that loses both its peer and its ping nodes gives up quorum. */
 export const usesPingsToDetectIsolation = (config: ClusterConfig): boolean =>
   config.pings.length > 0 && isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
-  config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
+  config.deadtime >= MIN_DEADTIME_FOR_PING_ISOLATION && config.nodes.every(({ witness }) =>
+    !witness
+  );
 
 /**
  * Formats the warning that this node does not take over because a virtual IP still answers pings.

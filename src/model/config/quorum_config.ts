@@ -8,7 +8,7 @@ import { MAX_EPOCH } from "./bounds.ts";
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from "./cluster.ts";
 import type { LinkConfig, UcastLinkConfig } from "./link_config.ts";
 import type { LinkName } from "../names.ts";
-import { type Infer, NAME_SCHEMA, wholeNumberSchemaUpTo } from "../schema.ts";
+import { type Infer, LENGTH_LIMITED_NAME_SCHEMA, wholeNumberSchemaUpTo } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 /** The keys of `ClusterConfig` that all nodes must change together. */
@@ -39,14 +39,14 @@ export interface QuorumConfig {
 /** The quorum configuration that a node advertises in its heartbeats. */
 export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
   /** The digest of the active quorum configuration. */
-  inForce: NAME_SCHEMA,
+  inForce: LENGTH_LIMITED_NAME_SCHEMA,
   /**
    * A version number that increases with each change to the settings that determine quorum. It
    * stays 0 until a majority of the nodes has used this cluster.toml.
    */
   number: wholeNumberSchemaUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
-  next: v.nullable(NAME_SCHEMA),
+  next: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   /** True if the node needs a majority under both configurations (Raft: joint consensus). */
   joint: v.boolean(),
 });

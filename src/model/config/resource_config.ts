@@ -13,10 +13,10 @@ import {
 } from "../state/report.ts";
 import type { OnFail, ResourceMetaAttributes } from "./resource_options.ts";
 import {
+  castSchemaType,
   type Infer,
-  narrowSchemaType,
-  recordByNameSchema,
-  SAVED_FIELD_SCHEMAS,
+  nameKeyedRecordSchema,
+  SAVED_STATE_FIELD_SCHEMAS,
 } from "../schema.ts";
 
 /** A record keyed by action. Actions that this version does not know are dropped. */
@@ -28,19 +28,19 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
         ACTIONS_WITH_CONFIGURABLE_TIMEOUT.flatMap((key) => key in all ? [[key, all[key]]] : []),
       )
     ),
-    narrowSchemaType<Partial<Record<ActionWithConfigurableTimeout, Value>>>(
+    castSchemaType<Partial<Record<ActionWithConfigurableTimeout, Value>>>(
       v.record(v.string(), value),
     ),
   );
 
-const { number, duration, addedLater } = SAVED_FIELD_SCHEMAS;
+const { number, duration, addedLater } = SAVED_STATE_FIELD_SCHEMAS;
 /**
  * The schema of `on_fail`. It accepts any string, because the parser already validates
  * cluster.toml, and a later hb may have saved other values.
  */
-const ON_FAIL = narrowSchemaType<OnFail>(v.string());
-const META = narrowSchemaType<ResourceMetaAttributes>(
-  recordByNameSchema(v.union([v.string(), v.boolean(), number])),
+const ON_FAIL = castSchemaType<OnFail>(v.string());
+const META = castSchemaType<ResourceMetaAttributes>(
+  nameKeyedRecordSchema(v.union([v.string(), v.boolean(), number])),
 );
 
 /**
@@ -64,11 +64,11 @@ const MONITOR_CONFIG = v.object({
 export interface MonitorConfig extends Infer<typeof MONITOR_CONFIG> {}
 
 export const RESOURCE_CONFIG_SCHEMA = v.object({
-  id: narrowSchemaType<ResourceId>(v.string()),
+  id: castSchemaType<ResourceId>(v.string()),
   agent: AGENT_REF_SCHEMA,
-  params: recordByNameSchema(v.string()),
+  params: nameKeyedRecordSchema(v.string()),
   /** The preferred nodes, best first. Ignored for a group member. */
-  prefer: v.array(narrowSchemaType<NodeName>(v.string())),
+  prefer: v.array(castSchemaType<NodeName>(v.string())),
   /**
    * The recurring monitors, with the ordinary one (depth 0, no role) first. Empty if the resource
    * is unmonitored.
@@ -90,7 +90,7 @@ export const RESOURCE_CONFIG_SCHEMA = v.object({
    */
   meta: v.optional(META, {}),
   /** The node capacity that the resource consumes. */
-  utilization: v.optional(recordByNameSchema(number), {}),
+  utilization: v.optional(nameKeyedRecordSchema(number), {}),
   /**
    * The fail count at which the resource must leave a node. With INFINITY, monitor failures never
    * move it.

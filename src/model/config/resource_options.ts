@@ -1,7 +1,7 @@
 /**
  * Resource meta attributes and operation options, with Pacemaker's names, meanings and defaults.
  */
-import type { Role } from "./constraint.ts";
+import type { ResourceRole } from "./constraint.ts";
 import type { Score } from "../score.ts";
 import type { Millis } from "../time.ts";
 
@@ -17,7 +17,7 @@ export interface ResourceMetaAttributes {
    * constraints in which this resource is the dependent. Default: true.
    */
   readonly critical?: boolean;
-  readonly targetRole?: Exclude<Role, "unknown">;
+  readonly targetRole?: Exclude<ResourceRole, "unknown">;
   readonly managed?: boolean;
   readonly maintenance?: boolean;
   /** The score for staying on the current node. Default: 0, or 1 for clone instances. */
@@ -69,7 +69,7 @@ export interface OperationOptions {
   /** 0 if the operation is not recurring. */
   readonly interval: Millis;
   /** The role in which a recurring monitor runs. Null means started or unpromoted. */
-  readonly role: Role | null;
+  readonly role: ResourceRole | null;
   readonly onFail?: OnFail;
   readonly enabled?: boolean;
 }

@@ -5,8 +5,8 @@ import type { NodeName } from "../names.ts";
 import {
   brandedNameSchema,
   type Infer,
+  LENGTH_LIMITED_NAME_SCHEMA,
   LENGTH_LIMITED_TEXT_SCHEMA,
-  NAME_SCHEMA,
   WALL_CLOCK_TIMESTAMP_SCHEMA,
   wholeNumberSchemaUpTo,
 } from "../schema.ts";
@@ -21,9 +21,9 @@ export const REVISION_SCHEMA = v.object({
    * A keyed hash of the text of cluster.toml. It uses the cluster key that was current when the
    * revision was made.
    */
-  digest: NAME_SCHEMA,
+  digest: LENGTH_LIMITED_NAME_SCHEMA,
   /** The digest of the revision that this one was based on, or null for the first revision. */
-  parent: v.nullable(NAME_SCHEMA),
+  parent: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   /** The user who made the change, or null if unknown, as for a reload. */
   who: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The node on which the change was made. */

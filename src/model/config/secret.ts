@@ -9,7 +9,7 @@
  * True if a parameter's name suggests a secret. Sources: the parameters of resource-agents and
  * fence-agents 4.12, and of cluster-glue 1.0.12.
  */
-export const isSecretName = (name: string): boolean =>
+export const isSecretParameterName = (name: string): boolean =>
   (/pass|secret|token|communit|credential|(^|[_-])psk$/i.test(name) || isKeyName(name)) &&
   !/script|method|file|path|dir|public/i.test(name);
 
@@ -36,7 +36,7 @@ export function findSecretsInParams(
     if (privateNames.includes(name)) return [value];
     // The path of a key file is not a secret.
     if (isKeyName(name) && value.startsWith("/")) return [];
-    return isSecretName(name) ? [value] : secretsWithin(value);
+    return isSecretParameterName(name) ? [value] : secretsWithin(value);
   });
   return [...new Set(secrets.flatMap(encodingsOf))].filter(({ length }) =>
     length >= MIN_SECRET_LENGTH
@@ -59,7 +59,7 @@ function secretsWithin(value: string): readonly string[] {
     secret
   );
   const options = [...value.matchAll(OPTION)]
-    .filter(([, name, option = ""]) => isSecretName(name ?? option))
+    .filter(([, name, option = ""]) => isSecretParameterName(name ?? option))
     .map(([, , , secret = ""]) => secret.replace(/^(["'])(.*)\1$/, "$2"));
   return [...inUrls, ...options];
 }

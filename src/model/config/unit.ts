@@ -125,7 +125,7 @@ export function membersAllowedToOverlapInMove(
  *
  * @param reports the node's report for each resource, or undefined if it has reported none.
  */
-export const isUnitFullyActive = (
+export const isUnitFullyActiveOnNode = (
   reports: readonly (Pick<ResourceReport, "state" | "promoted" | "busy"> | undefined)[],
   promotable: boolean,
 ): boolean =>

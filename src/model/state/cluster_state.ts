@@ -31,7 +31,7 @@ export interface ClusterState {
   readonly wishes: RuntimeResourceOverrides;
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBan[];
-  readonly moves: Readonly<Record<UnitName, PendingMove>>;
+  readonly moves: Readonly<Record<UnitName, PendingMoveTarget>>;
   /** For each unit that is active on several nodes (split brain), the node that keeps it. */
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
@@ -51,7 +51,7 @@ export const isFailbackAllowed = ({ config, isFailbackDue }: ClusterState): bool
   config.autoFailback && (!config.failbackDelay || isFailbackDue === true);
 
 /** An administrator's request to move a unit once. If `to` is null, any other node will do. */
-export interface PendingMove {
+export interface PendingMoveTarget {
   readonly to: NodeName | null;
 }
 

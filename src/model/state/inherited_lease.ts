@@ -8,15 +8,15 @@ import {
   brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
-  recordByNameSchema,
+  nameKeyedRecordSchema,
   WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
-import { instant, NEVER } from "../time.ts";
+import { asInstant, NEVER } from "../time.ts";
 
 const NEVER_IN_JSON = "never";
 
 const EXPIRY = v.union([
-  v.pipe(v.number(), v.minValue(0), v.maxValue(Number.MAX_SAFE_INTEGER), v.transform(instant)),
+  v.pipe(v.number(), v.minValue(0), v.maxValue(Number.MAX_SAFE_INTEGER), v.transform(asInstant)),
   v.pipe(v.literal(NEVER_IN_JSON), v.transform(() => NEVER)),
 ]);
 
@@ -35,7 +35,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * When the lease that each peer granted to this node expires. Peers that granted no lease are
    * omitted.
    */
-  peers: recordByNameSchema(EXPIRY, brandedNameSchema<NodeName>()),
+  peers: nameKeyedRecordSchema(EXPIRY, brandedNameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
   /**
@@ -58,7 +58,7 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * same generation has a higher number, which proves that it is not a replay. The restarted daemon
    * can therefore trust it, even if the peer cannot hear this node.
    */
-  heard: recordByNameSchema(
+  heard: nameKeyedRecordSchema(
     v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),
     brandedNameSchema<NodeName>(),
   ),

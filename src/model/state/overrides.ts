@@ -1,14 +1,14 @@
 /** Administrators' runtime overrides of the configuration, which last until they are undone. */
 import * as v from "valibot";
 import type { ResourceMetaAttributes } from "../config/resource_options.ts";
-import { type Infer, recordByNameSchema } from "../schema.ts";
+import { type Infer, nameKeyedRecordSchema } from "../schema.ts";
 
 export const TARGET_ROLE_SCHEMA = v.picklist(["started", "stopped"]);
 
 /** The overrides, keyed by the name of a resource, group or clone. */
 export const RUNTIME_RESOURCE_OVERRIDES_SCHEMA = v.object({
-  targetRoles: recordByNameSchema(TARGET_ROLE_SCHEMA),
-  managed: recordByNameSchema(v.boolean()),
+  targetRoles: nameKeyedRecordSchema(TARGET_ROLE_SCHEMA),
+  managed: nameKeyedRecordSchema(v.boolean()),
   /**
    * The resources, groups and clones that must stop now, and start again as soon as they have
    * stopped.

@@ -6,11 +6,11 @@ import {
   GENERATION_SCHEMA,
   type Infer,
   LENGTH_LIMITED_TEXT_SCHEMA,
-  recordByNameSchema,
+  nameKeyedRecordSchema,
   WHOLE_NUMBER_SCHEMA,
 } from "../schema.ts";
 
-const REASONS = recordByNameSchema(LENGTH_LIMITED_TEXT_SCHEMA, brandedNameSchema<ResourceId>());
+const REASONS = nameKeyedRecordSchema(LENGTH_LIMITED_TEXT_SCHEMA, brandedNameSchema<ResourceId>());
 
 export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
   /**
@@ -33,7 +33,7 @@ export const STANDBY_READINESS_REPORT_SCHEMA = v.object({
    * Shows which requests to recheck readiness this result covers. It maps each node to the last
    * `request` counter received from it before the check began.
    */
-  answered: recordByNameSchema(
+  answered: nameKeyedRecordSchema(
     v.object({ generation: GENERATION_SCHEMA, request: WHOLE_NUMBER_SCHEMA }),
     brandedNameSchema<NodeName>(),
   ),

@@ -9,9 +9,9 @@ import {
   brandedNameSchema,
   GENERATION_SCHEMA,
   type Infer,
+  LENGTH_LIMITED_NAME_SCHEMA,
   LENGTH_LIMITED_TEXT_SCHEMA,
-  NAME_SCHEMA,
-  recordByNameSchema,
+  nameKeyedRecordSchema,
   WALL_CLOCK_TIMESTAMP_SCHEMA,
   WHOLE_NUMBER_SCHEMA,
   WIRE_FIELD_SCHEMAS,
@@ -65,7 +65,7 @@ export const OPERATION_PROMOTION_ROLE_SCHEMA = v.picklist(["promoted", "unpromot
 export type OperationPromotionRole = Infer<typeof OPERATION_PROMOTION_ROLE_SCHEMA> | null;
 
 /** The schema of one finished operation in the history that administrators read. */
-export const historyEntrySchema = (
+export const operationHistoryEntrySchema = (
   { sentence, number, duration, addedLater }: WireOrSavedFieldSchemas,
 ) =>
   v.object({
@@ -92,11 +92,11 @@ export const historyEntrySchema = (
      */
     checkInterval: v.optional(duration),
   });
-export const HISTORY_ENTRY_SCHEMA = historyEntrySchema(WIRE_FIELD_SCHEMAS);
-export interface FinishedOperationReport extends Infer<typeof HISTORY_ENTRY_SCHEMA> {}
+export const OPERATION_HISTORY_ENTRY_SCHEMA = operationHistoryEntrySchema(WIRE_FIELD_SCHEMAS);
+export interface FinishedOperationReport extends Infer<typeof OPERATION_HISTORY_ENTRY_SCHEMA> {}
 
 /** The failures of one operation since the last cleanup or expiry. */
-export const operationFailuresSchema = ({ duration, addedLater }: WireOrSavedFieldSchemas) =>
+export const operationFailCountSchema = ({ duration, addedLater }: WireOrSavedFieldSchemas) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
@@ -106,8 +106,8 @@ export const operationFailuresSchema = ({ duration, addedLater }: WireOrSavedFie
     /** The time of the last failure. */
     wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
   });
-const OPERATION_FAILURES = operationFailuresSchema(WIRE_FIELD_SCHEMAS);
-export interface OperationFailures extends Infer<typeof OPERATION_FAILURES> {}
+const OPERATION_FAILURES = operationFailCountSchema(WIRE_FIELD_SCHEMAS);
+export interface OperationFailCountRecord extends Infer<typeof OPERATION_FAILURES> {}
 
 /** A live migration in progress on this node, to or from `node`. */
 export const liveMigrationReportSchema = ({ name }: WireOrSavedFieldSchemas) =>
@@ -136,21 +136,21 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
   failcount: WHOLE_NUMBER_SCHEMA,
   /** The failures per operation, ordered by each operation's first failure. */
   failures: v.array(OPERATION_FAILURES),
-  lastFailure: v.nullable(HISTORY_ENTRY_SCHEMA),
+  lastFailure: v.nullable(OPERATION_HISTORY_ENTRY_SCHEMA),
   /**
    * The most recent operations, oldest first. A recurring monitor appears only when its result
    * changes.
    */
-  history: v.array(HISTORY_ENTRY_SCHEMA),
+  history: v.array(OPERATION_HISTORY_ENTRY_SCHEMA),
   /**
    * The hash of the configuration with which the resource was started. Null while it is stopped.
    */
-  definition: v.nullable(NAME_SCHEMA),
+  definition: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   /**
    * If the resource's configuration has changed and a reload can apply the change without a
    * restart, the hash of the new configuration. Otherwise null.
    */
-  reloadsTo: v.nullable(NAME_SCHEMA),
+  reloadsTo: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
   /** How long the resource had been running on this node when the report was written. */
   startedFor: v.nullable(v.number()),
   /** A warning about a running resource, for example that another host answers for its address. */
@@ -166,7 +166,7 @@ export const RESOURCE_REPORT_SCHEMA = v.object({
    * Present if hb's view of the resource may be outdated, because an administrator may have started
    * or stopped it by hand. The value is explained in `engine/node/resources/manual_control.ts`.
    */
-  manualControl: v.optional(NAME_SCHEMA),
+  manualControl: v.optional(LENGTH_LIMITED_NAME_SCHEMA),
 });
 export interface ResourceReport extends Infer<typeof RESOURCE_REPORT_SCHEMA> {}
 
@@ -216,7 +216,7 @@ const UNSAVED = v.object({
   /**
    * The keys of the unsaved runtime settings. Absent if the daemon has not saved any settings yet.
    */
-  settings: v.optional(v.array(NAME_SCHEMA)),
+  settings: v.optional(v.array(LENGTH_LIMITED_NAME_SCHEMA)),
   /**
    * The peers that are running again, although this node's saved state may still list them as shut
    * down or fenced.
@@ -232,7 +232,7 @@ export const NODE_REPORT_SCHEMA = v.object({
   generation: GENERATION_SCHEMA,
   /** The report's version, which increases with every change within one generation. */
   version: WHOLE_NUMBER_SCHEMA,
-  configDigest: NAME_SCHEMA,
+  configDigest: LENGTH_LIMITED_NAME_SCHEMA,
   /** The DC and epoch that the node followed when it wrote this report, or null. */
   follows: v.nullable(v.object({ node: brandedNameSchema<NodeName>(), epoch: EPOCH_SCHEMA })),
   /**
@@ -241,17 +241,17 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */
-  attributes: recordByNameSchema(LENGTH_LIMITED_TEXT_SCHEMA),
+  attributes: nameKeyedRecordSchema(LENGTH_LIMITED_TEXT_SCHEMA),
   /**
    * The dampening delay of each transient attribute, in milliseconds. Absent if the delays are
    * unchanged, or if there are none.
    */
-  delays: v.optional(recordByNameSchema(WHOLE_NUMBER_SCHEMA)),
+  delays: v.optional(nameKeyedRecordSchema(WHOLE_NUMBER_SCHEMA)),
   /**
    * For each peer, the last of its attribute updates that this node has applied. This serves as the
    * acknowledgement. An update is identified by the peer's generation and a serial number.
    */
-  written: recordByNameSchema(
+  written: nameKeyedRecordSchema(
     v.object({ generation: GENERATION_SCHEMA, serial: WHOLE_NUMBER_SCHEMA }),
     brandedNameSchema<NodeName>(),
   ),
@@ -260,20 +260,20 @@ export const NODE_REPORT_SCHEMA = v.object({
    * The nodes that were fenced, or that an administrator confirmed to be off. Each maps to its
    * latest generation that is known to have ended in this way.
    */
-  fenced: recordByNameSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>()),
+  fenced: nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>()),
   /**
    * The nodes that are known to have shut down cleanly, each with its last generation. Absent if
    * there is none.
    */
-  left: v.optional(recordByNameSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
+  left: v.optional(nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
-  unreachable: v.optional(recordByNameSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
+  unreachable: v.optional(nameKeyedRecordSchema(GENERATION_SCHEMA, brandedNameSchema<NodeName>())),
   /**
    * Why each unreachable node's daemon last stopped, as far as the reporting node knows: for
    * example, shutdown or fencing. Absent if there are no entries.
    */
   endings: v.optional(
-    recordByNameSchema(GENERATION_END_REASON_SCHEMA, brandedNameSchema<NodeName>()),
+    nameKeyedRecordSchema(GENERATION_END_REASON_SCHEMA, brandedNameSchema<NodeName>()),
   ),
   /**
    * The state that the node has not saved to disk yet. Absent if everything is saved, or if the
@@ -302,8 +302,8 @@ export const NODE_REPORT_SCHEMA = v.object({
    */
   strays: v.optional(v.array(STRAY_RESOURCE_SCHEMA)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
-  pings: recordByNameSchema(v.boolean(), brandedNameSchema<PingNodeName>()),
-  resources: recordByNameSchema(RESOURCE_REPORT_SCHEMA, brandedNameSchema<ResourceId>()),
+  pings: nameKeyedRecordSchema(v.boolean(), brandedNameSchema<PingNodeName>()),
+  resources: nameKeyedRecordSchema(RESOURCE_REPORT_SCHEMA, brandedNameSchema<ResourceId>()),
 });
 export interface NodeReport extends Infer<typeof NODE_REPORT_SCHEMA> {}
 export type RecognizedDcAndEpoch = NonNullable<NodeReport["follows"]>;

@@ -7,11 +7,11 @@ import * as v from "valibot";
 import { jsonByteLength, MAX_LOGICAL_TIMESTAMP, MAX_SETTINGS_BYTES } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import {
+  castSchemaType,
   type Infer,
+  LENGTH_LIMITED_NAME_SCHEMA,
   LENGTH_LIMITED_TEXT_SCHEMA,
-  NAME_SCHEMA,
-  narrowSchemaType,
-  recordByNameSchema,
+  nameKeyedRecordSchema,
   wholeNumberSchemaUpTo,
 } from "../schema.ts";
 
@@ -34,7 +34,7 @@ export const buildRuntimeSettingSchema = (
        * the writing node had seen. It is also no lower than that node's wall-clock time in seconds.
        */
       counter,
-      by: narrowSchemaType<NodeName>(name),
+      by: castSchemaType<NodeName>(name),
     }),
     /**
      * The user who ran the command that wrote the setting. Absent if unknown, or if no user did.
@@ -43,7 +43,7 @@ export const buildRuntimeSettingSchema = (
   });
 const SETTING = buildRuntimeSettingSchema(
   LENGTH_LIMITED_TEXT_SCHEMA,
-  NAME_SCHEMA,
+  LENGTH_LIMITED_NAME_SCHEMA,
   wholeNumberSchemaUpTo(MAX_LOGICAL_TIMESTAMP),
 );
 export interface RuntimeSetting extends Infer<typeof SETTING> {}
@@ -53,7 +53,7 @@ export type SettingLogicalTimestamp = RuntimeSetting["stamp"];
  * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
  * that this hb knows.
  */
-export const SETTINGS_SCHEMA = recordByNameSchema(SETTING);
+export const SETTINGS_SCHEMA = nameKeyedRecordSchema(SETTING);
 export type RuntimeSettingsByKey = Infer<typeof SETTINGS_SCHEMA>;
 
 const compareStamps = (one: SettingLogicalTimestamp, other: SettingLogicalTimestamp): number =>
@@ -101,7 +101,7 @@ export function withRuntimeSetting(
 }
 
 /** Returns an error message if the settings exceed the size limit, otherwise null. */
-export function settingsSizeError(settings: RuntimeSettingsByKey): string | null {
+export function errorIfRuntimeSettingsTooLarge(settings: RuntimeSettingsByKey): string | null {
   const bytes = jsonByteLength(settings);
   return bytes <= MAX_SETTINGS_BYTES
     ? null

@@ -2,10 +2,10 @@
  * The labels for the states of nodes and resources, in crm_mon's wording and order. Source:
  * Pacemaker 2.1.5, lib/pengine.
  */
-import type { Role } from "../../model/mod.ts";
+import type { ResourceRole } from "../../model/mod.ts";
 import type { CloneRow, CrmMonRowSeverity, GroupRow, NodeRow, ResourceRow } from "./rows.ts";
 
-export const ROLE_LABELS: Readonly<Record<Role, string>> = {
+export const ROLE_LABELS: Readonly<Record<ResourceRole, string>> = {
   unknown: "Unknown",
   stopped: "Stopped",
   started: "Started",

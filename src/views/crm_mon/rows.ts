@@ -3,7 +3,7 @@
  * each.
  */
 import type { RESOURCE_CONDITION_COLOURS } from "../../base/mod.ts";
-import type { Role } from "../../model/mod.ts";
+import type { ResourceRole } from "../../model/mod.ts";
 
 export type CrmMonRowSeverity = keyof typeof RESOURCE_CONDITION_COLOURS;
 
@@ -37,7 +37,7 @@ export interface ResourceRow {
   /** The resource agent, such as `ocf:heartbeat:IPaddr2`. */
   readonly agent: string;
   /** The current role. A promotable instance that is started but not promoted is `unpromoted`. */
-  readonly role: Role;
+  readonly role: ResourceRole;
   /** The text shown instead of the role if the resource's state is unknown. */
   readonly doubt?: string;
   readonly active: boolean;
@@ -48,7 +48,7 @@ export interface ResourceRow {
   readonly failed: boolean;
   readonly blocked: boolean;
   readonly unmanaged: UnmanagedLabel;
-  readonly targetRole: Role | null;
+  readonly targetRole: ResourceRole | null;
   /**
    * Set if the resource's target-role prevents its promotion. The value is that target-role as
    * written in the configuration, such as `Unpromoted`.

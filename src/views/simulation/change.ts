@@ -6,7 +6,7 @@ import {
   roleRank,
   type SchedulerNode,
 } from "../../engine/scheduler/mod.ts";
-import type { Role } from "../../model/mod.ts";
+import type { ResourceRole } from "../../model/mod.ts";
 
 export type CrmSimulateActionVerb =
   | "Start"
@@ -20,7 +20,7 @@ export type CrmSimulateActionVerb =
   | "Demote"
   | "Re-promote";
 
-export interface PlannedChange {
+export interface PlannedResourceChange {
   readonly what: CrmSimulateActionVerb;
   readonly from: SchedulerNode | null;
   readonly to: SchedulerNode | null;
@@ -34,7 +34,7 @@ export interface PlannedChange {
 }
 
 /** Returns the resource's first planned change and its reason. Both are null if nothing changes. */
-export function plannedChangeOf(
+export function firstPlannedChangeOfResource(
   resource: Primitive,
 ): { readonly change: CrmSimulateActionVerb | null; readonly because: string | null } {
   const [change] = plannedResourceChangesOf(resource);
@@ -48,17 +48,17 @@ export function plannedChangeOf(
  * Returns the role that the resource has before the plan runs. The scheduler sets the role of a
  * resource under recovery to `stopped` although it still runs, so that case counts as `started`.
  */
-export const roleBeforePlan = ({ role, runningOn }: Primitive): Role =>
+export const roleBeforePlan = ({ role, runningOn }: Primitive): ResourceRole =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 
 /** Returns the resource's planned changes. There are several if it stops on several nodes. */
-export const plannedResourceChangesOf = (resource: Primitive): readonly PlannedChange[] => [
+export const plannedResourceChangesOf = (resource: Primitive): readonly PlannedResourceChange[] => [
   ...scheduledChanges(resource),
   ...resource.actions.filter(({ added, task }) => added && task === "stop")
     .flatMap((stop) => change("Stop", { from: stop.node, to: null }, stop)),
 ];
 
-function scheduledChanges(resource: Primitive): readonly PlannedChange[] {
+function scheduledChanges(resource: Primitive): readonly PlannedResourceChange[] {
   const { managed, assignedTo: to, nextRole, meta, runningOn } = resource;
   const from = currentNodeOf(resource);
   if (!managed || (from === null && to === null)) return [];
@@ -102,11 +102,11 @@ const change = (
   { from, to }: Pick<Step, "from" | "to">,
   action: GraphAction | null,
   source: GraphAction | null = null,
-): readonly PlannedChange[] => action === null ? [] : [{ what, from, to, action, source }];
+): readonly PlannedResourceChange[] => action === null ? [] : [{ what, from, to, action, source }];
 
 const isMove = ({ from, to }: Step): boolean => from !== null && to !== null && from !== to;
 
-function sameRole(step: Step): readonly PlannedChange[] {
+function sameRole(step: Step): readonly PlannedResourceChange[] {
   const { resource, from, to, start, stop, promote, demote } = step;
   const migration = actionOn(resource, "migrate_from", to);
   if (migration?.runnable && from !== null) return change("Migrate", step, start);
@@ -121,7 +121,7 @@ function sameRole(step: Step): readonly PlannedChange[] {
   return change("Restart", step, start);
 }
 
-function otherRole(step: Step): readonly PlannedChange[] {
+function otherRole(step: Step): readonly PlannedResourceChange[] {
   const { resource, start, stop, promote, demote } = step;
   const role = roleBeforePlan(resource);
   const { nextRole } = resource;

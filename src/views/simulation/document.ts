@@ -6,9 +6,9 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { plannedChangeOf } from "./change.ts";
+import { firstPlannedChangeOfResource } from "./change.ts";
 import { countResourceInstances, schedulerNodeStateLabel } from "./rows.ts";
-import type { Simulation } from "./simulation.ts";
+import type { SimulatedTransition } from "./simulation.ts";
 
 export interface SimulationResultJson {
   readonly nodes: readonly {
@@ -62,7 +62,7 @@ interface ActionDocument {
 }
 
 export function buildSimulationResultJson(
-  { before, plan, order, after }: Simulation,
+  { before, plan, order, after }: SimulatedTransition,
 ): SimulationResultJson {
   const { instances, disabled, blocked } = countResourceInstances(before);
   const earlier = new Map(primitives(before).map((one) => [one.id, one]));
@@ -77,7 +77,7 @@ export function buildSimulationResultJson(
       id: resource.id,
       before: placeOf(earlier.get(resource.id)),
       after: placeOf(later.get(resource.id)),
-      ...plannedChangeOf(resource),
+      ...firstPlannedChangeOfResource(resource),
       scores: scoresOf(resource, plan),
     })),
     actions: order.map(actionDocument),

@@ -3,9 +3,9 @@ import { formatBulletLine } from "../crm_mon/mod.ts";
 import {
   childrenOf,
   type GraphAction,
-  nameInOperationHistory,
   OperationHistoryNameIndex,
   type Resource,
+  resourceAliasInOperationHistory,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 
@@ -14,7 +14,7 @@ import {
  * over the remaining actions, in the order of `planOrder`, and executes each one whose
  * prerequisites are done.
  */
-export function executionOrder(working: WorkingSet): readonly GraphAction[] {
+export function actionsInExecutionOrder(working: WorkingSet): readonly GraphAction[] {
   let waiting = planOrder(working);
   const done = new Set<GraphAction>();
   for (let before = -1; before !== done.size;) {
@@ -30,7 +30,7 @@ export function executionOrder(working: WorkingSet): readonly GraphAction[] {
 
 /**
  * Finds a cycle of actions in which each waits for the next. Returns an empty list if there is
- * none. `order` is the result of `executionOrder`, which omits the actions in a cycle.
+ * none. `order` is the result of `actionsInExecutionOrder`, which omits the actions in a cycle.
  */
 export function findActionCycle(
   working: WorkingSet,
@@ -68,9 +68,11 @@ function planOrder(working: WorkingSet): readonly GraphAction[] {
   return [...actions];
 }
 
-export function formatExecutionLines(working: WorkingSet): readonly string[] {
+export function formatSimulatedActionLines(working: WorkingSet): readonly string[] {
   const names = new OperationHistoryNameIndex(working);
-  return executionOrder(working).map((action) => formatBulletLine(1, lineOf(action, names)));
+  return actionsInExecutionOrder(working).map((action) =>
+    formatBulletLine(1, lineOf(action, names))
+  );
 }
 
 function lineOf(action: GraphAction, names: OperationHistoryNameIndex): string {
@@ -94,7 +96,7 @@ function lineOf(action: GraphAction, names: OperationHistoryNameIndex): string {
  * from the operation history.
  */
 function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
-  const name = resource === null ? null : nameInOperationHistory(resource);
+  const name = resource === null ? null : resourceAliasInOperationHistory(resource);
   if (name === null) return key;
   if (task !== "notify") return `${name}_${task}_${interval}`;
   return `${name}_${meta.get("notify_type")}_notify_${meta.get("notify_operation")}_0`;

@@ -2,23 +2,23 @@
  * Explains why a resource is placed on one node and not on another, and which changes would move
  * it.
  */
-import { addScores, INFINITY, type Role, type Score } from "../../model/mod.ts";
+import { addScores, INFINITY, type ResourceRole, type Score } from "../../model/mod.ts";
 import {
-  hasWorseRankThanAssignedNode,
+  isLessPreferredThanAssignedNode,
   type NodeScoreComponent,
   type Primitive,
   primitivesOf,
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { type CrmSimulateActionVerb, plannedChangeOf } from "./change.ts";
+import { type CrmSimulateActionVerb, firstPlannedChangeOfResource } from "./change.ts";
 import { schedulerNodeStateLabel } from "./rows.ts";
 
 export interface PlacementExplanation {
   readonly resource: string;
-  readonly role: Role;
+  readonly role: ResourceRole;
   readonly runsOn: readonly string[];
-  readonly nextRole: Role;
+  readonly nextRole: ResourceRole;
   /** The assigned node, or null if the resource will not run. */
   readonly node: string | null;
   /** The planned change, or null if the resource does not change. */
@@ -64,7 +64,7 @@ function explainOne(plan: WorkingSet, resource: Primitive): PlacementExplanation
     runsOn: resource.runningOn.map(({ name }) => name),
     nextRole,
     node: assignedTo?.name ?? null,
-    ...plannedChangeOf(resource),
+    ...firstPlannedChangeOfResource(resource),
     remarks: [
       ...lacksQuorum(plan) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
       ...remarksOn(resource),
@@ -143,7 +143,7 @@ function assessNode(
   const ban = bans.map(({ name }) => name).join(", ");
   const banned = score <= -INFINITY;
   const isCandidate = !away && !banned && best !== null && !chosen;
-  const outranked = isCandidate && hasWorseRankThanAssignedNode(plan, resource, node);
+  const outranked = isCandidate && isLessPreferredThanAssignedNode(plan, resource, node);
   const behind = isCandidate && !outranked;
   return {
     node: node.name,

@@ -22,7 +22,7 @@ export {
 export {
   describeOrderingCycle,
   renderSimulationLines,
+  type SimulatedTransition,
   simulateHbCluster,
   simulatePacemakerCluster,
-  type Simulation,
 } from "./simulation.ts";

@@ -10,22 +10,22 @@ import type {
 import { nodeStateLabel } from "../crm_mon/mod.ts";
 import { INFINITY } from "../../model/mod.ts";
 import {
-  type AgentName,
+  type AgentClassProviderType,
   type Clone,
-  type ClusterOptions,
   currentNodeOf,
   type Group,
   nodeHealthColorScoresFor,
   type Primitive,
   primitivesOf,
   type Resource,
+  type SchedulerClusterProperties,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
   topLevelResourceOf,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 
-export const nodeRows = ({ nodes, input }: WorkingSet): readonly NodeRow[] =>
+export const crmMonNodeRowsOf = ({ nodes, input }: WorkingSet): readonly NodeRow[] =>
   nodes.map((node) => ({ ...nodeRow(node), ...healthOf(node, input.options.nodeHealth) }));
 
 const nodeRow = (node: SchedulerNode): NodeRow => ({
@@ -48,7 +48,7 @@ export const schedulerNodeStateLabel = (node: SchedulerNode): string =>
  */
 function healthOf(
   { attributes }: SchedulerNode,
-  options: ClusterOptions["nodeHealth"],
+  options: SchedulerClusterProperties["nodeHealth"],
 ): Pick<NodeRow, "health"> {
   if (options.strategy === "none") return {};
   const all = [...attributes].filter(([name]) => name.startsWith("#health"))
@@ -60,7 +60,7 @@ function healthOf(
     : {};
 }
 
-function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): string {
+function parseHealth(value: string, options: SchedulerClusterProperties["nodeHealth"]): string {
   if (value === "red" || value === "yellow" || value === "green") return value;
   const infinity = /^([+-]?)infinity$/.exec(value);
   const score = infinity === null
@@ -149,7 +149,7 @@ function resourceRow(resource: Primitive, pending: boolean): ResourceRow {
 }
 
 /** Formats an agent name such as `ocf:heartbeat:IPaddr2`. */
-const agentText = ({ class: standard, provider, type }: AgentName): string =>
+const agentText = ({ class: standard, provider, type }: AgentClassProviderType): string =>
   [standard, ...(provider === null ? [] : [provider]), type].join(":");
 
 /**

@@ -16,11 +16,15 @@ import {
   unpackWorkingSet,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { executionOrder, findActionCycle, formatExecutionLines } from "./execution.ts";
-import { countResourceInstances, nodeRows, topLevelResourceRows } from "./rows.ts";
-import { transitionSummary } from "./summary.ts";
+import {
+  actionsInExecutionOrder,
+  findActionCycle,
+  formatSimulatedActionLines,
+} from "./execution.ts";
+import { countResourceInstances, crmMonNodeRowsOf, topLevelResourceRows } from "./rows.ts";
+import { renderTransitionSummaryLines } from "./summary.ts";
 
-export interface Simulation {
+export interface SimulatedTransition {
   /** The cluster's state before the plan runs. */
   readonly before: WorkingSet;
   /** The working set with the scheduler's decisions. */
@@ -36,25 +40,27 @@ export interface Simulation {
  * Simulates a Pacemaker cluster. If `explain` is true, the result records which constraints
  * contributed to each score.
  */
-export const simulatePacemakerCluster = (input: SchedulerInput, explain = false): Simulation =>
-  simulationOf(input, runScheduler(input, explain));
+export const simulatePacemakerCluster = (
+  input: SchedulerInput,
+  explain = false,
+): SimulatedTransition => simulationOf(input, runScheduler(input, explain));
 
 /** Simulates an hb cluster with the daemon's planner. */
-export function simulateHbCluster(input: ScheduleInput): Simulation {
+export function simulateHbCluster(input: ScheduleInput): SimulatedTransition {
   const { current, graph } = forecastPlan(input);
   return simulationOf(current, graph);
 }
 
-function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
+function simulationOf(input: SchedulerInput, plan: WorkingSet): SimulatedTransition {
   const before = unpackWorkingSet(input);
-  const order = executionOrder(plan);
+  const order = actionsInExecutionOrder(plan);
   if (order.length === 0) return { before, plan, order, after: before, outcome: input };
   const outcome = schedulerInputAfterPlan(input, plan, order);
   return { before, plan, order, after: unpackWorkingSet(outcome), outcome };
 }
 
 /** Describes the ordering cycle that prevents the plan's execution. Null if there is none. */
-export function describeOrderingCycle({ plan, order }: Simulation): string | null {
+export function describeOrderingCycle({ plan, order }: SimulatedTransition): string | null {
   const cycle = findActionCycle(plan, order);
   if (cycle.length === 0) return null;
   const real = cycle.filter(({ pseudo }) => !pseudo);
@@ -74,7 +80,7 @@ const MAX_STEPS = 8;
  * lines of allocation scores.
  */
 export function renderSimulationLines(
-  { before, plan, after }: Simulation,
+  { before, plan, after }: SimulatedTransition,
   { date, scores }: { readonly date?: string | null; readonly scores?: readonly string[] } = {},
 ): readonly string[] {
   const dated = date === undefined || date === null ? [] : [date];
@@ -88,10 +94,10 @@ export function renderSimulationLines(
       ? []
       : ["Allocation Scores:", ...scores.map((line) => `  * ${line}`), ""]),
     "Transition Summary:",
-    ...transitionSummary(plan),
+    ...renderTransitionSummaryLines(plan),
     "",
     "Executing Cluster Transition:",
-    ...formatExecutionLines(plan),
+    ...formatSimulatedActionLines(plan),
     ...dated,
     "",
     "Revised Cluster Status:",
@@ -115,7 +121,7 @@ function warningLines(working: WorkingSet): readonly string[] {
 /** Renders the nodes and resources. If `pending` is true, pending operations are shown. */
 function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
   const layout = { depth: 2, paint: withoutColour, inactive: true, columns: null };
-  const nodes = formatNodeLines(nodeRows(working), layout);
+  const nodes = formatNodeLines(crmMonNodeRowsOf(working), layout);
   const resources = formatResourceLines(topLevelResourceRows(working, pending), layout);
   return [
     ...nodes.length === 0 ? [] : [formatBulletLine(1, "Node List:"), ...nodes, ""],

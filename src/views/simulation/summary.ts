@@ -14,7 +14,7 @@ import {
 } from "../../engine/scheduler/mod.ts";
 import { plannedResourceChangesOf, roleBeforePlan } from "./change.ts";
 
-export function transitionSummary(working: WorkingSet): readonly string[] {
+export function renderTransitionSummaryLines(working: WorkingSet): readonly string[] {
   const columns = new Columns();
   const lines = () =>
     working.resources.flatMap(primitivesOf).flatMap((resource) => changeLines(resource, columns));

@@ -2,7 +2,7 @@
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { ClusterStatusSnapshot, Event, FailoverReadinessView } from "../../engine/node/mod.ts";
-import type { ResourceActivityHistory } from "./events/activity.ts";
+import type { ActiveNodeHistory } from "./events/activity.ts";
 
 /**
  * The data that all status views render: one node's snapshot of the cluster, its recent events, and
@@ -17,7 +17,7 @@ export interface StatusDocument {
   /** A bounded list of recent events, oldest first. */
   readonly events: readonly RecordedEvent[];
   /** The nodes on which each resource, group or clone was active during the last 24 hours. */
-  readonly activity: ResourceActivityHistory;
+  readonly activity: ActiveNodeHistory;
   /** The time since the last iteration of the main loop. */
   readonly loopTurnedAgo: Millis;
   /**

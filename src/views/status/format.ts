@@ -70,7 +70,7 @@ export function formatShortDateTime(wall: WallTime, now: WallTime, zone?: string
  * Formats the time left until a runtime setting expires, such as ` for another 5m 3s`, to be
  * appended to a sentence. Empty if the setting has no time limit.
  */
-export function formatTimeLeft(left: Millis | null): string {
+export function formatSettingExpirySuffix(left: Millis | null): string {
   if (left === null) return "";
   // A runtime setting can remain after its time limit. Only the DC or the node that accepted the
   // command can remove it, and both may be unreachable.

@@ -32,9 +32,9 @@ export {
   warnOfResourcesOnOfflineNodes,
 } from "./warnings/lease_exemptions.ts";
 export {
-  ACTIVITY_HISTORY_SCHEMA,
-  extendActivityHistory,
-  type ResourceActivityHistory,
+  ACTIVE_NODE_HISTORY_SCHEMA,
+  type ActiveNodeHistory,
+  extendActiveNodeHistory,
 } from "./events/activity.ts";
 export {
   createStatusHttpApp,
@@ -72,14 +72,14 @@ export { isHealthEndpoint } from "./http/health_endpoints.ts";
 export { crmMonNodeAndUnitRowsOf, resourceRowsOnNode } from "./text/rows.ts";
 export { renderStatusText } from "./text/screen.ts";
 export { filterFencingByNode, renderFencingStatusSections } from "./text/screen_fencing.ts";
-export type { StatusDisplayFlags, StatusFormatOptions } from "./text/section.ts";
+export type { StatusContentCliFlags, StatusFormatOptions } from "./text/section.ts";
 export { unresolvedFenceFailures } from "./fence_state.ts";
 export {
   activeResourceStatesOf,
   allReportedResources,
   countResourceInstances,
   firstActiveNodeOf,
-  isPartitionMember,
+  isInLocalClusterPartition,
   nodesWithAnyResourceActive,
   possiblyActiveNodesOf,
   promotedNodesOf,
@@ -111,8 +111,8 @@ export {
 } from "./http/history_routes.ts";
 export {
   addEventRoutes,
-  type EventHistorySource,
-  EVENTS_PATH,
+  EVENT_HISTORY_URL_PATH,
+  type EventHistoryFetchers,
   type LocalEventHistory,
 } from "./http/event_routes.ts";
 export { type LatestIncidentSummary, summarizeLatestIncident } from "./events/incident.ts";
@@ -141,8 +141,8 @@ export {
 } from "./unknown_state.ts";
 export { describeUnwritableArbiter } from "./warnings/arbiter_writes.ts";
 export {
+  daemonCanCheckStandbyReadiness,
   forceFieldIfDaemonSupportsIt,
-  supportsReadinessVerification,
 } from "./warnings/readiness.ts";
 export { quorumOverrideCommand } from "./warnings/quorum_override.ts";
 export { describeChangedHostName } from "./warnings/host_name.ts";

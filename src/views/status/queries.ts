@@ -3,7 +3,7 @@ import type { ResourceInstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   cloneInstanceNumberOf,
   isResourceKnownToHaveRun,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   type NodeName,
   stripInstanceSuffix,
 } from "../../model/mod.ts";
@@ -27,7 +27,7 @@ export const isNodeUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
 
 /** Whether the node is a member of the partition, including in standby or maintenance. */
-export const isPartitionMember = ({ standing }: NodeView): boolean =>
+export const isInLocalClusterPartition = ({ standing }: NodeView): boolean =>
   standing !== "pending" && standing !== "offline" && standing !== "unclean";
 
 /**
@@ -118,7 +118,7 @@ export function resourcesByCloneInstance(
 /** Whether the unit, or one of its instances, is fully active on the node. */
 export const isFullyActiveOn = (unit: UnitView, node: NodeName): boolean =>
   resourcesByCloneInstance(unit).some((resources) =>
-    isUnitFullyActive(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
+    isUnitFullyActiveOnNode(resourceReportsOnNode(resources, node), unit.clone?.promotable === true)
   );
 
 /**

@@ -3,7 +3,7 @@
  * `hb setup` builds, with keepalived and with Pacemaker. See docs/reference/benchmarks.md.
  */
 import { parseArgs } from "node:util";
-import { findProgram, type HbCommandLine, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
+import { findProgram, type HbExecutableArgv, sleepMillis } from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -21,7 +21,7 @@ const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MA
 const LONG_OUTAGE = 60_000;
 
 interface Options {
-  readonly hb: HbCommandLine;
+  readonly hb: HbExecutableArgv;
   readonly incidents: readonly Incident[];
   readonly managers: readonly ClusterManager[];
   readonly rounds: number;
@@ -39,7 +39,10 @@ interface Result {
   readonly downtime: number | "not recovered" | "error";
 }
 
-export async function compareIncidents(hb: HbCommandLine, args: readonly string[]): Promise<void> {
+export async function compareIncidents(
+  hb: HbExecutableArgv,
+  args: readonly string[],
+): Promise<void> {
   const options = readOptions(hb, args);
   const problem = await bootProblem();
   if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
@@ -181,7 +184,7 @@ function cellOf(downtimes: readonly Result["downtime"][], limit: number): string
   ].join("; ");
 }
 
-function readOptions([built]: HbCommandLine, args: readonly string[]): Options {
+function readOptions([built]: HbExecutableArgv, args: readonly string[]): Options {
   try {
     const text = { type: "string" } as const;
     const { values } = parseArgs({

@@ -1,5 +1,5 @@
 /** Derives a client's downtime from the times of its successful responses. */
-import type { HttpPollResponse } from "../../../src/cli/demo/lab/probe.ts";
+import type { HttpPollSample } from "../../../src/cli/demo/lab/probe.ts";
 
 /**
  * The shortest gap between two responses, in milliseconds, that counts as downtime. Shorter gaps
@@ -31,7 +31,7 @@ export interface Downtime {
  * was stalled does not count.
  */
 export function downtimeOf(
-  answers: readonly HttpPollResponse[],
+  answers: readonly HttpPollSample[],
   from: number,
   now: number,
 ): Downtime {

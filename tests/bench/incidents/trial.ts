@@ -1,5 +1,5 @@
 /** Runs one incident against one cluster manager, on a new pair of booted hosts. */
-import { type HttpProbe, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabHttpPoller, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { enableSsh } from "../../system/hosts/ssh_access.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -86,7 +86,7 @@ export async function measureDowntime(
 }
 
 async function awaitRecovery(
-  probe: HttpProbe,
+  probe: LabHttpPoller,
   began: number,
   limit: number,
 ): Promise<number | null> {

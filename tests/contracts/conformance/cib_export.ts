@@ -10,6 +10,7 @@ import { buildXmlElement, printXml } from "../../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
+  type ConstraintResourceSet,
   DEFAULT_FENCING_CONFIG,
   INFINITY,
   isFencingEnabled,
@@ -18,10 +19,12 @@ import {
   PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   preferredNodeScoresOf,
   type ResourceMetaAttributes,
-  type ResourceSet,
-  type Role,
+  type ResourceRole,
 } from "../../../src/model/mod.ts";
-import { currentSchedulerInput, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
+import {
+  initialScheduleInput,
+  schedulerInputOfCurrentState,
+} from "../../../src/engine/scheduler/mod.ts";
 import {
   renderSimulationLines,
   simulateHbCluster,
@@ -108,9 +111,10 @@ export const plannedByHb = (config: ClusterConfig): readonly string[] =>
  */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(
-    renderSimulationLines(simulatePacemakerCluster(currentSchedulerInput(inputOf(config)))).join(
-      "\n",
-    ),
+    renderSimulationLines(simulatePacemakerCluster(schedulerInputOfCurrentState(inputOf(config))))
+      .join(
+        "\n",
+      ),
     config,
   );
 
@@ -130,8 +134,10 @@ const byName = <Item extends object>(items: readonly Item[], key: keyof Item) =>
  * Returns null for every role but "promoted", because hb ignores the other roles in a location
  * constraint.
  */
-const promotedOnly = (role: Role | null): Role | null => role === "promoted" ? role : null;
-const unlessStarted = (role: Role | null): Role | null => role === "started" ? null : role;
+const promotedOnly = (role: ResourceRole | null): ResourceRole | null =>
+  role === "promoted" ? role : null;
+const unlessStarted = (role: ResourceRole | null): ResourceRole | null =>
+  role === "started" ? null : role;
 
 /**
  * Returns the settings that a CIB can hold, normalized so that equivalent configurations compare
@@ -163,7 +169,7 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       cloneNodeMax: one.meta.cloneNodeMax ?? 1,
     },
   });
-  const sets = <One extends { readonly sets: readonly ResourceSet[] }>(one: One) => ({
+  const sets = <One extends { readonly sets: readonly ConstraintResourceSet[] }>(one: One) => ({
     ...one,
     sets: one.sets.map((set) => ({ ...set, role: unlessStarted(set.role) })),
   });

@@ -1,8 +1,8 @@
 /** Runs a script of `pcs/` with the real `pcs -f` and with hb, and compares the results. */
 import { assert, assertEquals } from "@std/assert";
 import { resolvePcsAgents } from "../../../src/cli/pcs_agents.ts";
-import { productionSystemIo } from "../../../src/cli/real_world.ts";
-import { withEscapedOutput } from "../../../src/cli/world.ts";
+import { productionCliIo } from "../../../src/cli/real_world.ts";
+import { withControlCharsEscapedInOutput } from "../../../src/cli/world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { agentNamesInPcsScripts, convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { planOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";
@@ -39,7 +39,7 @@ async function converted(name: string, text: string): Promise<string> {
   const files = [{ name, text }];
   const agents = await resolvePcsAgents(
     agentNamesInPcsScripts(files),
-    withEscapedOutput(productionSystemIo),
+    withControlCharsEscapedInOutput(productionCliIo),
   );
   const { config, remarks, open } = convertConfigFiles(
     files,

@@ -14,7 +14,7 @@ import {
   addEventRoutes,
   createControlApp,
   createStatusHttpApp,
-  type EventHistorySource,
+  type EventHistoryFetchers,
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
 import { CLONE_VIEWS } from "../../unit/views/status/clones.ts";
@@ -46,7 +46,7 @@ function routes() {
   const inside = { config: () => "", picture: () => null, uid: 0 };
   const app = createControlApp(document, () => Promise.resolve(null), inside);
   addConfigRevisionRoutes(app, new ConfigHistory("", "", () => {}), 0);
-  addEventRoutes(app, {} as EventHistorySource);
+  addEventRoutes(app, {} as EventHistoryFetchers);
   return app.routes
     .flatMap(({ method, path }) => method === "ALL" ? [] : `route ${method} ${path}`);
 }

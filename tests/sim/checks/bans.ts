@@ -10,12 +10,12 @@ import {
   resourceHierarchyByName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Fault, ScheduledFault } from "../faults/fault.ts";
 import { Violation } from "./violation.ts";
 
-type BanCommand = Request & { readonly kind: "ban" | "clear" };
+type BanCommand = AdminOrAgentRequest & { readonly kind: "ban" | "clear" };
 
 /**
  * Generates ban commands, and sometimes the commands that clear them. Each ban has its own ID, and
@@ -29,7 +29,7 @@ export const generateBans = (
   faults.filter(() => random.chance(0.2)).flatMap((fault, index) => {
     const at = fault.at + random.pick([-500, -20, -1, 1, 300, 1500]);
     const ban = { name: random.pick(["g0", "r1_0"]), id: `ban${index}`, promoted: false };
-    const ask = (after: number, request: Request): ScheduledFault => ({
+    const ask = (after: number, request: AdminOrAgentRequest): ScheduledFault => ({
       at: at + after,
       fault: { kind: "ask", node: random.pick(names), request },
     });

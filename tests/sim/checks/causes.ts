@@ -1,7 +1,7 @@
 /** Defines which resource stops and which fencing each simulated fault or command can justify. */
 import { LEASE_FRACTION } from "../../../src/engine/membership/mod.ts";
 import type { Millis, NodeName } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { Fault } from "../faults/fault.ts";
 
@@ -107,7 +107,7 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
   }
 }
 
-function causeOfRequest(request: Request): DisruptionCause {
+function causeOfRequest(request: AdminOrAgentRequest): DisruptionCause {
   switch (request.kind) {
     case "standby":
       return { evacuated: request.on ? [request.node] : [], for: request.lasts ?? 0 };

@@ -12,7 +12,10 @@ import {
   type ResourceId,
   unitsOf,
 } from "../../../src/model/mod.ts";
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { MAX_RETRY_WAIT } from "../generate/outages.ts";
 import { Violation } from "./violation.ts";
@@ -58,7 +61,7 @@ export class AvailabilityChecker {
 
   onAgent(
     name: NodeName,
-    { action, resource: { id } }: Operation,
+    { action, resource: { id } }: ResourceAgentOperation,
     outcome: RawAgentRunResult | null,
   ): void {
     if (id !== this.#service.id) return;

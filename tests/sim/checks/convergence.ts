@@ -1,5 +1,5 @@
 /** Decides whether a cluster has converged after the faults. */
-import { baseResourceId } from "../../../src/engine/executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../src/engine/executor/mod.ts";
 import {
   type Millis,
   type NodeName,
@@ -68,7 +68,7 @@ function expiringFailure({ config, nodes }: Plan["input"]): string | null {
   );
   for (const { name, resources } of nodes) {
     for (const [id, { failcount }] of Object.entries(resources ?? {})) {
-      const isBrief = brief.has(baseResourceId(id as ResourceId));
+      const isBrief = brief.has(resourceIdWithoutInstanceNumber(id as ResourceId));
       if (failcount > 0 && isBrief) return `a failure of ${id} on ${name} is soon forgotten`;
     }
   }
@@ -104,7 +104,7 @@ export function findIncompleteGroup(context: RunContext): string | null {
 /** Returns true if all members of the resource's unit run on the node. */
 export function isUnitFullyActiveOn(id: ResourceId, name: NodeName, context: RunContext): boolean {
   const unit = unitsOf(context.config).find(({ members }) =>
-    members.some((member) => member.id === baseResourceId(id))
+    members.some((member) => member.id === resourceIdWithoutInstanceNumber(id))
   );
   return unit !== undefined && activeHostsOf(unit, context).whole.includes(name);
 }
@@ -126,7 +126,8 @@ function activeHostsOf({ members }: Unit, { cluster }: RunContext): ActiveHosts 
 }
 
 const isIn = (active: ReadonlySet<ResourceId>, id: ResourceId): boolean =>
-  active.has(id) || [...active].some((instance) => baseResourceId(instance) === id);
+  active.has(id) ||
+  [...active].some((instance) => resourceIdWithoutInstanceNumber(instance) === id);
 
 const notWhole = (unit: Unit, { any, whole }: ActiveHosts): string | null =>
   any.length === 1 && whole.length === 1

@@ -2,7 +2,7 @@
  * Counts how often the runs reach rare situations. A count of zero shows that a situation was not
  * tested.
  */
-import type { Operation } from "../../../src/engine/executor/mod.ts";
+import type { ResourceAgentOperation } from "../../../src/engine/executor/mod.ts";
 import { digestOfQuorumConfig } from "../../../src/config/mod.ts";
 import { compareEpochs, type Event, type NodeName } from "../../../src/model/mod.ts";
 import type { ClusterStatusSnapshot, Effect } from "../../../src/engine/node/mod.ts";
@@ -89,7 +89,7 @@ export class CoverageObserver {
   }
 
   /** Updates the coverage counts when an agent starts (`begins` is true) or exits. */
-  onAgent(name: NodeName, { action, resource }: Operation, begins: boolean): void {
+  onAgent(name: NodeName, { action, resource }: ResourceAgentOperation, begins: boolean): void {
     const isOutrun = action === "start" && begins && resource.overlap === true &&
       [...this.cluster.hosts].some(([other, { running }]) =>
         other !== name && running.has(resource.id)

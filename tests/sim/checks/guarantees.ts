@@ -2,7 +2,10 @@
  * Checks mutual exclusion and start order against the hosts' true state, regardless of the daemons'
  * view.
  */
-import { baseResourceId, resourceInstancesOf } from "../../../src/engine/executor/mod.ts";
+import {
+  resourceIdWithoutInstanceNumber,
+  resourceInstancesOf,
+} from "../../../src/engine/executor/mod.ts";
 import type { NodeName, OrderConstraint, ResourceId, Unit } from "../../../src/model/mod.ts";
 import { membersAllowedToOverlapInMove, unitsOf } from "../../../src/model/mod.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
@@ -32,7 +35,7 @@ export class ExclusionChecker {
     }));
     this.#nodeMax = new Map(
       instances.flatMap(([{ id }, clone]) =>
-        clone?.unique ? [[baseResourceId(id), clone.nodeMax] as const] : []
+        clone?.unique ? [[resourceIdWithoutInstanceNumber(id), clone.nodeMax] as const] : []
       ),
     );
   }
@@ -48,7 +51,8 @@ export class ExclusionChecker {
     }
     for (const [base, limit] of this.#nodeMax) {
       const crowded = this.#where((name) =>
-        [...this.#host(name).running].filter((id) => baseResourceId(id) === base).length > limit
+        [...this.#host(name).running].filter((id) => resourceIdWithoutInstanceNumber(id) === base)
+          .length > limit
       );
       if (crowded.length > 0) throw new Violation(`there are too many of ${base} on ${crowded}`);
     }
@@ -129,7 +133,9 @@ export class StartOrderChecker {
     const { cluster, config } = this.context;
     this.afterStep();
     for (const { order, then, first, upAt } of this.#orders) {
-      if (!then.members.some((member) => member.id === baseResourceId(id))) continue;
+      if (!then.members.some((member) => member.id === resourceIdWithoutInstanceNumber(id))) {
+        continue;
+      }
       if (cluster.now - upAt <= 3 * config.deadtime || this.#isUnmanaged(first)) continue;
       throw new Violation(
         `${id} starts on ${name}, but ${first.name} (${order.id}) was last up at ${upAt}`,
@@ -142,7 +148,7 @@ export class StartOrderChecker {
       const { running, promoted } = this.context.cluster.host(name);
       const up = order.firstAction === "promote" ? promoted : running;
       return first.members.every(({ id }) =>
-        up.has(id) || [...up].some((instance) => baseResourceId(instance) === id)
+        up.has(id) || [...up].some((instance) => resourceIdWithoutInstanceNumber(instance) === id)
       );
     });
   }

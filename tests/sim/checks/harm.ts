@@ -7,9 +7,9 @@
  * nothing. All causes expire once the cluster has had time to react to the last of them.
  */
 import {
-  baseResourceId,
-  type Operation,
   type RawAgentRunResult,
+  type ResourceAgentOperation,
+  resourceIdWithoutInstanceNumber,
 } from "../../../src/engine/executor/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../../src/model/mod.ts";
@@ -153,19 +153,23 @@ export class HarmChecker {
    */
   #recordFailure(
     node: NodeName,
-    { resource, action }: Pick<Operation, "resource" | "action">,
+    { resource, action }: Pick<ResourceAgentOperation, "resource" | "action">,
   ): void {
     const policies = [...Object.values(resource.onFail), ...resource.monitors.map((m) => m.onFail)];
     const mayFence = action === "stop" || action === "demote" || policies.includes("fence");
-    this.#failed.add(baseResourceId(resource.id));
+    this.#failed.add(resourceIdWithoutInstanceNumber(resource.id));
     this.#add({
-      resources: [baseResourceId(resource.id)],
+      resources: [resourceIdWithoutInstanceNumber(resource.id)],
       unreliable: mayFence ? [node] : [],
       evacuated: policies.includes("standby") ? [node] : [],
     });
   }
 
-  onAgent(name: NodeName, operation: Operation, outcome: RawAgentRunResult | null): void {
+  onAgent(
+    name: NodeName,
+    operation: ResourceAgentOperation,
+    outcome: RawAgentRunResult | null,
+  ): void {
     if (!this.#isActive) return;
     const { action, resource: { id } } = operation;
     if (outcome !== null) {
@@ -179,7 +183,7 @@ export class HarmChecker {
 
   #hasFailed(
     name: NodeName,
-    { action, role, resource }: Operation,
+    { action, role, resource }: ResourceAgentOperation,
     outcome: RawAgentRunResult,
   ): boolean {
     if (outcome.kind !== "exited") return true;
@@ -192,7 +196,9 @@ export class HarmChecker {
 
   /** Records that a service has died or lost its IP address, which justifies its recovery. */
   onLoss(name: NodeName, id: ResourceId): void {
-    const resource = this.spec.config.resources.find((each) => each.id === baseResourceId(id));
+    const resource = this.spec.config.resources.find((each) =>
+      each.id === resourceIdWithoutInstanceNumber(id)
+    );
     if (resource !== undefined) this.#recordFailure(name, { resource, action: "monitor" });
   }
 
@@ -268,7 +274,7 @@ export class HarmChecker {
   }
 
   #mayStop(id: ResourceId, node: NodeName): boolean {
-    const { tied, isPinned } = this.#dependencies.of(baseResourceId(id));
+    const { tied, isPinned } = this.#dependencies.of(resourceIdWithoutInstanceNumber(id));
     if (!isPinned && this.#any(() => true)) return true;
     if (this.#any(({ resources }) => resources?.some((name) => tied.has(name)))) return true;
     if (this.#any(({ evacuated }) => evacuated?.includes(node))) return true;

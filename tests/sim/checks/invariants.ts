@@ -1,5 +1,8 @@
 /** Checks the safety invariants after every event, and convergence after the faults have ended. */
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import {
   compareEpochs,
   type Epoch,
@@ -45,7 +48,11 @@ export class InvariantChecker {
   }
 
   /** Called when an agent starts, with a null outcome, and again when it exits. */
-  onAgent(name: NodeName, operation: Operation, outcome: RawAgentRunResult | null): void {
+  onAgent(
+    name: NodeName,
+    operation: ResourceAgentOperation,
+    outcome: RawAgentRunResult | null,
+  ): void {
     const { id } = operation.resource;
     if (operation.action === "start" && outcome === null && this.context.strict) {
       this.#startOrder.atStart(id, name);
@@ -56,7 +63,7 @@ export class InvariantChecker {
     this.#notifications.onAgent(name, operation, outcome, this.context.cluster.now);
   }
 
-  #checkLocalStopOrder(name: NodeName, operation: Operation): void {
+  #checkLocalStopOrder(name: NodeName, operation: ResourceAgentOperation): void {
     const { cluster } = this.context;
     const blocker = cluster.host(name).blockerOf(operation);
     if (blocker === null) return;

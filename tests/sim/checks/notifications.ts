@@ -2,7 +2,10 @@
  * Checks the notifications that the agents of a clone with `notify = true` receive before and after
  * operations.
  */
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import type { Instant, NodeName, ResourceId } from "../../../src/model/mod.ts";
 import { Violation } from "./violation.ts";
 
@@ -18,7 +21,7 @@ export class NotificationChecker {
 
   onAgent(
     name: NodeName,
-    { action, resource, meta }: Operation,
+    { action, resource, meta }: ResourceAgentOperation,
     outcome: RawAgentRunResult | null,
     now: Instant,
   ): void {

@@ -5,7 +5,7 @@
  * that hb itself gives. So the simulator runs an experiment: `hb cleanup` must not start anything
  * that was down.
  */
-import { baseResourceId } from "../../../src/engine/executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../src/engine/executor/mod.ts";
 import type { InvariantChecker } from "./invariants.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { MAX_RETRY_WAIT } from "../generate/outages.ts";
@@ -62,8 +62,8 @@ const hasFailures = ({ daemons }: SimulatedCluster): boolean =>
 const servicesOf = ({ hosts }: SimulatedCluster): ReadonlySet<string> =>
   new Set(
     hosts.values().flatMap(({ running, promoted }) => [
-      ...[...running].map(baseResourceId),
-      ...[...promoted].map((id) => `${baseResourceId(id)} as promoted`),
+      ...[...running].map(resourceIdWithoutInstanceNumber),
+      ...[...promoted].map((id) => `${resourceIdWithoutInstanceNumber(id)} as promoted`),
     ]),
   );
 

@@ -1,5 +1,8 @@
 /** Simulates resource agents: their duration, their results, and the effect of killing one. */
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import { instantAfter, type NodeName } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 import { simulateHealthCheck } from "../faults/frozen_services.ts";
@@ -7,7 +10,7 @@ import { simulateHealthCheck } from "../faults/frozen_services.ts";
 export class SimulatedAgents {
   constructor(private readonly cluster: SimulatedCluster) {}
 
-  run(name: NodeName, daemon: SimulatedDaemon, operation: Operation): void {
+  run(name: NodeName, daemon: SimulatedDaemon, operation: ResourceAgentOperation): void {
     const { cluster } = this;
     const host = cluster.host(name);
     if (operation.attempt !== undefined) {
@@ -62,7 +65,7 @@ export class SimulatedAgents {
   #setPromotionScore(
     name: NodeName,
     daemon: SimulatedDaemon,
-    operation: Operation,
+    operation: ResourceAgentOperation,
     outcome: RawAgentRunResult,
   ): void {
     const { cluster } = this;

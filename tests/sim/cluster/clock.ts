@@ -1,5 +1,5 @@
 /** A host's boot clock. It starts at an arbitrary value, drifts, and can pause or jump forward. */
-import { type Instant, instant, type Millis } from "../../../src/model/mod.ts";
+import { asInstant, type Instant, type Millis } from "../../../src/model/mod.ts";
 
 export class HostClock {
   /** The clock's value at the simulation time `#since`. */
@@ -10,14 +10,14 @@ export class HostClock {
   constructor(readonly rate: number = 1) {}
 
   at(moment: Instant): Instant {
-    return instant(this.#reading + (moment - this.#since) * this.rate);
+    return asInstant(this.#reading + (moment - this.#since) * this.rate);
   }
 
   /**
    * Returns the simulation time at which the clock will show `reading`, unless it pauses or jumps.
    */
   momentOf(reading: Instant): Instant {
-    return instant(this.#since + (reading - this.#reading) / this.rate);
+    return asInstant(this.#since + (reading - this.#reading) / this.rate);
   }
 
   /** Sets the clock for a new boot. Its values are unrelated to those of the previous boot. */

@@ -4,15 +4,18 @@
  */
 import type { Random } from "../../../src/base/mod.ts";
 import {
+  asInstant,
   type ClusterConfig,
   type Instant,
-  instant,
   instantAfter,
   type Millis,
   type NodeName,
   type ResourceId,
 } from "../../../src/model/mod.ts";
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import type { Effect, EngineInput } from "../../../src/engine/node/mod.ts";
 import { SimulatedAgents } from "./agents.ts";
 import { HostClock } from "./clock.ts";
@@ -60,7 +63,7 @@ const STORM_RATE = 100;
 const STORM_WINDOW = 3;
 
 export class SimulatedCluster {
-  now = instant(1000);
+  now = asInstant(1000);
   events = 0;
   readonly hosts = new Map<NodeName, SimulatedHost>();
   readonly daemons = new Map<NodeName, SimulatedDaemon>();
@@ -86,13 +89,16 @@ export class SimulatedCluster {
    * The end of the current window for detecting message storms, and the event count at the window's
    * start.
    */
-  #window = { until: instant(0), events: 0 };
+  #window = { until: asInstant(0), events: 0 };
   readonly #random: Random;
   /** Called each time a node's engine has processed an input. */
   afterStep: (name: NodeName, daemon: SimulatedDaemon) => void = () => {};
   /** Called when a resource agent starts, with a null outcome, and again when it exits. */
-  onAgent: (name: NodeName, operation: Operation, outcome: RawAgentRunResult | null) => void =
-    () => {};
+  onAgent: (
+    name: NodeName,
+    operation: ResourceAgentOperation,
+    outcome: RawAgentRunResult | null,
+  ) => void = () => {};
   /** Called when an injected fault kills a running resource or removes its virtual IP. */
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */
@@ -316,14 +322,14 @@ export class SimulatedCluster {
     this.at(host.clock.momentOf(deadline), () => {
       if (daemon.wakeAt !== deadline || this.daemons.get(name) !== daemon) return;
       if (host.frozen !== null || daemon.paused) {
-        daemon.wakeAt = instant(-1);
+        daemon.wakeAt = asInstant(-1);
         return;
       }
       const now = host.clock.at(this.now);
       // If the host's clock was paused since the timer was set, the deadline has not been reached
       // yet, so set the timer again. Ignore a difference below 0.001 ms, which is a rounding error.
       if (deadline - now > 0.001) return this.#queueWake(name, daemon, deadline);
-      daemon.wakeAt = instant(-1);
+      daemon.wakeAt = asInstant(-1);
       this.#step(name, daemon, { kind: "wake" }, Math.max(now, deadline) as Instant);
     });
   }

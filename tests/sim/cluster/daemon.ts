@@ -1,5 +1,5 @@
 /** One generation of the hb daemon on a simulated host, and the function that starts it. */
-import type { Operation } from "../../../src/engine/executor/mod.ts";
+import type { ResourceAgentOperation } from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import {
   asLinkName,
@@ -22,7 +22,7 @@ export interface SimulatedDaemon {
   readonly waiting: EngineInput[];
   readonly cancelled: Set<number>;
   /** The agent operations that the daemon has started, by operation id. */
-  readonly agents: Map<number, Operation>;
+  readonly agents: Map<number, ResourceAgentOperation>;
   /**
    * The configuration that the daemon currently uses for its links and for its connection to the
    * arbiter.

@@ -2,7 +2,10 @@
  * The true state of a simulated host, independent of its daemon's view: resources, disk, power and
  * clock.
  */
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import type {
   AgentAction,
@@ -180,13 +183,13 @@ export class SimulatedHost {
       : this.agentFaults.get(`${action} ${id.replace(/:\d+$/, "")}`) ?? null;
   }
 
-  duration(operation: Operation): number {
+  duration(operation: ResourceAgentOperation): number {
     const usual = this.#usual(operation);
     this.#statusSeed = Math.imul(this.#statusSeed, 31) + Math.round(1000 * usual);
     return this.slowness * usual;
   }
 
-  #usual({ action }: Operation): number {
+  #usual({ action }: ResourceAgentOperation): number {
     const { slowestStart, slowestStop } = this.agentProfile;
     switch (action) {
       case "start":
@@ -219,7 +222,7 @@ export class SimulatedHost {
   /**
    * Returns the promotion score that the agent sets after the operation, or null if it sets none.
    */
-  scoreAfter({ action, meta }: Operation, outcome: RawAgentRunResult): string | null {
+  scoreAfter({ action, meta }: ResourceAgentOperation, outcome: RawAgentRunResult): string | null {
     const { scores } = this.agentProfile;
     if (scores === undefined || action !== "start" || meta["promotable"] !== "true") return null;
     return outcome.kind === "exited" && outcome.status === 0
@@ -228,7 +231,7 @@ export class SimulatedHost {
   }
 
   /** Kills the agent, which may already have performed the operation. */
-  interrupt(operation: Operation): void {
+  interrupt(operation: ResourceAgentOperation): void {
     const { halfDone = 0 } = this.agentProfile;
     if (halfDone > 0 && this.random.chance(halfDone)) this.#execute(operation);
   }
@@ -237,7 +240,7 @@ export class SimulatedHost {
    * Returns a dependent resource that still runs on this host and so makes this stop or demotion
    * fail. Returns null if there is none.
    */
-  blockerOf({ action, resource: { id } }: Operation): string | null {
+  blockerOf({ action, resource: { id } }: ResourceAgentOperation): string | null {
     if ((action !== "stop" && action !== "demote") || !this.running.has(id)) return null;
     return this.agentProfile.dependents?.[id]?.find((each) =>
       this.running.has(each as ResourceId)
@@ -246,7 +249,7 @@ export class SimulatedHost {
   }
 
   /** Performs the operation, subject to the active faults, and returns the agent's result. */
-  perform(operation: Operation, now: Instant): RawAgentRunResult {
+  perform(operation: ResourceAgentOperation, now: Instant): RawAgentRunResult {
     const { action, resource: { id } } = operation;
     if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
     if (action === "start" && !this.running.has(id)) {
@@ -266,7 +269,7 @@ export class SimulatedHost {
     return exitOutcome(0);
   }
 
-  #execute({ action, resource }: Operation): RawAgentRunResult {
+  #execute({ action, resource }: ResourceAgentOperation): RawAgentRunResult {
     if (!this.running.has(resource.id)) this.frozenServices.delete(resource.id);
     switch (action) {
       case "start":

@@ -5,11 +5,11 @@
 import type { ClusterKeys, NodeName } from "../../../src/model/mod.ts";
 import {
   expandShortHeartbeat,
-  type FullHeartbeat,
+  type ShortHeartbeatBaseline,
 } from "../../../src/engine/wire/short_heartbeat.ts";
 import {
+  type DecodedPeerMessage,
   decodeMessage,
-  type Message,
   PROTOCOL_LEVELS,
   verifyAndParseDatagram,
 } from "../../../src/engine/wire/mod.ts";
@@ -22,7 +22,7 @@ export interface SniffedMessage {
    * The decoded message. Null if some of its fragments have not arrived yet. Also null for an
    * abbreviated heartbeat if the full heartbeat that it refers to was not seen.
    */
-  readonly message: Message | null;
+  readonly message: DecodedPeerMessage | null;
 }
 
 export class MessageSniffer {
@@ -31,7 +31,7 @@ export class MessageSniffer {
    * The full heartbeats seen so far, keyed by sender, generation and first sequence number. They
    * are needed to decode abbreviated heartbeats, which refer to an earlier full one.
    */
-  readonly #fullHeartbeats = new Map<string, FullHeartbeat>();
+  readonly #fullHeartbeats = new Map<string, ShortHeartbeatBaseline>();
 
   constructor(private readonly keys: ClusterKeys = TEST_KEYS) {}
 

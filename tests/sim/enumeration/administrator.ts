@@ -1,7 +1,11 @@
 /** Runs commands as the CLI does, and records which changes hb has acknowledged. */
 import { hashOfConfigText } from "../../../src/config/mod.ts";
 import { banAppliesToNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
-import type { ClusterStatusSnapshot, Effect, Request } from "../../../src/engine/node/mod.ts";
+import type {
+  AdminOrAgentRequest,
+  ClusterStatusSnapshot,
+  Effect,
+} from "../../../src/engine/node/mod.ts";
 import { configTextOf } from "../cluster/config_distribution.ts";
 import { Violation } from "../checks/violation.ts";
 import { configForVariant, type ConfigVariant, DB, variantOf } from "./shapes.ts";
@@ -28,7 +32,7 @@ export function isSettingOn(status: ClusterStatusSnapshot, { kind, node }: Toggl
   return status.nodes.find(({ name }) => name === node)?.[kind] ?? false;
 }
 
-function requestFor({ kind, node }: ToggleSetting, on: boolean): Request {
+function requestFor({ kind, node }: ToggleSetting, on: boolean): AdminOrAgentRequest {
   if (kind === "maintenance") return { kind, node, on };
   if (node === null) return { kind: "manage", name: DB, on: !on };
   if (kind === "standby") return { kind, node, on };
@@ -92,7 +96,7 @@ export class Administrator {
   /**
    * Runs a command on node `at`. Returns true if it succeeded without a warning about a full disk.
    */
-  submit(request: Request, at: NodeName = this.node): boolean {
+  submit(request: AdminOrAgentRequest, at: NodeName = this.node): boolean {
     const { site, site: { cluster } } = this;
     const daemon = cluster.daemons.get(at);
     if (daemon === undefined) return false;

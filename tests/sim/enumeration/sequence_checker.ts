@@ -10,7 +10,10 @@
  *   knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
  */
-import type { Operation, RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../src/engine/executor/mod.ts";
 import { type FailureScenarioKind as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
@@ -224,7 +227,11 @@ export class SequenceChecker {
     this.#knownOff.clear();
   }
 
-  #onAgent(name: NodeName, operation: Operation, outcome: RawAgentRunResult | null): void {
+  #onAgent(
+    name: NodeName,
+    operation: ResourceAgentOperation,
+    outcome: RawAgentRunResult | null,
+  ): void {
     const { action } = operation;
     if (outcome === null && (action === "start" || action === "stop")) {
       const isInWindow = this.#isWindowOpen();
@@ -247,7 +254,7 @@ export class SequenceChecker {
    * Returns the name of a change that hb has acknowledged and that forbids this start or stop, such
    * as a ban. Returns null if there is none.
    */
-  #changeAgainst(node: NodeName, { action, resource }: Operation): string | null {
+  #changeAgainst(node: NodeName, { action, resource }: ResourceAgentOperation): string | null {
     const { admin } = this;
     // Allow a stop on a node that missed the latest change, such as maintenance mode. That node
     // does not know of the change, so it stops its resources when it loses its lease.

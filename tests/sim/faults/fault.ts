@@ -12,7 +12,7 @@ import type {
   PingNodeName,
   ResourceId,
 } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { DatagramKind } from "../cluster/transport.ts";
 import type { FenceBehaviour } from "../cluster/fence_devices.ts";
 import { describeServiceFault, type ServiceFault } from "./service_faults.ts";
@@ -179,7 +179,7 @@ export type Fault =
   | { readonly kind: "apply"; readonly node: NodeName; readonly file: number }
   /** The daemon shuts down cleanly, and starts again after `for`. */
   | { readonly kind: "leave"; readonly node: NodeName; readonly for: Millis }
-  | { readonly kind: "ask"; readonly node: NodeName; readonly request: Request }
+  | { readonly kind: "ask"; readonly node: NodeName; readonly request: AdminOrAgentRequest }
   | {
     readonly kind: "device";
     readonly device: FenceDeviceName;

@@ -1,5 +1,8 @@
 /** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
-import { baseResourceId, type Operation } from "../../../src/engine/executor/mod.ts";
+import {
+  type ResourceAgentOperation,
+  resourceIdWithoutInstanceNumber,
+} from "../../../src/engine/executor/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import type { HealthCheckResult, Instant, Millis, ResourceConfig } from "../../../src/model/mod.ts";
 import type { ScheduledFault } from "./fault.ts";
@@ -38,13 +41,15 @@ const isRestartedOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
   );
 
 export function freezeService(host: SimulatedHost, resource: string): void {
-  for (const id of host.running) if (baseResourceId(id) === resource) host.frozenServices.add(id);
+  for (const id of host.running) {
+    if (resourceIdWithoutInstanceNumber(id) === resource) host.frozenServices.add(id);
+  }
 }
 
 /** Returns the result of a health check attempt, and its duration. */
 export function simulateHealthCheck(
   host: SimulatedHost,
-  { resource: { id, check }, timeout }: Operation,
+  { resource: { id, check }, timeout }: ResourceAgentOperation,
   now: Instant,
 ): readonly [HealthCheckResult, Millis] {
   const isRefused = !host.running.has(id) || host.isWarmingUp(id, now);

@@ -8,7 +8,7 @@ import {
   type Millis,
   type NodeName,
 } from "../../../src/model/mod.ts";
-import type { EngineInput, Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest, EngineInput } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { expectPeerToServe } from "./receive_loss.ts";
 import { describeFault, type Fault } from "./fault.ts";
@@ -188,7 +188,11 @@ function overloadHost(
 }
 
 /** Submits a request to a host's daemon, as an administrator's command does. */
-export function submitRequest(cluster: SimulatedCluster, name: NodeName, request: Request): void {
+export function submitRequest(
+  cluster: SimulatedCluster,
+  name: NodeName,
+  request: AdminOrAgentRequest,
+): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined || cluster.host(name).frozen !== null) return;
   cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });

@@ -1,8 +1,8 @@
 /** The commands that an operator must run after the faults, according to the manual. */
 import {
-  baseResourceId,
-  type Operation,
   type RawAgentRunResult,
+  type ResourceAgentOperation,
+  resourceIdWithoutInstanceNumber,
 } from "../../../src/engine/executor/mod.ts";
 import {
   type NodeName,
@@ -11,7 +11,7 @@ import {
   type ResourceId,
   unitsOf,
 } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { RunContext } from "../generate/unscheduled_run.ts";
 
 /** These `on_fail` policies keep a failed resource down until `hb cleanup`. */
@@ -32,12 +32,15 @@ export class SimulatedOperator {
 
   onAgent(
     name: NodeName,
-    { action, resource: { id } }: Operation,
+    { action, resource: { id } }: ResourceAgentOperation,
     outcome: RawAgentRunResult,
   ): void {
     const hasFailed = action === "stop" && (outcome.kind !== "exited" || outcome.status !== 0);
     if (!hasFailed && !this.context.cluster.host(name).misreported.has(id)) return;
-    this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseResourceId(id)));
+    this.#unstopped.set(
+      name,
+      (this.#unstopped.get(name) ?? new Set()).add(resourceIdWithoutInstanceNumber(id)),
+    );
   }
 
   /**
@@ -47,7 +50,7 @@ export class SimulatedOperator {
    */
   intervene(at?: NodeName): void {
     const { config, load, last } = this.context;
-    const ask = (request: Request): void => this.#submit(request, at);
+    const ask = (request: AdminOrAgentRequest): void => this.#submit(request, at);
     for (const { name: node } of config.nodes) {
       // End standby on every node, except one that the final configuration turns into a witness.
       // That node goes into standby, because it must stop its resources first.
@@ -74,7 +77,7 @@ export class SimulatedOperator {
     this.#submit({ kind: "cleanup", resource: null, node: null });
   }
 
-  #submit(request: Request, at?: NodeName): void {
+  #submit(request: AdminOrAgentRequest, at?: NodeName): void {
     const { cluster } = this.context;
     const name = at ?? [...cluster.daemons.keys()][0];
     const daemon = name === undefined ? undefined : cluster.daemons.get(name);

@@ -6,7 +6,7 @@ import {
   type NodeName,
   unitsOf,
 } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import type { SimulatedCluster } from "../cluster/cluster.ts";
 import { SITE_ATTRIBUTE_VALUES } from "../generate/mixture.ts";
 import type { UnscheduledRun } from "../generate/unscheduled_run.ts";
@@ -65,7 +65,11 @@ function command(
   submitRequest(cluster, name, request);
 }
 
-function submitRequest(cluster: SimulatedCluster, name: NodeName, request: Request): void {
+function submitRequest(
+  cluster: SimulatedCluster,
+  name: NodeName,
+  request: AdminOrAgentRequest,
+): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined) return;
   cluster.note(name, `command ${JSON.stringify(request)}`);
@@ -82,7 +86,7 @@ function change(cluster: SimulatedCluster, random: Random, config: ClusterConfig
   submitRequest(
     cluster,
     asked,
-    random.pick<Request>([
+    random.pick<AdminOrAgentRequest>([
       { kind: "attribute", node, name: "site", value, scope: "forever" },
       { kind: "attribute", node: asked, name: "site", value, scope: "reboot", delay: on ? 500 : 0 },
       { kind: "target", name, role: on ? "started" : "stopped" },

@@ -1,5 +1,5 @@
 /** Faults in a service's backend, start-up or installation. */
-import { baseResourceId } from "../../../src/engine/executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../src/engine/executor/mod.ts";
 import type { Millis, NodeName, ResourceId } from "../../../src/model/mod.ts";
 
 export type ServiceFault =
@@ -39,7 +39,7 @@ export class ServiceFaults {
   ): (ServiceFault & { kind: Kind }) | undefined {
     if (this.#active.size === 0) return undefined;
     return this.#active.values().find((fault): fault is ServiceFault & { kind: Kind } =>
-      fault.kind === kind && fault.resource === baseResourceId(id)
+      fault.kind === kind && fault.resource === resourceIdWithoutInstanceNumber(id)
     );
   }
 }

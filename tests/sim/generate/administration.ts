@@ -5,7 +5,7 @@
  */
 import { Random } from "../../../src/base/mod.ts";
 import { asNodeName, asResourceId, type NodeName } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import { generateBans } from "../checks/bans.ts";
 import { IDEAL_HARDWARE } from "../cluster/cluster.ts";
 import { generateGroupsToml, parseConfigLines } from "./config.ts";
@@ -105,7 +105,7 @@ function maintenanceWindow(
 ): ScheduledFault[] {
   const target = random.pick(names);
   const length = random.between(100, 4 * DEADTIME);
-  const request = random.pick<(on: boolean) => Request>([
+  const request = random.pick<(on: boolean) => AdminOrAgentRequest>([
     (on) => ({ kind: "maintenance", node: null, on }),
     (on) => ({ kind: "maintenance", node: null, on, ...on ? { lasts: length >> 1 } : {} }),
     (on) => ({ kind: "maintenance", node: target, on }),

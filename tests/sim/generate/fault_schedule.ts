@@ -8,7 +8,7 @@ import {
 } from "../../../src/config/mod.ts";
 import type { Random } from "../../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import { SITE_ATTRIBUTE_VALUES } from "./mixture.ts";
 import type { Fault, NetworkPath, ScheduledFault } from "../faults/fault.ts";
 import { FENCE_BEHAVIOURS } from "../cluster/fence_devices.ts";
@@ -199,12 +199,12 @@ class FaultGenerator {
     return [...pathsBetween(side, others), ...oneWay ? [] : pathsBetween(others, side)];
   }
 
-  #request(): Request {
+  #request(): AdminOrAgentRequest {
     const { random, config } = this;
     const node = this.#node;
     const { name } = random.pick(unitsOf(config));
     const on = random.chance(0.4);
-    return random.pick<Request>([
+    return random.pick<AdminOrAgentRequest>([
       { kind: "standby", node, on },
       { kind: "standby", node, on: false },
       { kind: "move", unit: name, to: node },

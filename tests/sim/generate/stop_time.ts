@@ -3,9 +3,9 @@
  * stops its resources within a quarter of deadtime.
  */
 import {
+  type LocalStopOrDemoteStep,
   localStopOrder,
   resourceInstancesOf,
-  type StopStep,
 } from "../../../src/engine/executor/mod.ts";
 import type { ClusterConfig, Millis } from "../../../src/model/mod.ts";
 
@@ -17,7 +17,7 @@ export function slowestStopFor(config: ClusterConfig, usual: Millis): Millis {
   const promotable = resourceInstancesOf(config).flatMap(([{ id }, clone]) =>
     clone?.promoted ? [id] : []
   );
-  const depths = new Map<StopStep, number>();
+  const depths = new Map<LocalStopOrDemoteStep, number>();
   for (const step of localStopOrder(config)) {
     const own = Number(step.action === "stop" || promotable.includes(step.resource));
     depths.set(step, own + Math.max(0, ...step.after.map((each) => depths.get(each) ?? 0)));

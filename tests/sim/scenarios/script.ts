@@ -34,7 +34,7 @@ import {
   type NodeName,
   unitsOf,
 } from "../../../src/model/mod.ts";
-import type { Request } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../src/engine/node/mod.ts";
 import { describeEvent, narrateIncidents } from "../../../src/views/status/mod.ts";
 import { assertExplainMatchesPlan } from "./explained.ts";
 import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
@@ -256,7 +256,7 @@ class Script {
   }
 
   /** Submits a request to the first running daemon. */
-  #submit(request: Request): void {
+  #submit(request: AdminOrAgentRequest): void {
     const [name] = this.#cluster.daemons.keys();
     if (name !== undefined) {
       this.#deliver(name, { kind: "request", id: 1, request, wall: this.#cluster.now });

@@ -14,7 +14,7 @@ import {
   type LinuxNamespaceSet,
   pidsInNetworkNamespace,
 } from "../../../src/cli/demo/lab/namespace.ts";
-import type { LabHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
+import type { DemoLabHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
 import { quoteShellArgument } from "../../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
@@ -79,7 +79,7 @@ export class BootedHost extends LabClusterNode {
   #losingPower = false;
   #init = 0;
 
-  private constructor(ground: LabHost, private readonly shared: string) {
+  private constructor(ground: DemoLabHost, private readonly shared: string) {
     super(ground);
   }
 

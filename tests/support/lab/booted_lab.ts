@@ -2,10 +2,10 @@
 import { type LabCommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { AddressMonitor } from "./holding.ts";
 import type { LinuxNamespaceSet } from "../../../src/cli/demo/lab/namespace.ts";
-import type { HbCommandLine } from "../../../src/cli/demo/lab/child_process.ts";
+import type { HbExecutableArgv } from "../../../src/cli/demo/lab/child_process.ts";
 import { PowerSwitch, type SwitchedNode } from "./power_switch.ts";
-import { HttpProbe } from "../../../src/cli/demo/lab/probe.ts";
-import { addClientHost, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
+import { LabHttpPoller } from "../../../src/cli/demo/lab/probe.ts";
+import { addClientHostToLab, LabInfrastructure } from "../../../src/cli/demo/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
 
 export class BootedLab {
@@ -16,7 +16,7 @@ export class BootedLab {
     /** The hosts n1, n2 and so on, already powered on. */
     readonly hosts: readonly BootedHost[],
     readonly client: LinuxNamespaceSet,
-    private readonly hb: HbCommandLine,
+    private readonly hb: HbExecutableArgv,
   ) {}
 
   /**
@@ -25,10 +25,10 @@ export class BootedLab {
    * @param hb the command that runs the lab's helper processes. hb is not installed on the hosts.
    * @throws {DemoLabError} if `bootProblem` reports a problem.
    */
-  static async open(hb: HbCommandLine, count: number): Promise<BootedLab> {
+  static async open(hb: HbExecutableArgv, count: number): Promise<BootedLab> {
     const site = await LabInfrastructure.open(1);
     try {
-      const client = await addClientHost(site);
+      const client = await addClientHostToLab(site);
       const hosts: BootedHost[] = [];
       for (let number = 1; number <= count; number += 1) {
         hosts.push(await BootedHost.install(site, number));
@@ -42,8 +42,8 @@ export class BootedLab {
   }
 
   /** Starts a client that polls `address` every 10 ms until the lab is closed. */
-  probe(address: string): HttpProbe {
-    const probe = new HttpProbe(this.client, this.hb, address);
+  probe(address: string): LabHttpPoller {
+    const probe = new LabHttpPoller(this.client, this.hb, address);
     this.#parts.push(probe);
     return probe;
   }

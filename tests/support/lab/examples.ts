@@ -1,6 +1,6 @@
 /** Adapts the manual's examples to the lab's namespaces, which have no systemd. */
 import { assert } from "@std/assert";
-import type { Lab } from "../../../src/cli/demo/lab/mod.ts";
+import type { DemoLab } from "../../../src/cli/demo/lab/mod.ts";
 
 /** Replaces each key of `changes` with its value. Fails if the text does not contain a key. */
 export const replaceEach = (text: string, changes: Record<string, string>): string =>
@@ -17,7 +17,7 @@ export const readExample = (name: string): string =>
  * nginx resource to the lab.
  */
 export function configureExample(
-  lab: Lab,
+  lab: DemoLab,
   name: string,
   changes: Record<string, string>,
 ): Promise<void> {

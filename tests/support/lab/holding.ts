@@ -9,7 +9,7 @@ import {
   withRealTimePriority,
 } from "../../../src/cli/demo/lab/child_process.ts";
 import { labNow, sleepMillis } from "../../../src/cli/demo/lab/until.ts";
-import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
+import type { DemoLab } from "../../../src/cli/demo/lab/lab.ts";
 import { scriptCommand } from "./script_command.ts";
 
 const INTERVAL = 10;
@@ -105,7 +105,7 @@ export class AddressMonitor {
 }
 
 /** Records the addresses in each node's kernel until the lab is closed. */
-export function monitorAddresses(lab: Lab): AddressMonitor {
+export function monitorAddresses(lab: DemoLab): AddressMonitor {
   const holding = lab.attach(new AddressMonitor(lab.nodes));
   for (const { spared } of lab.nodes) holding.pids.forEach((pid) => spared.add(pid));
   return holding;

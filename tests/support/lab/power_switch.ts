@@ -5,7 +5,7 @@
  */
 import { DemoLabError } from "../../../src/cli/demo/lab/command.ts";
 import { labNow } from "../../../src/cli/demo/lab/until.ts";
-import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
+import type { DemoLab } from "../../../src/cli/demo/lab/lab.ts";
 
 /** The way in which the power switch responds to calls. */
 export type SwitchBehaviour = "works" | "fails" | "hangs";
@@ -123,5 +123,5 @@ export class PowerSwitch {
 }
 
 /** Installs a fence device for all nodes until the lab is closed. */
-export const installPowerSwitch = async (lab: Lab): Promise<PowerSwitch> =>
+export const installPowerSwitch = async (lab: DemoLab): Promise<PowerSwitch> =>
   lab.attach(await PowerSwitch.install(lab.nodes, lab.directory));

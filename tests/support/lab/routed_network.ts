@@ -5,9 +5,9 @@
  *     client ── eth0 ── n3 ┬ eth1 ── n1 ┬ eth3, the management network
  *                          └ eth2 ── n2 ┘
  */
-import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
+import { withInheritableRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 import { configureExample, readExample, replaceEach } from "./examples.ts";
 
 export const ROUTED_LAB = { nodes: 3, networks: 4 } as const;
@@ -27,11 +27,11 @@ async function startBird(host: LabNode, config: string): Promise<void> {
   await Deno.writeTextFile(path, config);
   await host.shell("mkdir -p /run/bird");
   // BIRD gets real-time priority, because BFD would mistake a busy machine for a link failure.
-  await runOrThrow(host.space.enter(withInheritedRealTimePriority(["bird", "-c", path])));
+  await runOrThrow(host.space.enter(withInheritableRealTimePriority(["bird", "-c", path])));
 }
 
 /** Builds the network, and returns when the nodes reach each other. It does not start hb. */
-export async function buildRoutedNetwork(lab: Lab): Promise<void> {
+export async function buildRoutedNetwork(lab: DemoLab): Promise<void> {
   const router = lab.node(3);
   await runOrThrow(lab.client.enter(["ip", "route", "add", "default", "via", "10.77.0.3"]));
   await router.shell("ip link set eth3 down; echo 1 >/proc/sys/net/ipv4/ip_forward");

@@ -4,7 +4,7 @@
  */
 import { type Browser, chromium, type Page } from "playwright-core";
 import { LiveStatusFeed } from "../../../src/daemon/http/live_feed.ts";
-import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import { StatusHttpServer } from "../../../src/daemon/http/status_endpoint.ts";
 import {
   createStatusHttpApp,
   type LatestIncidentSummary,
@@ -43,7 +43,7 @@ const incidentOf = (
   });
 
 export class BrowserFixture {
-  readonly #endpoint: StatusEndpoint;
+  readonly #endpoint: StatusHttpServer;
   /**
    * The browser's errors and warnings, such as script errors and Content Security Policy
    * violations.
@@ -63,7 +63,7 @@ export class BrowserFixture {
       () => feed.open(),
       () => Promise.resolve(incidentOf(this.document)),
     );
-    this.#endpoint = new StatusEndpoint(app.fetch, (problem) => {
+    this.#endpoint = new StatusHttpServer(app.fetch, (problem) => {
       throw new Error(problem);
     });
   }

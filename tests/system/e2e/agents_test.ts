@@ -8,9 +8,9 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
-  type HttpProbe,
-  type Lab,
+  type DemoLab,
   labClusterToml,
+  type LabHttpPoller,
   type LabNode,
   labNow,
   until,
@@ -43,9 +43,9 @@ const TAKEOVER = DEADTIME + 3 * TIMING_SLACK;
  * Returns the path of nginx.conf. It differs for each test cluster, because the nginx agent stops
  * every nginx that has this path on its command line.
  */
-const configOf = (lab: Lab): string => `${lab.directory}/nginx.conf`;
+const configOf = (lab: DemoLab): string => `${lab.directory}/nginx.conf`;
 
-const groupFile = (lab: Lab): string =>
+const groupFile = (lab: DemoLab): string =>
   `${
     labClusterToml({
       nodes: lab.names,
@@ -69,7 +69,7 @@ params = { configfile = "${configOf(lab)}" }
 `;
 
 /** Gives each node its own nginx.conf, bind-mounted at the same path. */
-async function giveConfigs(lab: Lab): Promise<void> {
+async function giveConfigs(lab: DemoLab): Promise<void> {
   await Deno.writeTextFile(configOf(lab), "");
   for (const node of lab.nodes) {
     const own = `${node.directory}/served.conf`;
@@ -96,10 +96,10 @@ http {
 `;
 
 interface Stage {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  readonly probe: HttpProbe;
+  readonly probe: LabHttpPoller;
   readonly holding: AddressMonitor;
 }
 

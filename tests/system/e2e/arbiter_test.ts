@@ -10,7 +10,7 @@
  */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import {
-  type Lab,
+  type DemoLab,
   labClusterToml,
   type LabNode,
   labNow,
@@ -41,7 +41,7 @@ const LOSSES: readonly (readonly [string, (node: LabNode) => Promise<unknown>])[
   ["a planned stop", (node) => node.stop()],
 ];
 
-const arbiterFile = (lab: Lab, etcd: Etcd): string =>
+const arbiterFile = (lab: DemoLab, etcd: Etcd): string =>
   `${
     labClusterToml({
       nodes: ["n1", "n2"],
@@ -60,7 +60,7 @@ class Stage {
   readonly n1: LabNode;
   readonly n2: LabNode;
 
-  constructor(lab: Lab, readonly holding: AddressMonitor, readonly etcd: Etcd) {
+  constructor(lab: DemoLab, readonly holding: AddressMonitor, readonly etcd: Etcd) {
     [this.n1, this.n2] = [lab.node(1), lab.node(2)];
   }
 

@@ -6,7 +6,12 @@
  * Monitors run every 500 ms, so each node checks several times within a few seconds.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type DemoLab,
+  labClusterToml,
+  type LabNode,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   EVENTUAL_TIMEOUT_MS,
@@ -157,14 +162,14 @@ scenario("a systemd unit does not fail if systemd is briefly unresponsive", {}, 
   assertEquals(await failures(), []);
 });
 
-const configure = async (lab: Lab, agent: string): Promise<void> =>
+const configure = async (lab: DemoLab, agent: string): Promise<void> =>
   await lab.configure(labClusterToml({
     nodes: lab.names,
     directory: lab.directory,
     groups: [{ name: GROUP_NAME, address: SERVICE_ADDRESS, agent, prefer: ["n1"] }],
   }));
 
-async function movesOnce(lab: Lab): Promise<void> {
+async function movesOnce(lab: DemoLab): Promise<void> {
   const [n1, n2] = [lab.node(1), lab.node(2)];
   await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
   assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);

@@ -8,7 +8,7 @@
  * Daemons are killed and frozen only in the cluster with fencing, because only fencing makes those
  * faults safe. `HB_CHAOS_SECONDS` sets the duration, and `SEED` selects the faults.
  */
-import { type Lab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import { SEED } from "../../support/seed.ts";
 import { type FaultName, FAULTS_SAFE_WITHOUT_FENCING, injectRandomFaults } from "./chaos.ts";
 import { Etcd, ETCD_REQUIRED_PROGRAMS } from "./etcd.ts";
@@ -31,7 +31,7 @@ interface Stage extends ScenarioOptions {
   /** The number of the lab's nodes that belong to the cluster. The default is all of them. */
   readonly members?: number;
   /** Derives the test's cluster.toml from the default file. */
-  readonly file: (plain: string, lab: Lab) => Promise<string> | string;
+  readonly file: (plain: string, lab: DemoLab) => Promise<string> | string;
 }
 
 function chaos(name: string, { faults, members, file, ...needs }: Stage): void {

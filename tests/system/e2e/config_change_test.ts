@@ -8,10 +8,10 @@
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {
-  type HttpProbe,
-  type Lab,
+  type DemoLab,
   type LabClusterOptions,
   labClusterToml,
+  type LabHttpPoller,
   type LabNode,
   labNow,
   sleepMillis,
@@ -40,15 +40,15 @@ class Service {
   readonly n2: LabNode;
 
   private constructor(
-    readonly lab: Lab,
-    readonly probe: HttpProbe,
+    readonly lab: DemoLab,
+    readonly probe: LabHttpPoller,
     readonly holding: AddressMonitor,
   ) {
     this.n1 = lab.node(1);
     this.n2 = lab.node(2);
   }
 
-  static async up(lab: Lab): Promise<Service> {
+  static async up(lab: DemoLab): Promise<Service> {
     const [probe, holding] = [lab.probe(SERVICE_ADDRESS), monitorAddresses(lab)];
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());

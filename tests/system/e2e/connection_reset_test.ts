@@ -1,7 +1,7 @@
 /** A planned move resets idle connections, so that a waiting client notices it. */
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
-import { type Lab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
 import { awaitAllReportActive, EVENTUAL_TIMEOUT_MS, GROUP_NAME, scenario } from "./scenario.ts";
 
 /**
@@ -23,7 +23,7 @@ held = [socket.create_connection((host, int(port))) for host, port, count in
 time.sleep(600)`;
 
 /** The number of the client's established connections, by the server's address and port. */
-async function connections({ client }: Lab): Promise<Record<string, number>> {
+async function connections({ client }: DemoLab): Promise<Record<string, number>> {
   const { output } = await runLabCommand(client.enter(["ss", "-Hnt", "state", "established"]));
   const peers = Object.groupBy(output.match(/\S+:700\d/g) ?? [], (peer) => peer);
   return Object.fromEntries(Object.entries(peers).map(([peer, all]) => [peer, all!.length]));

@@ -6,7 +6,12 @@
  * that appear between two polls get the same time, and their order is unknown.
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type DemoLab,
+  labClusterToml,
+  type LabNode,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { stateChangingActions, StateFileWatcher } from "./state_file_watcher.ts";
 import { eventKindsOf, EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
@@ -29,7 +34,7 @@ params = { envfile = "/run/${callsFile(id)}"${params} }
 ${more}
 `;
 
-const fileOf = (lab: Lab, tables: string): string =>
+const fileOf = (lab: DemoLab, tables: string): string =>
   labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] }) + tables;
 
 scenario(
@@ -314,14 +319,14 @@ async function attribute(by: LabNode, ...args: readonly string[]): Promise<void>
   assertEquals(code, 0, output);
 }
 
-async function reconfigure(lab: Lab, text: string): Promise<void> {
+async function reconfigure(lab: DemoLab, text: string): Promise<void> {
   await lab.configure(text);
   for (const node of lab.nodes) node.signal("SIGHUP");
 }
 
 /** Waits until each of the resources runs only on `node`. */
 async function runsOnly(
-  lab: Lab,
+  lab: DemoLab,
   marks: StateFileWatcher,
   node: string,
   ids: readonly string[],

@@ -5,7 +5,7 @@
  * The takeover may take the deadtime from ha.cf (30 s) plus slack.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, scenario, TIMING_SLACK } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/holding.ts";
 
@@ -77,7 +77,7 @@ scenario("a cluster converted from Heartbeat's files starts and fails over", {
 });
 
 /** Gives the hosts the names and networks of the Heartbeat files, and a private /var/log. */
-async function makeHosts(lab: Lab): Promise<void> {
+async function makeHosts(lab: DemoLab): Promise<void> {
   for (const [index, node] of lab.nodes.entries()) {
     const number = index + 1;
     await node.shell(`

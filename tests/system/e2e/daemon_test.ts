@@ -9,7 +9,7 @@
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
-import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
+import { withInheritableRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 import {
   awaitAllReportActive,
   awaitEvent,
@@ -92,7 +92,7 @@ scenarioServedByN1(
     // Stop and resume the daemon from a real-time shell, so that a delay of the test process cannot
     // prolong the pause.
     const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
-    await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
+    await runOrThrow(withInheritableRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
     await sleepMillis(DEADTIME);
     await awaitAllReportActive(lab, "n1", EVENTUAL_TIMEOUT_MS);
     assertEquals(probe.firstFrom("n2", slept), null);

@@ -5,7 +5,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
-import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, scenario } from "./scenario.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
@@ -26,7 +26,7 @@ exists -"`,
   logger: "exec cat >>/run/handler.log",
 };
 
-const clusterFile = (lab: Lab, fence: string): string => `
+const clusterFile = (lab: DemoLab, fence: string): string => `
 node = [{ name = "n1" }, { name = "n2" }, { name = "n3", witness = true }]
 [cluster]
 name = "db"
@@ -66,7 +66,7 @@ async function installPrograms(directory: string): Promise<void> {
 }
 
 async function runHandler(
-  lab: Lab,
+  lab: DemoLab,
   node: LabNode,
   script: string,
   more: readonly string[] = [],

@@ -4,7 +4,7 @@
  * second primary is refused. The disk is a directory, and the lab's web server replaces MariaDB.
  */
 import { assertEquals } from "@std/assert";
-import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { awaitSoleActiveNode, EVENTUAL_TIMEOUT_MS, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 import { monitorAddresses } from "../../support/lab/holding.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
@@ -56,7 +56,7 @@ esac
 `;
 
 /** Returns the shipped example with the lab's names, addresses, fence device and service. */
-async function exampleFor(lab: Lab): Promise<string> {
+async function exampleFor(lab: DemoLab): Promise<string> {
   const path = new URL("../../../config/mariadb-drbd.toml", import.meta.url);
   const links = /\[\[link\]\][^[]*\[\[link\]\][^[]*/;
   const addresses = lab.names.map((name, at) => `${name} = "10.77.0.${at + 1}"`).join(", ");

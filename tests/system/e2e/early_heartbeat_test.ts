@@ -5,7 +5,7 @@
  * In these tests, a UDP listener replaces n3's daemon and captures n1's messages.
  */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { firstClusterKey } from "../../../src/model/mod.ts";
 import {
   decodeMessage,
@@ -96,7 +96,7 @@ async function awaitRestartHint({ root }: LabNode): Promise<void> {
   await until("the next life can speak", EVENTUAL_TIMEOUT_MS, isThere);
 }
 
-async function recorderFor(lab: Lab, node: LabNode) {
+async function recorderFor(lab: DemoLab, node: LabNode) {
   const key = firstClusterKey(await Deno.readTextFile(`${lab.directory}/keys`));
   assert(key !== null);
   await node.killDaemon();

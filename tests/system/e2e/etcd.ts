@@ -1,6 +1,6 @@
 /** Runs a single-member etcd on a lab node that is not part of the cluster. */
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
+import { withInheritableRealTimePriority } from "../../../src/cli/demo/lab/child_process.ts";
 
 /** The programs that etcd tests need, with their packages. The tests are skipped without them. */
 export const ETCD_REQUIRED_PROGRAMS = { etcd: "etcd-server", etcdctl: "etcd-client" };
@@ -19,7 +19,7 @@ export class Etcd {
   start(): void {
     // Run etcd at real-time priority. Otherwise a busy machine could delay its replies beyond the
     // arbiter's timeout.
-    const [program = "", ...args] = this.#host.space.enter(withInheritedRealTimePriority([
+    const [program = "", ...args] = this.#host.space.enter(withInheritableRealTimePriority([
       "etcd",
       `--data-dir=${this.#host.directory}/etcd`,
       `--listen-client-urls=${this.url}`,

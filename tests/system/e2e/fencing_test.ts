@@ -8,7 +8,7 @@
  */
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import {
-  type Lab,
+  type DemoLab,
   labClusterToml,
   type LabNode,
   labNow,
@@ -48,7 +48,7 @@ esac
 `;
 
 interface Stage {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly n1: LabNode;
   readonly n2: LabNode;
   readonly power: PowerSwitch;

@@ -7,9 +7,9 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  type HttpProbe,
-  type Lab,
+  type DemoLab,
   labClusterToml,
+  type LabHttpPoller,
   type LabNode,
   labNow,
   until,
@@ -36,12 +36,12 @@ import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding
 const DEADTIME = 4;
 
 interface Beside {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly n1: LabNode;
   readonly n2: LabNode;
   /** The Heartbeat installations on n1 and n2. Each test starts those that it needs. */
   readonly heartbeats: readonly [HeartbeatNode, HeartbeatNode];
-  readonly probe: HttpProbe;
+  readonly probe: LabHttpPoller;
   readonly holding: AddressMonitor;
   /** The cluster.toml without [compat], for use after the migration. */
   readonly plain: string;

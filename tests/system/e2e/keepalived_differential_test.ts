@@ -7,7 +7,13 @@
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { Lab, type LabNode, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  DemoLab,
+  type LabNode,
+  labNow,
+  sleepMillis,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import {
   generateKeepalivedCase,
   type KeepalivedCase,
@@ -38,12 +44,12 @@ const DISAGREEMENT = 25_000;
 type Files = Pick<KeepalivedCase, "files">;
 
 interface Cluster {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly start: (node: LabNode) => unknown;
   readonly stop: (node: LabNode) => Promise<unknown>;
 }
 
-async function keepalivedCluster(lab: Lab, { files }: Files): Promise<Cluster> {
+async function keepalivedCluster(lab: DemoLab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
   return {
     lab,
@@ -60,7 +66,7 @@ async function keepalivedCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   };
 }
 
-async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
+async function hbCluster(lab: DemoLab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
   const paths = lab.nodes.map(({ directory }) => `${directory}/keepalived.conf`);
   const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.directory}/new`);
@@ -72,7 +78,7 @@ async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   return { lab, start: (node) => node.start(), stop: (node) => node.stop() };
 }
 
-async function writeFiles({ nodes }: Lab, files: readonly string[]): Promise<void> {
+async function writeFiles({ nodes }: DemoLab, files: readonly string[]): Promise<void> {
   for (const [index, { directory }] of nodes.entries()) {
     await Deno.writeTextFile(`${directory}/keepalived.conf`, files[index] ?? "");
     for (const name of [...TRACKED_SCRIPTS, TRACKED_FILE]) {
@@ -179,7 +185,7 @@ for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
   const needs = { nodes, needs: { keepalived: "keepalived" }, rootOnly: true } as const;
   scenario(`hb places the virtual IPs like keepalived, seed ${seed}`, needs, async (lab) => {
     console.log(generated.summary);
-    const reference = await Lab.open({ hb: HB, nodes });
+    const reference = await DemoLab.open({ hb: HB, nodes });
     try {
       const keepalived = await keepalivedCluster(reference, generated);
       await compare(keepalived, await hbCluster(lab, generated), generated, recorded);
@@ -265,7 +271,7 @@ scenario(
   },
   async (lab) => {
     const files = [150, 100].map(delayedFile);
-    const reference = await Lab.open({ hb: HB, nodes: 2 });
+    const reference = await DemoLab.open({ hb: HB, nodes: 2 });
     try {
       const clusters = [
         await keepalivedCluster(reference, { files }),

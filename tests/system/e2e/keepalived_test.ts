@@ -5,7 +5,7 @@
  * `advert_int 1` gives a deadtime of 4 s, and the check runs every second.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { type Lab, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSoleActiveNode,
   EVENTUAL_TIMEOUT_MS,
@@ -60,7 +60,7 @@ vrrp_instance VI_1 {
  * both files.
  * @param more Additional lines for [cluster].
  */
-async function convertPair(lab: Lab, more = ""): Promise<void> {
+async function convertPair(lab: DemoLab, more = ""): Promise<void> {
   const n1 = lab.node(1);
   const files = {
     n1: keepalived("MASTER", 101, "10.77.0.1", "10.77.0.2"),

@@ -2,7 +2,7 @@
  * Runs Heartbeat's and Pacemaker's commands, as symlinks to the hb executable, on a live cluster.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import type { Lab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import type { DemoLab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   awaitSoleActiveNode,
@@ -15,7 +15,7 @@ import {
 } from "./scenario.ts";
 
 /** Creates the symlinks as `hb help tool` describes, and returns their directory. */
-async function makeSymlinks({ directory: room, nodes: [node] }: Lab): Promise<string> {
+async function makeSymlinks({ directory: room, nodes: [node] }: DemoLab): Promise<string> {
   const directory = `${room}/sbin`;
   const [hb] = HB;
   await node?.shell(

@@ -6,7 +6,7 @@
  * carries twenty heartbeats per second.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitAllReportActive,
   EVENTUAL_TIMEOUT_MS,
@@ -22,7 +22,7 @@ import { monitorAddresses } from "../../support/lab/holding.ts";
  * For each kind of network link, a function that returns the TOML lines of its [[link]] table,
  * except `interface`. `at` is the index of the test network.
  */
-const BY_NETWORK: Readonly<Record<string, (lab: Lab, at: number) => string>> = {
+const BY_NETWORK: Readonly<Record<string, (lab: DemoLab, at: number) => string>> = {
   broadcast: () => `kind = "bcast"`,
   unicast: ({ nodes }, at) => ucast(nodes.map(({ cables }) => cables[at]?.address ?? "")),
   multicast: () => `kind = "mcast"`,
@@ -38,7 +38,7 @@ const ucast = ([one, other]: readonly string[]): string =>
 const ipv6 = (network: number, host: number): string => `fd77:${network}::${host + 1}`;
 
 /** Starts the lab's default cluster with these links. The service uses the first network. */
-async function start(lab: Lab, media: readonly string[], modem: SerialCable): Promise<void> {
+async function start(lab: DemoLab, media: readonly string[], modem: SerialCable): Promise<void> {
   const [one, other] = modem.devices;
   const links = media.map((medium, at) =>
     medium === LINE
@@ -66,7 +66,7 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
 }
 
 /** Adds the node's IPv6 addresses. A power loss removes them, so call this again afterwards. */
-async function giveIpv6(lab: Lab, host: number): Promise<void> {
+async function giveIpv6(lab: DemoLab, host: number): Promise<void> {
   const { cables } = lab.node(host + 1);
   const add = cables.map(({ interface: eth }, at) =>
     `ip addr add ${ipv6(at, host)}/64 dev ${eth} nodad`

@@ -3,12 +3,17 @@
  * TLS and a token.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type DemoLab,
+  labClusterToml,
+  type LabNode,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { withCertificate } from "../../unit/daemon/certificate.ts";
 import { EVENTUAL_TIMEOUT_MS, HB, scenario } from "./scenario.ts";
 
 /** Configures a cluster without resources, with `more` as additional lines. */
-const configure = (lab: Lab, more: string): Promise<void> =>
+const configure = (lab: DemoLab, more: string): Promise<void> =>
   lab.configure(labClusterToml({
     nodes: lab.names,
     directory: lab.directory,

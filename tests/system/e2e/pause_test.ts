@@ -8,7 +8,7 @@
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import {
-  type Lab,
+  type DemoLab,
   type LabNode,
   labNow,
   sleepMillis,
@@ -64,7 +64,7 @@ async function pauseDaemon(
  * brain ended.
  */
 async function awaitStaleNodeStop(
-  lab: Lab,
+  lab: DemoLab,
   holding: AddressMonitor,
   stale: string,
 ): Promise<number> {

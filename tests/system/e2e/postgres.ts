@@ -3,7 +3,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
-import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { SERVICE_ADDRESS } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
@@ -27,7 +27,7 @@ export const POSTGRES_CLONE_NAME = "db-clone";
  * Returns the cluster.toml. The agent checks the standbys' replication state during the monitor of
  * the promoted role.
  */
-export const postgresClusterToml = (lab: Lab): string => `
+export const postgresClusterToml = (lab: DemoLab): string => `
 [cluster]
 name = "lab"
 keepalive = "200ms"
@@ -99,7 +99,7 @@ listen = "off"
 `;
 
 /** Creates a database on the first node and copies it to the others. No server is left running. */
-export async function createDatabases(lab: Lab): Promise<void> {
+export async function createDatabases(lab: DemoLab): Promise<void> {
   for (const node of lab.nodes) {
     await node.shell(
       `mount -t tmpfs -o mode=755 tmpfs ${POSTGRES_HOME} && chown postgres: ${POSTGRES_HOME}`,
@@ -193,7 +193,7 @@ export class RowWriter {
   readonly #done: Promise<void>;
 
   /** @param pause The milliseconds between two inserts. */
-  constructor(private readonly lab: Pick<Lab, "client">, private readonly pause = 0) {
+  constructor(private readonly lab: Pick<DemoLab, "client">, private readonly pause = 0) {
     this.#done = this.#write();
   }
 

@@ -3,7 +3,7 @@
  * The PAF package depends on Pacemaker's daemons, so the test unpacks it without installing it.
  */
 import { assertEquals, assertNotMatch } from "@std/assert";
-import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSyncStandby,
   createDatabases,
@@ -69,7 +69,7 @@ scenario("pgsql fails over between nodes with upper-case names", NEEDS, async (l
 });
 
 async function failOver(
-  lab: Lab,
+  lab: DemoLab,
   file: string,
   awaitReplication: (primary: LabNode) => Promise<unknown>,
 ): Promise<void> {

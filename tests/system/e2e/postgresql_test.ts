@@ -8,7 +8,7 @@
  * promotion.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   awaitSyncStandby,
   createDatabases,
@@ -117,7 +117,11 @@ scenario("the synchronous standby takes over if the primary's processes are kill
 });
 
 /** Waits until all of `nodes` report the same one of them as promoted, and returns it. */
-async function awaitPrimary(lab: Lab, nodes: readonly LabNode[], bound: number): Promise<LabNode> {
+async function awaitPrimary(
+  lab: DemoLab,
+  nodes: readonly LabNode[],
+  bound: number,
+): Promise<LabNode> {
   const [first] = nodes as [LabNode];
   const name = await until("one is promoted", bound, async () => {
     const seen = await Promise.all(nodes.map(promotedNodeSeenBy));

@@ -1,4 +1,4 @@
-/** Tests the HTTP client (`HttpProbe`) with which the other tests measure downtime. */
+/** Tests the HTTP client (`LabHttpPoller`) with which the other tests measure downtime. */
 import { assert, assertLess } from "@std/assert";
 import { labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { pidsInNetworkNamespace } from "../../../src/cli/demo/lab/namespace.ts";

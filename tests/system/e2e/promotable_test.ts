@@ -6,7 +6,7 @@
  * promoted node, another must be promoted within deadtime plus slack. No other duration is checked.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   loggedAgentActions,
   stateChangingActions,
@@ -33,7 +33,7 @@ const AGENTS = 2 * TIMING_SLACK;
  * Returns the test's cluster.toml. It sets auto_failback, because the promoted instance would
  * otherwise stay promoted regardless of the other nodes' scores.
  */
-const promotableFile = (lab: Lab): string =>
+const promotableFile = (lab: DemoLab): string =>
   `${
     labClusterToml({
       nodes: lab.names,
@@ -77,7 +77,7 @@ then = "vip:start"
 `;
 
 interface Stage {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly marks: StateFileWatcher;
   readonly holding: AddressMonitor;
 }
@@ -253,7 +253,7 @@ async function scores({ lab }: Stage): Promise<Readonly<Record<string, string | 
 }
 
 /** Waits until no operation is in progress and the state of every instance is known. */
-async function settled(lab: Lab): Promise<void> {
+async function settled(lab: DemoLab): Promise<void> {
   await until("nothing is under way", EVENTUAL_TIMEOUT_MS, async () => {
     const units = (await lab.node(2).status())?.snapshot.units ?? [];
     const on = units.flatMap(({ resources }) => resources.flatMap((resource) => resource.on));

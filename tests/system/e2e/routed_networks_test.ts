@@ -5,8 +5,8 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import {
-  type HttpProbe,
-  type Lab,
+  type DemoLab,
+  type LabHttpPoller,
   type LabNode,
   labNow,
   until,
@@ -32,7 +32,7 @@ const PAGE = readPage("docs/operate/routed-networks.md");
 const NGINX = { nginx: "nginx-light" };
 const LAB_ADDRESSES = { "192.168.1.": "10.77.0.", "192.168.2.": "10.77.1." };
 
-async function servedBy(probe: HttpProbe, node: LabNode): Promise<void> {
+async function servedBy(probe: LabHttpPoller, node: LabNode): Promise<void> {
   const since = labNow();
   const answers = () => probe.firstFrom(node.name, since);
   await until(
@@ -43,7 +43,7 @@ async function servedBy(probe: HttpProbe, node: LabNode): Promise<void> {
   );
 }
 
-async function startPair(lab: Lab, probe: HttpProbe): Promise<readonly [LabNode, LabNode]> {
+async function startPair(lab: DemoLab, probe: LabHttpPoller): Promise<readonly [LabNode, LabNode]> {
   const nodes = [lab.node(1), lab.node(2)] as const;
   for (const node of nodes) node.start();
   await servedBy(probe, nodes[0]);
@@ -144,7 +144,7 @@ const FLOATING = "203.0.113.10";
  * A fake cloud CLI that routes the client to the floating IP's owner. It fails while the file
  * `down` exists.
  */
-const mockCloud = ({ directory, client }: Lab): string =>
+const mockCloud = ({ directory, client }: DemoLab): string =>
   `#!/bin/sh -e
 cd ${directory}
 [ ! -e down ] || { echo "503 Service Unavailable" >&2; exit 1; }

@@ -4,24 +4,26 @@
  */
 import { assertEquals } from "@std/assert";
 import {
+  DemoLab,
   explainWhyHostCannotRunDemo,
-  type HbCommandLine,
-  type HttpProbe,
-  Lab,
+  type HbExecutableArgv,
   type LabClusterOptions,
   labClusterToml,
+  type LabHttpPoller,
   type LabNode,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER } from "../../../tools/uncompiled.ts";
 import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding.ts";
 
-export const COMPILED_HB: HbCommandLine = [new URL("../../../dist/hb", import.meta.url).pathname];
+export const COMPILED_HB: HbExecutableArgv = [
+  new URL("../../../dist/hb", import.meta.url).pathname,
+];
 /**
  * The hb command under test: dist/hb, or the uncompiled bundle if `deno task e2e --uncompiled` has
  * set HB_UNCOMPILED.
  */
-export const HB: HbCommandLine = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED_HB;
+export const HB: HbExecutableArgv = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED_HB;
 /** The virtual IP of all tests that have one group. */
 export const SERVICE_ADDRESS = "10.77.0.200";
 export const GROUP_NAME = "web";
@@ -37,10 +39,10 @@ export const MAX_UNDISTURBED_GAP = 400;
 
 /** A lab whose cluster runs one group of a virtual IP and nginx. */
 export interface ServingCluster {
-  readonly lab: Lab;
+  readonly lab: DemoLab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  readonly probe: HttpProbe;
+  readonly probe: LabHttpPoller;
   readonly holding: AddressMonitor;
 }
 
@@ -60,7 +62,7 @@ export interface ScenarioOptions {
   /** Overrides for the lab's default cluster.toml. */
   readonly cluster?: Partial<LabClusterOptions>;
   /** Runs before any daemon starts. */
-  readonly prepare?: (lab: Lab) => void;
+  readonly prepare?: (lab: DemoLab) => void;
 }
 
 const general = await generalSkipReason();
@@ -72,7 +74,7 @@ const general = await generalSkipReason();
 export function scenario(
   name: string,
   wanted: ScenarioOptions,
-  play: (lab: Lab) => Promise<void>,
+  play: (lab: DemoLab) => Promise<void>,
 ): void {
   const problem = general ?? (wanted.rootOnly && Deno.uid() !== 0 ? "it needs root" : null) ??
     missing(wanted.needs ?? {});
@@ -80,7 +82,7 @@ export function scenario(
     name: problem === null ? name : `${name} (because ${problem})`,
     ignore: problem !== null,
     fn: async () => {
-      const lab = await Lab.open({
+      const lab = await DemoLab.open({
         hb: HB,
         realTimeService: true,
         nodes: wanted.nodes ?? 2,
@@ -136,7 +138,7 @@ export function scenarioServedByN1(
 
 /** Waits until every node reports the group as active on `activeNode`. */
 export async function awaitAllReportActive(
-  lab: Lab,
+  lab: DemoLab,
   activeNode: string,
   bound: number,
 ): Promise<void> {

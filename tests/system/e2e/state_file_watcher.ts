@@ -2,7 +2,7 @@
  * Observes the state files that agents write, every few milliseconds and without querying hb. It
  * reads a node's /run through the process that keeps the node's namespaces open.
  */
-import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type DemoLab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { AddressOverlap } from "../../support/lab/holding.ts";
 
 const INTERVAL = 4;
@@ -31,7 +31,7 @@ export class StateFileWatcher implements Disposable {
 
   #samples = 0;
 
-  constructor(lab: Lab, files: readonly string[]) {
+  constructor(lab: DemoLab, files: readonly string[]) {
     this.#nodes = lab.nodes;
     this.#files = files;
     this.#takeSample();

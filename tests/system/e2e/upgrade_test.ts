@@ -9,8 +9,8 @@
  */
 import { assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import {
-  type HbCommandLine,
-  type Lab,
+  type DemoLab,
+  type HbExecutableArgv,
   type LabNode,
   labNow,
   until,
@@ -45,13 +45,13 @@ const ROLLING_DEADTIME = 3000;
 const PLANNED = 2500;
 const HEAL = 1000;
 
-const NEXT: HbCommandLine = Deno.env.has("HB_NO_BINARY") ? HB : [await buildFutureVersion()];
-const versionOf = (hb: HbCommandLine): string => hb === HB ? "today's" : "tomorrow's";
+const NEXT: HbExecutableArgv = Deno.env.has("HB_NO_BINARY") ? HB : [await buildFutureVersion()];
+const versionOf = (hb: HbExecutableArgv): string => hb === HB ? "today's" : "tomorrow's";
 
 /** Defines a test in which each node starts with the executable at its index in `versions`. */
 function withVersions(
   name: string,
-  versions: readonly HbCommandLine[],
+  versions: readonly HbExecutableArgv[],
   needs: ScenarioOptions,
   play: (stage: ServingCluster) => Promise<void>,
 ): void {
@@ -66,7 +66,7 @@ function withVersions(
  * Waits until every node reports this protocol level, and shows MIXED-VERSION if and only if
  * `isMixed` is set.
  */
-async function awaitProtocolLevel(lab: Lab, level: number, isMixed: boolean): Promise<void> {
+async function awaitProtocolLevel(lab: DemoLab, level: number, isMixed: boolean): Promise<void> {
   for (const node of lab.nodes) {
     await until(`${node.name} speaks level ${level}`, EVENTUAL_TIMEOUT_MS, async () => {
       const text = (await node.hb("status")).output;
@@ -177,7 +177,7 @@ async function failcount(node: LabNode): Promise<number> {
     .filter((here) => here.node === "n1").reduce((sum, here) => sum + here.failcount, 0);
 }
 
-async function awaitLastingState(lab: Lab): Promise<void> {
+async function awaitLastingState(lab: DemoLab): Promise<void> {
   for (const node of lab.nodes) {
     const read = async () => {
       const views = (await node.status())?.snapshot.nodes ?? [];
@@ -199,7 +199,7 @@ async function awaitLastingState(lab: Lab): Promise<void> {
  */
 async function replaceByKill(
   { lab, probe, holding }: ServingCluster,
-  next: HbCommandLine,
+  next: HbExecutableArgv,
 ): Promise<void> {
   for (const node of lab.nodes) {
     const [holder = ""] = holding.holders(SERVICE_ADDRESS);
@@ -222,7 +222,7 @@ async function replaceByKill(
  */
 async function replaceByStop(
   { lab, probe, holding }: ServingCluster,
-  next: HbCommandLine,
+  next: HbExecutableArgv,
 ): Promise<void> {
   for (const node of lab.nodes) {
     const stopped = labNow();
@@ -237,7 +237,7 @@ async function replaceByStop(
 }
 
 /** True if the node has joined, and all nodes report its new generation as a member. */
-async function isBack(lab: Lab, node: LabNode): Promise<boolean> {
+async function isBack(lab: DemoLab, node: LabNode): Promise<boolean> {
   const own = await node.status();
   if (own?.snapshot.phase !== "joined") return false;
   const seen = await Promise.all(

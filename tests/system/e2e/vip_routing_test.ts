@@ -1,10 +1,15 @@
 /** Virtual IPs on routers: routes that move with the address, and the IPv6 Router flag. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type DemoLab,
+  labClusterToml,
+  type LabNode,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, scenario } from "./scenario.ts";
 
-const configure = (lab: Lab, params: string): Promise<void> =>
+const configure = (lab: DemoLab, params: string): Promise<void> =>
   lab.configure(`${labClusterToml({ nodes: lab.names, directory: lab.directory, groups: [] })}
 [[resource]]
 name = "vip"

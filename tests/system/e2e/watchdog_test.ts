@@ -6,7 +6,12 @@
  * slack, and the service must return within deadtime plus slack.
  */
 import { assert, assertEquals } from "@std/assert";
-import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type DemoLab,
+  labClusterToml,
+  type LabNode,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { Softdog, whyNoSoftdog } from "../../unit/daemon/softdog.ts";
 import {
   awaitAllReportActive,
@@ -26,7 +31,7 @@ const report = async (node: LabNode) =>
   (await node.status())?.snapshot.nodes.find(({ name }) => name === node.name)?.watchdog;
 
 /** Defines a test on two nodes with a virtual IP. The active node, n1, has a watchdog. */
-function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<void>): void {
+function watched(name: string, play: (lab: DemoLab, softdog: Softdog) => Promise<void>): void {
   if (whyNoSoftdog !== null) {
     return Deno.test({ name: `${name} (because ${whyNoSoftdog})`, ignore: true, fn: () => {} });
   }

@@ -3,9 +3,9 @@
  * and a client.
  */
 import {
-  type HttpProbe,
   type LabClusterOptions,
   labClusterToml,
+  type LabHttpPoller,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, HB, SERVICE_ADDRESS } from "../e2e/scenario.ts";
@@ -17,7 +17,7 @@ import type { AddressMonitor } from "../../support/lab/holding.ts";
 export interface BootedCluster {
   readonly n1: BootedHost;
   readonly n2: BootedHost;
-  readonly probe: HttpProbe;
+  readonly probe: LabHttpPoller;
   readonly holding: AddressMonitor;
 }
 
@@ -82,7 +82,7 @@ export async function awaitBothReportActive(
 export const killNginx = (on: BootedHost) => on.run("systemctl", "kill", "--signal=KILL", "nginx");
 
 /** Prints and returns the client's longest downtime since `began`. */
-export function printDowntime(probe: HttpProbe, began: number, what: string): number {
+export function printDowntime(probe: LabHttpPoller, began: number, what: string): number {
   const gap = Math.round(probe.longestGap(began));
   console.log(`${what}: the client waited ${gap} ms`);
   return gap;

@@ -5,7 +5,12 @@
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
-import { type HttpProbe, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  labClusterToml,
+  type LabHttpPoller,
+  labNow,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { exitWithError } from "../../../tools/command.ts";
 import { inTemporaryDirectory } from "../../../tools/package/contents.ts";
 import { requireBinary, ROOT } from "../../../tools/suite.ts";
@@ -37,7 +42,7 @@ const TIMERS = { deadtime: "10s", initdead: "20s" } as const;
 
 type Pair = readonly [BootedHost, BootedHost];
 
-const serves = (probe: HttpProbe, node: string) =>
+const serves = (probe: LabHttpPoller, node: string) =>
   until(`${node} serves`, EVENTUAL_TIMEOUT_MS, () => probe.last?.from === node);
 
 const SECOND_CLUSTER = `set -e

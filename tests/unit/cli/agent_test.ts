@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { World } from "../../../src/cli/world.ts";
+import type { CliIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
@@ -11,7 +11,7 @@ import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 function service(broken: { readonly stopTwice?: number; readonly running?: boolean } = {}) {
   let running = broken.running ?? false;
   const steps: string[] = [];
-  const runOperation: World["runOperation"] = ({ action }) => {
+  const runOperation: CliIo["runOperation"] = ({ action }) => {
     steps.push(action);
     if (action === "start") running = true;
     if (action === "stop") {
@@ -26,7 +26,7 @@ function service(broken: { readonly stopTwice?: number; readonly running?: boole
   return { steps, runOperation };
 }
 
-async function tryOut(typed: string, changes: Partial<World>) {
+async function tryOut(typed: string, changes: Partial<CliIo>) {
   const world = fakeWorld({ changes });
   const code = await main(["agent", "test", ...typed.split(" ")], world);
   return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
@@ -99,7 +99,7 @@ Deno.test("hb agent test passes if the agent does not implement validate-all", a
 
 Deno.test("hb agent test passes the parameters to validate-all and reports its failure", async () => {
   const seen: unknown[] = [];
-  const queryAgent: World["queryAgent"] = (resource, inquiry, _host, timeout) => {
+  const queryAgent: CliIo["queryAgent"] = (resource, inquiry, _host, timeout) => {
     seen.push(resource.params, inquiry, timeout);
     return Promise.resolve(exitedOutcome(6, "ocf-exit-reason:ip is missing"));
   };
@@ -120,7 +120,7 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
     "/init/nginx": "",
     "/ha/IPaddr": "",
   };
-  const namesIn: World["namesIn"] = (directory) => {
+  const namesIn: CliIo["namesIn"] = (directory) => {
     const inside = Object.keys(files).filter((path) =>
       path.startsWith(`${directory}/`) && !path.slice(directory.length + 1).includes("/")
     );
@@ -138,7 +138,7 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
 });
 
 Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB agent", async () => {
-  const queryAgent: World["queryAgent"] = ({ agent }, inquiry) =>
+  const queryAgent: CliIo["queryAgent"] = ({ agent }, inquiry) =>
     Promise.resolve(agent.class === "ocf" ? exitedOutcome(0, `<${inquiry}/>\n`) : null);
   const world = fakeWorld({ changes: { queryAgent } });
   assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], world), 0);

@@ -1,7 +1,7 @@
 /** `hb ban`, `hb clear` and their crm_resource equivalents, on a simulated cluster. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
-import { acceptBanRequest } from "../../../src/engine/node/requests/accept_ban.ts";
+import { validateAndApplyBanRequest } from "../../../src/engine/node/requests/accept_ban.ts";
 import { bansInRuntimeSettings } from "../../../src/engine/settings/mod.ts";
 import { warnOfBans } from "../../../src/views/status/warnings/bans.ts";
 import { nodes } from "../../support/cluster_config.ts";
@@ -130,7 +130,7 @@ Deno.test("if a node runs an hb version that does not support bans, hb refuses n
       node.name === N3 ? { ...node, hb: { ...node.hb!, featureSet: 0 } } : node
     ),
   };
-  const result = acceptBanRequest(FENCE_PEER, {
+  const result = validateAndApplyBanRequest(FENCE_PEER, {
     self: N1,
     config: rig.config,
     settings: {},

@@ -1,7 +1,7 @@
 /** The DRBD warnings of `hb check`, with the real drbdadm. */
 import { assertEquals } from "@std/assert";
 import { checkDrbd } from "../../../src/cli/check/drbd.ts";
-import { productionSystemIo } from "../../../src/cli/real_world.ts";
+import { productionCliIo } from "../../../src/cli/real_world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { verifyAgentsAndRunPreflights } from "../../../src/daemon/checks/readiness/verify.ts";
@@ -31,13 +31,13 @@ Deno.test("hb check and the failover readiness check warn if DRBD's fencing poli
   );
   const warnings = async (common: string, own: string, node = "node1") => {
     await Deno.writeTextFile(conf, drbdConf(common, own));
-    const problems = await checkDrbd(parsed, asNodeName(node), "c.toml", productionSystemIo);
+    const problems = await checkDrbd(parsed, asNodeName(node), "c.toml", productionCliIo);
     return problems.map(({ message }) => message.split(/( for)? mysql/)[0]);
   };
   const readiness = async () => {
     const drbd = parsed.config!.resources.filter(({ agent }) => agent.type === "drbd");
     const { signal } = new AbortController();
-    const host = productionSystemIo.hostFacts("/nonexistent");
+    const host = productionCliIo.hostFacts("/nonexistent");
     const findings = await verifyAgentsAndRunPreflights(
       drbd,
       host,
@@ -102,7 +102,7 @@ Deno.test("hb check suggests a fix if a node with outdated DRBD data could gain 
       "c.toml",
     );
     assertEquals(parsed.problems.filter(({ severity }) => severity === "error"), []);
-    const problems = await checkDrbd(parsed, asNodeName("n1"), "c.toml", productionSystemIo);
+    const problems = await checkDrbd(parsed, asNodeName("n1"), "c.toml", productionCliIo);
     const remedies = problems.flatMap(({ message }) =>
       /^DRBD ban can be missed.*\. (.*)/.exec(message)?.[1] ?? []
     );

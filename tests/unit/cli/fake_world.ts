@@ -5,11 +5,11 @@
 import { parseAgentMetadataXml, type RawAgentRunResult } from "../../../src/engine/executor/mod.ts";
 import type { FileToWrite } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { instant } from "../../../src/model/mod.ts";
+import { asInstant } from "../../../src/model/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/world.ts";
 import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
 import { createControlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
-import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest as NodeRequest } from "../../../src/engine/node/mod.ts";
 
 export interface FakeWorld extends UnescapedCliIo {
   readonly printed: string[];
@@ -78,7 +78,7 @@ export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
     onStray: () => {},
     environment: (name) => scene.environment?.[name],
     hostname: () => "n1",
-    now: () => instant(now),
+    now: () => asInstant(now),
     wallClock: () => 1_600_000_000,
     pause: (length) => {
       now += length;

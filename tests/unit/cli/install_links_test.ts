@@ -1,8 +1,8 @@
 /** The symlinks that `hb install` creates and removes. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { createCommandSymlinks, removeCommandSymlinks } from "../../../src/cli/install/links.ts";
-import { STANDALONE_LAYOUT } from "../../../src/cli/install/installed_files.ts";
-import { withEscapedOutput } from "../../../src/cli/world.ts";
+import { UNPACKAGED_INSTALL_LAYOUT } from "../../../src/cli/install/installed_files.ts";
+import { withControlCharsEscapedInOutput } from "../../../src/cli/world.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const HB = "/usr/local/bin/hb";
@@ -26,8 +26,8 @@ function host(failure: string | null = null) {
     links,
     world,
     job: {
-      world: withEscapedOutput(world),
-      layout: STANDALONE_LAYOUT,
+      world: withControlCharsEscapedInOutput(world),
+      layout: UNPACKAGED_INSTALL_LAYOUT,
       isTrial: false,
       changed: [],
       hasChanges: false,

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { World } from "../../../src/cli/world.ts";
+import type { CliIo } from "../../../src/cli/world.ts";
 import {
   n1,
   n2,
@@ -25,7 +25,7 @@ agent = "lsb:nginx"
 
 async function reload(name: string, nodes = [n1], status = 0, number = "") {
   const begun: string[] = [];
-  const runOperation: World["runOperation"] = ({ action, resource: { id } }) => {
+  const runOperation: CliIo["runOperation"] = ({ action, resource: { id } }) => {
     begun.push(`${action} ${id}`);
     return Promise.resolve(exitedOutcome(status, "nginx: bad file"));
   };

@@ -4,7 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { main } from "../../../src/cli/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
-import type { World } from "../../../src/cli/world.ts";
+import type { CliIo } from "../../../src/cli/world.ts";
 import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -160,7 +160,7 @@ for (
 Deno.test("hb report fetches another node's data by SSH, even if its daemon is stopped", async () => {
   for (const documents of [[statusDocumentOf({}, { madeBy: n2 })], []]) {
     const asked: string[] = [];
-    const runTool: World["runTool"] = async ([name, ...args]) => {
+    const runTool: CliIo["runTool"] = async ([name, ...args]) => {
       if (name !== "ssh") return { status: 0, output: `${name} on n1` };
       asked.push(args.join(" "));
       const there = fakeWorld({

@@ -3,7 +3,11 @@ import { main } from "../../../src/cli/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
-import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
+import {
+  type AdminOrAgentRequest,
+  FailoverPredictionTracker,
+  type Node,
+} from "../../../src/engine/node/mod.ts";
 import {
   createControlApp,
   RECHECK_FAILOVER_STATUS_URL_PATH,
@@ -19,7 +23,11 @@ export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name
  * Submits a request to a node as the control socket does, and advances simulated time until the
  * reply. Returns the reason for a refusal, or null.
  */
-export function submitRequest(rig: Rig, name: NodeName, request: Request): string | null {
+export function submitRequest(
+  rig: Rig,
+  name: NodeName,
+  request: AdminOrAgentRequest,
+): string | null {
   const replies: (string | null)[] = [];
   rig.onEffect = (_name, effect) => {
     if (effect.kind === "reply" && effect.id === 7) replies.push(effect.problem);
@@ -39,7 +47,7 @@ export async function hb(
   changes: Partial<UnescapedCliIo> = {},
 ): Promise<string> {
   const text = (): string => configTextOf(rig.host(name).file ?? rig.config);
-  const tracker = new FailoverTracker();
+  const tracker = new FailoverPredictionTracker();
   const app = createControlApp(
     () => ({
       ...statusDocumentOf(),

@@ -6,11 +6,11 @@ import fc from "fast-check";
 import type {
   ClusterConfig,
   ColocationConstraint,
+  ConstraintResourceSet,
   LocationConstraint,
   OrderConstraint,
   OrderConstraintAction,
-  ResourceSet,
-  Role,
+  ResourceRole,
 } from "../../../src/model/mod.ts";
 import { arbitraryRule } from "./arbitrary_rule.ts";
 
@@ -27,7 +27,7 @@ type Constraints = Pick<
 
 const finite = fc.integer({ min: -999_999, max: 999_999 });
 const maybe = fc.constantFrom(null, true, false);
-const role = ({ promotable }: ConstraintSubject): fc.Arbitrary<Role | null> =>
+const role = ({ promotable }: ConstraintSubject): fc.Arbitrary<ResourceRole | null> =>
   promotable ? fc.constantFrom(null, "started", "promoted", "unpromoted") : fc.constantFrom(null);
 const action = ({ promotable }: ConstraintSubject): fc.Arbitrary<OrderConstraintAction> =>
   promotable
@@ -155,7 +155,7 @@ const order = (subjects: readonly ConstraintSubject[]): fc.Arbitrary<Omit<OrderC
 const sets = (
   subjects: readonly ConstraintSubject[],
   hasScore: boolean,
-): fc.Arbitrary<readonly Omit<ResourceSet, "id">[]> =>
+): fc.Arbitrary<readonly Omit<ConstraintResourceSet, "id">[]> =>
   fc.integer({ min: 1, max: Math.max(1, subjects.length - 1) }).chain((at) =>
     fc.tuple(...[subjects.slice(0, at), subjects.slice(at)].map((some) =>
       fc.record({
@@ -171,11 +171,11 @@ const sets = (
     ))
   );
 
-type Unnamed = Omit<ResourceSet, "id">;
+type Unnamed = Omit<ConstraintResourceSet, "id">;
 
 const nameSets = <Whole extends { readonly id: string; readonly sets: readonly Unnamed[] }>(
   whole: Whole,
-): Omit<Whole, "sets"> & { readonly sets: readonly ResourceSet[] } => ({
+): Omit<Whole, "sets"> & { readonly sets: readonly ConstraintResourceSet[] } => ({
   ...whole,
   sets: whole.sets.map((set, index) => ({ ...set, id: `${whole.id}-set-${index + 1}` })),
 });

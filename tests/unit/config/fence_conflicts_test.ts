@@ -3,8 +3,8 @@ import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { ConfigDigests, parseConfig } from "../../../src/config/mod.ts";
 import {
   type ClusterConfig,
-  fenceConflicts,
   findNodeMatchingPlugName,
+  findWrongNodeFencingRisks,
 } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -23,7 +23,9 @@ function configOf(...devices: readonly string[]): ClusterConfig {
 }
 
 const refused = (...devices: readonly string[]): string =>
-  fenceConflicts(configOf(...devices).fencing).map(({ device, target }) => `${device}:${target}`)
+  findWrongNodeFencingRisks(configOf(...devices).fencing).map(({ device, target }) =>
+    `${device}:${target}`
+  )
     .join(" ");
 
 Deno.test("if two nodes share a fence plug, hb refuses the plug for both, except for a node that the plug is named after", () => {

@@ -7,9 +7,9 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   checkConfigAgainstHost,
+  type ConfigParseResult,
   formatConfigAsToml,
   parseConfig,
-  type ParsedConfig,
   parseKeysFile,
 } from "../../../src/config/mod.ts";
 import { asNodeName } from "../../../src/model/mod.ts";
@@ -34,7 +34,7 @@ const HOST = {
  * Parses the text, and asserts that all problems have valid positions and that an accepted
  * configuration is unchanged after it is printed and parsed again.
  */
-function assertRead(drawn: string): ParsedConfig {
+function assertRead(drawn: string): ConfigParseResult {
   // A file cannot contain a lone surrogate.
   const text = drawn.toWellFormed();
   const parsed = parseConfig(text, "f");

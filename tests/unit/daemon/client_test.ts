@@ -1,6 +1,6 @@
 /** Tests the TCP and HTTP client helpers against a local server. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { acceptsTcpConnection, fetchText } from "../../../src/host/mod.ts";
+import { acceptsTcpConnection, fetchUrlAsText } from "../../../src/host/mod.ts";
 import { freePort } from "./free_port.ts";
 
 Deno.test("the TCP and HTTP client helpers distinguish a successful request, status 503 and a refused connection", async () => {
@@ -11,13 +11,13 @@ Deno.test("the TCP and HTTP client helpers distinguish a successful request, sta
   );
   const url = `http://127.0.0.1:${port}`;
   assertEquals(await acceptsTcpConnection("127.0.0.1", port, 60_000), true);
-  assertEquals(await fetchText(`${url}/`, 60_000), { ok: true, value: "héllo" });
-  assertEquals(await fetchText(`${url}/no`, 60_000), {
+  assertEquals(await fetchUrlAsText(`${url}/`, 60_000), { ok: true, value: "héllo" });
+  assertEquals(await fetchUrlAsText(`${url}/no`, 60_000), {
     ok: false,
     problem: "the server returned HTTP status 503",
   });
   await server.shutdown();
   assertEquals(await acceptsTcpConnection("127.0.0.1", port, 60_000), false);
-  const nobody = await fetchText(`${url}/`, 60_000);
+  const nobody = await fetchUrlAsText(`${url}/`, 60_000);
   assertMatch(nobody.ok ? "" : nobody.problem, /refused/i);
 });

@@ -6,7 +6,10 @@ import { parseHttpResponse, sendControlRequest } from "../../../src/daemon/http/
 import { openControlSocket } from "../../../src/daemon/http/control_server.ts";
 import { formatUserNameAndUid, lookUpGroupId } from "../../../src/host/facts/host.ts";
 import type { HttpHandler } from "../../../src/daemon/http/server.ts";
-import { connectionLimitKeyOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import {
+  connectionLimitKeyOf,
+  StatusHttpServer,
+} from "../../../src/daemon/http/status_endpoint.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
 async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {
@@ -214,7 +217,7 @@ Deno.test("if the status port is already in use, hb reports the error once, and 
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = taken.addr as Deno.NetAddr;
   const problems: string[] = [];
-  const endpoint = new StatusEndpoint(app.fetch, (problem) => problems.push(problem));
+  const endpoint = new StatusHttpServer(app.fetch, (problem) => problems.push(problem));
   await endpoint.configure({ listen: { hostname: "127.0.0.1", port } });
   assertEquals(endpoint.address(), null);
   assertLess(problems.length, 2);
@@ -231,7 +234,7 @@ Deno.test("if the status port is already in use, hb reports the error once, and 
 });
 
 Deno.test("the status port serves a local client that is not in the allow list, but rejects an unknown Host header", async () => {
-  const endpoint = new StatusEndpoint(app.fetch, (problem) => assertEquals(problem, ""));
+  const endpoint = new StatusHttpServer(app.fetch, (problem) => assertEquals(problem, ""));
   const listen = { hostname: "0.0.0.0", port: 0 };
   await endpoint.configure({ listen, hosts: ["Status.Example.org"], allow: ["192.0.2.0/24"] }, [
     "n1",

@@ -1,7 +1,10 @@
 /** Tests the crash-loop backoff, which delays a start depending on how the previous runs ended. */
 import { assertEquals } from "@std/assert";
-import { instant } from "../../../src/model/mod.ts";
-import { daemonStartDelayAfter, type LastDaemonRun } from "../../../src/daemon/state/crash_loop.ts";
+import { asInstant } from "../../../src/model/mod.ts";
+import {
+  computeCrashLoopStartDelay,
+  type PreviousDaemonRunRecord,
+} from "../../../src/daemon/state/crash_loop.ts";
 
 /**
  * Simulates `runCount` daemon runs, and returns the start delay of each in seconds. Every run lasts
@@ -9,12 +12,12 @@ import { daemonStartDelayAfter, type LastDaemonRun } from "../../../src/daemon/s
  */
 function waits(runCount: number, duration: number, why: string | null): readonly number[] {
   const waited: number[] = [];
-  let last: LastDaemonRun | null = null;
+  let last: PreviousDaemonRunRecord | null = null;
   let now = 1_000_000;
   for (let run = 0; run < runCount; run++) {
-    const { count, wait } = daemonStartDelayAfter(last, instant(now));
+    const { count, wait } = computeCrashLoopStartDelay(last, asInstant(now));
     waited.push(wait / 1000);
-    last = { begun: instant(now + wait), count, why };
+    last = { begun: asInstant(now + wait), count, why };
     now += wait + duration;
   }
   return waited;
@@ -34,10 +37,10 @@ Deno.test("if the daemon is repeatedly killed just after it starts, its restarts
 });
 
 Deno.test("if the daemon is killed during its restart backoff, the next delay is longer, but a reboot resets the delay", () => {
-  const killed = { begun: instant(20_000), count: 9, why: null };
-  assertEquals(daemonStartDelayAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
+  const killed = { begun: asInstant(20_000), count: 9, why: null };
+  assertEquals(computeCrashLoopStartDelay(killed, asInstant(10_000)), { count: 10, wait: 16_000 });
   assertEquals(
-    daemonStartDelayAfter({ ...killed, begun: instant(99_000) }, instant(10_000)).wait,
+    computeCrashLoopStartDelay({ ...killed, begun: asInstant(99_000) }, asInstant(10_000)).wait,
     0,
   );
 });

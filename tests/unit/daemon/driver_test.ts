@@ -5,15 +5,15 @@ import {
   type EngineEffectHandlers,
 } from "../../../src/daemon/core/driver.ts";
 import { workQueue } from "../../../src/host/system/work_queue.ts";
-import type { Operation } from "../../../src/engine/executor/mod.ts";
+import type { ResourceAgentOperation } from "../../../src/engine/executor/mod.ts";
 import type { FenceAgentOperation } from "../../../src/engine/fencing/mod.ts";
 import { Bug } from "../../../src/base/mod.ts";
-import { asNodeName, type Instant, instant } from "../../../src/model/mod.ts";
+import { asInstant, asNodeName, type Instant } from "../../../src/model/mod.ts";
 import type {
   ClusterStatusSnapshot,
-  Datagram,
   Effect,
   EngineInput,
+  ReceivedLinkDatagram,
   SavedState,
 } from "../../../src/engine/node/mod.ts";
 
@@ -27,7 +27,7 @@ class DriverFixture {
   deadline = 1000;
   readonly log: string[] = [];
   /** Datagrams that have arrived in the kernel but have not been read yet. */
-  readonly inKernel: Datagram[] = [];
+  readonly inKernel: ReceivedLinkDatagram[] = [];
   answers: (input: EngineInput) => readonly Effect[] = () => [];
   persisted: Promise<string | null> = Promise.resolve(null);
   onCancel: () => void = () => {};
@@ -40,7 +40,7 @@ class DriverFixture {
         if (input.kind === "wake") this.deadline = now + 1000;
         return this.answers(input);
       },
-      deadline: () => instant(this.deadline),
+      deadline: () => asInstant(this.deadline),
       snapshot: () => ({}) as ClusterStatusSnapshot,
       clusterState: () => null,
       mayClaimAddress: () => true,
@@ -48,7 +48,7 @@ class DriverFixture {
     };
     const world: EngineEffectHandlers = {
       config: () => Promise.resolve(null),
-      now: (): Instant => instant(this.time),
+      now: (): Instant => asInstant(this.time),
       wall: () => 0,
       send: (datagram, to) => void this.log.push(`send ${datagram.length} to ${to}`),
       waiting: () => this.inKernel.splice(0),
@@ -205,7 +205,7 @@ const stallBeforeEffects = (
   fixture.driver.turn(datagram);
 };
 
-const operation = (id: number) => ({ id }) as Operation & FenceAgentOperation;
+const operation = (id: number) => ({ id }) as ResourceAgentOperation & FenceAgentOperation;
 
 Deno.test("if the daemon stalls before it runs an agent operation and then cancels that operation, the agent never runs", () =>
   withDriver((fixture) => {

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { bootId } from "../../../src/host/system/clock.ts";
 import { daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { fileFingerprintOf } from "../../../src/host/file/stat.ts";
-import { claimStartupHeartbeatData } from "../../../src/daemon/core/early_heartbeat.ts";
+import { claimEarlyHeartbeatData } from "../../../src/daemon/core/early_heartbeat.ts";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { writeEarlyHeartbeatData } from "../../../src/daemon/state/restart_hint.ts";
@@ -64,7 +64,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
       room,
       lease,
       speaks: (more) => {
-        const heritage = claimStartupHeartbeatData(optionsOf(more), paths);
+        const heritage = claimEarlyHeartbeatData(optionsOf(more), paths);
         heritage?.unlock();
         const again = lockStateDirectory(paths.state);
         if (again.ok) again.value();
@@ -84,7 +84,7 @@ Deno.test("if a daemon is killed, the restarted daemon may send exactly one hear
       state: `${room}/state`,
       socket: `${room}/run/hb.sock`,
     });
-    const heritage = claimStartupHeartbeatData(options, paths);
+    const heritage = claimEarlyHeartbeatData(options, paths);
     assert(heritage !== null);
     assertEquals(heritage.hint.generation, WALL + 1);
     assertEquals(heritage.hint.succeeds, WALL);

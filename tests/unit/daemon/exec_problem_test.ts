@@ -8,7 +8,7 @@ import {
   interpretAgentOutcome,
   type RawAgentRunResult,
 } from "../../../src/engine/executor/mod.ts";
-import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
+import { didOutputEndWaitingForSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
 import { runAgentOperation } from "../../../src/daemon/agent/run_agent.ts";
@@ -130,7 +130,9 @@ Deno.test("hb retries systemctl while systemd does not respond, but reports a fa
       const script = args.map((each) => each.replace("/run/systemd/system", dir));
       const invocation = { programs, args: script, env: { ...env, PATH: `${dir}:/usr/bin:/bin` } };
       const outcome = await runProgram(invocation, { timeout });
-      if (outcome.kind === "timedOut") assertEquals(wasAwaitingSystemd(outcome.output), true);
+      if (outcome.kind === "timedOut") {
+        assertEquals(didOutputEndWaitingForSystemd(outcome.output), true);
+      }
       return describeOutcome(unit, action, outcome);
     };
     for (const action of ["probe", "monitor", "start", "stop"] as const) {

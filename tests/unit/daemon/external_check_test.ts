@@ -3,9 +3,9 @@
  * Two real engines receive scripted check results.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
-import { ExternalCheckRunner } from "../../../src/daemon/checks/external/rounds.ts";
-import { externalCheckTargets } from "../../../src/daemon/checks/external/targets.ts";
+import { explainUnreachableTcpPort } from "../../../src/daemon/checks/external/firewall_advice.ts";
+import { ServiceReachabilityCheckRunner } from "../../../src/daemon/checks/external/rounds.ts";
+import { servicesToHealthCheckViaVip } from "../../../src/daemon/checks/external/targets.ts";
 import { readFirewalldRules } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import type { HealthCheckResult, NodeName } from "../../../src/model/mod.ts";
@@ -34,8 +34,8 @@ const CONFIG = clusterConfig(shapeWith('http = "http://10.0.0.9/?key=secret"'));
 class Pair {
   readonly rig: Rig = Rig.settled({ nodes: 2, ...WEB });
   #results: readonly HealthCheckResult[] = [];
-  readonly rounds: readonly ExternalCheckRunner[] = [n1, n2].map((name, index) => {
-    const rounds = new ExternalCheckRunner(name, {
+  readonly rounds: readonly ServiceReachabilityCheckRunner[] = [n1, n2].map((name, index) => {
+    const rounds = new ServiceReachabilityCheckRunner(name, {
       snapshot: () => this.snapshot(name),
       report: (report) => this.rig.sendInput(name, { kind: "externalChecks", report }),
     }, {
@@ -138,7 +138,9 @@ Deno.test("in maintenance mode, no alert is sent if the standby cannot reach a s
 
 Deno.test("the standby also runs a resource's health check, but only if the check connects to a virtual IP", () => {
   const ports = (check: string): readonly number[] =>
-    externalCheckTargets(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) => endpoint.port);
+    servicesToHealthCheckViaVip(clusterConfig(shapeWith(check)), n2).map(({ endpoint }) =>
+      endpoint.port
+    );
   assertEquals(ports('http = "https://10.0.0.9/"'), [443]);
   assertEquals(ports('tcp = "[fd00::0:9]:25"'), [25]);
   assertEquals(ports('http = "http://127.0.0.1/"'), []);
@@ -160,7 +162,7 @@ Deno.test("the firewall advice names the interface's firewalld zone and adds onl
   }, "tcp");
   const eth1 = { name: "eth1", up: true, broadcast: true, addresses: ["10.0.0.9/24"] };
   const advice = (port: number, rules = firewall): string =>
-    firewallAdvice(n1, { host: "10.0.0.9", port }, rules, [eth1]);
+    explainUnreachableTcpPort(n1, { host: "10.0.0.9", port }, rules, [eth1]);
   assertEquals(
     advice(25),
     "Port 25/tcp is closed in firewalld zone dmz. On n1, run: firewall-cmd --zone=dmz " +

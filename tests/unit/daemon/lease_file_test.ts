@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
-import { type InheritedLease, instant, NEVER } from "../../../src/model/mod.ts";
+import { asInstant, type InheritedLease, NEVER } from "../../../src/model/mod.ts";
 
 const BOOT = "3f6c2f0e-8f1c-4c0e-9d5a-1f3f8d0a7b11";
 
@@ -69,7 +69,7 @@ Deno.test("unknown fields that a newer hb adds to the lease file are ignored", (
     const text =
       `${BOOT} {"generation":5,"peers":{"n2":7},"arbiter":null,"heard":{},"more":[1]}\nmore\n`;
     Deno.writeTextFileSync(`${directory}/lease`, text);
-    assertEquals(file.read(), { ...left({ n2: instant(7) }, null), generation: 5, heard: {} });
+    assertEquals(file.read(), { ...left({ n2: asInstant(7) }, null), generation: 5, heard: {} });
   }));
 
 Deno.test("a corrupt lease file is ignored", () =>

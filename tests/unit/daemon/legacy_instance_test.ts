@@ -1,5 +1,5 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { withLegacyDirectories } from "../../../src/daemon/core/legacy_instance.ts";
+import { withOldReleaseStateAndRunDirs } from "../../../src/daemon/core/legacy_instance.ts";
 import { type DaemonPaths, daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { wallNow } from "../../../src/host/system/clock.ts";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";
@@ -41,7 +41,7 @@ class Host {
     const paths = daemonPathsOf({ ...options, ...own });
     return daemonPathsOf({
       ...own,
-      ...await withLegacyDirectories(options, paths, isOldSystemd, log),
+      ...await withOldReleaseStateAndRunDirs(options, paths, isOldSystemd, log),
     });
   }
 

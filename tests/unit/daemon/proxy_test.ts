@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { WebhookSender } from "../../../src/daemon/alert/webhook.ts";
 import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
-import { fetchText } from "../../../src/host/net/client.ts";
+import { fetchUrlAsText } from "../../../src/host/net/client.ts";
 import { selectProxyForUrl } from "../../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
@@ -33,7 +33,7 @@ testInOwnProcess(
     const gateway = new EtcdGateway(arbiterConfig([url]), []);
     assertEquals(await gateway.within((call) => call("kv/range", {})), { ok: true, value: {} });
     await gateway.close();
-    assertEquals(await fetchText(url, 5000), { ok: true, value: "{}" });
+    assertEquals(await fetchUrlAsText(url, 5000), { ok: true, value: "{}" });
     assertEquals(proxied, []);
 
     const webhooks = new WebhookSender({ pauses: [] });

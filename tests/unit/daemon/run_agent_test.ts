@@ -3,8 +3,8 @@ import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } f
 import {
   type AgentExecutionEnvironment,
   interpretAgentOutcome,
-  type Operation,
   type RawAgentRunResult,
+  type ResourceAgentOperation,
 } from "../../../src/engine/executor/mod.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import {
@@ -43,7 +43,10 @@ async function script(path: string, body: string): Promise<void> {
   await Deno.writeTextFile(path, `#!/bin/sh\n${body}\n`, { mode: 0o755 });
 }
 
-async function run(operation: Operation, host: AgentExecutionEnvironment): Promise<string> {
+async function run(
+  operation: ResourceAgentOperation,
+  host: AgentExecutionEnvironment,
+): Promise<string> {
   const outcome = await runAgentOperation(operation, host);
   const { verdict, text, reason } = interpretAgentOutcome(
     operation.resource.agent,
@@ -304,7 +307,7 @@ testInOwnProcess(
  */
 async function runWithoutDescriptors(
   ms: number,
-  asked: Operation,
+  asked: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
 ): Promise<RawAgentRunResult> {
   const child = new URL("./scarce_child.ts", import.meta.url).pathname;
@@ -326,7 +329,7 @@ async function runWithoutDescriptors(
 Deno.test("without a free file descriptor, an operation waits for one, and fails with a transient error if it times out first", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/well`, "echo it is well");
-    const monitor = (agent: string, timeout: number): Operation => ({
+    const monitor = (agent: string, timeout: number): ResourceAgentOperation => ({
       ...operation(agent, "monitor"),
       resource: { ...resource(agent), params: { address: "127.0.0.1/8", interface: "lo" } },
       timeout,

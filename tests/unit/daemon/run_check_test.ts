@@ -4,7 +4,7 @@ import { createOneOffOperation } from "../../../src/engine/executor/mod.ts";
 import { resumeSuspendedService } from "../../../src/daemon/agent/resume_service.ts";
 import { runHealthCheckOnce } from "../../../src/daemon/checks/probe/run_check.ts";
 import { awaitWithTimeout } from "../../../src/host/system/time_limit.ts";
-import type { HealthCheckRequest } from "../../../src/model/mod.ts";
+import type { SingleHealthCheckRunSettings } from "../../../src/model/mod.ts";
 import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
 import { namespaceTest, TestNamespaces } from "./namespaces.ts";
@@ -19,7 +19,10 @@ const CHUNKED = `${OK}Transfer-Encoding: chunked\r\n\r\n`;
  * Runs an HTTP check against a server that responds with `parts` and keeps the connection open
  * until hb closes it. Returns the check's result and the request that it sent.
  */
-async function exchange(parts: Iterable<string>, options: Partial<HealthCheckRequest> = {}) {
+async function exchange(
+  parts: Iterable<string>,
+  options: Partial<SingleHealthCheckRunSettings> = {},
+) {
   using listener = Deno.listen(LOOPBACK);
   const http = `http://localhost:${listener.addr.port}/a?b`;
   const result = runHealthCheckOnce({ http, timeout, ...options });
@@ -40,18 +43,19 @@ function* endless(first: string, repeated: string): Iterable<string> {
 }
 
 Deno.test("an HTTP check evaluates the status and the body", async () => {
-  const cases: readonly [Iterable<string>, Partial<HealthCheckRequest>, string | null][] = [
-    [["HTTP/1.0 302 Found\nLocation: /b\n\n"], {}, null],
-    [["HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 No\r\n\r\n"], {}, "status"],
-    [["HTTP/1.1 403\r\n\r\n"], { status: [200, 403] }, null],
-    [[`${OK}\r\n`], { status: [204] }, "status"],
-    [`${CHUNKED}2;x\r\ngr\r\n3\r\nün\r\n`, { body: "grün" }, null],
-    [[`${CHUNKED}2\r\nno\r\n0\r\n\r\n`], { body: "2" }, "body"],
-    [[`${OK}Content-Length: 2\r\n\r\nno`], { body: "OK" }, "body"],
-    [endless(`${OK}\r\n`, "data"), { body: "ready" }, "body"],
-    [endless(OK, "A: b\r\n"), {}, "protocol"],
-    [["SSH-2.0-OpenSSH\r\n"], {}, "protocol"],
-  ];
+  const cases: readonly [Iterable<string>, Partial<SingleHealthCheckRunSettings>, string | null][] =
+    [
+      [["HTTP/1.0 302 Found\nLocation: /b\n\n"], {}, null],
+      [["HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 503 No\r\n\r\n"], {}, "status"],
+      [["HTTP/1.1 403\r\n\r\n"], { status: [200, 403] }, null],
+      [[`${OK}\r\n`], { status: [204] }, "status"],
+      [`${CHUNKED}2;x\r\ngr\r\n3\r\nün\r\n`, { body: "grün" }, null],
+      [[`${CHUNKED}2\r\nno\r\n0\r\n\r\n`], { body: "2" }, "body"],
+      [[`${OK}Content-Length: 2\r\n\r\nno`], { body: "OK" }, "body"],
+      [endless(`${OK}\r\n`, "data"), { body: "ready" }, "body"],
+      [endless(OK, "A: b\r\n"), {}, "protocol"],
+      [["SSH-2.0-OpenSSH\r\n"], {}, "protocol"],
+    ];
   for (const [index, [parts, options, cause]] of cases.entries()) {
     assertEquals((await exchange(parts, options)).cause, cause, `case ${index}`);
   }
@@ -156,7 +160,7 @@ Deno.test("an HTTPS check explains why it rejects a certificate that lacks subje
 });
 
 Deno.test("a command check distinguishes a failure from a command that cannot run", async () => {
-  const run = (command: string[], more: Partial<HealthCheckRequest> = {}) =>
+  const run = (command: string[], more: Partial<SingleHealthCheckRunSettings> = {}) =>
     runHealthCheckOnce({ command, timeout, ...more });
   assertEquals((await run(["true"])).verdict, "passed");
   const failed = await run(["sh", "-c", 'echo "$0"; exit 3', "password=hunter2"]);

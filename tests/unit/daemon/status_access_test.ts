@@ -3,7 +3,7 @@
  * handshakes.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import { StatusHttpServer } from "../../../src/daemon/http/status_endpoint.ts";
 import type { HttpStatusEndpointConfig } from "../../../src/model/mod.ts";
 import { createStatusHttpApp } from "../../../src/views/status/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
@@ -21,7 +21,7 @@ interface Port {
   readonly url: string;
   readonly port: number;
   readonly reload: () => Promise<void>;
-  readonly endpoint: StatusEndpoint;
+  readonly endpoint: StatusHttpServer;
 }
 
 const withPort = (act: (port: Port) => Promise<void>) =>
@@ -36,7 +36,7 @@ const withPort = (act: (port: Port) => Promise<void>) =>
       tokenFile,
     };
     const app = createStatusHttpApp(() => statusDocumentOf());
-    const endpoint = new StatusEndpoint(app.fetch, (problem) => said.push(problem));
+    const endpoint = new StatusHttpServer(app.fetch, (problem) => said.push(problem));
     const reload = () => endpoint.configure(config, ["n1"]);
     try {
       await reload();

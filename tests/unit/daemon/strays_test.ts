@@ -5,10 +5,10 @@
 import { assertEquals } from "@std/assert";
 import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
 import {
-  findAssignedVirtualIps,
-  virtualIpOwnersOf,
+  findVirtualIpsOnLocalInterfaces,
+  indexResourcesByVirtualIp,
 } from "../../../src/daemon/checks/strays/addresses.ts";
-import { SystemdUnitScanner } from "../../../src/daemon/checks/strays/units.ts";
+import { ActiveOrEnabledSystemdUnitFinder } from "../../../src/daemon/checks/strays/units.ts";
 import { singleInstanceResources } from "../../../src/model/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -27,7 +27,10 @@ function link(name: string, mac: NetworkInterface["mac"]): [string, NetworkInter
 function found(agent: string, params: Readonly<Record<string, string>>): readonly string[] {
   const mac = new Uint8Array(6);
   const interfaces = new Map([link("lo", mac), link("tunl0", null), link("eth0", mac)]);
-  return findAssignedVirtualIps(virtualIpOwnersOf([resource(agent, params)]), interfaces)
+  return findVirtualIpsOnLocalInterfaces(
+    indexResourcesByVirtualIp([resource(agent, params)]),
+    interfaces,
+  )
     .map((stray) => `${stray.name} ${stray.interface}`);
 }
 
@@ -45,7 +48,7 @@ Deno.test("the scan for stray virtual IPs ignores loopback and tunnel interfaces
 
 Deno.test("after its first scan for strays, hb queries all systemd services and their sockets in one systemctl call", async () => {
   const queries: (readonly string[])[] = [];
-  const scanner = new SystemdUnitScanner((argv) => {
+  const scanner = new ActiveOrEnabledSystemdUnitFinder((argv) => {
     const units = argv.slice(argv.indexOf("--") + 1);
     queries.push(units);
     const output = units.map((unit) =>

@@ -3,9 +3,13 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { testRunHealthChecks } from "../../../src/daemon/checks/probe/try_checks.ts";
-import type { ProposedHealthCheck } from "../../../src/engine/node/mod.ts";
+import type { ChangedHealthCheckToTest } from "../../../src/engine/node/mod.ts";
 
-const trial = (command: readonly string[], fall = 1, timeout = 60_000): ProposedHealthCheck => ({
+const trial = (
+  command: readonly string[],
+  fall = 1,
+  timeout = 60_000,
+): ChangedHealthCheckToTest => ({
   check: { command, interval: 1000, timeout, rise: 1, fall },
   virtualIps: new Set(),
 });

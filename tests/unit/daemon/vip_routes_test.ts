@@ -1,7 +1,7 @@
 /** The removal of a virtual IP's routes. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseVipRoutes } from "../../../src/config/mod.ts";
-import { systemErrorOf } from "../../../src/host/system/libc.ts";
+import { systemErrorFromErrno } from "../../../src/host/system/libc.ts";
 import { interfaceCache } from "../../../src/host/net/interfaces.ts";
 import { removeVipRoutes } from "../../../src/daemon/vip/vip_routes.ts";
 import { refuse } from "../../../src/base/mod.ts";
@@ -21,7 +21,7 @@ Deno.test("removing a virtual IP's route ignores a missing interface, but report
   const routes = parseVipRoutes("10.2.0.0/16 dev hb-absent");
   assert(routes.ok);
   assertEquals(removeVipRoutes(routes.value), []);
-  using _read = stubProperty(interfaceCache, "read", () => refuse(systemErrorOf(EMFILE)));
+  using _read = stubProperty(interfaceCache, "read", () => refuse(systemErrorFromErrno(EMFILE)));
   assertMatch(
     removeVipRoutes(routes.value).join(),
     /^Cannot remove route 10\.2.*Too many open files/,

@@ -2,13 +2,13 @@
  * A child process that configures, feeds or disarms a watchdog device. It reads one command per
  * line.
  */
-import { instant } from "../../../src/model/mod.ts";
+import { asInstant } from "../../../src/model/mod.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
 
 const emit = (said: unknown) => console.log(JSON.stringify(said));
 
 if (import.meta.main) {
-  const watchdog = new Watchdog({ onState: emit, onWarning: emit }, undefined, () => instant(0));
+  const watchdog = new Watchdog({ onState: emit, onWarning: emit }, undefined, () => asInstant(0));
   for await (const chunk of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
     for (const line of chunk.trim().split("\n")) {
       const [command, device = "", timeout = ""] = line.split(" ");

@@ -1,12 +1,12 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { systemErrorOf } from "../../../src/host/system/libc.ts";
+import { systemErrorFromErrno } from "../../../src/host/system/libc.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
 import type {
   WatchdogDevice,
   WatchdogDeviceOpener,
 } from "../../../src/daemon/fence/watchdog_device.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
-import { instant } from "../../../src/model/mod.ts";
+import { asInstant } from "../../../src/model/mod.ts";
 import { Softdog, whyNoSoftdog } from "./softdog.ts";
 
 /**
@@ -31,7 +31,7 @@ class WatchdogFixture {
       return this.problem === null ? ok(this.#device()) : refuse(this.problem);
     };
     const events = { onState: record, onWarning: record };
-    this.watchdog = new Watchdog(events, open, () => instant(this.time));
+    this.watchdog = new Watchdog(events, open, () => asInstant(this.time));
   }
 
   configure(timeout = 10_000, device = "/dev/watchdog"): this {
@@ -48,14 +48,14 @@ class WatchdogFixture {
     return {
       ...this.traits,
       setTimeout: (seconds) => {
-        if (seconds > this.limit) return refuse(systemErrorOf(22));
+        if (seconds > this.limit) return refuse(systemErrorFromErrno(22));
         this.own = Math.max(seconds, this.shortest);
         return ok(this.own);
       },
       timeout: () => ok(this.own),
       feed: () => {
         this.log.push("fed");
-        return this.broken ? systemErrorOf(5) : null;
+        return this.broken ? systemErrorFromErrno(5) : null;
       },
       disarm: () => void this.log.push("disarmed"),
     };

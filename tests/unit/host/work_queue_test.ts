@@ -1,13 +1,16 @@
 import { assertEquals } from "@std/assert";
 import { workPriorityOfAction, WorkQueue } from "../../../src/host/system/work_queue.ts";
-import { instant } from "../../../src/model/mod.ts";
+import { asInstant } from "../../../src/model/mod.ts";
 
 /** A queue with a manual clock, in which each task costs one millisecond. */
 class Fixture {
   time = 0;
   readonly done: string[] = [];
   readonly #sleeping: (() => void)[] = [];
-  readonly queue = new WorkQueue(() => instant(this.time), (resume) => this.#sleeping.push(resume));
+  readonly queue = new WorkQueue(
+    () => asInstant(this.time),
+    (resume) => this.#sleeping.push(resume),
+  );
 
   task(name: string): () => Promise<void> {
     return () => {

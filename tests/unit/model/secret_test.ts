@@ -1,17 +1,21 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { findSecretsInParams, isSecretName, redactSecretsInText } from "../../../src/model/mod.ts";
+import {
+  findSecretsInParams,
+  isSecretParameterName,
+  redactSecretsInText,
+} from "../../../src/model/mod.ts";
 
 const redacted = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
   redactSecretsInText(text, findSecretsInParams(params, named));
 
-Deno.test("isSecretName matches passwords, keys and tokens, but not file paths or public keys", () => {
+Deno.test("isSecretParameterName matches passwords, keys and tokens, but not file paths or public keys", () => {
   const secret = ["passwd", "OCF_password", "admin_pass", "community", "api_key", "key", "secret"];
   const open = ["passwd_script", "password_file", "ip", "keytab_path", "monkey", "public_key"];
   for (const name of [...secret, "authkey", "snmp-psk", "access_token"]) {
-    assert(isSecretName(name), name);
+    assert(isSecretParameterName(name), name);
   }
-  for (const name of open) assert(!isSecretName(name), name);
+  for (const name of open) assert(!isSecretParameterName(name), name);
 });
 
 Deno.test("redact replaces the longer secret in full if it contains a shorter one", () => {

@@ -5,10 +5,10 @@ import fc from "fast-check";
 import {
   asNodeName,
   dropInvalidOrExcessSettings,
+  errorIfRuntimeSettingsTooLarge,
   MAX_LOGICAL_TIMESTAMP,
   mergeRuntimeSettings,
   type RuntimeSettingsByKey,
-  settingsSizeError,
   withRuntimeSetting,
 } from "../../../src/model/mod.ts";
 
@@ -81,10 +81,13 @@ Deno.test("dropInvalidOrExcessSettings drops invalid settings, and the oldest on
   const many = Object.fromEntries(
     Array.from({ length: 1100 }, (_, at) => [`property/${at}`, of("v".repeat(4096), at)]),
   );
-  assertEquals(settingsSizeError(whole), null);
-  assertMatch(settingsSizeError(many) ?? "", /would use 4\d{6} bytes; the limit is 4194304/);
+  assertEquals(errorIfRuntimeSettingsTooLarge(whole), null);
+  assertMatch(
+    errorIfRuntimeSettingsTooLarge(many) ?? "",
+    /would use 4\d{6} bytes; the limit is 4194304/,
+  );
   const kept = dropInvalidOrExcessSettings(many);
-  assertEquals(settingsSizeError(kept), null);
+  assertEquals(errorIfRuntimeSettingsTooLarge(kept), null);
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 

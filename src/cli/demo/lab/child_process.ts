@@ -11,7 +11,7 @@ export const HELPER_NAME_ENV_VARIABLE = "HB_LAB_PART";
 const ARGUMENTS = "HB_LAB_ARGUMENTS";
 
 /** The command that runs hb: the executable, or Deno with `main.ts`. */
-export type HbCommandLine = readonly [string, ...string[]];
+export type HbExecutableArgv = readonly [string, ...string[]];
 
 /**
  * Wraps `argv` to start at real-time priority if the machine permits it, as config/hb.service does
@@ -29,7 +29,7 @@ export const withRealTimePriority = (argv: readonly string[]): readonly string[]
  * Wraps `argv` to run at real-time priority, which its threads and child processes inherit. Use it
  * for servers that tests depend on.
  */
-export const withInheritedRealTimePriority = (
+export const withInheritableRealTimePriority = (
   argv: readonly string[],
 ): readonly string[] => ["sh", "-c", 'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"', "sh", ...argv];
 
@@ -37,8 +37,8 @@ export const withInheritedRealTimePriority = (
  * Returns the command line that runs hb as the named helper process. Pass it to
  * `LinuxNamespaceSet.enter`.
  */
-export function childProcessCommandLine(
-  hb: HbCommandLine,
+export function labHelperCommandLine(
+  hb: HbExecutableArgv,
   part: string,
   args: readonly string[],
 ): readonly string[] {
@@ -52,12 +52,12 @@ export function childProcessCommandLine(
 }
 
 /**
- * Like `childProcessCommandLine`, but the child process runs at real-time priority. Use it for
+ * Like `labHelperCommandLine`, but the child process runs at real-time priority. Use it for
  * processes that measure time.
  */
 export const realTimeHelperCommandLine = (
-  ...part: Parameters<typeof childProcessCommandLine>
-): readonly string[] => withRealTimePriority(childProcessCommandLine(...part));
+  ...part: Parameters<typeof labHelperCommandLine>
+): readonly string[] => withRealTimePriority(labHelperCommandLine(...part));
 
 /** Returns the arguments that the parent passed to this child process in the environment. */
 export function readChildProcessArguments(): readonly string[] {

@@ -1,11 +1,11 @@
 /** The entry points of the programs that the demo lab runs as child processes, by name. */
 import { HELPER_NAME_ENV_VARIABLE } from "./child_process.ts";
-import { runHttpProbe } from "./probe.ts";
+import { runHttpPollerProcess } from "./probe.ts";
 import { runPortForwarder } from "./relay.ts";
 import { runWebServer } from "./web_service.ts";
 
 const PARTS: Readonly<Record<string, () => Promise<void>>> = {
-  probe: runHttpProbe,
+  probe: runHttpPollerProcess,
   relay: runPortForwarder,
   web: runWebServer,
 };

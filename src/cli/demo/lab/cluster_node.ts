@@ -6,11 +6,11 @@ import { sendControlRequest } from "../../../daemon/mod.ts";
 import type { StatusDocument } from "../../../views/status/mod.ts";
 import type { VethLink } from "./veth_link.ts";
 import type { LabCommandResult } from "./command.ts";
-import type { LabHost } from "./site.ts";
+import type { DemoLabHost } from "./site.ts";
 import { until } from "./until.ts";
 
 export abstract class LabClusterNode {
-  constructor(protected readonly ground: LabHost) {}
+  constructor(protected readonly ground: DemoLabHost) {}
 
   get name(): string {
     return this.ground.name;

@@ -3,13 +3,13 @@ import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { LinuxNamespaceSet } from "./namespace.ts";
 import { MOUNT_NAMESPACE_SETUP_SCRIPT } from "./own_files.ts";
-import { childProcessCommandLine, type HbCommandLine } from "./child_process.ts";
-import { HttpProbe } from "./probe.ts";
-import { addClientHost, LabInfrastructure } from "./site.ts";
+import { type HbExecutableArgv, labHelperCommandLine } from "./child_process.ts";
+import { LabHttpPoller } from "./probe.ts";
+import { addClientHostToLab, LabInfrastructure } from "./site.ts";
 import { buildLabWebService, WEB_SERVER_PID_FILE } from "./web_service.ts";
 
 export interface LabOptions {
-  readonly hb: HbCommandLine;
+  readonly hb: HbExecutableArgv;
   /** The number of nodes, at most 50. They are named n1, n2 and so on. */
   readonly nodes: number;
   /**
@@ -24,11 +24,11 @@ export interface LabOptions {
   readonly realTimeService?: boolean;
 }
 
-export class Lab {
+export class DemoLab {
   readonly #parts: { end(): Promise<void> }[] = [];
 
   private constructor(
-    readonly hb: HbCommandLine,
+    readonly hb: HbExecutableArgv,
     readonly nodes: readonly LabNode[],
     /** A host on the first network that is not in the cluster. */
     readonly client: LinuxNamespaceSet,
@@ -41,9 +41,9 @@ export class Lab {
    */
   static async open(
     { hb, nodes: count, networks = 1, realTimeService = false }: LabOptions,
-  ): Promise<Lab> {
+  ): Promise<DemoLab> {
     const site = await LabInfrastructure.open(networks);
-    const client = await addClientHost(site);
+    const client = await addClientHostToLab(site);
     const nodes: LabNode[] = [];
     for (let number = 1; number <= count; number += 1) {
       nodes.push(await makeNode(site, number, hb, realTimeService));
@@ -51,7 +51,7 @@ export class Lab {
     await runOrThrow([...hb, "keygen"]).then((keys) =>
       Deno.writeTextFile(`${site.directory}/keys`, keys, { mode: 0o600 })
     );
-    return new Lab(hb, nodes, client, site);
+    return new DemoLab(hb, nodes, client, site);
   }
 
   /** The lab's temporary directory, which `close` removes. */
@@ -83,8 +83,8 @@ export class Lab {
   }
 
   /** Starts a client that polls `address` every 10 ms until the lab is closed. */
-  probe(address: string): HttpProbe {
-    return this.attach(new HttpProbe(this.client, this.hb, address));
+  probe(address: string): LabHttpPoller {
+    return this.attach(new LabHttpPoller(this.client, this.hb, address));
   }
 
   /**
@@ -109,7 +109,7 @@ export class Lab {
 async function makeNode(
   site: LabInfrastructure,
   number: number,
-  hb: HbCommandLine,
+  hb: HbExecutableArgv,
   realTimeService: boolean,
 ): Promise<LabNode> {
   const ground = await site.add({
@@ -121,7 +121,7 @@ async function makeNode(
   const service = buildLabWebService(
     name,
     directory,
-    childProcessCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),
+    labHelperCommandLine(hb, "web", [name, WEB_SERVER_PID_FILE]),
     realTimeService,
   );
   await Deno.writeTextFile(`${directory}/init.d/${service.name}`, service.script, { mode: 0o755 });

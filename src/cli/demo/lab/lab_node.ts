@@ -3,8 +3,8 @@ import { LabClusterNode } from "./cluster_node.ts";
 import { DemoLabError, type LabCommandResult, runLabCommand, runOrThrow } from "./command.ts";
 import { type LinuxNamespaceSet, pidsInNetworkNamespace } from "./namespace.ts";
 import { REMOUNT_EMPTY_RUN_DIR_SCRIPT } from "./own_files.ts";
-import { type HbCommandLine, withRealTimePriority } from "./child_process.ts";
-import type { LabHost } from "./site.ts";
+import { type HbExecutableArgv, withRealTimePriority } from "./child_process.ts";
+import type { DemoLabHost } from "./site.ts";
 import { labNow } from "./until.ts";
 import { WEB_SERVER_PID_FILE } from "./web_service.ts";
 
@@ -29,12 +29,12 @@ export class LabNode extends LabClusterNode {
   #crashing: Promise<number> | null = null;
 
   constructor(
-    ground: LabHost,
+    ground: DemoLabHost,
     /**
      * The hb command for the next daemon start and for CLI calls. An upgrade test replaces it with
      * another version.
      */
-    public executable: HbCommandLine,
+    public executable: HbExecutableArgv,
     /** The name of the web server's init script. */
     readonly service: string,
   ) {

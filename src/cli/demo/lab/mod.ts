@@ -24,11 +24,11 @@ export {
   type LabResourceGroupOptions,
 } from "./cluster_file.ts";
 export { DemoLabError, findProgram, type LabCommandResult, runLabCommand } from "./command.ts";
-export { Lab, type LabOptions } from "./lab.ts";
+export { DemoLab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
 export { explainWhyHostCannotRunDemo } from "./namespace.ts";
-export type { HbCommandLine } from "./child_process.ts";
+export type { HbExecutableArgv } from "./child_process.ts";
 export { runLabChildProgram } from "./child_programs.ts";
-export { type HttpPollResponse, HttpProbe } from "./probe.ts";
+export { type HttpPollSample, LabHttpPoller } from "./probe.ts";
 export { PortForwarder } from "./relay.ts";
 export { labNow, sleepMillis, until } from "./until.ts";

@@ -1,7 +1,7 @@
 /** An HTTP client that polls an address every 10 ms, and records which node responded and when. */
 import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
-  type HbCommandLine,
+  type HbExecutableArgv,
   HelperProcess,
   printJsonLineForParent,
   readChildProcessArguments,
@@ -20,7 +20,7 @@ const REQUEST_TIMEOUT = 250;
  */
 const STALL_THRESHOLD = 100;
 
-export interface HttpPollResponse {
+export interface HttpPollSample {
   /** The arrival time of the response, on `labNow`'s clock. */
   readonly at: number;
   /** The name of the responding node, taken from the response body. */
@@ -33,7 +33,7 @@ export interface HttpPollResponse {
 }
 
 /** The helper process that polls the address until it is killed. */
-export async function runHttpProbe(): Promise<void> {
+export async function runHttpPollerProcess(): Promise<void> {
   const [address = "", port = "80"] = readChildProcessArguments();
   let next = labNow();
   let before = 0;
@@ -82,21 +82,21 @@ function quietly(close: () => void): void {
 }
 
 /** The lab's handle on a running HTTP client. */
-export class HttpProbe {
-  readonly #part: HelperProcess<HttpPollResponse>;
+export class LabHttpPoller {
+  readonly #part: HelperProcess<HttpPollSample>;
 
-  constructor(client: LinuxNamespaceSet, hb: HbCommandLine, address: string, port = 80) {
+  constructor(client: LinuxNamespaceSet, hb: HbExecutableArgv, address: string, port = 80) {
     this.#part = new HelperProcess(
       client.enter(realTimeHelperCommandLine(hb, "probe", [address, String(port)])),
     );
   }
 
   /** All responses, in order of arrival. */
-  get answers(): readonly HttpPollResponse[] {
+  get answers(): readonly HttpPollSample[] {
     return this.#part.messages;
   }
 
-  get last(): HttpPollResponse | null {
+  get last(): HttpPollSample | null {
     return this.answers.at(-1) ?? null;
   }
 

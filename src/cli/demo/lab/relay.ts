@@ -4,9 +4,9 @@
  */
 import type { LinuxNamespaceSet } from "./namespace.ts";
 import {
-  childProcessCommandLine,
-  type HbCommandLine,
+  type HbExecutableArgv,
   HelperProcess,
+  labHelperCommandLine,
   printJsonLineForParent,
   readChildProcessArguments,
 } from "./child_process.ts";
@@ -37,13 +37,13 @@ export class PortForwarder {
    */
   constructor(
     space: LinuxNamespaceSet,
-    hb: HbCommandLine,
+    hb: HbExecutableArgv,
     path: string,
     to: { readonly hostname: string; readonly port: number },
     wanted: number,
   ) {
     this.#part = new HelperProcess(
-      space.enter(childProcessCommandLine(hb, "relay", [path, to.hostname, String(to.port)])),
+      space.enter(labHelperCommandLine(hb, "relay", [path, to.hostname, String(to.port)])),
     );
     this.#listener = listenNear(wanted);
     this.#accept(path);

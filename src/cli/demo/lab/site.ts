@@ -5,7 +5,7 @@ import { runOrThrow } from "./command.ts";
 import { LinuxNamespaceSet } from "./namespace.ts";
 
 /** The namespaces, links and directory of one lab host. */
-export interface LabHost {
+export interface DemoLabHost {
   readonly name: string;
   /** The host's private directory. */
   readonly directory: string;
@@ -14,7 +14,7 @@ export interface LabHost {
   readonly cables: readonly VethLink[];
 }
 
-export interface LabHostOptions {
+export interface DemoLabHostOptions {
   readonly name: string;
   /** The last octet of the host's IP addresses. */
   readonly octet: number;
@@ -58,7 +58,9 @@ export class LabInfrastructure {
     return site;
   }
 
-  async add({ name, octet, script = "", networks: count }: LabHostOptions): Promise<LabHost> {
+  async add(
+    { name, octet, script = "", networks: count }: DemoLabHostOptions,
+  ): Promise<DemoLabHost> {
     const directory = `${this.directory}/${name}`;
     await Deno.mkdir(directory);
     const space = await this.outside.inner(`hostname ${name}; ${script}`, [directory]);
@@ -87,7 +89,7 @@ export class LabInfrastructure {
 }
 
 /** Adds a client host to the first network, with an address above those of all nodes. */
-export const addClientHost = async (site: LabInfrastructure): Promise<LinuxNamespaceSet> =>
+export const addClientHostToLab = async (site: LabInfrastructure): Promise<LinuxNamespaceSet> =>
   (await site.add({ name: "client", octet: 100, networks: 1 })).space;
 
 /**

@@ -10,8 +10,8 @@ export const sleepMillis = (millis: number): Promise<void> =>
 /**
  * Polls `check` until it returns something other than null or false, and returns that value. The
  * polling interval is `every` ms.
- * @throws {DemoLabError} after `bound` ms. The message names the awaited condition (`what`), and adds
- * the diagnostic text that `found` returns.
+ * @throws {DemoLabError} after `bound` ms. The message names the awaited condition (`what`), and
+ * adds the diagnostic text that `found` returns.
  */
 export async function until<Answer>(
   what: string,

@@ -4,7 +4,7 @@
  */
 import { quoteShellArgument } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
-import { readChildProcessArguments, withInheritedRealTimePriority } from "./child_process.ts";
+import { readChildProcessArguments, withInheritableRealTimePriority } from "./child_process.ts";
 
 export interface LabWebService {
   /** The init script's name: `nginx`. */
@@ -41,7 +41,7 @@ function nginxService(
   realTime: boolean,
 ): LabWebService {
   const server = realTime
-    ? withInheritedRealTimePriority([nginx]).map(quoteShellArgument).join(" ")
+    ? withInheritableRealTimePriority([nginx]).map(quoteShellArgument).join(" ")
     : nginx;
   const config = `${directory}/nginx.conf`;
   const pid = "/run/nginx.pid";

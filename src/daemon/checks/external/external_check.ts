@@ -18,7 +18,7 @@ import {
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import type { ExternalCheckTarget } from "./targets.ts";
+import type { ServiceToHealthCheckViaVip } from "./targets.ts";
 
 export interface ServiceReachabilityCheckIo {
   run(check: HealthCheck): Promise<HealthCheckResult>;
@@ -44,7 +44,7 @@ export class ServiceReachabilityCheck {
   #baseline: ReadonlyMap<NodeName, number> | null = null;
 
   constructor(
-    readonly target: ExternalCheckTarget,
+    readonly target: ServiceToHealthCheckViaVip,
     private readonly self: NodeName,
     private readonly host: ServiceReachabilityCheckIo,
   ) {}

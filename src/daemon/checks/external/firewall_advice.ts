@@ -1,10 +1,10 @@
 /** Explains why other hosts may be unable to reach a TCP port of this host. */
 import {
-  buildFirewallCmdInvocation,
-  clientFirewallZones,
+  buildFirewallCmdArgv,
+  firewallCmdPortArguments,
   type FirewalldRules,
-  firewallPortOptions,
   firewallRuleSetsBlockingPort,
+  firewallZonesForClientTraffic,
   type InterfaceFacts,
 } from "../../../config/mod.ts";
 import type { Result } from "../../../base/mod.ts";
@@ -14,7 +14,7 @@ import type { HealthCheckEndpoint, NodeName } from "../../../model/mod.ts";
  * Returns the likely cause and the command that fixes it. `firewall` holds the TCP rules, or is
  * null if firewalld is not running.
  */
-export function firewallAdvice(
+export function explainUnreachableTcpPort(
   node: NodeName,
   { host, port }: HealthCheckEndpoint,
   firewall: Result<FirewalldRules, string> | null,
@@ -30,7 +30,7 @@ export function firewallAdvice(
   if (firewall === null) return `firewalld is not running on ${node}. ${otherCauses}`;
   if (!firewall.ok) return `Cannot check the firewall on ${node}: ${firewall.problem}`;
   const subnet = place.addresses.find((one) => one.startsWith(`${host}/`)) ?? host;
-  const zones = clientFirewallZones(firewall.value, place.name, subnet);
+  const zones = firewallZonesForClientTraffic(firewall.value, place.name, subnet);
   const zone = zones.findLast((zone) =>
     firewallRuleSetsBlockingPort(firewall.value, { zone, port }).includes("runtime")
   );
@@ -40,7 +40,7 @@ export function firewallAdvice(
   }
   const closed = firewallRuleSetsBlockingPort(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
-    buildFirewallCmdInvocation(scope, ...firewallPortOptions("add", { zone, port }, "tcp")).join(
+    buildFirewallCmdArgv(scope, ...firewallCmdPortArguments("add", { zone, port }, "tcp")).join(
       " ",
     )
   );

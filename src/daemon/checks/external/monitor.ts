@@ -9,8 +9,8 @@ import { collectHostFacts } from "../../../host/facts/host.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
-import { firewallAdvice } from "./firewall_advice.ts";
-import { type ExternalCheckEngineCallbacks, ExternalCheckRunner } from "./rounds.ts";
+import { explainUnreachableTcpPort } from "./firewall_advice.ts";
+import { type ReachabilityCheckEngineCallbacks, ServiceReachabilityCheckRunner } from "./rounds.ts";
 
 /**
  * firewall-cmd is slow, so its output is reused for this long while a service stays unreachable
@@ -21,7 +21,7 @@ const REREAD_AFTER: Millis = 60_000;
 type Adviser = (endpoint: HealthCheckEndpoint) => string;
 
 export class ExternalCheckScheduler {
-  readonly #rounds: ExternalCheckRunner;
+  readonly #rounds: ServiceReachabilityCheckRunner;
   readonly #closed = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isRunning = false;
@@ -30,9 +30,9 @@ export class ExternalCheckScheduler {
   constructor(
     private readonly self: NodeName,
     private config: ClusterConfig,
-    engine: ExternalCheckEngineCallbacks,
+    engine: ReachabilityCheckEngineCallbacks,
   ) {
-    this.#rounds = new ExternalCheckRunner(self, {
+    this.#rounds = new ServiceReachabilityCheckRunner(self, {
       snapshot: () => engine.snapshot(),
       report: (report) => {
         if (report.unreachable.length === 0) this.#cached = null;
@@ -80,6 +80,6 @@ export class ExternalCheckScheduler {
       runTool: (argv, keptBytes) => runHostUtility(argv, undefined, keptBytes),
       readFile: readText,
     }, "tcp");
-    return (endpoint) => firewallAdvice(this.self, endpoint, firewall, interfaces);
+    return (endpoint) => explainUnreachableTcpPort(this.self, endpoint, firewall, interfaces);
   }
 }

@@ -10,7 +10,7 @@ import type {
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { ServiceReachabilityCheck, type ServiceReachabilityCheckIo } from "./external_check.ts";
-import { externalCheckTargets, nodeRunningServiceAndVip } from "./targets.ts";
+import { nodeRunningServiceAndVip, servicesToHealthCheckViaVip } from "./targets.ts";
 
 /**
  * The minimum time between two rounds of testing services through their virtual IPs. Each round
@@ -24,19 +24,19 @@ const CONCURRENCY = 8;
  */
 const MAX_REPORTED = 16;
 
-export interface ExternalCheckEngineCallbacks {
+export interface ReachabilityCheckEngineCallbacks {
   snapshot(): ClusterStatusSnapshot;
   report(report: StandbyHealthCheckReport): void;
 }
 
-export class ExternalCheckRunner {
+export class ServiceReachabilityCheckRunner {
   #checks: readonly ServiceReachabilityCheck[] = [];
   #count = 0;
   #reported: string = JSON.stringify(this.#results());
 
   constructor(
     private readonly self: NodeName,
-    private readonly engine: ExternalCheckEngineCallbacks,
+    private readonly engine: ReachabilityCheckEngineCallbacks,
     private readonly host: ServiceReachabilityCheckIo,
   ) {}
 
@@ -51,7 +51,7 @@ export class ExternalCheckRunner {
   /** Loads the checks of a new configuration. An unchanged check keeps its results. */
   configure(config: ClusterConfig): void {
     const known = new Map(this.#checks.map((check) => [JSON.stringify(check.target), check]));
-    this.#checks = externalCheckTargets(config, this.self).map((target) =>
+    this.#checks = servicesToHealthCheckViaVip(config, this.self).map((target) =>
       known.get(JSON.stringify(target)) ??
         new ServiceReachabilityCheck(target, this.self, this.host)
     );

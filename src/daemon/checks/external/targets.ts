@@ -1,5 +1,5 @@
 /** Selects the health checks that name a virtual IP, and finds the node that serves each. */
-import { resourceAddressesOf } from "../../../config/mod.ts";
+import { ipAddressesAddedByResource } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   type HealthCheck,
@@ -11,7 +11,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ResourceView } from "../../../engine/node/mod.ts";
 
-export interface ExternalCheckTarget {
+export interface ServiceToHealthCheckViaVip {
   readonly resource: ResourceId;
   readonly vip: ResourceId;
   readonly check: HealthCheck;
@@ -22,14 +22,14 @@ export interface ExternalCheckTarget {
  * Returns the services that this node checks through their virtual IPs. A witness checks none,
  * because it may be outside the clients' network.
  */
-export function externalCheckTargets(
+export function servicesToHealthCheckViaVip(
   { nodes, resources }: ClusterConfig,
   self: NodeName,
-): readonly ExternalCheckTarget[] {
+): readonly ServiceToHealthCheckViaVip[] {
   if (nodes.some(({ name, witness }) => name === self && witness)) return [];
   const owners = new Map(
     resources.flatMap((one, index) =>
-      resourceAddressesOf(one, index).map(({ address }) => [address, one.id] as const)
+      ipAddressesAddedByResource(one, index).map(({ address }) => [address, one.id] as const)
     ),
   );
   return resources.flatMap(({ id: resource, check }) => {
@@ -44,7 +44,7 @@ export function externalCheckTargets(
  * node, the address runs on several nodes, or the service is in maintenance mode.
  */
 export function nodeRunningServiceAndVip(
-  { resource, vip }: ExternalCheckTarget,
+  { resource, vip }: ServiceToHealthCheckViaVip,
   views: ReadonlyMap<ResourceId, ResourceView>,
 ): NodeName | null {
   const service = views.get(resource);

@@ -4,14 +4,14 @@
  * attempt.
  */
 import { AF_INET, AF_INET6, libc } from "../../../host/system/libc.ts";
-import { listOwnSockets, readSocketOption } from "../../../host/net/socket.ts";
+import { listSocketsOfThisProcess, readSocketOption } from "../../../host/net/socket.ts";
 
 const SO_PEERNAME = 28;
 const SHUT_RDWR = 2;
 
 /** Shuts down the socket, which it identifies by its two ports. */
 export function abortTlsHandshake({ localAddr, remoteAddr }: Deno.Conn<Deno.NetAddr>): void {
-  const [socket, another] = listOwnSockets().filter(({ fd, address }) =>
+  const [socket, another] = listSocketsOfThisProcess().filter(({ fd, address }) =>
     portOf(new DataView(address.buffer)) === localAddr.port &&
     portOf(readSocketOption(fd, SO_PEERNAME, 4)) === remoteAddr.port
   );

@@ -3,12 +3,15 @@
  * replaces itself with the program (exec). A check that uses `pgrep -f` therefore cannot match the
  * wrapper's command line.
  */
-import { type AgentInvocation, extractAgentExitReason } from "../../../engine/executor/mod.ts";
+import {
+  extractAgentExitReason,
+  type ResourceAgentCommandAndEnv,
+} from "../../../engine/executor/mod.ts";
 import {
   findSecretsInParams,
   formatMillis,
-  type HealthCheckRequest,
   type HealthCheckResult,
+  type SingleHealthCheckRunSettings,
 } from "../../../model/mod.ts";
 import { CHILD_PROCESS_PATH_DIRS } from "../../../host/facts/host.ts";
 import { EXEC_AS_USER_SCRIPT, EXIT_NO_SUCH_USER } from "../../../host/process/as_user.ts";
@@ -17,13 +20,13 @@ import { runProgram } from "../../../host/process/program.ts";
 export interface CommandCheckOptions {
   readonly signal?: AbortSignal;
   /** Additional environment variables. */
-  readonly env?: AgentInvocation["env"];
+  readonly env?: ResourceAgentCommandAndEnv["env"];
   /** Reduces the output of a failed command to one line. The default is its last line. */
   readonly summarize?: (output: string) => string;
 }
 
 export async function runCommandCheck(
-  { command = [], user, timeout }: HealthCheckRequest,
+  { command = [], user, timeout }: SingleHealthCheckRunSettings,
   { signal, env = {}, summarize = extractAgentExitReason }: CommandCheckOptions,
 ): Promise<HealthCheckResult> {
   const secrets = findSecretsInParams({ ...env, words: command.join(" ") });
@@ -49,8 +52,8 @@ export async function runCommandCheck(
 function invocationOf(
   command: readonly string[],
   user: string | undefined,
-  extra: AgentInvocation["env"],
-): AgentInvocation {
+  extra: ResourceAgentCommandAndEnv["env"],
+): ResourceAgentCommandAndEnv {
   const env = {
     PATH: CHILD_PROCESS_PATH_DIRS.join(":"),
     LC_ALL: "C",

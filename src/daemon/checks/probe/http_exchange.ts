@@ -1,6 +1,6 @@
 /** Sends a health check's GET request and evaluates the response (RFC 9112). */
 import { Buffer } from "node:buffer";
-import type { HealthCheckRequest, HealthCheckResult } from "../../../model/mod.ts";
+import type { HealthCheckResult, SingleHealthCheckRunSettings } from "../../../model/mod.ts";
 import { HttpResponseReader } from "../../../host/net/http_response.ts";
 
 /**
@@ -19,7 +19,7 @@ const MAX_BYTES = 64 * 1024;
 export async function performHttpHealthCheck(
   connection: Deno.Conn,
   url: URL,
-  check: HealthCheckRequest,
+  check: SingleHealthCheckRunSettings,
 ): Promise<HealthCheckResult> {
   let unsent = Buffer.from(requestText(url, check));
   while (unsent.length > 0) unsent = unsent.subarray(await connection.write(unsent));
@@ -57,7 +57,10 @@ export async function performHttpHealthCheck(
   return { verdict: "failed", cause: "body", detail: `the expected text is not in the ${part}` };
 }
 
-function requestText(url: URL, { host = url.host, headers = {} }: HealthCheckRequest): string {
+function requestText(
+  url: URL,
+  { host = url.host, headers = {} }: SingleHealthCheckRunSettings,
+): string {
   const all = { Host: host, "User-Agent": "hb", Accept: "*/*", Connection: "close", ...headers };
   const lines = new Map(
     Object.entries(all).map(([name, value]) => [name.toLowerCase(), `${name}: ${value}\r\n`]),

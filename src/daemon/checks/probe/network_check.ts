@@ -5,9 +5,9 @@
 import {
   formatMillis,
   type HealthCheckEndpoint,
-  type HealthCheckRequest,
   type HealthCheckResult,
   type Millis,
+  type SingleHealthCheckRunSettings,
 } from "../../../model/mod.ts";
 import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
@@ -40,7 +40,7 @@ const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
 const caReads = new SingleFlight<string[]>();
 
 export async function runTcpOrHttpHealthCheck(
-  check: HealthCheckRequest,
+  check: SingleHealthCheckRunSettings,
   endpoint: HealthCheckEndpoint,
   { signal, redirect = (address) => address, onHandshake = () => {} }: TcpOrHttpCheckOptions,
 ): Promise<HealthCheckResult> {
@@ -61,7 +61,7 @@ class Attempt {
   readonly #connecting = new AbortController();
 
   constructor(
-    private readonly check: HealthCheckRequest,
+    private readonly check: SingleHealthCheckRunSettings,
     private readonly endpoint: HealthCheckEndpoint,
     private readonly redirect: (address: string) => string,
     private readonly onHandshake: (server: HttpsCheckEndpoint) => void,

@@ -1,15 +1,15 @@
 /** Runs one attempt of a health check. */
 import {
   healthCheckEndpoint,
-  type HealthCheckRequest,
   type HealthCheckResult,
+  type SingleHealthCheckRunSettings,
 } from "../../../model/mod.ts";
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
 import { runTcpOrHttpHealthCheck, type TcpOrHttpCheckOptions } from "./network_check.ts";
 
 /** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
 export async function runHealthCheckOnce(
-  check: HealthCheckRequest,
+  check: SingleHealthCheckRunSettings,
   options: TcpOrHttpCheckOptions & CommandCheckOptions = {},
 ): Promise<HealthCheckResult> {
   const endpoint = healthCheckEndpoint(check);

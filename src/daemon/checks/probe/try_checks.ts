@@ -3,7 +3,7 @@
  * has a time limit.
  */
 import { formatMillis, type HealthCheckResult, type Millis } from "../../../model/mod.ts";
-import type { ProposedHealthCheck } from "../../../engine/node/mod.ts";
+import type { ChangedHealthCheckToTest } from "../../../engine/node/mod.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { workQueue } from "../../../host/system/work_queue.ts";
 import { runLocalHealthCheck } from "./local_check.ts";
@@ -27,7 +27,7 @@ const RETRY_DELAY: Millis = 200;
  * results in the same order.
  */
 export async function testRunHealthChecks(
-  trials: readonly ProposedHealthCheck[],
+  trials: readonly ChangedHealthCheckToTest[],
   limit: Millis = TIME_LIMIT,
 ): Promise<readonly HealthCheckResult[]> {
   const deadline = bootNow() + limit;
@@ -49,7 +49,7 @@ export async function testRunHealthChecks(
  * before the deadline, or null if none did.
  */
 async function tryCheck(
-  trial: ProposedHealthCheck,
+  trial: ChangedHealthCheckToTest,
   deadline: Millis,
 ): Promise<HealthCheckResult | null> {
   let last: HealthCheckResult | null = null;

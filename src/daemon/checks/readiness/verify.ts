@@ -3,7 +3,7 @@ import {
   canonicalIpv6,
   explainMissingVipInterface,
   type HostFacts,
-  splitListParam,
+  splitSpaceSeparatedParam,
 } from "../../../config/mod.ts";
 import {
   formatAgentRef,
@@ -65,7 +65,7 @@ export async function verifyAgentsAndRunPreflights(
     }
     return results.get(key) ?? null;
   };
-  const addresses = resourceVirtualIps(resources);
+  const addresses = addressesOfVipResources(resources);
   const findings: ResourceReadinessProblem[] = [];
   for (const resource of resources) {
     const { id, agent, preflight, overlap } = resource;
@@ -110,7 +110,7 @@ export function verifyVipInterfaces(
 ): readonly ResourceReadinessProblem[] {
   // Ignore the virtual IPs, so that an interface matches a subnet only through its permanent
   // addresses.
-  const virtual = resourceVirtualIps(resources);
+  const virtual = addressesOfVipResources(resources);
   const all = interfaces.map((one) => ({
     ...one,
     addresses: one.addresses.filter((address) => !virtual.has(hostPart(address))),
@@ -137,12 +137,14 @@ function asBuiltIn(resource: ResourceConfig): ResourceConfig {
 }
 
 /** The addresses that the resources add, without their prefix lengths. */
-export const resourceVirtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
+export const addressesOfVipResources = (
+  resources: readonly ResourceConfig[],
+): ReadonlySet<string> =>
   new Set(
     resources.filter(({ agent }) => isIpAddressAgent(agent)).flatMap(({ agent, params }) =>
       agent.class === "heartbeat"
         ? agent.args.slice(0, 1)
-        : splitListParam(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")
+        : splitSpaceSeparatedParam(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")
     ).map(hostPart),
   );
 

@@ -1,5 +1,5 @@
 /** Finds the virtual IPs that this host has. */
-import { canonicalIpv6, resourceAddressesOf } from "../../../config/mod.ts";
+import { canonicalIpv6, ipAddressesAddedByResource } from "../../../config/mod.ts";
 import type { ResourceConfig, ResourceId, StrayResource } from "../../../model/mod.ts";
 import type { NetworkInterface, NetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../host/net/ip.ts";
@@ -16,14 +16,18 @@ interface Owner {
  */
 export type ResourcesByVirtualIp = ReadonlyMap<string, Owner>;
 
-export const virtualIpOwnersOf = (resources: readonly ResourceConfig[]): ResourcesByVirtualIp =>
+export const indexResourcesByVirtualIp = (
+  resources: readonly ResourceConfig[],
+): ResourcesByVirtualIp =>
   new Map(resources.flatMap((config, index) => {
     const { id: resource, params } = config;
     const device = (params["interface"] ?? params["nic"])?.split(":")[0];
-    return resourceAddressesOf(config, index).map(({ address }) => [address, { resource, device }]);
+    return ipAddressesAddedByResource(config, index).map((
+      { address },
+    ) => [address, { resource, device }]);
   }));
 
-export const findAssignedVirtualIps = (
+export const findVirtualIpsOnLocalInterfaces = (
   owners: ResourcesByVirtualIp,
   interfaces: NetworkInterfaces,
 ): readonly StrayResource[] =>

@@ -16,11 +16,11 @@ import { statOrNull } from "../../../host/file/stat.ts";
 import { readNetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { runHostUtility } from "../../../host/process/run_tool.ts";
 import {
-  findAssignedVirtualIps,
+  findVirtualIpsOnLocalInterfaces,
+  indexResourcesByVirtualIp,
   type ResourcesByVirtualIp,
-  virtualIpOwnersOf,
 } from "./addresses.ts";
-import { SystemdUnitScanner } from "./units.ts";
+import { ActiveOrEnabledSystemdUnitFinder } from "./units.ts";
 
 const INTERVAL: Millis = 10_000;
 /**
@@ -32,7 +32,7 @@ const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 
 export class StrayCandidateScanner {
-  readonly #units = new SystemdUnitScanner((argv, kept) =>
+  readonly #units = new ActiveOrEnabledSystemdUnitFinder((argv, kept) =>
     runHostUtility(argv, SYSTEMCTL_TIMEOUT, kept)
   );
   #resources: readonly ResourceConfig[] = [];
@@ -62,7 +62,7 @@ export class StrayCandidateScanner {
   configure(config: ClusterConfig): void {
     this.#watched = singleInstanceResources(config, this.self);
     this.#resources = this.#watched.size === 0 ? [] : config.resources;
-    this.#owners = virtualIpOwnersOf(this.#resources);
+    this.#owners = indexResourcesByVirtualIp(this.#resources);
   }
 
   close(): void {
@@ -80,7 +80,7 @@ export class StrayCandidateScanner {
     if (this.#isClosed) return;
     const interfaces = readNetworkInterfaces();
     if (interfaces.ok) {
-      this.#found.addresses = findAssignedVirtualIps(this.#owners, interfaces.value);
+      this.#found.addresses = findVirtualIpsOnLocalInterfaces(this.#owners, interfaces.value);
     }
     const findings = [...this.#found.addresses, ...this.#found.units]
       .filter(({ resource }) => this.#watched.has(resource));

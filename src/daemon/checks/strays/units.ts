@@ -21,7 +21,7 @@ type Properties = ReadonlyMap<string, string>;
 const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";
 const MAX_OUTPUT = 4 * 1024 * 1024;
 
-export class SystemdUnitScanner {
+export class ActiveOrEnabledSystemdUnitFinder {
   /**
    * The systemd socket, timer and path units that can start the resources' services. They are
    * cached from the last query, so that the next query needs only one systemctl call.
@@ -84,7 +84,7 @@ export const findActiveOrEnabledSystemdUnits = (
   resources: readonly ResourceConfig[],
   runTool: RunTool,
 ): Promise<Result<readonly StrayResource[], string>> =>
-  new SystemdUnitScanner(runTool).scan(resources);
+  new ActiveOrEnabledSystemdUnitFinder(runTool).scan(resources);
 
 function findingsOf(
   resource: ResourceId,

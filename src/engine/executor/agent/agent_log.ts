@@ -9,9 +9,9 @@ import {
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import { interpretAgentOutcome } from "./exit_status.ts";
-import type { Operation, RawAgentRunResult } from "../operation.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
 import { EXIT_REASON_PREFIX } from "./output.ts";
-import { describeRefusedToolCall, type RefusedToolCall } from "./refused_call.ts";
+import { describeRefusedPacemakerCommand, type RefusedPacemakerCommand } from "./refused_call.ts";
 import { didRestartAlreadyActiveService } from "./systemd_scripts.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
@@ -38,18 +38,18 @@ export class AgentOutputLogFilter {
    * resource's `secrets` are redacted.
    */
   refusal(
-    call: RefusedToolCall,
+    call: RefusedPacemakerCommand,
     secrets: readonly string[],
     now: Instant,
   ): readonly AgentLogMessage[] {
-    const text = truncateWithEllipsis(describeRefusedToolCall(call, secrets), MAX_LINE);
+    const text = truncateWithEllipsis(describeRefusedPacemakerCommand(call, secrets), MAX_LINE);
     return this.#refusals.apply(call.resource, { level: "warning", text }, now)
       .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
   }
 
   /** Returns the messages of a finished operation. The caller has redacted its output. */
   messages(
-    operation: Operation,
+    operation: ResourceAgentOperation,
     outcome: RawAgentRunResult,
     now: Instant,
   ): readonly AgentLogMessage[] {

@@ -67,7 +67,7 @@ export function actionTimeoutOf(
  * The timeout of an agent whose meta-data is unknown. It is long, because a stop that is killed too
  * early gets a healthy node fenced.
  */
-export const TIMEOUT_WITHOUT_METADATA: Millis = 300_000;
+export const AGENT_TIMEOUT_WITHOUT_METADATA: Millis = 300_000;
 
 /**
  * The long timeouts and other defaults that hb assumes for an agent whose meta-data has not been
@@ -75,7 +75,7 @@ export const TIMEOUT_WITHOUT_METADATA: Millis = 300_000;
  */
 export const AGENT_TRAITS_WITHOUT_METADATA: AgentTraits = {
   timeouts: Object.fromEntries(
-    ACTIONS_WITH_CONFIGURABLE_TIMEOUT.map((action) => [action, TIMEOUT_WITHOUT_METADATA]),
+    ACTIONS_WITH_CONFIGURABLE_TIMEOUT.map((action) => [action, AGENT_TIMEOUT_WITHOUT_METADATA]),
   ),
   reload: null,
 };

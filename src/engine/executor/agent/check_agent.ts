@@ -3,15 +3,15 @@
  * node attribute for location rules. A failed check is not a resource failure.
  */
 import { type AgentRef, isBuiltIn, type Millis, type ResourceConfig } from "../../../model/mod.ts";
-import { baseResourceId } from "../clone_traits.ts";
-import type { Operation } from "../operation.ts";
+import { resourceIdWithoutInstanceNumber } from "../clone_traits.ts";
+import type { ResourceAgentOperation } from "../operation.ts";
 
 type Params = ResourceConfig["params"];
 
 export const isCheckAgent = (agent: AgentRef): boolean => agent.class === "ocf" && isBuiltIn(agent);
 
-export const attributeNameOfCheckAgent = ({ id, params }: ResourceConfig): string =>
-  params["name"] || baseResourceId(id);
+export const nodeAttributeForCheckResult = ({ id, params }: ResourceConfig): string =>
+  params["name"] || resourceIdWithoutInstanceNumber(id);
 
 /**
  * Returns the `weight` parameter of a check that reads a number from a file, or 0 for other checks.
@@ -46,7 +46,7 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
  * an operation that times out would fail the resource.
  */
 export function commandTimeoutOfCheckAgent(
-  { resource: { params }, interval, timeout }: Operation,
+  { resource: { params }, interval, timeout }: ResourceAgentOperation,
 ): Millis {
   const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;
   const maxTimeout = Math.max(1000, timeout - 1000);

@@ -1,9 +1,9 @@
 /** Interprets an agent's exit status and output as a resource state and a failure severity. */
 import { type AgentAction, type AgentRef, isInProcessAgent } from "../../../model/mod.ts";
-import type { Operation, RawAgentRunResult } from "../operation.ts";
+import type { RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
 import {
   extractAgentExitReason,
-  isRunningPerHeartbeatScript,
+  heartbeatScriptReportsRunning,
   parseSystemdServiceState,
 } from "./output.ts";
 
@@ -139,7 +139,7 @@ function judgeCheck(
       if (status >= CANNOT_RUN) return judgeStatus(action, GENERIC, status, output);
       return judgeStatus(
         action,
-        isRunningPerHeartbeatScript(output) ? OK : NOT_RUNNING,
+        heartbeatScriptReportsRunning(output) ? OK : NOT_RUNNING,
         status,
         output,
       );
@@ -157,7 +157,7 @@ function judgeCheck(
  * (`targetRc`). Results of other agent classes are converted to OCF statuses.
  */
 export function actualAndExpectedOcfStatus(
-  { resource: { agent }, action }: Operation,
+  { resource: { agent }, action }: ResourceAgentOperation,
   { verdict, status }: InterpretedAgentResult,
   isPromoted: boolean,
 ): { readonly rc: number; readonly targetRc: number } {
@@ -173,7 +173,7 @@ export function actualAndExpectedOcfStatus(
  * action. Many scripts report an error if the service is already stopped.
  */
 export const needsStatusCheckAfterStop = (
-  { resource: { agent }, action }: Operation,
+  { resource: { agent }, action }: ResourceAgentOperation,
   outcome: RawAgentRunResult,
 ): boolean =>
   action === "stop" && (agent.class === "lsb" || agent.class === "heartbeat") &&

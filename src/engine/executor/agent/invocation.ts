@@ -7,10 +7,10 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../../model/mod.ts";
-import type { Operation } from "../operation.ts";
+import type { ResourceAgentOperation } from "../operation.ts";
 import { shellScriptForSystemdOperation } from "./systemd_scripts.ts";
 
-export interface AgentInvocation {
+export interface ResourceAgentCommandAndEnv {
   /** The first program that exists is run. If none exists, the agent is not installed here. */
   readonly programs: readonly [string, ...string[]];
   readonly args: readonly string[];
@@ -55,9 +55,9 @@ export type AgentQueryAction = "meta-data" | "validate-all";
  * its class lacks the action.
  */
 export function agentInvocationOf(
-  operation: Operation,
+  operation: ResourceAgentOperation,
   host: AgentExecutionEnvironment,
-): AgentInvocation | null {
+): ResourceAgentCommandAndEnv | null {
   const { resource, action } = operation;
   const { agent } = resource;
   if (action === "announce" || isInProcessAgent(agent)) return null;
@@ -97,7 +97,7 @@ export function agentQueryInvocationOf(
   resource: ResourceConfig,
   inquiry: AgentQueryAction,
   host: AgentExecutionEnvironment,
-): AgentInvocation | null {
+): ResourceAgentCommandAndEnv | null {
   const { agent } = resource;
   // `meta-data` runs without parameters. With them, exportfs fails unless its disk is mounted.
   const params = inquiry === "meta-data" ? {} : resource.params;
@@ -121,7 +121,7 @@ const scriptAction = (action: Called): string =>
   ocfAction(action) === "monitor" ? "status" : action;
 
 /** Returns the `OCF_RESKEY_CRM_meta_*` variables, with Pacemaker's names and time units. */
-function metaOf(operation: Operation, name: string): Readonly<Record<string, string>> {
+function metaOf(operation: ResourceAgentOperation, name: string): Readonly<Record<string, string>> {
   const { action, interval, timeout, depth, role } = operation;
   const meta = {
     ...operation.meta,
@@ -159,7 +159,7 @@ function ocf(
   action: string,
   host: AgentExecutionEnvironment,
   more: Readonly<Record<string, string>>,
-): AgentInvocation {
+): ResourceAgentCommandAndEnv {
   const params = Object.entries(resource.params)
     .map(([name, value]) => [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const);
   return {

@@ -82,7 +82,7 @@ export function parseSystemdServiceState(output: string): ServiceStateAsOcfStatu
  * Whether a Heartbeat script reports a running resource. Heartbeat evaluates only the output, so
  * the exit status is ignored.
  */
-export function isRunningPerHeartbeatScript(output: string): boolean {
+export function heartbeatScriptReportsRunning(output: string): boolean {
   if (/not\s+running|stopped/i.test(output)) return false;
   return /running/i.test(output) || /\bOK\b/.test(output);
 }

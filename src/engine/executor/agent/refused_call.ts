@@ -4,19 +4,19 @@ import {
   brandedNameSchema,
   findSecretsInParams,
   type Infer,
-  isSecretName,
+  isSecretParameterName,
   redactSecretsInText,
   type ResourceId,
 } from "../../../model/mod.ts";
 
-export const REFUSED_TOOL_CALL_SCHEMA = v.object({
+export const REFUSED_PACEMAKER_COMMAND_SCHEMA = v.object({
   resource: brandedNameSchema<ResourceId>(),
   /** The tool's name and its arguments. */
   command: v.array(v.string()),
   status: v.number(),
   errors: v.array(v.string()),
 });
-export interface RefusedToolCall extends Infer<typeof REFUSED_TOOL_CALL_SCHEMA> {}
+export interface RefusedPacemakerCommand extends Infer<typeof REFUSED_PACEMAKER_COMMAND_SCHEMA> {}
 
 /** Matches the tool options whose argument is a value to store. */
 const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
@@ -26,8 +26,8 @@ const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-valu
  * redacted.
  * @param secrets the secret values in the resource's parameters.
  */
-export function describeRefusedToolCall(
-  { command, status, errors }: RefusedToolCall,
+export function describeRefusedPacemakerCommand(
+  { command, status, errors }: RefusedPacemakerCommand,
   secrets: readonly string[],
 ): string {
   const values = command.flatMap((argument, index) =>
@@ -35,7 +35,7 @@ export function describeRefusedToolCall(
       ? argument.replace(VALUE_OPTION, "") || (command[index + 1] ?? [])
       : []
   );
-  const name = command.some(isSecretName) ? "secret" : "value";
+  const name = command.some(isSecretParameterName) ? "secret" : "value";
   const passed = values.flatMap((value) => findSecretsInParams({ [name]: value }));
   const text = `${command.join(" ")} exited with ${status}: ${errors.join("; ")}`;
   return redactSecretsInText(

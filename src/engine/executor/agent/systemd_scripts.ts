@@ -12,10 +12,10 @@
  * failure's reason.
  */
 import type { Millis } from "../../../model/mod.ts";
-import type { Operation } from "../operation.ts";
+import type { ResourceAgentOperation } from "../operation.ts";
 
 export function shellScriptForSystemdOperation(
-  { action, signalsReadiness, staleBefore }: Operation,
+  { action, signalsReadiness, staleBefore }: ResourceAgentOperation,
 ): string {
   switch (action) {
     case "start": {
@@ -43,7 +43,7 @@ const NO_RESPONSE = "Responding=no";
 const RESTARTED_STRAY = "RestartedStray=yes";
 
 /** Whether the script was waiting for a response from systemd when its output ended. */
-export const wasAwaitingSystemd = (output: string): boolean =>
+export const didOutputEndWaitingForSystemd = (output: string): boolean =>
   output.trimEnd().split("\n").at(-2) === NO_RESPONSE;
 
 /**

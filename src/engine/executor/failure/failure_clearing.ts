@@ -21,7 +21,7 @@ import {
   resourceConfigForAction,
 } from "../resource_record.ts";
 import {
-  mayRecoverAutomatically,
+  mayRetryStoppedResource,
   resourceRetryStatusOf,
   retryStageEndsAt,
 } from "./retry_schedule.ts";
@@ -68,7 +68,7 @@ export class ResourceFailureClearer {
   noteReady(record: ExecutorResourceState): void {
     const action = record.lastFailure?.action;
     const isExplained = action === "probe" || action === "start";
-    if (isExplained && mayRecoverAutomatically(record)) this.cleanUp(record, "verified");
+    if (isExplained && mayRetryStoppedResource(record)) this.cleanUp(record, "verified");
   }
 
   notePeerReport(record: ExecutorResourceState, report: ResourceReport): void {

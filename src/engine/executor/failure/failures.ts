@@ -8,7 +8,7 @@ import {
   instantAfter,
   NEVER,
   type OnFail,
-  type OperationFailures,
+  type OperationFailCountRecord,
 } from "../../../model/mod.ts";
 import { backoffAfterFailure } from "./backoff.ts";
 import { type ExecutorResourceState, haveSameAgentAndParams } from "../resource_record.ts";
@@ -49,7 +49,7 @@ export function recordOperationFailure(
   if (!(final || COUNTED.has(entry.action)) || configuredOnFail(record, entry) === "ignore") return;
   record.backoff = backoffAfterFailure(record.backoff, entry.wall, now);
   if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
-  const same = (each: OperationFailures) =>
+  const same = (each: OperationFailCountRecord) =>
     each.action === entry.action && each.interval === entry.interval;
   const count = record.failures.find(same)?.count ?? 0;
   const { action, interval, role, wall } = entry;

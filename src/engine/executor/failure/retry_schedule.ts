@@ -15,7 +15,7 @@ import type { ExecutorResourceState } from "../resource_record.ts";
  * Whether hb may retry a stopped resource by itself. False if a stop has failed, or if a failed
  * operation has an `on_fail` other than "restart".
  */
-export function mayRecoverAutomatically(record: ExecutorResourceState): boolean {
+export function mayRetryStoppedResource(record: ExecutorResourceState): boolean {
   return record.state === "stopped" &&
     record.failures.every((failed) =>
       failed.action !== "stop" && (configuredOnFail(record, failed) ?? "restart") === "restart"
@@ -42,7 +42,7 @@ function scheduleOf(record: ExecutorResourceState, isEnabled: boolean): Schedule
   // enough.
   const long = backoff.passedElsewhere ? short : disruptiveRetryDelay(backoff.failures);
   if (hasReachedMigrationThreshold(record)) {
-    if (!isEnabled || !mayRecoverAutomatically(record)) return null;
+    if (!isEnabled || !mayRetryStoppedResource(record)) return null;
     // Retry a failed probe with another probe, not with a start. If the agent cannot work on this
     // node, a start would fail. The stop that must follow a failed start would then fail too.
     return failures.some(({ action }) => action === "probe")

@@ -20,7 +20,7 @@ import {
   truncateWithEllipsis,
 } from "../../../model/mod.ts";
 import { buildFailCountEvent, failcountOf, recordOperationFailure } from "../failure/failures.ts";
-import { activeMonitorsOf, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
+import { enabledMonitorsForCurrentRole, isMonitored, roleExpectedByMonitor } from "./monitors.ts";
 import { addToOperationHistory, type ExecutorResourceState } from "../resource_record.ts";
 
 export interface HealthCheckFailure
@@ -92,7 +92,7 @@ export function recordUsualStartDuration(
  * is configured for the resource's current role.
  */
 const onFailOf = (record: ExecutorResourceState): OnFail =>
-  activeMonitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
+  enabledMonitorsForCurrentRole(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 
 /** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
 export const shouldFailOperationOnFailedCheck = (
@@ -107,7 +107,7 @@ export const shouldFailOperationOnFailedCheck = (
  * again. Such a start finishes without waiting for the check. If it waited, each retry would delay
  * dependent resources by a full start timeout.
  */
-export const isRetryAfterFailedHealthCheck = (
+export const isStartRetryLikelyToFailHealthCheck = (
   { hasFailedCheck, backoff, retry }: ExecutorResourceState,
 ): boolean =>
   hasFailedCheck && backoff?.passedElsewhere === false &&
@@ -141,7 +141,7 @@ function countFailure(
   now: Instant,
   limit: { readonly mayBan: boolean },
 ): readonly Event[] {
-  const interval = activeMonitorsOf(record)[0]?.interval ?? check.interval;
+  const interval = enabledMonitorsForCurrentRole(record)[0]?.interval ?? check.interval;
   const reason = truncateWithEllipsis(check.reason, MAX_SENT_EXPLANATION_LENGTH);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
   const entry = {

@@ -26,14 +26,14 @@ import {
 import {
   applyHealthCheckFailure,
   applyHealthCheckRecovery,
-  isRetryAfterFailedHealthCheck,
+  isStartRetryLikelyToFailHealthCheck,
   shouldFailOperationOnFailedCheck,
   shouldStopWaitingForHealthCheck,
 } from "./check_failures.ts";
 import { recordHealthCheckStatus } from "./check_status.ts";
 import { interpretAgentOutcome } from "../agent/exit_status.ts";
 import { isMonitored, lowestDepthMonitor } from "./monitors.ts";
-import type { FinishedOperation, Operation, RawAgentRunResult } from "../operation.ts";
+import type { FinishedOperation, RawAgentRunResult, ResourceAgentOperation } from "../operation.ts";
 import {
   type ExecutorResourceState,
   pendingActionOf,
@@ -111,13 +111,13 @@ export class HealthCheckScheduler {
    */
   withhold(
     record: ExecutorResourceState,
-    done: Operation,
+    done: ResourceAgentOperation,
     end: FinishedOperation,
     now: Instant,
   ): boolean {
     const { action, timeout } = done;
     if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
-    const waiting = isRetryAfterFailedHealthCheck(record) ? null : { action, end };
+    const waiting = isStartRetryLikelyToFailHealthCheck(record) ? null : { action, end };
     if (waiting !== null) return this.awaitStartup(record, timeout - end.took, now, waiting);
     this.owner.finish(record, end, now);
     if (record.running === null) this.awaitStartup(record, timeout - end.took, now);

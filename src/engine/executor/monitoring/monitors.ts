@@ -27,7 +27,9 @@ export const roleExpectedByMonitor = (record: ExecutorResourceState): OperationP
  * Returns the enabled monitors for the current role. Monitors without a role apply to unpromoted
  * instances.
  */
-export const activeMonitorsOf = (record: ExecutorResourceState): readonly MonitorConfig[] =>
+export const enabledMonitorsForCurrentRole = (
+  record: ExecutorResourceState,
+): readonly MonitorConfig[] =>
   ((record.config ?? record.runningAs)?.monitors ?? []).filter(({ role, enabled }) =>
     enabled !== false && (role === "promoted") === record.promoted
   );
@@ -37,8 +39,8 @@ export const activeMonitorsOf = (record: ExecutorResourceState): readonly Monito
  * set their promotion score only in a monitor.
  */
 export function scheduleMonitors(record: ExecutorResourceState, now: Instant): void {
-  clearMonitors(record);
-  for (const monitor of activeMonitorsOf(record)) {
+  clearMonitorScheduleAndResults(record);
+  for (const monitor of enabledMonitorsForCurrentRole(record)) {
     const wait = isPromotable(record) ? 0 : monitor.interval;
     record.monitorDueAt.set(
       monitorKeyOf(monitor),
@@ -47,7 +49,7 @@ export function scheduleMonitors(record: ExecutorResourceState, now: Instant): v
   }
 }
 
-export function clearMonitors(record: ExecutorResourceState): void {
+export function clearMonitorScheduleAndResults(record: ExecutorResourceState): void {
   record.monitorDueAt.clear();
   record.lastMonitorResults.clear();
 }
@@ -60,14 +62,16 @@ export function rescheduleMonitor(
   key: MonitorKey,
   now: Instant,
 ): void {
-  const monitor = activeMonitorsOf(record).find((each) => monitorKeyOf(each) === monitorKeyOf(key));
+  const monitor = enabledMonitorsForCurrentRole(record).find((each) =>
+    monitorKeyOf(each) === monitorKeyOf(key)
+  );
   if (monitor !== undefined) {
     record.monitorDueAt.set(monitorKeyOf(key), instantAfter(now, monitor.interval));
   }
 }
 
 export const lowestDepthMonitor = (record: ExecutorResourceState): MonitorConfig | undefined =>
-  activeMonitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
+  enabledMonitorsForCurrentRole(record).toSorted((one, other) => one.depth - other.depth)[0];
 
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
 export function scheduleImmediateMonitor(record: ExecutorResourceState, now: Instant): void {
@@ -85,7 +89,7 @@ export function findDueMonitor(record: ExecutorResourceState, now: Instant): Mon
   if (monitorsDueAt(record) > now || record.next !== null) return null;
   const due = (monitor: MonitorConfig) =>
     (record.monitorDueAt.get(monitorKeyOf(monitor)) ?? NEVER) <= now;
-  return activeMonitorsOf(record).find(due) ?? null;
+  return enabledMonitorsForCurrentRole(record).find(due) ?? null;
 }
 
 /** Returns the time at which the next monitor is due. */

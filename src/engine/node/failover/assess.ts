@@ -10,15 +10,15 @@
  * 2. If a resource is missing, plan the same loss in a cluster without faults. A resource that is
  *    missing there too is pinned by the configuration, which deserves no warning.
  */
-import { baseResourceId } from "../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
+  type ClusterDecisionReason,
   type ClusterNodeState,
   type ClusterState,
   isMember,
   isWitness,
   type NodeName,
-  type Reason,
   type ResourceId,
   type Unit,
   type UnitName,
@@ -27,15 +27,15 @@ import {
   colocationClosureOf,
   configuredInstancesOf,
   type PlacementDecision,
+  type PredictedPlanAndOutcome,
   predictPlanOutcomeInStages,
-  type ProjectedPlan,
 } from "../../scheduler/mod.ts";
 import { resourcesExcludedFromNode } from "../readiness/exclusions.ts";
 import {
   explainImpossibleFailover,
-  explainQuorumLoss,
-  explainWhyNodeIsExcluded,
+  explainNoQuorumAfterNodeLoss,
   explainWhyNodeIsNotChosen,
+  explainWhyUnitMustNotRunOnNode,
   explainWhyUnitWouldFailOnNode,
 } from "./obstacles.ts";
 import {
@@ -76,7 +76,7 @@ function servicesIn(
 ): Service[] {
   const instances = Map.groupBy(
     configuredInstancesOf(config).map(({ resource }) => resource.id),
-    baseResourceId,
+    resourceIdWithoutInstanceNumber,
   );
   return units.flatMap((unit) => {
     const ids = unit.members.flatMap(({ id }) => instances.get(id) ?? []);
@@ -145,7 +145,7 @@ const MAX_PLANS = 4;
 function* project(
   state: ClusterState,
   services: readonly Service[],
-): Generator<void, ProjectedPlan> {
+): Generator<void, PredictedPlanAndOutcome> {
   let projection = yield* predictPlanOutcomeInStages(state);
   for (let plans = 1; plans < MAX_PLANS; plans++) {
     const { transition, outcome } = projection;
@@ -175,7 +175,7 @@ class Loss {
   constructor(
     private readonly lost: NodeName,
     private readonly input: FailoverPredictionInput,
-    private readonly plan: ProjectedPlan,
+    private readonly plan: PredictedPlanAndOutcome,
   ) {
     this.#placements = new Map(plan.transition.placements.map((one) => [one.unit, one]));
   }
@@ -211,7 +211,7 @@ class Loss {
   #whyImpossible(unit: Unit): readonly FailoverBlocker[] {
     const { lost, input, plan: { outcome, transition } } = this;
     if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
-      return [explainQuorumLoss(lost, input), ...this.nodeObstacles(unit)];
+      return [explainNoQuorumAfterNodeLoss(lost, input), ...this.nodeObstacles(unit)];
     }
     const standbys = this.#standbys(unit);
     const obstacles = standbys.flatMap((node) =>
@@ -226,11 +226,11 @@ class Loss {
 
   #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverBlocker | null {
     const { bans = [] } = this.input.cluster;
-    return explainWhyNodeIsExcluded(unit, node, this.#objectionTo(node, unit), bans) ??
+    return explainWhyUnitMustNotRunOnNode(unit, node, this.#objectionTo(node, unit), bans) ??
       explainWhyUnitWouldFailOnNode(unit, node);
   }
 
-  #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
+  #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): ClusterDecisionReason | null {
     // If the node has only stopped sending heartbeats, describe it as unreachable instead of
     // offline. It may still be running behind a network partition.
     if (departure?.evidence === "assumed" || departure?.evidence === "leaseExpired") {

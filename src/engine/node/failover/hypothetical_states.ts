@@ -1,5 +1,5 @@
 /** Hypothetical cluster states for the planner: after the loss of a node, and without any fault. */
-import type { ObservedNodeState } from "../../coordinator/mod.ts";
+import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterNodeState,
@@ -20,7 +20,7 @@ export interface FailoverPredictionInput {
   readonly view: ActiveConfigWithRuntimeState;
   readonly cluster: ClusterState;
   /** The version number of each node's resource report. */
-  readonly versions: readonly ObservedNodeState["version"][];
+  readonly versions: readonly NodeStateWithoutDcOrders["version"][];
   /** False if there is no arbiter, or if it could not grant its vote now. */
   readonly hasArbiter: boolean;
 }

@@ -5,17 +5,17 @@
 import { totalVotesOf } from "../../membership/mod.ts";
 import {
   banAppliesToNode,
+  type ClusterDecisionReason,
   type ClusterNodeState,
-  CONNECTIVITY_LOSS_TEXTS,
   describeBan,
   formatClearBanCommand,
   formatReasonClause,
   isMember,
   isTwoNodeCluster,
   type NodeName,
-  type Reason,
   type ResourceBan,
   type Unit,
+  VIP_CONNECTIVITY_LOSS_TEXTS,
   virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
 import { type FailoverPredictionInput, votesAfterNodeLoss } from "./hypothetical_states.ts";
@@ -27,15 +27,17 @@ import type { FailoverBlocker } from "./view.ts";
  *
  * @param objection the planner's reason for not using the node.
  */
-export function explainWhyNodeIsExcluded(
+export function explainWhyUnitMustNotRunOnNode(
   unit: Unit,
   { name: node }: ClusterNodeState,
-  objection: Reason | null,
+  objection: ClusterDecisionReason | null,
   bans: readonly ResourceBan[],
 ): FailoverBlocker | null {
   if (objection?.kind === "otherConfig") return configMismatch(node, formatReasonClause(objection));
   const remedy = objection && remedyFor(objection);
-  if (remedy !== null) return { node, reason: formatReasonClause(objection as Reason), remedy };
+  if (remedy !== null) {
+    return { node, reason: formatReasonClause(objection as ClusterDecisionReason), remedy };
+  }
   const names: readonly (string | undefined)[] = [unit.name, unit.clone?.of];
   const ban = bans.find((one) =>
     banAppliesToNode(one, node) &&
@@ -58,7 +60,7 @@ const configMismatch = (node: NodeName | null, reason: string): FailoverBlocker 
 const cleanup = (resource: string, node: NodeName): string =>
   `fix the cause, then run: hb cleanup ${resource} --node ${node}`;
 
-function remedyFor(objection: Reason): string | null {
+function remedyFor(objection: ClusterDecisionReason): string | null {
   switch (objection.kind) {
     case "failures":
     case "cannotRun":
@@ -97,7 +99,7 @@ export function explainWhyUnitWouldFailOnNode(
     const connectivity = virtualIpConnectivityOf(id, attributes);
     if (connectivity !== "full") {
       const reason = `the network interface of ${id} on ${name} ${
-        CONNECTIVITY_LOSS_TEXTS[connectivity]
+        VIP_CONNECTIVITY_LOSS_TEXTS[connectivity]
       }`;
       return { node: name, reason, remedy: `check the network of ${name}` };
     }
@@ -112,7 +114,7 @@ export function explainWhyUnitWouldFailOnNode(
 export function explainWhyNodeIsNotChosen(
   unit: Unit,
   { name: node, resources }: ClusterNodeState,
-  objection: Reason | null,
+  objection: ClusterDecisionReason | null,
   lost: NodeName,
 ): FailoverBlocker | null {
   if (objection !== null) {
@@ -137,7 +139,7 @@ export function explainWhyNodeIsNotChosen(
  */
 export function explainImpossibleFailover(
   lost: NodeName,
-  blocked: Reason | undefined,
+  blocked: ClusterDecisionReason | undefined,
 ): FailoverBlocker {
   if (blocked?.kind === "notConfigured") {
     const { node, resource } = blocked;
@@ -154,7 +156,10 @@ export function explainImpossibleFailover(
 
 const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
 
-export function explainQuorumLoss(lost: NodeName, input: FailoverPredictionInput): FailoverBlocker {
+export function explainNoQuorumAfterNodeLoss(
+  lost: NodeName,
+  input: FailoverPredictionInput,
+): FailoverBlocker {
   const { config, nodes } = input.cluster;
   if (isTwoNodeCluster(config)) {
     const reason = "the remaining node reaches no ping node, so it would have no quorum";

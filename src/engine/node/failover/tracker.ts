@@ -38,7 +38,7 @@ const REPORT_AFTER: Millis = 10_000;
  */
 type Basis = readonly unknown[];
 
-export class FailoverTracker {
+export class FailoverPredictionTracker {
   #view: FailoverReadinessView | null = null;
   #basis: Basis = [];
   #work: { readonly basis: Basis; readonly stages: Generator<void, FailoverReadinessView> } | null =

@@ -21,16 +21,16 @@ import type {
 } from "../../../model/mod.ts";
 import {
   type DatagramRejectionReason,
-  type Heartbeat,
+  type FullHeartbeatMessage,
   type MessageCodec,
   type ReceivedDatagram,
   wrapForRelay,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import { IncompatibleNodeTracker, RejectedDatagramCounter } from "./limited_events.ts";
+import { ProtocolIncompatiblePeerTracker, RejectedDatagramCounter } from "./limited_events.ts";
 
 /** The result of receiving one datagram. */
-export interface InboxResult {
+export interface DatagramReceiveResult {
   /** The accepted message, or null if there is none. */
   readonly incoming: ReceivedDatagram | null;
   /**
@@ -48,7 +48,7 @@ const MAX_HOPS = 2;
 
 export class DatagramInbox {
   readonly #rejected = new RejectedDatagramCounter();
-  readonly #incompatible: IncompatibleNodeTracker;
+  readonly #incompatible: ProtocolIncompatiblePeerTracker;
   #received = 0;
 
   constructor(
@@ -56,7 +56,7 @@ export class DatagramInbox {
     private readonly codec: MessageCodec,
     private readonly membership: Membership,
   ) {
-    this.#incompatible = new IncompatibleNodeTracker(codec.release);
+    this.#incompatible = new ProtocolIncompatiblePeerTracker(codec.release);
   }
 
   /** The number of datagrams received, including rejected ones. */
@@ -83,7 +83,7 @@ export class DatagramInbox {
     link: LinkName,
     order: readonly NodeName[],
     now: Instant,
-  ): InboxResult {
+  ): DatagramReceiveResult {
     this.#received += 1;
     const read = this.codec.read(bytes, link);
     if (!read.ok) return { incoming: null, effects: this.#count(read.problem, link, now) };
@@ -177,7 +177,7 @@ export class DatagramInbox {
     return place >= 0 ? place < RELAYS : hops > 0 && candidates.length === 0;
   }
 
-  #lastHeartbeatOf(name: NodeName): Heartbeat | null {
+  #lastHeartbeatOf(name: NodeName): FullHeartbeatMessage | null {
     return lastHeartbeatOfAlivePeer(this.membership.peer(name));
   }
 }

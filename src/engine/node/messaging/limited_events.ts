@@ -94,7 +94,7 @@ export class RejectedDatagramCounter {
 }
 
 /** Tracks the nodes that share no protocol level with this node. They are alive but cannot join. */
-export class IncompatibleNodeTracker {
+export class ProtocolIncompatiblePeerTracker {
   readonly #lastSeen = new Map<
     NodeName,
     { readonly release: HbReleaseInfo; readonly at: Instant }

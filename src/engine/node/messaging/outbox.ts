@@ -19,13 +19,13 @@ import {
 } from "../../../model/mod.ts";
 import type {
   ActionDispatchMessage,
+  DecodedPeerMessage,
   FenceRequestMessage,
-  Heartbeat,
-  Message,
+  FullHeartbeatMessage,
   MessageCodec,
   NodeGeneration,
+  PeerRetransmitRequest,
   ReportMessage,
-  ResendRequest,
   WireMessage,
 } from "../../wire/mod.ts";
 import type { TransientAttributes } from "../requests/attributes.ts";
@@ -36,7 +36,7 @@ import type { PublishedNodeState } from "./own_state.ts";
 import {
   areNonResourceReportFieldsSame,
   diffNodeAttributes,
-  type PreviousReportInputs,
+  type InputsOfLastNodeReport,
   type ReportDelta,
   reportWithoutOperationHistories,
 } from "./report_delta.ts";
@@ -77,11 +77,11 @@ export class Outbox {
    * `Executor.version` counts those.
    */
   #otherChanges = 0;
-  #lastReport: PreviousReportInputs | null = null;
+  #lastReport: InputsOfLastNodeReport | null = null;
   /** When the oldest unreported operation began, or null if there is none. */
   #begunAt: Instant | null = null;
   #lastHeartbeatKey: string | null = null;
-  #lastHeartbeat: Heartbeat | null = null;
+  #lastHeartbeat: FullHeartbeatMessage | null = null;
   #nextHeartbeatAt: Instant;
   #lastHeartbeatAt: Instant;
   readonly #requestedAt = new Map<NodeName, Instant>();
@@ -286,7 +286,7 @@ export class Outbox {
   /**
    * True if a heartbeat must be sent now, because its timer has expired or its content has changed.
    */
-  #shouldSendHeartbeat(message: Heartbeat, now: Instant): boolean {
+  #shouldSendHeartbeat(message: FullHeartbeatMessage, now: Instant): boolean {
     const { hears: _, report: __, listening: ___, lent, ...rest } = message;
     const contentKey = JSON.stringify([rest, lent !== null, this.membership.echoSummary(now)]);
     if (!this.isDue(now)) {
@@ -302,7 +302,7 @@ export class Outbox {
     return true;
   }
 
-  #sendHeartbeat(message: Heartbeat, interval: Millis, now: Instant): readonly Effect[] {
+  #sendHeartbeat(message: FullHeartbeatMessage, interval: Millis, now: Instant): readonly Effect[] {
     this.#lastHeartbeat = message;
     this.#lastHeartbeatAt = now;
     // Heartbeats keep a fixed schedule, so a late one does not delay the following ones.
@@ -330,7 +330,7 @@ export class Outbox {
     if (this.isDue(now)) this.#nextHeartbeatAt = instantAfter(now, interval);
   }
 
-  #buildHeartbeat(ownState: PublishedNodeState, now: Instant): Heartbeat {
+  #buildHeartbeat(ownState: PublishedNodeState, now: Instant): FullHeartbeatMessage {
     const { phase, epoch, coordinator, highest, leads, configDigest, succeeds, lent } = ownState;
     const { proxyFor } = this.membership;
     return {
@@ -365,7 +365,7 @@ export class Outbox {
    * that report is lost too, the next heartbeat makes the peer ask again.
    */
   answer(
-    { lost, heartbeat, received }: ResendRequest,
+    { lost, heartbeat, received }: PeerRetransmitRequest,
     ownState: PublishedNodeState,
     from: NodeName,
     now: Instant,
@@ -477,7 +477,7 @@ export class Outbox {
   }
 
   /** Sends a message that cannot exceed the size limit. */
-  send(message: Exclude<Message, ReportMessage>, to: NodeName | null, now: Instant) {
+  send(message: Exclude<DecodedPeerMessage, ReportMessage>, to: NodeName | null, now: Instant) {
     return this.#trySend(message, to, now) ?? [];
   }
 
@@ -485,7 +485,11 @@ export class Outbox {
    * Sends a message, addressed to the recipient's current generation. Returns null if it is too
    * large.
    */
-  #trySend(message: Message, to: NodeName | null, now: Instant): readonly Effect[] | null {
+  #trySend(
+    message: DecodedPeerMessage,
+    to: NodeName | null,
+    now: Instant,
+  ): readonly Effect[] | null {
     const recipient = to === null ? null : this.#generationOf(to);
     // Decide whether the heartbeat may be abbreviated. An abbreviated heartbeat refers to the last
     // full one, so every peer must be able to request the full one. A node that has shut down

@@ -15,7 +15,7 @@ interface OwnLink {
   readonly why: string;
 }
 
-export class LocalLinkStates {
+export class LocalLinkStateTracker {
   readonly #links = new Map<LinkName, OwnLink>();
   /**
    * The last time at which this node was isolated, meaning that all its links were down or it had

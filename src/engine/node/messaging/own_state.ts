@@ -1,22 +1,23 @@
 /** The state that this node publishes in its heartbeats and reports. */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
+  type ClusterDecisionReason,
   formatReasonClause,
   MAX_SENT_EXPLANATION_LENGTH,
   type Millis,
   type NodeName,
   type NodeReport,
   type PendingFencing,
-  type Reason,
   type RecognizedDcAndEpoch,
   type RuntimeSettingsByKey,
   truncateWithEllipsis,
   type UnitName,
 } from "../../../model/mod.ts";
-import type { BlockedUnit, Heartbeat } from "../../wire/mod.ts";
+import type { BlockedUnit, FullHeartbeatMessage } from "../../wire/mod.ts";
 
 export interface PublishedNodeState
-  extends Omit<Heartbeat, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
+  extends
+    Omit<FullHeartbeatMessage, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
   readonly self: NodeName;
   readonly generation: number;
   readonly settings: RuntimeSettingsByKey;
@@ -82,7 +83,7 @@ const maxReasonLength = (count: number): number =>
  * status.
  */
 export const describeBlockedUnits = (
-  blocked: readonly { readonly unit: UnitName; readonly reason: Reason }[],
+  blocked: readonly { readonly unit: UnitName; readonly reason: ClusterDecisionReason }[],
 ): readonly BlockedUnit[] =>
   blocked.map(({ unit, reason }) => ({
     unit,

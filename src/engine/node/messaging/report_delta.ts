@@ -4,7 +4,7 @@ import type { NodeReportDelta, ReportMessage } from "../../wire/mod.ts";
 import type { NonResourceReportFields, PublishedNodeState } from "./own_state.ts";
 
 /** The inputs of the last report, kept to detect changes. */
-export interface PreviousReportInputs extends Pick<PublishedNodeState, "settings"> {
+export interface InputsOfLastNodeReport extends Pick<PublishedNodeState, "settings"> {
   readonly reported: NonResourceReportFields;
   /**
    * Further inputs of the report, as JSON for easy comparison. They are the blocked

@@ -12,7 +12,7 @@ import {
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
-import { evaluateRule, type RuleContext } from "../../scheduler/mod.ts";
+import { evaluateRule, type RuleEvaluationContext } from "../../scheduler/mod.ts";
 import { bansInRuntimeSettings, runtimeOverridesIn } from "../../settings/mod.ts";
 
 /**
@@ -66,7 +66,7 @@ export function resourcesExcludedFromNode(
   }));
 }
 
-const appliesTo = ({ role, where }: LocationConstraint, context: RuleContext): boolean =>
+const appliesTo = ({ role, where }: LocationConstraint, context: RuleEvaluationContext): boolean =>
   role !== "promoted" &&
   (where.kind === "node"
     ? where.node === context.attributes?.get("#uname")

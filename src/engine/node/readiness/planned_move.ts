@@ -1,16 +1,20 @@
 /** Refuses a command that would move a running resource to a node that is not ready for it. */
 import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
-import { activeNodesOf, computePlan, initialScheduleInput } from "../../scheduler/mod.ts";
-import type { Request } from "../input.ts";
-import { buildReadinessView } from "./view.ts";
+import {
+  computePlan,
+  initialScheduleInput,
+  nodesWithActiveUnitMember,
+} from "../../scheduler/mod.ts";
+import type { AdminOrAgentRequest } from "../input.ts";
+import { buildStartReadinessStatus } from "./view.ts";
 
 /**
  * True for a move, standby or ban request that hb may refuse if the destination node is not ready.
  * Forced requests are excluded. So are bans with an explicit ID, because those come from programs
  * such as DRBD's fence handler.
  */
-export const requiresReadyDestinationNode = (request: Request): boolean =>
+export const requiresReadyDestinationNode = (request: AdminOrAgentRequest): boolean =>
   (request.kind === "move" || (request.kind === "standby" && request.on) ||
     (request.kind === "ban" && request.id === null && !request.validateOnly)) && !request.force;
 
@@ -21,7 +25,7 @@ export const requiresReadyDestinationNode = (request: Request): boolean =>
  * - a move, standby or ban that hb may refuse;
  * - a command that can cause a failback.
  */
-export const needsStartReadinessRecheck = (request: Request): boolean =>
+export const needsStandbyReadinessRecheck = (request: AdminOrAgentRequest): boolean =>
   requiresReadyDestinationNode(request) || request.kind === "verifyReadiness" ||
   request.kind === "cleanup" ||
   (request.kind === "standby" && !request.on) || (request.kind === "clear" && request.id === null);
@@ -32,19 +36,21 @@ export const needsStartReadinessRecheck = (request: Request): boolean =>
  * command, so it also detects moves of colocated resources.
  */
 export function reasonToRefuseMoveToUnreadyNode(
-  { kind }: Request,
+  { kind }: AdminOrAgentRequest,
   view: ActiveConfigWithRuntimeState,
   before: ClusterState,
   after: () => ClusterState,
 ): string | null {
   const failures = before.nodes.flatMap((node) =>
-    buildReadinessView(node, view, before.now).readiness?.failed
+    buildStartReadinessStatus(node, view, before.now).readiness?.failed
       .map((entry) => ({ ...entry, node: node.name })) ?? []
   );
   if (failures.length === 0) return null;
   const [current, planned] = [targetsOf(before), targetsOf(after())];
   const running = new Set(
-    view.units.filter((unit) => unit.clone === null && activeNodesOf(unit, before.nodes).length > 0)
+    view.units.filter((unit) =>
+      unit.clone === null && nodesWithActiveUnitMember(unit, before.nodes).length > 0
+    )
       .map(({ name }) => name),
   );
   const failure = failures.find(({ unit, node }) =>

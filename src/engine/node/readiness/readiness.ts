@@ -14,7 +14,7 @@ import {
   type ClusterConfig,
   type Event,
   type Instant,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   isWitness,
   type NodeName,
   type NodeReport,
@@ -189,7 +189,7 @@ export class ResourceReadinessTracker {
     return new Set(
       unitsOf(config).flatMap(({ members, clone }) =>
         members.map(({ id }) => id)
-          .filter((id) => isUnitFullyActive([resources[id]], clone?.meta.promotable === true))
+          .filter((id) => isUnitFullyActiveOnNode([resources[id]], clone?.meta.promotable === true))
       ),
     );
   }

@@ -2,31 +2,31 @@
  * A resource whose readiness verification on a node failed or was inconclusive, as shown in the
  * status.
  */
-import type { ObservedNodeState } from "../../coordinator/mod.ts";
+import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import {
-  CONNECTIVITY_LOSS_TEXTS,
   type ResourceId,
   type StandbyReadinessReport,
   type UnitName,
+  VIP_CONNECTIVITY_LOSS_TEXTS,
   virtualIpConnectivityOf,
 } from "../../../model/mod.ts";
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import { resourcesExcludedFromNode } from "./exclusions.ts";
 
-export interface UnpassedReadinessCheck {
+export interface ResourceNotVerifiedStartable {
   readonly unit: UnitName;
   readonly resource: ResourceId;
   readonly reason: string;
 }
 
-export interface ReadinessView {
+export interface ResourceStartReadinessStatus {
   /**
    * False until the node has verified that it could start the resources of its active
    * configuration.
    */
   readonly verified: boolean;
-  readonly failed: readonly UnpassedReadinessCheck[];
-  readonly inconclusive: readonly UnpassedReadinessCheck[];
+  readonly failed: readonly ResourceNotVerifiedStartable[];
+  readonly inconclusive: readonly ResourceNotVerifiedStartable[];
   /**
    * The resources, groups and clones that must not run on this node because they are disabled or
    * banned. Their readiness problems are not listed.
@@ -39,14 +39,16 @@ export interface ReadinessView {
  *
  * @param now seconds since 1970.
  */
-export function buildReadinessView(
-  node: Pick<ObservedNodeState, "name" | "attributes" | "readiness" | "standing">,
+export function buildStartReadinessStatus(
+  node: Pick<NodeStateWithoutDcOrders, "name" | "attributes" | "readiness" | "standing">,
   view: ActiveConfigWithRuntimeState,
   now: number,
-): { readonly readiness?: ReadinessView } {
+): { readonly readiness?: ResourceStartReadinessStatus } {
   if (node.readiness === undefined || node.standing === "witness") return {};
   const excluded = resourcesExcludedFromNode(node, view, now);
-  const entries = (reasons: StandbyReadinessReport["failed"]): readonly UnpassedReadinessCheck[] =>
+  const entries = (
+    reasons: StandbyReadinessReport["failed"],
+  ): readonly ResourceNotVerifiedStartable[] =>
     view.units.flatMap(({ name: unit, members }) =>
       members.flatMap(({ id: resource }) => {
         const reason = reasons[resource];
@@ -59,7 +61,7 @@ export function buildReadinessView(
     const connectivity = virtualIpConnectivityOf(id, node.attributes);
     return connectivity === "full"
       ? []
-      : [[id, `its network interface ${CONNECTIVITY_LOSS_TEXTS[connectivity]}`]];
+      : [[id, `its network interface ${VIP_CONNECTIVITY_LOSS_TEXTS[connectivity]}`]];
   }));
   return {
     readiness: {

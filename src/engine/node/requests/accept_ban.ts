@@ -51,7 +51,7 @@ function partNamed(
 }
 
 /** Validates a ban and returns the new settings. Returns null if the resource is not configured. */
-export function acceptBanRequest(
+export function validateAndApplyBanRequest(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
   view: RuntimeSettingRequestContext,
   seconds: number,
@@ -109,7 +109,7 @@ export function acceptBanRequest(
  * resource is neither configured nor banned. A ban with a custom ID is lifted only by a request
  * with that ID. Such a ban may protect data, as those set by DRBD do.
  */
-export function acceptClearBanRequest(
+export function validateAndApplyClearBanRequest(
   { name, id, node, promoted }: ClearBanRequest,
   view: RuntimeSettingRequestContext,
   seconds: number,

@@ -13,7 +13,7 @@ type Parts = NodeEngineComponents & { readonly config: ClusterConfig };
  * Grants quorum to this partition after an operator has confirmed that `nodes` are powered off.
  * Returns null on success, or the reason for refusing.
  */
-export function overrideQuorum(
+export function grantQuorumByOperatorOverride(
   nodes: readonly NodeName[],
   parts: Parts,
   now: Instant,

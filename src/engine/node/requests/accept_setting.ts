@@ -2,7 +2,7 @@
  * Validates the commands that override the configuration until they are undone: start, stop,
  * manage, restart and maintenance.
  */
-import { baseResourceId } from "../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -195,7 +195,7 @@ const nodesRunning = (
     .flatMap(({ on }) => on.filter(({ state }) => state !== "stopped").map(({ node }) => node));
 
 const isIn = ({ resources }: ResourceHierarchyEntry, id: ResourceId): boolean =>
-  resources.includes(baseResourceId(id));
+  resources.includes(resourceIdWithoutInstanceNumber(id));
 
 const metaIn = (
   part: ResourceHierarchyEntry,

@@ -13,7 +13,7 @@ import { getOwnProperty } from "../../../base/mod.ts";
 import {
   type Event,
   type Instant,
-  isConnectivityAttribute,
+  isVipConnectivityAttribute,
   jsonByteLength,
   type LastAppliedAttributeUpdate,
   MAX_RESOURCE_INSTANCES,
@@ -23,7 +23,7 @@ import {
   type NodeName,
   type NodeReport,
 } from "../../../model/mod.ts";
-import { explainInvalidAttribute } from "../../settings/mod.ts";
+import { explainInvalidAttributeNameOrValue } from "../../settings/mod.ts";
 import type { TransientAttributeWrite } from "../../wire/mod.ts";
 import { AttributeDampening, type AttributeDampeningDelays } from "./dampening.ts";
 import { OversizedValueEventLimiter } from "../messaging/limited_events.ts";
@@ -127,7 +127,7 @@ export class TransientAttributes {
     isNodeUp: boolean,
     newDelay?: Millis,
   ): string | null {
-    const problem = explainInvalidAttribute(name, value);
+    const problem = explainInvalidAttributeNameOrValue(name, value);
     if (problem !== null) return problem;
     if (!isNodeUp) return null;
     const known = this.of(node);
@@ -179,7 +179,7 @@ export class TransientAttributes {
    */
   #applyWithinLimits(writes: readonly TransientAttributeWrite[]): string | null {
     const left = writes.flatMap((write) => {
-      const why = explainInvalidAttribute(write.name, write.value) ??
+      const why = explainInvalidAttributeNameOrValue(write.name, write.value) ??
         exceededLimit(this.#own, write);
       if (why === null) this.#apply(write);
       return why === null ? [] : [{ name: write.name, why }];
@@ -250,7 +250,7 @@ function changedDelays(
 }
 
 const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =>
-  value === "out" && isConnectivityAttribute(name);
+  value === "out" && isVipConnectivityAttribute(name);
 
 /**
  * Describes the limit that `write` would exceed, or returns null. A write that shrinks the

@@ -35,12 +35,12 @@ import {
   ignoresLossOfQuorum,
   type RequiredCommandConfirmations,
   settingsReplicationProgressOf,
-  warningIfOfflineNodesMissChange,
+  warningIfOfflineNodesLackSetting,
 } from "./confirmation.ts";
 import type { Effect } from "../effect.ts";
-import type { EngineInput, Request } from "../input.ts";
+import type { AdminOrAgentRequest, EngineInput } from "../input.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
-import { needsStartReadinessRecheck } from "../readiness/planned_move.ts";
+import { needsStandbyReadinessRecheck } from "../readiness/planned_move.ts";
 
 type Command = EngineInput & { readonly kind: "request" };
 
@@ -87,7 +87,7 @@ const ADVISED: RequiredCommandConfirmations = { quorum: true, save: "advised" };
  * its own confirmation protocol.
  */
 function requirementsOf(
-  request: Request,
+  request: AdminOrAgentRequest,
   { self, leadership }: NodeEngineComponents,
 ): RequiredCommandConfirmations | null {
   switch (request.kind) {
@@ -160,7 +160,7 @@ export class CommandQueue {
 
   submit(command: Command, now: Instant): readonly Effect[] {
     const needs = command.confirm ? requirementsOf(command.request, this.parts) : null;
-    const verification = command.confirm && needsStartReadinessRecheck(command.request)
+    const verification = command.confirm && needsStandbyReadinessRecheck(command.request)
       ? this.parts.readiness.requestAll()
       : null;
     if (needs === null && verification === null) {
@@ -247,7 +247,7 @@ export class CommandQueue {
         ? reply(
           command,
           null,
-          warningIfOfflineNodesMissChange(command.request, save.savedBy, this.parts),
+          warningIfOfflineNodesLackSetting(command.request, save.savedBy, this.parts),
         )
         : reply(command, save.problem),
     ];

@@ -8,7 +8,7 @@ import {
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../model/mod.ts";
-import type { Request } from "../input.ts";
+import type { AdminOrAgentRequest } from "../input.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
 
 /** The parties that must confirm a command. */
@@ -110,8 +110,8 @@ export function settingsReplicationProgressOf(
  * Only ban, start, stop, unmanage and maintenance commands are checked. Returns null if there is no
  * such risk.
  */
-export function warningIfOfflineNodesMissChange(
-  request: Request,
+export function warningIfOfflineNodesLackSetting(
+  request: AdminOrAgentRequest,
   savedBy: readonly NodeName[],
   { change, membership, self }: NodeEngineComponents,
 ): string | null {

@@ -24,7 +24,7 @@ import type { ClearBanRequest } from "../input.ts";
 import type { RuntimeSettingRequestContext } from "./accept_setting.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
 
-export function acceptBanRemovalStage(
+export function applyStageOfDrbdBanRemoval(
   { name, id, stage }: ClearBanRequest,
   view: NodeEngineComponents & RuntimeSettingRequestContext,
 ): Result<RuntimeSettingsByKey, string> {

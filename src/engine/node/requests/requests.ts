@@ -6,6 +6,7 @@ import { findClosestSpelling, getOwnProperty, ok, refuse, type Result } from "..
 import {
   bansOfUnitOnNode,
   describeBan,
+  errorIfRuntimeSettingsTooLarge,
   type Event,
   type FenceAction,
   formatClearBanCommand,
@@ -16,7 +17,6 @@ import {
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeSettingsByKey,
-  settingsSizeError,
   type Unit,
   type UnitName,
   type WallTime,
@@ -27,26 +27,26 @@ import type {
 } from "../../reconfiguration/mod.ts";
 import {
   acknowledgeSplitBrains,
+  addFenceRequestToSettings,
   bansInRuntimeSettings,
-  clusterPropertiesIn,
-  describeSetting,
+  clusterPropertiesInRuntimeSettings,
+  describeRuntimeSettingChange,
   nodeAttributesOrUtilizationOf,
   recordFenceConfirmation,
-  requestCleanup,
-  requestFence,
-  requestMove,
   setClusterProperty,
   setNodeAttributeOrUtilization,
   setNodeStandby,
+  setPendingCleanup,
+  setPendingMove,
   setSettingTimeLimit,
   standbySettingKey,
 } from "../../settings/mod.ts";
 import type { NodeGeneration } from "../../wire/mod.ts";
-import { acceptBanRequest, acceptClearBanRequest } from "./accept_ban.ts";
-import { overrideQuorum } from "./accept_override.ts";
+import { validateAndApplyBanRequest, validateAndApplyClearBanRequest } from "./accept_ban.ts";
+import { grantQuorumByOperatorOverride } from "./accept_override.ts";
 import { acceptRuntimeSettingRequest } from "./accept_setting.ts";
-import type { Request } from "../input.ts";
-import { acceptBanRemovalStage } from "./lift_ban.ts";
+import type { AdminOrAgentRequest } from "../input.ts";
+import { applyStageOfDrbdBanRemoval } from "./lift_ban.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
 import { clearFailuresOnCarrierReturn } from "../resources/reconnection.ts";
 import type { ClusterStatusSnapshot } from "../snapshot/snapshot.ts";
@@ -60,7 +60,7 @@ export interface AdminRequestContext extends NodeEngineComponents, ActiveConfigW
 
 const HOST_NAME = /^[\w.-]{1,253}$/;
 
-type SettingRequest = Exclude<Request, ConfigFileChangeRequest>;
+type SettingRequest = Exclude<AdminOrAgentRequest, ConfigFileChangeRequest>;
 
 export interface AdminRequestChanges {
   /** The runtime settings after the request. */
@@ -90,7 +90,7 @@ export function validateAndApplyAdminRequest(
 }
 
 const transientValue = (
-  request: Request,
+  request: AdminOrAgentRequest,
   { attributes }: AdminRequestContext,
 ): string | undefined =>
   request.kind === "attribute" ? attributes.of(request.node)[request.name] : undefined;
@@ -102,7 +102,7 @@ function attributeSet(
   by: NodeName,
   user: string,
 ): Event {
-  const what = describeSetting(`attribute/${node}/${name}`, value) ?? name;
+  const what = describeRuntimeSettingChange(`attribute/${node}/${name}`, value) ?? name;
   return { kind: "setting", what, by, user };
 }
 
@@ -113,7 +113,7 @@ function accept(
 ): Result<RuntimeSettingsByKey, string> {
   const accepted = acceptOne(request, view, wall);
   if (!accepted.ok || accepted.value === view.settings) return accepted;
-  const excess = settingsSizeError(accepted.value);
+  const excess = errorIfRuntimeSettingsTooLarge(accepted.value);
   return excess === null ? accepted : refuse(`Cannot store the setting: ${excess}`);
 }
 
@@ -148,17 +148,19 @@ function acceptOne(
         request.nodes.some((node) => unknownNode(node, view) === null);
       const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));
       return checked.map((node) => unknownNode(node, view)).find((one) => one !== null) ??
-        acceptBanRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
+        validateAndApplyBanRequest(request, view, seconds) ??
+        refuse(unknownName(request.name, view));
     }
     case "clear": {
-      if (request.stage !== undefined) return acceptBanRemovalStage(request, view);
+      if (request.stage !== undefined) return applyStageOfDrbdBanRemoval(request, view);
       // Accept any node that an existing ban names, even if that node has been removed from the
       // configuration.
       const { node } = request;
       const isKnown = node === null ||
         bansInRuntimeSettings(settings, config).some(({ nodes }) => nodes.includes(node));
       return (isKnown ? null : unknownNode(node, view)) ??
-        acceptClearBanRequest(request, view, seconds) ?? refuse(unknownName(request.name, view));
+        validateAndApplyClearBanRequest(request, view, seconds) ??
+        refuse(unknownName(request.name, view));
     }
     case "checkQuorum":
     case "verifyReadiness":
@@ -194,9 +196,11 @@ function acceptOne(
     case "property": {
       const value = applyIncrement(
         request.value,
-        getOwnProperty(clusterPropertiesIn(view.settings), request.name),
+        getOwnProperty(clusterPropertiesInRuntimeSettings(view.settings), request.name),
       );
-      if (isRepeatedByAgent(request, value, clusterPropertiesIn(settings))) return ok(settings);
+      if (isRepeatedByAgent(request, value, clusterPropertiesInRuntimeSettings(settings))) {
+        return ok(settings);
+      }
       return setClusterProperty(settings, request.name, value, self, seconds);
     }
   }
@@ -208,12 +212,12 @@ function acceptOne(
  * timestamp.
  */
 const isRepeatedByAgent = (
-  { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },
+  { name, fromAgent }: AdminOrAgentRequest & { readonly kind: "attribute" | "property" },
   value: string | null,
   stored: Readonly<Record<string, string>>,
 ): boolean => fromAgent === true && (getOwnProperty(stored, name) ?? null) === value;
 
-type AttributeRequest = Request & { readonly kind: "attribute" };
+type AttributeRequest = AdminOrAgentRequest & { readonly kind: "attribute" };
 
 /**
  * Applies a request to set a node attribute. A permanent attribute becomes a runtime setting; a
@@ -288,7 +292,7 @@ function acceptMove(
     ? nowhereElse(unit, activeNode, view)
     : badTarget(unit, to, activeNode, view);
   if (problem !== null) return refuse(`Cannot move ${unit.name}: ${problem}`);
-  return ok(requestMove(view.settings, unit.name, to, view.self, seconds));
+  return ok(setPendingMove(view.settings, unit.name, to, view.self, seconds));
 }
 
 /** Returns the reason if the unit cannot move to any node, otherwise null. */
@@ -404,7 +408,7 @@ function acceptCleanup(
   if (problem !== null) return problem;
   const members = name === null ? null : resourceHierarchyByName(view.config).get(name)?.resources;
   if (members === undefined) return refuse(unknownName(name ?? "", view));
-  return ok(requestCleanup(view.settings, members, node, view.self, seconds));
+  return ok(setPendingCleanup(view.settings, members, node, view.self, seconds));
 }
 
 function unknownNode(node: NodeName, view: AdminRequestContext): Result<never, string> | null {
@@ -444,7 +448,7 @@ function acceptFence(
         "command on a node that has quorum",
     );
   }
-  return ok(requestFence(view.settings, { node, action }, requesterOf(view), seconds));
+  return ok(addFenceRequestToSettings(view.settings, { node, action }, requesterOf(view), seconds));
 }
 
 /**
@@ -481,7 +485,7 @@ function acceptQuorumOverride(
     if (!confirmed.ok) return confirmed;
     settings = confirmed.value;
   }
-  const problem = overrideQuorum(nodes, view, view.now);
+  const problem = grantQuorumByOperatorOverride(nodes, view, view.now);
   return problem === null ? ok(settings) : refuse(problem);
 }
 

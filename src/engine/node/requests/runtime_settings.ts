@@ -1,9 +1,10 @@
 /** Holds this node's copy of the runtime settings, and applies those that need a local action. */
-import { baseResourceId, type Executor } from "../../executor/mod.ts";
+import { type Executor, resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import {
   type ClusterConfig,
   dropInvalidOrExcessSettings,
   effectiveMetaAttributes,
+  errorIfRuntimeSettingsTooLarge,
   type Event,
   type Instant,
   mergeRuntimeSettings,
@@ -11,10 +12,9 @@ import {
   resourceHierarchyByName,
   type ResourceId,
   type RuntimeSettingsByKey,
-  settingsSizeError,
 } from "../../../model/mod.ts";
 import {
-  describeSetting,
+  describeRuntimeSettingChange,
   isInMaintenance,
   pendingCleanupsForNode,
   runtimeOverridesIn,
@@ -61,7 +61,7 @@ export class RuntimeSettingsReplica {
   merge(from: NodeName, theirs: RuntimeSettingsByKey, now: Instant): readonly Event[] {
     const merged = mergeRuntimeSettings(this.settings, theirs);
     if (merged === this.settings) return [];
-    const excess = settingsSizeError(merged);
+    const excess = errorIfRuntimeSettingsTooLarge(merged);
     return excess === null ? this.adopt(merged) : this.#oversize.note(from, excess, now);
   }
 
@@ -78,7 +78,7 @@ export class RuntimeSettingsReplica {
         const before = known[key];
         if (before?.value === value && before.stamp.counter === stamp.counter) return [];
         if (value === null && (before?.value ?? null) === null) return [];
-        const what = describeSetting(key, value);
+        const what = describeRuntimeSettingChange(key, value);
         return what === null ? [] : [{ kind: "setting", what, by: stamp.by, user }];
       },
     );
@@ -151,8 +151,8 @@ class Unmanaged {
 
   /** True if no node may start or stop the resource. */
   readonly onAllNodes = (id: ResourceId): boolean =>
-    this.#isClusterInMaintenance || this.#inMaintenance.has(baseResourceId(id)) ||
-    this.#unmanaged.has(baseResourceId(id));
+    this.#isClusterInMaintenance || this.#inMaintenance.has(resourceIdWithoutInstanceNumber(id)) ||
+    this.#unmanaged.has(resourceIdWithoutInstanceNumber(id));
 
   /**
    * True if this node must neither start nor stop the resource. If only this node is in
@@ -167,6 +167,6 @@ class Unmanaged {
   get unmonitored(): (id: ResourceId) => boolean {
     const all = this.#isNodeInMaintenance || this.#isClusterInMaintenance;
     const some = this.#inMaintenance;
-    return (id) => all || some.has(baseResourceId(id));
+    return (id) => all || some.has(resourceIdWithoutInstanceNumber(id));
   }
 }

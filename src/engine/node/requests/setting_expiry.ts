@@ -24,7 +24,7 @@ import {
   type WallClock,
 } from "../../../model/mod.ts";
 import {
-  removeExpiredSetting,
+  removeExpiredRuntimeSetting,
   type TimeLimitedSetting,
   timeLimitedSettingsIn,
 } from "../../settings/mod.ts";
@@ -58,7 +58,7 @@ export class RuntimeSettingExpirer {
   end(now: Instant): RuntimeSettingsByKey {
     return this.#read(now).filter((one) => this.#localExpiryOf(one) <= now)
       .reduce(
-        (all, { key }) => removeExpiredSetting(all, key, this.self, 0),
+        (all, { key }) => removeExpiredRuntimeSetting(all, key, this.self, 0),
         this.runtimeSettings.settings,
       );
   }

@@ -6,7 +6,7 @@ import type {
   StandbyHealthCheckReport,
 } from "../../../model/mod.ts";
 
-export class ExternalCheckResults {
+export class StandbyHealthCheckResultStore {
   #report: StandbyHealthCheckReport | undefined;
 
   constructor(private readonly node: NodeName) {}

@@ -3,10 +3,10 @@
  * shutdown or a loss of quorum.
  */
 import {
-  baseResourceId,
   type Executor,
+  type LocalStopOrDemoteStep,
   localStopOrder,
-  type StopStep,
+  resourceIdWithoutInstanceNumber,
 } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
@@ -23,8 +23,8 @@ export function resourcesToLeaveRunning(
   const active = executor.active();
   const kept = new Set([...active.filter(isUnmanaged), ...executor.stuck()]);
   if (kept.size === 0) return [];
-  const needed = dependenciesOf(new Set([...kept].map(baseResourceId)), config);
-  return active.filter((id) => kept.has(id) || needed.has(baseResourceId(id)));
+  const needed = dependenciesOf(new Set([...kept].map(resourceIdWithoutInstanceNumber)), config);
+  return active.filter((id) => kept.has(id) || needed.has(resourceIdWithoutInstanceNumber(id)));
 }
 
 /**
@@ -36,7 +36,7 @@ function dependenciesOf(
   config: ClusterConfig,
 ): ReadonlySet<ResourceId> {
   const found = new Set<ResourceId>();
-  const blocked = new Set<StopStep>();
+  const blocked = new Set<LocalStopOrDemoteStep>();
   for (const step of getOrInsertComputed(ORDERS, config, mandatoryStopOrder)) {
     const waits = step.after.some((earlier) => blocked.has(earlier));
     if (waits) found.add(step.resource);
@@ -45,9 +45,9 @@ function dependenciesOf(
   return found;
 }
 
-const ORDERS = new WeakMap<ClusterConfig, readonly StopStep[]>();
+const ORDERS = new WeakMap<ClusterConfig, readonly LocalStopOrDemoteStep[]>();
 
-const mandatoryStopOrder = (config: ClusterConfig): readonly StopStep[] =>
+const mandatoryStopOrder = (config: ClusterConfig): readonly LocalStopOrDemoteStep[] =>
   localStopOrder({
     ...config,
     orders: config.orders.filter(({ kind }) => kind === "mandatory"),

@@ -8,14 +8,14 @@
  */
 import {
   type AgentTraitsMap,
-  baseResourceId,
-  deriveExecutorSettings,
+  deriveResourceExecutorConfig,
   Executor,
   type ExecutorEffect,
   type FinishedOperation,
+  type LocalStopOrDemoteStep,
   localStopOrder,
+  resourceIdWithoutInstanceNumber,
   type SavedResourceStates,
-  type StopStep,
 } from "../../executor/mod.ts";
 import {
   type ClusterConfig,
@@ -30,7 +30,7 @@ import { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 export class LeftoverResourceStopper {
   readonly #executor: Executor;
-  readonly #order: readonly StopStep[];
+  readonly #order: readonly LocalStopOrDemoteStep[];
   readonly #isSpared: (id: ResourceId) => boolean;
   readonly #before: SavedResourceStates;
   readonly #virtualIps: ReadonlySet<ResourceId>;
@@ -47,7 +47,7 @@ export class LeftoverResourceStopper {
     // The executor's third argument computes resource digests. A stub is enough here, because
     // digests appear only in reports to other nodes, and none are sent.
     this.#executor = new Executor(
-      deriveExecutorSettings(config, null, self),
+      deriveResourceExecutorConfig(config, null, self),
       this.#before,
       () => "",
     );
@@ -76,7 +76,7 @@ export class LeftoverResourceStopper {
    * virtual IPs are stopped.
    */
   takeAgents(agents: AgentTraitsMap, now: Instant): void {
-    this.#executor.configure(deriveExecutorSettings(this.config, agents, this.self), now);
+    this.#executor.configure(deriveResourceExecutorConfig(this.config, agents, this.self), now);
     this.#hasMetadata = true;
   }
 
@@ -87,7 +87,7 @@ export class LeftoverResourceStopper {
   /** Begins the stop operations that can run now. `isDone` is true once all have finished. */
   step(now: Instant): { readonly effects: readonly ExecutorEffect[]; readonly isDone: boolean } {
     const mustWait = (id: ResourceId) =>
-      !this.#hasMetadata && !this.#virtualIps.has(baseResourceId(id));
+      !this.#hasMetadata && !this.#virtualIps.has(resourceIdWithoutInstanceNumber(id));
     const isIdle = this.#executor.stopLocally(
       this.#order,
       (id) => this.#isSpared(id) || mustWait(id),

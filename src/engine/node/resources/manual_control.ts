@@ -44,7 +44,7 @@ const UNMANAGED = "*";
 
 type Resources = NodeReport["resources"];
 
-export class ManualChangeDetector {
+export class ManualStartStopRiskTracker {
   #inputs: readonly unknown[] = [];
   /** Maps each node in maintenance mode to the reported state of its resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();

@@ -11,8 +11,8 @@
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
-  ARBITER_VOTE_SHARING_FRACTION,
   type Membership,
+  SHARED_ARBITER_LEASE_FRACTION,
   totalVotesOf,
 } from "../../membership/mod.ts";
 import {
@@ -31,7 +31,7 @@ import {
  */
 const MARGIN_FRACTION = 1 / 3;
 
-export interface ArbiterVotePolicyInput {
+export interface ArbiterVoteRequestPolicyInput {
   readonly config: ClusterConfig;
   /** True if this node has shut down and no longer needs the arbiter's vote. */
   readonly leaves: boolean;
@@ -39,7 +39,7 @@ export interface ArbiterVotePolicyInput {
   readonly runs: () => boolean;
 }
 
-export class ArbiterVotePolicy {
+export class ArbiterVoteRequestPolicy {
   #wanted = false;
   /** Since when the nodes' own votes have formed a majority, or null if they do not. */
   #enoughSince: Instant | null = null;
@@ -80,7 +80,7 @@ export class ArbiterVotePolicy {
    * Returns true if this node should request or keep the arbiter's vote. The vote is released after
    * it has not been needed for `deadtime`.
    */
-  settle(view: ArbiterVotePolicyInput, now: Instant): boolean {
+  settle(view: ArbiterVoteRequestPolicyInput, now: Instant): boolean {
     const { config } = view;
     this.#nextCheckAt = config.arbiter === null ? NEVER : instantAfter(now, this.#margin / 2);
     if (!this.#hasMajorityWithoutArbiter(config, now)) this.#enoughSince = null;
@@ -103,7 +103,7 @@ export class ArbiterVotePolicy {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
     if (!this.#isNeededByOthers(config)) return null;
     this.#lentAt = now;
-    return millisBetween(now, until) * ARBITER_VOTE_SHARING_FRACTION;
+    return millisBetween(now, until) * SHARED_ARBITER_LEASE_FRACTION;
   }
 
   /** True if a peer may still be counting the arbiter's vote that this node shared with it. */
@@ -172,7 +172,7 @@ export class ArbiterVotePolicy {
    * immediately, to keep them running. A node without resources needs it only for a takeover. It
    * therefore waits until a peer is off or has lost its lease.
    */
-  #mayRequest({ runs }: ArbiterVotePolicyInput, now: Instant): boolean {
+  #mayRequest({ runs }: ArbiterVoteRequestPolicyInput, now: Instant): boolean {
     if (runs()) return true;
     const { membership, leadership: { coordinating, lacksVote } } = this;
     return (coordinating !== null || lacksVote) &&

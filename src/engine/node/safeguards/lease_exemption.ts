@@ -26,8 +26,8 @@ import {
 import {
   leaseExemptionChangeToken,
   leaseExemptionOf,
-  publishLeaseExemption,
-  writeLeaseExemption,
+  withLeaseExemptionAndGeneration,
+  withLeaseExemptResources,
 } from "../../settings/mod.ts";
 import { resourcesToLeaveRunning } from "../resources/left_running.ts";
 import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
@@ -114,7 +114,7 @@ export class LeaseExemptionTracker {
       if (leaseExemptionChangeToken(runtimeSettings.settings, peer) === null || !isOff(peer)) {
         continue;
       }
-      runtimeSettings.adopt(writeLeaseExemption(runtimeSettings.settings, peer, [], self));
+      runtimeSettings.adopt(withLeaseExemptResources(runtimeSettings.settings, peer, [], self));
     }
   }
 
@@ -149,7 +149,7 @@ export class LeaseExemptionTracker {
     if (!isCurrent) {
       const author = { node: self, generation: this.membership.inheritableLease.generation };
       runtimeSettings.adopt(
-        publishLeaseExemption(runtimeSettings.settings, author, asAll ? "all" : ids),
+        withLeaseExemptionAndGeneration(runtimeSettings.settings, author, asAll ? "all" : ids),
       );
     }
     this.#published = ids;

@@ -3,7 +3,7 @@
  * and the watchdog. Each safeguard has its own class; this file passes inputs to them and collects
  * their effects.
  */
-import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
+import { ArbiterLease, type ArbiterLeaseStatus } from "../../arbiter/mod.ts";
 import {
   type ConfirmedEndedGeneration,
   DampenedPingCounts,
@@ -11,8 +11,8 @@ import {
   type PeerReportStore,
 } from "../../coordinator/mod.ts";
 import {
+  doesAttemptProveNodeFenced,
   FenceExecutor,
-  provesTargetFenced,
   type ReasonNotToUnfence,
   type Unfencer,
 } from "../../fencing/mod.ts";
@@ -42,7 +42,7 @@ import {
   type WallTime,
   type WatchdogDeviceStatus,
 } from "../../../model/mod.ts";
-import { ArbiterVotePolicy, type ArbiterVotePolicyInput } from "./arbiter_need.ts";
+import { ArbiterVoteRequestPolicy, type ArbiterVoteRequestPolicyInput } from "./arbiter_need.ts";
 import type { DeadlineGettersByComponent } from "../deadlines.ts";
 import type { Effect } from "../effect.ts";
 import type { EngineInput } from "../input.ts";
@@ -55,7 +55,7 @@ export type SplitBrainSafeguardInput = Extract<
   { readonly kind: "fenceFinished" | "arbiterAnswered" | "pingAnswered" | "watchdog" | "sbd" }
 >;
 
-export interface SplitBrainSafeguardsContext extends ArbiterVotePolicyInput {
+export interface SplitBrainSafeguardsContext extends ArbiterVoteRequestPolicyInput {
   /** True if a resource on this node has missed the deadline by which it had to stop. */
   readonly overdue: boolean;
 }
@@ -73,7 +73,7 @@ export class SplitBrainSafeguards {
   readonly #pings: PingNodeReachabilityTracker;
   readonly #pingScores: DampenedPingCounts;
   readonly #watchdog: WatchdogFeeder;
-  readonly #arbiterNeed: ArbiterVotePolicy;
+  readonly #arbiterNeed: ArbiterVoteRequestPolicy;
   #arbiter: ArbiterLease | null = null;
   /**
    * The attempts of this node to fence other nodes, as they were when their results were last
@@ -111,7 +111,7 @@ export class SplitBrainSafeguards {
     this.#pings = new PingNodeReachabilityTracker(config.pings, now);
     this.#pingScores = new DampenedPingCounts(config);
     this.#watchdog = new WatchdogFeeder(now);
-    this.#arbiterNeed = new ArbiterVotePolicy(parts.membership, parts.leadership, now);
+    this.#arbiterNeed = new ArbiterVoteRequestPolicy(parts.membership, parts.leadership, now);
     this.#configureArbiter(config, now);
   }
 
@@ -248,7 +248,7 @@ export class SplitBrainSafeguards {
     if (attempts === this.#seen) return;
     for (const attempt of attempts) {
       const isNew = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
-      if (isNew && provesTargetFenced(fencing, attempt)) {
+      if (isNew && doesAttemptProveNodeFenced(fencing, attempt)) {
         const mayBeRunning = isStorageFenceAttempt(fencing, attempt);
         this.recordFenced(
           [{ node: attempt.target, generation: attempt.generation, mayBeRunning }],
@@ -307,7 +307,7 @@ export class SplitBrainSafeguards {
     };
   }
 
-  arbiterView(now: Instant): ArbiterView | null {
+  arbiterView(now: Instant): ArbiterLeaseStatus | null {
     return this.#arbiter?.view(now) ?? null;
   }
 

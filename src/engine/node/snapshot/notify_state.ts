@@ -2,11 +2,11 @@
 import {
   carrierLossAttributeName,
   INFINITY,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   type LocationConstraint,
-  type NotifyScriptState,
   type ResourceHierarchyEntry,
   type Rule,
+  type VrrpNotifyState,
 } from "../../../model/mod.ts";
 import { evaluateRule } from "../../scheduler/mod.ts";
 import type { ClusterStatusSnapshot, ResourceView } from "./snapshot.ts";
@@ -17,7 +17,7 @@ export interface ObservedVrrpState {
    * - "unchecked": the resource is stopped, and a health check that it tracks has no result yet.
    * - "unsettled": the resource is not probed yet, or is partly running.
    */
-  readonly state: NotifyScriptState | "unchecked" | "unsettled";
+  readonly state: VrrpNotifyState | "unchecked" | "unsettled";
   /** The sum of the finite scores of the location rules that match this node. */
   readonly score: number;
   readonly managed: boolean;
@@ -66,7 +66,7 @@ export function createVrrpStateObserver(
     const bans = matches.filter(({ score }) => score <= -INFINITY);
     const stateOf = (): ObservedVrrpState["state"] => {
       const reports = members.map(local);
-      if (isUnitFullyActive(reports, false)) return "MASTER";
+      if (isUnitFullyActiveOnNode(reports, false)) return "MASTER";
       if (reports.some((report) => report?.state !== "stopped")) return "unsettled";
       if (snapshot.phase === "leaving") return "STOP";
       const isBanned = bans.some(({ rule }) => hasValues(rule, attributes));
@@ -93,7 +93,7 @@ function hasValues(rule: Rule, attributes: ReadonlyMap<string, string>): boolean
  * The last state for which notify scripts ran, or "INIT" if the resource was found stopped and no
  * script has run yet.
  */
-export type LastNotifiedVrrpState = NotifyScriptState | "INIT";
+export type LastNotifiedVrrpState = VrrpNotifyState | "INIT";
 
 /**
  * Returns the states for which notify scripts must run next, in order. As in VRRP, a node passes

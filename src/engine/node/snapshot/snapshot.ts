@@ -1,7 +1,7 @@
 /**
  * A node's view of the cluster at one moment, as plain data. All status views are derived from it.
  */
-import type { ArbiterView } from "../../arbiter/mod.ts";
+import type { ArbiterLeaseStatus } from "../../arbiter/mod.ts";
 import type {
   AgentAction,
   AgentRef,
@@ -9,7 +9,6 @@ import type {
   FailedResourceRetryStatus,
   FenceAgentRef,
   FenceAttempt,
-  FenceConflict,
   FenceDeviceName,
   FenceDeviceReport,
   FinishedOperationReport,
@@ -19,30 +18,31 @@ import type {
   Millis,
   NodeName,
   NodeState,
-  OperationFailures,
+  OperationFailCountRecord,
   PendingFencing,
   PingNodeName,
   ResourceBan,
   ResourceId,
+  ResourceRole,
   ResourceState,
   ResourceStopEvidence,
-  Role,
   RuntimeResourceOverrides,
   Score,
   StandbyHealthCheckReport,
   StrayResource,
   UnitName,
   WatchdogDeviceStatus,
+  WrongNodeFencingRisk,
 } from "../../../model/mod.ts";
 import type {
   ConfigActivationStatus,
   ConfigRolloutStatus,
-  ConfigValidationView,
+  ConfigValidationResultsByNode,
 } from "../../reconfiguration/mod.ts";
 import type { UnitSplitBrainRecord } from "../../settings/mod.ts";
-import type { ReadinessView } from "../readiness/view.ts";
+import type { ResourceStartReadinessStatus } from "../readiness/view.ts";
 
-export type { ArbiterView } from "../../arbiter/mod.ts";
+export type { ArbiterLeaseStatus } from "../../arbiter/mod.ts";
 
 export interface ClusterStatusSnapshot {
   readonly cluster: string;
@@ -73,7 +73,7 @@ export interface ClusterStatusSnapshot {
   };
   readonly fencing: FencingView;
   /** Null if no arbiter is configured. */
-  readonly arbiter: ArbiterView | null;
+  readonly arbiter: ArbiterLeaseStatus | null;
   readonly configDigest: string;
   /**
    * The version (level) of hb's network protocol in which this node sends. It is the highest one
@@ -82,7 +82,7 @@ export interface ClusterStatusSnapshot {
   readonly level: number;
   readonly config: ConfigActivationStatus;
   /** Each node's validation result for the cluster.toml that was last distributed, or null. */
-  readonly given: ConfigValidationView | null;
+  readonly given: ConfigValidationResultsByNode | null;
   /**
    * The state of cluster-wide changes of cluster.toml. Absent in Heartbeat 3 mode and in the status
    * of an older hb.
@@ -223,7 +223,7 @@ export interface NodeView {
    * Whether the node could start each resource. Absent for a witness, an offline node and an older
    * hb.
    */
-  readonly readiness?: ReadinessView;
+  readonly readiness?: ResourceStartReadinessStatus;
   readonly pings: Readonly<Record<PingNodeName, boolean>>;
   readonly attributes: NodeAttributesView;
   readonly links: readonly {
@@ -261,7 +261,7 @@ export interface FenceDeviceView {
   readonly level: number;
   readonly targets: readonly NodeName[];
   /** The targets that hb refuses to fence with the device; absent if there are none. */
-  readonly conflicts?: readonly FenceConflict[];
+  readonly conflicts?: readonly WrongNodeFencingRisk[];
   /** The device's state on each node that may use it. */
   readonly on: readonly (Omit<FenceDeviceReport, "device"> & { readonly node: NodeName })[];
 }
@@ -301,7 +301,7 @@ export interface LinkView {
  * maintenance. Inherited settings are included.
  */
 interface DesiredState {
-  readonly targetRole: Exclude<Role, "unknown"> | null;
+  readonly targetRole: Exclude<ResourceRole, "unknown"> | null;
   /**
    * False if hb must neither start nor stop the resource. Maintenance mode has the same effect, and
    * also pauses the monitors.
@@ -317,7 +317,7 @@ export interface UnitView extends DesiredState {
   readonly clone: CloneView | null;
   /**
    * The nodes on which this resource or group, or an instance of this clone, is fully active. See
-   * `isUnitFullyActive`.
+   * `isUnitFullyActiveOnNode`.
    */
   readonly holders: readonly NodeName[];
   /** The first node in `holders`, as a convenience for scripts. Null if the unit is not active. */
@@ -385,7 +385,7 @@ export interface ResourceStatusOnNode {
   readonly busy: AgentAction | null;
   readonly failcount: Score;
   readonly lastFailure: FinishedOperationReport | null;
-  readonly failures: readonly OperationFailures[];
+  readonly failures: readonly OperationFailCountRecord[];
   /** The status of the resource's health check. Absent unless one is active. */
   readonly check?: HealthCheckStatus;
   /** Absent unless the resource has a failure that hb retries. */

@@ -1,13 +1,13 @@
 /** Builds the snapshot from this node's state and its peers' reports. */
-import { baseResourceId } from "../../executor/mod.ts";
-import type { ObservedNodeState } from "../../coordinator/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
+import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   digestListsOverlap,
   explainWhySbdMayNotResetNode,
   type FenceAgentRef,
-  fenceConflicts,
+  findWrongNodeFencingRisks,
   formatBlockedTakeoverWarning,
   formatReasonClause,
   type GenerationEndReason,
@@ -23,7 +23,7 @@ import {
 import type { ActiveConfigWithRuntimeState } from "../../reconfiguration/mod.ts";
 import {
   bansInRuntimeSettings,
-  clusterPropertiesIn,
+  clusterPropertiesInRuntimeSettings,
   fenceRequestsIn,
   isInMaintenance,
   isNodeInStandby,
@@ -38,7 +38,7 @@ import { isOwnSettingUnsavedByQuorum } from "../requests/confirmation.ts";
 import type { NodeEngineComponents } from "../node_parts.ts";
 import { describeBlockedUnits } from "../messaging/own_state.ts";
 import { twoNodeNoTakeoverWarnings } from "./pair_warnings.ts";
-import { buildReadinessView } from "../readiness/view.ts";
+import { buildStartReadinessStatus } from "../readiness/view.ts";
 import { resourcesLeftRunningOn } from "../node_states.ts";
 import type {
   ClusterStatusSnapshot,
@@ -53,7 +53,7 @@ import { buildUnitViews } from "./unit_view.ts";
 export interface ClusterSnapshotSources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly generation: number;
   /** This node's view of the state of each node. */
-  readonly seen: readonly ObservedNodeState[];
+  readonly seen: readonly NodeStateWithoutDcOrders[];
 }
 
 type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
@@ -70,7 +70,7 @@ export function takeClusterSnapshot(
   );
   const nodes = sources.seen.map((seen) => ({
     ...seen.name === self ? viewSelf(seen, sources) : viewPeer(seen, sources, now),
-    ...buildReadinessView(seen, sources, sources.wall.at(now) / 1000),
+    ...buildStartReadinessStatus(seen, sources, sources.wall.at(now) / 1000),
   }));
   const bans = bansInRuntimeSettings(sources.settings, config)
     .map((ban) => ({
@@ -122,7 +122,10 @@ export function takeClusterSnapshot(
     ...splitBrains.length === 0 ? {} : { splitBrains },
     links: sources.links.all(),
     pace: sources.throttle.view(sources.lifecycle.phase, config, now),
-    properties: { ...optionsOf(config, maintenance), ...clusterPropertiesIn(sources.settings) },
+    properties: {
+      ...optionsOf(config, maintenance),
+      ...clusterPropertiesInRuntimeSettings(sources.settings),
+    },
     warnings: warningsOf(sources, resources, now),
     counters: {
       received: sources.inbox.received,
@@ -160,7 +163,9 @@ function unitsUnknownTo(
 ): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);
   if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
-  const known = new Set((Object.keys(dc.resources) as ResourceId[]).map(baseResourceId));
+  const known = new Set(
+    (Object.keys(dc.resources) as ResourceId[]).map(resourceIdWithoutInstanceNumber),
+  );
   return describeBlockedUnits(units.flatMap(({ name: unit, members }) => {
     const resource = members.find(({ id }) => !known.has(id))?.id;
     return resource === undefined
@@ -219,7 +224,7 @@ function leftRunning(name: NodeName, sources: ClusterSnapshotSources, now: Insta
     : resourcesLeftRunningOn(name, sources);
 }
 
-function viewSelf(seen: ObservedNodeState, sources: ClusterSnapshotSources): NodeView {
+function viewSelf(seen: NodeStateWithoutDcOrders, sources: ClusterSnapshotSources): NodeView {
   const { self, generation } = sources;
   return {
     ...stateOf(seen, sources),
@@ -251,7 +256,7 @@ function contactWith(peer: Peer, ending: GenerationEndReason | null): NodeView["
 }
 
 function viewPeer(
-  seen: ObservedNodeState,
+  seen: NodeStateWithoutDcOrders,
   sources: ClusterSnapshotSources,
   now: Instant,
 ): NodeView {
@@ -323,7 +328,7 @@ function reportedFields(name: NodeName, sources: ClusterSnapshotSources) {
 }
 
 function stateOf(
-  { name, standing, unclean, departure }: ObservedNodeState,
+  { name, standing, unclean, departure }: NodeStateWithoutDcOrders,
   { settings }: ClusterSnapshotSources,
 ) {
   return {
@@ -359,7 +364,7 @@ function viewFencing(sources: ClusterSnapshotSources): FencingView {
   const notUnfenced = reports.flatMap(([node, { unfencing }]) =>
     unfencing === undefined || unfencing.state === "done" ? [] : [{ node, why: unfencing.why }]
   );
-  const conflicts = Map.groupBy(fenceConflicts(fencing), ({ device }) => device);
+  const conflicts = Map.groupBy(findWrongNodeFencingRisks(fencing), ({ device }) => device);
   return {
     ...notUnfenced.length > 0 ? { notUnfenced } : {},
     enabled: isFencingEnabled(fencing),

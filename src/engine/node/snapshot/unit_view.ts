@@ -2,13 +2,17 @@
  * Builds the snapshot's units: their active nodes, what blocks them, and their resources' states on
  * each node.
  */
-import { baseResourceId, type CloneSettings, resourceInstancesOf } from "../../executor/mod.ts";
+import {
+  type EffectiveCloneMetaAttributes,
+  resourceIdWithoutInstanceNumber,
+  resourceInstancesOf,
+} from "../../executor/mod.ts";
 import { redactAgentArguments } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
   createStoppedDependencyLookup,
   effectiveMetaAttributes,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   membersAllowedToOverlapInMove,
   type NodeName,
   type ResourceConfig,
@@ -38,7 +42,7 @@ export interface UnitViewSources {
 export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
   const instances = new Map<ResourceId, Instances>();
   for (const [{ id }, traits] of resourceInstancesOf(sources.config)) {
-    const base = traits?.unique ? baseResourceId(id) : id;
+    const base = traits?.unique ? resourceIdWithoutInstanceNumber(id) : id;
     const known = instances.get(base);
     if (known === undefined) instances.set(base, { ids: [id], traits });
     else known.ids.push(id);
@@ -67,7 +71,7 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
 /** The instance IDs of a resource. A unique clone has one for each instance. */
 interface Instances {
   readonly ids: ResourceId[];
-  readonly traits: CloneSettings | null;
+  readonly traits: EffectiveCloneMetaAttributes | null;
 }
 
 function viewUnit(
@@ -123,12 +127,12 @@ function activeNodesOf(
   return config.nodes.map(({ name }) => name).filter((name) => {
     const reports = resources.get(name) ?? {};
     return instances.some((instance) =>
-      isUnitFullyActive(instance.map((id) => reports[id]), promotable)
+      isUnitFullyActiveOnNode(instance.map((id) => reports[id]), promotable)
     );
   });
 }
 
-function viewClone({ clone }: Unit, traits: CloneSettings | null): CloneView | null {
+function viewClone({ clone }: Unit, traits: EffectiveCloneMetaAttributes | null): CloneView | null {
   if (clone === null || traits === null) return null;
   const { unique, max, notify, promoted } = traits;
   return {

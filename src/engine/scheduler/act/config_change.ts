@@ -13,7 +13,11 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import type { AgentName, RecurringOperationState, ResourceStateOnNode } from "../input.ts";
+import type {
+  AgentClassProviderType,
+  RecurringOperationState,
+  ResourceStateOnNode,
+} from "../input.ts";
 import { clearFailcount, scheduleHistoryDeletion } from "./cleanup.ts";
 import { addActionOrdering, findOrCreateResourceAction, triggerUnfencing } from "../graph/mod.ts";
 import { rescheduleRecurringOperation, scheduleRecurringCancellation } from "./recurring.ts";
@@ -80,7 +84,7 @@ function applyFact(
   }
 }
 
-const isOtherAgent = (one: AgentName, other: AgentName): boolean =>
+const isOtherAgent = (one: AgentClassProviderType, other: AgentClassProviderType): boolean =>
   one.class !== other.class || one.provider !== other.provider || one.type !== other.type;
 
 /**

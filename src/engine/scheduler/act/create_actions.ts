@@ -2,8 +2,8 @@
  * Creates all actions that resources may need, including the pseudo actions of groups and clones.
  */
 import {
-  byInstanceNumber,
   type Clone,
+  compareByInstanceNumber,
   type GraphAction,
   type Group,
   type NotificationPseudoActions,
@@ -12,7 +12,11 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { createPrimitiveActions } from "./primitive.ts";
-import { newResourcePseudoAction, orderActions, resourceActionsForTask } from "../graph/mod.ts";
+import {
+  addOrderingEdgeBetweenActions,
+  newResourcePseudoAction,
+  resourceActionsForTask,
+} from "../graph/mod.ts";
 import { createNotificationPseudoActions } from "./notifications.ts";
 
 /** Creates the actions of a resource and of its children (Pacemaker's method `create_actions`). */
@@ -116,23 +120,25 @@ function orderNotifications(
 ): void {
   const pre = then?.pre ?? null;
   if (first === null || pre === null) return;
-  orderActions(first.postDone, pre, ORDERING_FLAGS.optional);
+  addOrderingEdgeBetweenActions(first.postDone, pre, ORDERING_FLAGS.optional);
 }
 
 /** Instances start in the order of their numbers, and stop in the opposite order. */
 function orderInstances(clone: Clone): void {
-  clone.children.sort(byInstanceNumber);
+  clone.children.sort(compareByInstanceNumber);
   let lastStart: GraphAction | null = null;
   let lastStop: GraphAction | null = null;
   for (const instance of clone.children) {
     const stop = onlyRequired(instance, "stop");
     if (stop !== null) {
-      if (lastStop !== null) orderActions(stop, lastStop, ORDERING_FLAGS.optional);
+      if (lastStop !== null) addOrderingEdgeBetweenActions(stop, lastStop, ORDERING_FLAGS.optional);
       lastStop = stop;
     }
     const start = onlyRequired(instance, "start");
     if (start !== null) {
-      if (lastStart !== null) orderActions(lastStart, start, ORDERING_FLAGS.optional);
+      if (lastStart !== null) {
+        addOrderingEdgeBetweenActions(lastStart, start, ORDERING_FLAGS.optional);
+      }
       lastStart = start;
     }
   }

@@ -14,7 +14,11 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { findLatestResourceAction, orderActions, resourceActionsForTask } from "../graph/mod.ts";
+import {
+  addOrderingEdgeBetweenActions,
+  findLatestResourceAction,
+  resourceActionsForTask,
+} from "../graph/mod.ts";
 import { notifyAfterFencing } from "./notifications.ts";
 
 /** Orders the actions of all resources around the fencing of a node. */
@@ -41,14 +45,18 @@ function orderResource(
 function orderStarts(primitive: Primitive, fencing: GraphAction, node: SchedulerNode): void {
   for (const action of primitive.actions) {
     if (action.needs === "fencing") {
-      orderActions(fencing, action, ORDERING_FLAGS.optional);
+      addOrderingEdgeBetweenActions(fencing, action, ORDERING_FLAGS.optional);
     } else if (
       action.needs === "quorum" && action.task === "start" &&
       primitive.allowed.scores[node.index] !== SCORE_NOT_ALLOWED && !isKnown(primitive, node)
     ) {
       // The resource may be running on the node that will be fenced, because its state there is
       // unknown. So it must not start anywhere before the fencing.
-      orderActions(fencing, action, ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst);
+      addOrderingEdgeBetweenActions(
+        fencing,
+        action,
+        ORDERING_FLAGS.optional | ORDERING_FLAGS.needsFirst,
+      );
     }
   }
 }
@@ -77,8 +85,10 @@ function implyStops(
   for (const stop of stops) {
     stop.pseudo = stop.runnable = true;
     if (awaits) {
-      orderActions(fencing, stop, ORDERING_FLAGS.always);
-      if (wholeStop !== null) orderActions(fencing, wholeStop, ORDERING_FLAGS.always);
+      addOrderingEdgeBetweenActions(fencing, stop, ORDERING_FLAGS.always);
+      if (wholeStop !== null) {
+        addOrderingEdgeBetweenActions(fencing, wholeStop, ORDERING_FLAGS.always);
+      }
     }
     if (primitive.notify) notifyAfterFencing(working, stop, primitive, fencing);
   }
@@ -89,7 +99,11 @@ function implyDemotes(primitive: Primitive, fencing: GraphAction, node: Schedule
     if (node.online && !node.unclean && !primitive.failed) continue;
     demote.pseudo = demote.runnable = true;
     if (needsFencing(primitive)) {
-      orderActions(fencing, demote, ORDERING_FLAGS.always | ORDERING_FLAGS.optional);
+      addOrderingEdgeBetweenActions(
+        fencing,
+        demote,
+        ORDERING_FLAGS.always | ORDERING_FLAGS.optional,
+      );
     }
   }
 }

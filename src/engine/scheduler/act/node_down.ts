@@ -9,10 +9,10 @@ import {
 } from "../state/mod.ts";
 import {
   addActionOrdering,
+  addOrderingEdgeBetweenActions,
   findOrCreateFenceAction,
   findOrCreateNodeAction,
   mayPartitionFenceNode,
-  orderActions,
 } from "../graph/mod.ts";
 import { orderActionsAroundFencing } from "./fence_order.ts";
 
@@ -42,10 +42,14 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   // Order the DC's shutdown after the other shutdowns, but do not order its fencing after them.
   // Those shutdowns may need stops that wait for the DC to be fenced, which would deadlock.
   if (last.task === "do_shutdown") {
-    for (const shutdown of shutdowns) orderActions(shutdown, last, ORDERING_FLAGS.optional);
+    for (const shutdown of shutdowns) {
+      addOrderingEdgeBetweenActions(shutdown, last, ORDERING_FLAGS.optional);
+    }
   }
   const awaited = working.input.options.concurrentFencing ? fencings : fencings.slice(-1);
-  for (const fencing of awaited) orderActions(fencing, last, ORDERING_FLAGS.optional);
+  for (const fencing of awaited) {
+    addOrderingEdgeBetweenActions(fencing, last, ORDERING_FLAGS.optional);
+  }
 }
 
 const isManaged = (resource: Resource): boolean =>
@@ -55,7 +59,7 @@ const isManaged = (resource: Resource): boolean =>
 function addFencing(working: WorkingSet, fencings: GraphAction[], fencing: GraphAction): void {
   const before = fencings.at(-1);
   if (!working.input.options.concurrentFencing && before !== undefined) {
-    orderActions(before, fencing, ORDERING_FLAGS.optional);
+    addOrderingEdgeBetweenActions(before, fencing, ORDERING_FLAGS.optional);
   }
   fencings.push(fencing);
 }

@@ -16,9 +16,9 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
+  addOrderingEdgeBetweenActions,
   findLatestResourceAction,
   findOrCreateResourceAction,
-  orderActions,
 } from "../graph/mod.ts";
 import {
   type CloneNotificationData,
@@ -48,16 +48,16 @@ export function createNotificationPseudoActions(
     preDone = newNotificationPseudoAction(working, resource, operation, action, "confirmed-pre");
     pre.runnable = true;
     preDone.runnable = true;
-    orderActions(pre, preDone, ORDERING_FLAGS.optional);
-    orderActions(preDone, action, ORDERING_FLAGS.optional);
+    addOrderingEdgeBetweenActions(pre, preDone, ORDERING_FLAGS.optional);
+    addOrderingEdgeBetweenActions(preDone, action, ORDERING_FLAGS.optional);
   }
   const post = newNotificationPseudoAction(working, resource, operation, end, "post");
   const postDone = newNotificationPseudoAction(working, resource, operation, end, "confirmed-post");
   post.runnable = end.runnable;
   postDone.runnable = end.runnable;
-  orderActions(end, post, ORDERING_FLAGS.impliesThen);
-  orderActions(post, postDone, ORDERING_FLAGS.impliesThen);
-  if (preDone !== null) orderActions(preDone, post, ORDERING_FLAGS.optional);
+  addOrderingEdgeBetweenActions(end, post, ORDERING_FLAGS.impliesThen);
+  addOrderingEdgeBetweenActions(post, postDone, ORDERING_FLAGS.impliesThen);
+  if (preDone !== null) addOrderingEdgeBetweenActions(preDone, post, ORDERING_FLAGS.optional);
   return { operation, pre, preDone, post, postDone };
 }
 
@@ -199,7 +199,7 @@ function notifyAfter(notice: Notice, instance: Primitive, node: SchedulerNode): 
   newNotify(notice, instance, node, post, postDone);
   for (const action of instance.actions) {
     if (action.interval === 0 || action.task === "cancel") continue;
-    orderActions(postDone, action, ORDERING_FLAGS.optional);
+    addOrderingEdgeBetweenActions(postDone, action, ORDERING_FLAGS.optional);
   }
 }
 
@@ -220,6 +220,6 @@ function newNotify(
     if (!notify.meta.has(name)) notify.meta.set(name, value);
   }
   for (const [name, value] of meta) notify.meta.set(name, value);
-  orderActions(point, notify, ORDERING_FLAGS.optional);
-  orderActions(notify, done, ORDERING_FLAGS.optional);
+  addOrderingEdgeBetweenActions(point, notify, ORDERING_FLAGS.optional);
+  addOrderingEdgeBetweenActions(notify, done, ORDERING_FLAGS.optional);
 }

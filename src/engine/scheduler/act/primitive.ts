@@ -11,7 +11,7 @@ import {
 } from "../state/mod.ts";
 import { abortDanglingMigrations, canLiveMigrate, scheduleMigration } from "./migration.ts";
 import { findOrCreateResourceAction } from "../graph/mod.ts";
-import { nextRoleTowards, type RoleChangeContext, scheduleRoleChange } from "./role_step.ts";
+import { createRoleChangeActions, nextRoleTowards, type RoleChangeContext } from "./role_step.ts";
 import { scheduleRecurringOperations } from "./recurring.ts";
 
 /**
@@ -144,7 +144,7 @@ function restart(
   primitive.restarting = true;
   while (role !== "stopped") {
     const next = nextRoleTowards(role, "stopped");
-    if (!scheduleRoleChange(steps, role, next, current, !stop)) break;
+    if (!createRoleChangeActions(steps, role, next, current, !stop)) break;
     role = next;
   }
   while (
@@ -153,7 +153,7 @@ function restart(
   ) {
     const next = nextRoleTowards(role, primitive.role);
     const required = stop || next === "promoted" && promote;
-    if (!scheduleRoleChange(steps, role, next, primitive.assignedTo, !required)) break;
+    if (!createRoleChangeActions(steps, role, next, primitive.assignedTo, !required)) break;
     role = next;
   }
   primitive.restarting = false;
@@ -164,7 +164,7 @@ function changeRole(steps: RoleChangeContext): void {
   let role = primitive.role;
   while (role !== primitive.nextRole) {
     const next = nextRoleTowards(role, primitive.nextRole);
-    if (!scheduleRoleChange(steps, role, next, primitive.assignedTo, false)) break;
+    if (!createRoleChangeActions(steps, role, next, primitive.assignedTo, false)) break;
     role = next;
   }
 }

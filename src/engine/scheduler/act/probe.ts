@@ -1,8 +1,8 @@
 /** Probes: before a resource starts, each node checks whether it is already running there. */
 import {
-  byInstanceNumber,
   type ChildResource,
   type Clone,
+  compareByInstanceNumber,
   OCF_EXIT_STATUS,
   ORDERING_FLAGS,
   type Primitive,
@@ -30,7 +30,7 @@ export function scheduleProbes(working: WorkingSet): void {
   // Assigning the instances to nodes has changed their order in each clone. Restore the order by
   // instance number for all later stages.
   for (const one of working.resources) {
-    if (one.kind === "clone") one.children.sort(byInstanceNumber);
+    if (one.kind === "clone") one.children.sort(compareByInstanceNumber);
   }
   for (const node of nodes) {
     for (const resource of working.resources) probeResource(working, resource, node);

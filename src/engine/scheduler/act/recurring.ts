@@ -12,13 +12,13 @@ import {
 } from "../state/mod.ts";
 import {
   addActionOrdering,
+  addOrderingEdgeBetweenActions,
   findOrCreateResourceAction,
-  orderActions,
   resourceActionsForTask,
   resourceActionsOnNode,
   triggerUnfencing,
 } from "../graph/mod.ts";
-import type { Millis, OperationOptions, Role } from "../../../model/mod.ts";
+import type { Millis, OperationOptions, ResourceRole } from "../../../model/mod.ts";
 
 /** A recurring operation on one node. */
 export interface RecurringOperation {
@@ -73,7 +73,7 @@ function isRecurring({ input }: Primitive, operation: OperationOptions): boolean
 function monitorActive(
   working: WorkingSet,
   recurring: RecurringOperation,
-  role: Role | null,
+  role: ResourceRole | null,
   start: GraphAction,
 ): void {
   const { resource, node } = recurring;
@@ -153,7 +153,7 @@ function monitorStopped(
     monitor.expects = OCF_EXIT_STATUS.notRunning;
     if (resource.managed) {
       for (const probe of resourceActionsOnNode(resource, "monitor", node)) {
-        orderActions(probe, monitor, ORDERING_FLAGS.needsFirst);
+        addOrderingEdgeBetweenActions(probe, monitor, ORDERING_FLAGS.needsFirst);
       }
     }
     orderAfterStops(working, recurring, monitor);

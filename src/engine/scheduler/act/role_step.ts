@@ -1,5 +1,5 @@
 /** The role state machine: the actions that take a primitive from one role to an adjacent one. */
-import type { Role } from "../../../model/mod.ts";
+import type { ResourceRole } from "../../../model/mod.ts";
 import {
   needsUnfencing,
   ORDERING_FLAGS,
@@ -8,9 +8,9 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
+  addOrderingEdgeBetweenActions,
   findOrCreateFenceAction,
   findOrCreateResourceAction,
-  orderActions,
   orderAfterUnfencing,
   resourceActionsOnNode,
 } from "../graph/mod.ts";
@@ -20,7 +20,7 @@ import { scheduleHistoryDeletion } from "./cleanup.ts";
  * Returns the next role on the way from role `from` to role `to`. A resource is started before it
  * is promoted, and demoted before it is stopped.
  */
-export function nextRoleTowards(from: Role, to: Role): Role {
+export function nextRoleTowards(from: ResourceRole, to: ResourceRole): ResourceRole {
   if (from === to) return from;
   switch (from) {
     case "unknown":
@@ -52,10 +52,10 @@ export interface RoleChangeContext {
  * Creates the actions for a change between adjacent roles. Returns false if the change is
  * impossible.
  */
-export function scheduleRoleChange(
+export function createRoleChangeActions(
   steps: RoleChangeContext,
-  from: Role,
-  to: Role,
+  from: ResourceRole,
+  to: ResourceRole,
   node: SchedulerNode | null,
   optional: boolean,
 ): boolean {
@@ -121,7 +121,7 @@ function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
       scheduleHistoryDeletion(working, primitive, node, needless);
     }
     if (needsUnfencing(primitive)) {
-      orderActions(
+      addOrderingEdgeBetweenActions(
         stop,
         findOrCreateFenceAction(working, node, "on", true, null),
         ORDERING_FLAGS.impliesFirst,

@@ -25,7 +25,7 @@ import {
   soleNodeOfResource,
 } from "../state/mod.ts";
 import { addScores, INFINITY } from "../../../model/mod.ts";
-import { remainingEffectOfColocation } from "./new_colocation.ts";
+import { whatColocationCanStillAffect } from "./new_colocation.ts";
 import { findCompatibleCloneInstance } from "./compatible_instance.ts";
 import { assignPrimitiveOrStop } from "./finish_assignment.ts";
 
@@ -85,7 +85,7 @@ function applyWithPrimitive(
   primary: Primitive,
   colocation: Colocation,
 ): void {
-  switch (remainingEffectOfColocation(dependent, primary, colocation, false)) {
+  switch (whatColocationCanStillAffect(dependent, primary, colocation, false)) {
     case "nothing":
       return;
     case "location":

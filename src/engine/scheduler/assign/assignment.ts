@@ -3,8 +3,8 @@ import {
   type Clone,
   type Colocation,
   isNodeAvailable,
-  type NodeScores,
   type Resource,
+  type ResourceScoresByNode,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
   type WorkingSet,
@@ -57,7 +57,7 @@ export function newAssignmentState(working: WorkingSet): NodeAssignmentScratchSt
 /** Whether the node is available and the resource's score on it is not negative. */
 export const isEligibleNode = (
   a: NodeAssignmentScratchState,
-  { scores }: NodeScores,
+  { scores }: ResourceScoresByNode,
   node: SchedulerNode,
 ): boolean => a.usable[node.index] === 1 && (scores[node.index] as number) >= 0;
 

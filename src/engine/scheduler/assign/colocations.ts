@@ -3,8 +3,8 @@ import { findConstraintResource, type Resource, type WorkingSet } from "../state
 import {
   type ColocationConstraint,
   type ColocationSetConstraint,
+  type ConstraintResourceSet,
   INFINITY,
-  type ResourceSet,
 } from "../../../model/mod.ts";
 import { addColocationToResources } from "./new_colocation.ts";
 
@@ -37,7 +37,7 @@ function unpackPlain(working: WorkingSet, constraint: ColocationConstraint): voi
  * set to be skipped.
  */
 function unpackSets(working: WorkingSet, constraint: ColocationSetConstraint): void {
-  let last: ResourceSet | null = null;
+  let last: ConstraintResourceSet | null = null;
   for (const set of constraint.sets) {
     if (set.sequential) unpackSet(working, constraint, set);
     if (last !== null) relateSets(working, constraint, last, set);
@@ -48,7 +48,7 @@ function unpackSets(working: WorkingSet, constraint: ColocationSetConstraint): v
 function unpackSet(
   working: WorkingSet,
   constraint: ColocationSetConstraint,
-  set: ResourceSet,
+  set: ConstraintResourceSet,
 ): void {
   const { id, role } = set;
   const { influence } = constraint;
@@ -73,8 +73,8 @@ function unpackSet(
 function relateSets(
   working: WorkingSet,
   { id, score, influence }: ColocationSetConstraint,
-  dependents: ResourceSet,
-  primaries: ResourceSet,
+  dependents: ConstraintResourceSet,
+  primaries: ConstraintResourceSet,
 ): void {
   const roles = { dependentRole: dependents.role, primaryRole: primaries.role };
   const from = dependents.sequential ? dependents.resources.slice(0, 1) : dependents.resources;

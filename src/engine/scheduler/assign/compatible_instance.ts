@@ -9,7 +9,7 @@ import {
   soleNodeOfResource,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { Role } from "../../../model/mod.ts";
+import type { ResourceRole } from "../../../model/mod.ts";
 import { sortNodesByPreference } from "./node_order.ts";
 
 /**
@@ -21,7 +21,7 @@ export function findCompatibleCloneInstance(
   working: WorkingSet,
   resource: Resource,
   clone: Clone,
-  role: Role | null,
+  role: ResourceRole | null,
   when: "now" | "next",
 ): ChildResource | null {
   const place = soleNodeOfResource(resource, when);
@@ -40,7 +40,7 @@ export function findCompatibleCloneInstance(
 function instanceOn(
   clone: Clone,
   node: SchedulerNode,
-  role: Role | null,
+  role: ResourceRole | null,
   when: "now" | "next",
 ): ChildResource | null {
   return clone.children.find((child) =>

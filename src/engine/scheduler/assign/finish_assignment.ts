@@ -1,5 +1,5 @@
 /** Assigns a primitive to its chosen node, or unassigns it (pcmk__finalize_assignment). */
-import { clearActionFlag, type FlagChangeListener } from "../graph/mod.ts";
+import { type ActionFlagChangeListener, clearActionFlag } from "../graph/mod.ts";
 import { isEligibleNode, type NodeAssignmentScratchState } from "./assignment.ts";
 import {
   OCF_EXIT_STATUS,
@@ -15,7 +15,7 @@ import { addNodeCapacity, consumeNodeCapacity } from "./utilization.ts";
  * used while resources are assigned to nodes, when such changes need not be propagated to other
  * actions yet.
  */
-const untracked: FlagChangeListener = () => {};
+const untracked: ActionFlagChangeListener = () => {};
 
 /**
  * Assigns the primitive to `node`, on which it has `score`. The primitive is stopped instead if
@@ -71,7 +71,7 @@ function stop(resource: Primitive, because: string | null): void {
  * Changes the primitive's planned actions so that it stops. Its stop becomes required, and its
  * start and monitors become unrunnable. Monitors for the role `stopped` stay runnable.
  */
-function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
+function stopInstead({ actions }: Primitive, touch: ActionFlagChangeListener): void {
   for (const action of actions) {
     const watches = action.interval !== 0 && action.expects !== OCF_EXIT_STATUS.notRunning;
     if (action.task === "stop") clearActionFlag(action, "optional", touch);
@@ -83,7 +83,7 @@ function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
  * Removes a resource's node assignment and plans to stop it. Call this if a resource that it
  * depends on will not run on the same node. Returns false if it had no assignment.
  */
-export function unassignAndStop(resource: Resource, touch: FlagChangeListener): boolean {
+export function unassignAndStop(resource: Resource, touch: ActionFlagChangeListener): boolean {
   if (resource.kind !== "primitive") {
     let changed = false;
     for (const child of resource.children) if (unassignAndStop(child, touch)) changed = true;

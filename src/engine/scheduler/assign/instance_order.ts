@@ -1,9 +1,9 @@
 /** The order in which clone instances are assigned (pcmk__cmp_instance). */
 import type { NodeAssignmentScratchState } from "./assignment.ts";
 import {
-  byInstanceNumber,
   childrenOf,
   type ChildResource,
+  compareByInstanceNumber,
   currentNodeOf,
   type Resource,
   type SchedulerNode,
@@ -99,7 +99,7 @@ function compare(one: InstanceSortKey, other: InstanceSortKey): number {
   if (one.others !== other.others) return one.others - other.others;
   if (one.failed !== other.failed) return Number(one.failed) - Number(other.failed);
   const attractions = attractionOf(other) - attractionOf(one);
-  return attractions !== 0 ? attractions : byInstanceNumber(one.instance, other.instance);
+  return attractions !== 0 ? attractions : compareByInstanceNumber(one.instance, other.instance);
 }
 
 /**

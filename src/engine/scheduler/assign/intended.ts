@@ -12,7 +12,7 @@ import {
   topLevelResourceOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { PreviouslyChosenNodes } from "../input.ts";
+import type { PreviousPlanTargetNodes } from "../input.ts";
 
 /**
  * Picks one of the nodes that an earlier plan chose for the resource. It takes the first eligible
@@ -56,7 +56,7 @@ export function isPromotedInEarlierPlan(working: WorkingSet, instance: ChildReso
 function intendedOf(
   { input }: WorkingSet,
   resource: ChildResource,
-): PreviouslyChosenNodes | undefined {
+): PreviousPlanTargetNodes | undefined {
   const [first] = primitivesOf(resource);
   return input.intended?.get(first?.id ?? "") ??
     input.intended?.get(topLevelResourceOf(resource).id);

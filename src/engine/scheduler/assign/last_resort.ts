@@ -25,7 +25,7 @@ import { dependentInfluencesPrimary } from "./new_colocation.ts";
  * Returns the resource's node scores, with -INFINITY for each last-resort node if a better-ranked
  * node can run the resource.
  */
-export function scoresWithLastResortsBanned(
+export function scoresBanningLastResortNodes(
   a: NodeAssignmentScratchState,
   resource: Primitive,
 ): Int32Array {
@@ -46,7 +46,7 @@ export function scoresWithLastResortsBanned(
  * Whether `node` ranks worse for the resource than the node to which the resource is assigned.
  * Ranks come from `SchedulerInput.lastResorts`, and outweigh scores.
  */
-export function hasWorseRankThanAssignedNode(
+export function isLessPreferredThanAssignedNode(
   working: WorkingSet,
   resource: Primitive,
   node: SchedulerNode,

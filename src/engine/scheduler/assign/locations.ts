@@ -12,7 +12,12 @@ import {
   SCORE_NOT_ALLOWED,
   type WorkingSet,
 } from "../state/mod.ts";
-import { addScores, type LocationConstraint, type Role, type Score } from "../../../model/mod.ts";
+import {
+  addScores,
+  type LocationConstraint,
+  type ResourceRole,
+  type Score,
+} from "../../../model/mod.ts";
 import { evaluateRule } from "../rule.ts";
 import { nodeScoreWithoutConstraints } from "./node_order.ts";
 import { nodeHealthColorScoresFor, parseScoreText } from "../score_text.ts";
@@ -79,7 +84,7 @@ const scoreOf = ({ input: { options } }: WorkingSet, text: string): Score =>
  * constraint on the unpromoted role applies to all roles, because a resource must start unpromoted
  * before it is promoted. So does a constraint on the started role that names a node.
  */
-function filterOf({ role, where }: LocationConstraint): Role | null {
+function filterOf({ role, where }: LocationConstraint): ResourceRole | null {
   if (role === "unpromoted" || role === "unknown") return null;
   return role === "started" && where.kind === "node" ? null : role;
 }

@@ -6,7 +6,7 @@ import {
   roleRank,
   type WorkingSet,
 } from "../state/mod.ts";
-import { INFINITY, type Role } from "../../../model/mod.ts";
+import { INFINITY, type ResourceRole } from "../../../model/mod.ts";
 import { addOrderingBetweenTasks } from "../graph/mod.ts";
 
 /**
@@ -16,8 +16,8 @@ import { addOrderingBetweenTasks } from "../graph/mod.ts";
  * - `influence` is the value of the dependent resource's `critical` meta attribute.
  */
 interface ColocationSpec extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
-  readonly dependentRole?: Role | null;
-  readonly primaryRole?: Role | null;
+  readonly dependentRole?: ResourceRole | null;
+  readonly primaryRole?: ResourceRole | null;
   readonly nodeAttribute?: string;
   readonly inGroup?: boolean;
   readonly influence?: boolean | null;
@@ -39,7 +39,7 @@ export function addColocationToResources(working: WorkingSet, wanted: Colocation
 }
 
 /** Normalizes the role `started` to null (any role), because every active resource is started. */
-const roleOf = (role: Role | null): Role | null =>
+const roleOf = (role: ResourceRole | null): ResourceRole | null =>
   role === "started" || role === "unknown" ? null : role;
 
 /**
@@ -102,9 +102,9 @@ function keepApart(working: WorkingSet, colocation: Colocation): void {
 function orderApart(
   working: WorkingSet,
   first: Resource,
-  firstRole: Role | null,
+  firstRole: ResourceRole | null,
   then: Resource,
-  thenRole: Role | null,
+  thenRole: ResourceRole | null,
 ): void {
   for (const firstTask of losing(firstRole)) {
     for (const thenTask of gaining(thenRole)) {
@@ -113,12 +113,12 @@ function orderApart(
   }
 }
 
-function losing(role: Role | null): readonly string[] {
+function losing(role: ResourceRole | null): readonly string[] {
   if (role === "promoted") return ["demote"];
   return role === "unpromoted" ? ["stop", "promote"] : ["stop"];
 }
 
-function gaining(role: Role | null): readonly string[] {
+function gaining(role: ResourceRole | null): readonly string[] {
   if (role === "promoted") return ["promote"];
   return role === "unpromoted" ? ["start", "demote"] : ["start"];
 }
@@ -145,7 +145,7 @@ type ColocationEffect = "nothing" | "location" | "role";
  * @param preview true to skip the requirement that the primary is assigned and the dependent is
  * not.
  */
-export function remainingEffectOfColocation(
+export function whatColocationCanStillAffect(
   dependent: Resource,
   primary: Resource,
   colocation: Colocation,

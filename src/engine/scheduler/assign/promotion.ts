@@ -18,7 +18,7 @@ import {
 } from "../state/mod.ts";
 import { recordPromotionScoreLine } from "./score_lines.ts";
 import { instancePromotionScoreOn } from "./promotion_score.ts";
-import { addScores, INFINITY, type Role } from "../../../model/mod.ts";
+import { addScores, INFINITY, type ResourceRole } from "../../../model/mod.ts";
 import { applyColocationScores } from "./apply_colocation.ts";
 import { isTicketGranted } from "./tickets.ts";
 import { sortCloneInstances } from "./instance_order.ts";
@@ -236,7 +236,7 @@ const hasAssignedNode = (resource: Resource): boolean =>
 
 function promote(resource: Resource): void {
   if (resource.nextRole === "unknown") {
-    resource.nextRole = "promoted" satisfies Role;
+    resource.nextRole = "promoted" satisfies ResourceRole;
     resource.nextRoleBecause = "is chosen for promotion";
   }
   for (const child of childrenOf(resource)) promote(child);

@@ -7,9 +7,9 @@ import {
   type ChildResource,
   type Clone,
   enclosingCloneOf,
-  nameInOperationHistory,
   type Primitive,
   primitivesOf,
+  resourceAliasInOperationHistory,
   type SchedulerNode,
   SCORE_NOT_ALLOWED,
   type WorkingSet,
@@ -64,7 +64,7 @@ function scoreOfPrimitive(
 ): number | null {
   if (!promotionScoreApplies(instance, node)) return null;
   const { attributes } = node;
-  let text = attributes.get(`master-${nameInOperationHistory(instance) ?? instance.id}`);
+  let text = attributes.get(`master-${resourceAliasInOperationHistory(instance) ?? instance.id}`);
   if (text === undefined && !instance.unique) text = attributes.get(`master-${instance.baseId}`);
   return text === undefined
     ? null

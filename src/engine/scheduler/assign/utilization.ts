@@ -11,7 +11,7 @@ import {
 import { nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { compareCapacities } from "./node_order.ts";
-import { remainingEffectOfColocation } from "./new_colocation.ts";
+import { whatColocationCanStillAffect } from "./new_colocation.ts";
 
 type Amounts = ReadonlyMap<string, number>;
 
@@ -142,7 +142,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
   for (const colocation of resource.thisWith) {
     const { primary, score } = colocation;
     if (primary === origin || score < INFINITY) continue;
-    if (remainingEffectOfColocation(resource, primary, colocation, true) === "location") {
+    if (whatColocationCanStillAffect(resource, primary, colocation, true) === "location") {
       collect(primary, origin, found);
     }
   }
@@ -151,7 +151,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
     if (dependent === origin || score < INFINITY) continue;
     // It is not yet known which instance of the clone the dependent will be colocated with.
     if (resource.kind === "clone" && dependent.kind !== "clone") continue;
-    if (remainingEffectOfColocation(dependent, resource, colocation, true) === "location") {
+    if (whatColocationCanStillAffect(dependent, resource, colocation, true) === "location") {
       collect(dependent, origin, found);
     }
   }

@@ -13,7 +13,7 @@ import {
  * A callback that is called after one of an action's flags has changed. It lets the scheduler
  * propagate the change to other actions.
  */
-export type FlagChangeListener = (action: GraphAction) => void;
+export type ActionFlagChangeListener = (action: GraphAction) => void;
 
 export type GraphActionFlagName = "optional" | "runnable" | "migrateRunnable";
 
@@ -21,7 +21,7 @@ export type GraphActionFlagName = "optional" | "runnable" | "migrateRunnable";
 export function clearActionFlag(
   action: GraphAction,
   flag: GraphActionFlagName,
-  touch: FlagChangeListener,
+  touch: ActionFlagChangeListener,
 ): boolean {
   if (!action[flag]) return false;
   action[flag] = false;
@@ -37,7 +37,7 @@ export function clearActionFlagWithReason(
   action: GraphAction,
   flag: GraphActionFlagName,
   because: GraphAction,
-  touch: FlagChangeListener,
+  touch: ActionFlagChangeListener,
 ): void {
   if (!clearActionFlag(action, flag, touch) || action.resource === because.resource) return;
   if (action.reason === null && flag !== "optional") action.awaits = because;
@@ -63,7 +63,7 @@ export const actionFlagsAsBitmask = (action: GraphAction): number =>
 export function effectiveActionFlags(
   action: GraphAction,
   node: SchedulerNode | null,
-  touch: FlagChangeListener,
+  touch: ActionFlagChangeListener,
 ): number {
   const { resource } = action;
   switch (resource?.kind) {
@@ -84,7 +84,7 @@ function groupFlags(
   action: GraphAction,
   group: Group,
   node: SchedulerNode | null,
-  touch: FlagChangeListener,
+  touch: ActionFlagChangeListener,
 ): number {
   let optional = true;
   let runnable = true;
@@ -115,7 +115,7 @@ function cloneFlags(
   action: GraphAction,
   clone: Clone,
   node: SchedulerNode | null,
-  touch: FlagChangeListener,
+  touch: ActionFlagChangeListener,
 ): number {
   let optional = true;
   let runnable = false;

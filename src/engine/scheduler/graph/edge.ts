@@ -12,7 +12,11 @@ const MAX_UNINDEXED_EDGES = 16;
  * and adds nothing if an existing edge between them already has one of the flags. Source:
  * order_actions.
  */
-export function orderActions(first: GraphAction, then: GraphAction, flags: number): boolean {
+export function addOrderingEdgeBetweenActions(
+  first: GraphAction,
+  then: GraphAction,
+  flags: number,
+): boolean {
   if (flags === ORDERING_FLAGS.none || first === then) return false;
   if ((kindsBetween(first, then) & flags) !== 0) return false;
   first.after.push({ action: then, given: flags });

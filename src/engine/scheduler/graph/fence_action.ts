@@ -11,7 +11,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { findOrCreateNodeAction } from "./create_action.ts";
-import { orderActions } from "./edge.ts";
+import { addOrderingEdgeBetweenActions } from "./edge.ts";
 import type { Millis } from "../../../model/mod.ts";
 
 /** A fence device operation. `reboot` and `off` fence a node, and `on` unfences it. */
@@ -112,7 +112,11 @@ export function orderAfterUnfencing(
 ): void {
   const concerned = isFenceDevice(resource) ? isUnfencingUsed(working) : needsUnfencing(resource);
   if (!concerned) return;
-  orderActions(findOrCreateFenceAction(working, node, "on", true, null), action, flags);
+  addOrderingEdgeBetweenActions(
+    findOrCreateFenceAction(working, node, "on", true, null),
+    action,
+    flags,
+  );
   if (!hasCompletedUnfencing(node)) {
     triggerUnfencing(working, null, node, `required by ${resource.id} ${action.task}`);
   }

@@ -8,7 +8,7 @@ import { getOwnProperty } from "../../../base/mod.ts";
 /**
  * Visits the items in reverse. Pacemaker prepends to its lists, so it visits the newest item first.
  */
-export function forEachNewestFirst<Item>(
+export function forEachInReverse<Item>(
   items: readonly Item[],
   visit: (item: Item) => void,
 ): void {

@@ -5,7 +5,7 @@
  *     fenceAction · markUncleanAndScheduleFencing  schedule fencing
  *     triggerUnfencing                             schedule unfencing
  *     addActionOrdering · addOrderingBetweenTasks  order actions that may not exist yet
- *     orderActions                                 add an edge between two actions
+ *     addOrderingEdgeBetweenActions                                 add an edge between two actions
  *     findLatestResourceAction                     find a resource's action by task
  *     clearActionFlag · effectiveActionFlags       clear or read "optional" and "runnable"
  *
@@ -18,14 +18,14 @@
  */
 export {
   ACTION_FLAG_BITS,
+  type ActionFlagChangeListener,
   actionFlagsAsBitmask,
   clearActionFlag,
   clearActionFlagWithReason,
   effectiveActionFlags,
-  type FlagChangeListener,
   type GraphActionFlagName,
 } from "./action_flags.ts";
-export { orderActions } from "./edge.ts";
+export { addOrderingEdgeBetweenActions } from "./edge.ts";
 export {
   findOrCreateFenceAction,
   markUncleanAndScheduleFencing,
@@ -37,7 +37,7 @@ export {
   announcedOrOwnTaskOf,
   completionPseudoTaskOf,
   findLatestResourceAction,
-  forEachNewestFirst,
+  forEachInReverse,
   instanceTaskOfCloneAction,
   probeActionsOf,
   resourceActionsForTask,

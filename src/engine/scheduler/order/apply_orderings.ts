@@ -10,9 +10,9 @@ import {
 import { ActionFlagPropagator } from "./flag_propagation.ts";
 import { updateActionForOrderings } from "./update_action.ts";
 import {
+  addOrderingEdgeBetweenActions,
   findOrCreateResourceAction,
-  forEachNewestFirst,
-  orderActions,
+  forEachInReverse,
   resourceActionsForTask,
 } from "../graph/mod.ts";
 import { blockColocationDependents } from "./block_dependents.ts";
@@ -23,14 +23,14 @@ import { breakUtilizationOrderingCycles } from "./plan.ts";
  * Resolves all orderings and propagates flags to a fixed point. All actions must already exist
  * (pcmk__apply_orderings).
  */
-export function applyOrderings(working: WorkingSet): void {
+export function resolveAndPropagateOrderings(working: WorkingSet): void {
   // Resolve the orderings in creation order, because resolving one may create a missing action that
   // later orderings refer to.
   for (const ordering of working.orderings) resolve(working, ordering);
   const settling = new ActionFlagPropagator(working, updateActionForOrderings);
-  forEachNewestFirst(working.actions, (action) => blockColocationDependents(settling, action));
+  forEachInReverse(working.actions, (action) => blockColocationDependents(settling, action));
   addProbeOrderings(working);
-  forEachNewestFirst(working.actions, (action) => settling.update(action));
+  forEachInReverse(working.actions, (action) => settling.update(action));
   breakUtilizationOrderingCycles(working);
 }
 
@@ -72,10 +72,12 @@ function orderThen(first: GraphAction, ordering: ActionOrdering): void {
   const dangling = first.dangling && first.resource !== null && first.resource === thenResource;
   const type = dangling ? ordering.type & ~ORDERING_FLAGS.impliesThen : ordering.type;
   if (thenAction !== null) {
-    orderActions(first, thenAction, type);
+    addOrderingEdgeBetweenActions(first, thenAction, type);
   } else if (thenResource !== null) {
     for (const then of thenResource.actions) {
-      if (then.task === thenTask && then.interval === thenInterval) orderActions(first, then, type);
+      if (then.task === thenTask && then.interval === thenInterval) {
+        addOrderingEdgeBetweenActions(first, then, type);
+      }
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Mandatory colocations: if the primary cannot start, the dependent cannot. */
 import type { ActionFlagPropagator } from "./flag_propagation.ts";
 import { type GraphAction, type Resource, topLevelResourceOf } from "../state/mod.ts";
-import { clearActionFlag, findLatestResourceAction, forEachNewestFirst } from "../graph/mod.ts";
+import { clearActionFlag, findLatestResourceAction, forEachInReverse } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
@@ -28,7 +28,7 @@ export function blockColocationDependents(s: ActionFlagPropagator, action: Graph
 }
 
 function block(s: ActionFlagPropagator, resource: Resource, task: string, because: string): void {
-  forEachNewestFirst(resource.actions, (action) => {
+  forEachInReverse(resource.actions, (action) => {
     if (action.task !== task || !clearActionFlag(action, "runnable", s.touch)) return;
     action.reason ??= because;
     blockColocationDependents(s, action);

@@ -3,9 +3,9 @@
  * and with a container. Source: pcmk__create_internal_constraints.
  */
 import {
-  byInstanceNumber,
   type ChildResource,
   type Clone,
+  compareByInstanceNumber,
   enclosingCloneOf,
   type Group,
   isFenceDevice,
@@ -226,7 +226,7 @@ function orderClone(working: WorkingSet, clone: Clone): void {
     addOrderingBetweenTasks(working, clone, "demoted", clone, "stop", optional);
     addOrderingBetweenTasks(working, clone, "running", clone, "promote", needsFirst);
   }
-  if (clone.ordered) clone.children.sort(byInstanceNumber);
+  if (clone.ordered) clone.children.sort(compareByInstanceNumber);
   let previous: ChildResource | null = null;
   for (const instance of clone.children) {
     orderInside(working, instance);

@@ -3,7 +3,7 @@
  *
  *     unpackOrderConstraints  order constraints ─► orderings
  *     addInternalConstraints  implicit orders of resources, groups and clones ─► orderings
- *     applyOrderings          orderings ─► edges; propagates flags (`ActionFlagPropagator`)
+ *     resolveAndPropagateOrderings          orderings ─► edges; propagates flags (`ActionFlagPropagator`)
  *     selectActionsForPlan    selects the required, runnable actions and their prerequisites
  *
  * Input: constraints and the actions from `act/`. Output: `inPlan` of actions and edges.
@@ -14,7 +14,7 @@
  * - An ordering is evaluated again only if one of its actions has changed.
  * - An action in the plan waits only for actions in the plan.
  */
-export { applyOrderings } from "./apply_orderings.ts";
+export { resolveAndPropagateOrderings } from "./apply_orderings.ts";
 export { addInternalConstraints } from "./internal_constraints.ts";
 export { selectActionsForPlan } from "./plan.ts";
 export { unpackOrderConstraints } from "./unpack_orders.ts";

@@ -7,28 +7,28 @@ import {
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { effectiveActionFlags, forEachNewestFirst } from "../graph/mod.ts";
+import { effectiveActionFlags, forEachInReverse } from "../graph/mod.ts";
 import { createCloneNotifyActions } from "../act/mod.ts";
 
 /** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
 export function selectActionsForPlan(working: WorkingSet): void {
   for (const resource of working.resources) addResource(working, resource);
-  forEachNewestFirst(working.actions, add);
+  forEachInReverse(working.actions, add);
 }
 
 function addResource(working: WorkingSet, resource: Resource): void {
   if (resource.kind === "clone") return addClone(working, resource);
-  forEachNewestFirst(resource.actions, add);
+  forEachInReverse(resource.actions, add);
   if (resource.kind === "group") {
     for (const member of resource.children) addResource(working, member);
   }
 }
 
 function addClone(working: WorkingSet, clone: Clone): void {
-  forEachNewestFirst(clone.actions, (action) => effectiveActionFlags(action, null, () => {}));
+  forEachInReverse(clone.actions, (action) => effectiveActionFlags(action, null, () => {}));
   createCloneNotifyActions(working, clone);
   for (const instance of clone.children) addResource(working, instance);
-  forEachNewestFirst(clone.actions, add);
+  forEachInReverse(clone.actions, add);
 }
 
 function add(action: GraphAction): void {

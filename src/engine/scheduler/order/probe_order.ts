@@ -11,7 +11,11 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import { orderActions, probeActionsOf, resourceActionsForTask } from "../graph/mod.ts";
+import {
+  addOrderingEdgeBetweenActions,
+  probeActionsOf,
+  resourceActionsForTask,
+} from "../graph/mod.ts";
 import { findCompatibleCloneInstance } from "../assign/mod.ts";
 
 /** Adds the orderings for all scheduled probes. */
@@ -52,7 +56,7 @@ function orderBeforeRestarts(
         then,
         () => restartsAfter(working, resource, then),
       );
-      for (const stop of stops) orderActions(probe, stop, ORDERING_FLAGS.optional);
+      for (const stop of stops) addOrderingEdgeBetweenActions(probe, stop, ORDERING_FLAGS.optional);
     }
   }
 }
@@ -135,7 +139,9 @@ function orderBeforeFollowers(
     : ORDERING_FLAGS.optional |
       (type & (ORDERING_FLAGS.unlessFirstMigrates | ORDERING_FLAGS.sameNode));
   for (const then of followersOf(ordering)) {
-    for (const probe of own) if (isNeededBefore(probe, then)) orderActions(probe, then, flags);
+    for (const probe of own) {
+      if (isNeededBefore(probe, then)) addOrderingEdgeBetweenActions(probe, then, flags);
+    }
   }
 }
 

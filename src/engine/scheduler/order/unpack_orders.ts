@@ -3,10 +3,10 @@
  * (pcmk__unpack_ordering).
  */
 import type {
+  ConstraintResourceSet,
   OrderConstraint,
   OrderConstraintAction,
   OrderSetConstraint,
-  ResourceSet,
 } from "../../../model/mod.ts";
 import {
   findConstraintResource,
@@ -153,7 +153,7 @@ function orderAfterEnough(
 }
 
 interface OrderedSet {
-  readonly input: ResourceSet;
+  readonly input: ConstraintResourceSet;
   readonly action: OrderConstraintAction;
   readonly members: readonly Resource[];
 }
@@ -177,7 +177,7 @@ function orderSets(working: WorkingSet, sets: OrderSetConstraint): void {
   }
 }
 
-function unpackSet(working: WorkingSet, input: ResourceSet): OrderedSet | null {
+function unpackSet(working: WorkingSet, input: ConstraintResourceSet): OrderedSet | null {
   const members: Resource[] = [];
   for (const id of input.resources) {
     const member = findConstraintResource(working, id);

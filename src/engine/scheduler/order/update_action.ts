@@ -15,9 +15,9 @@ import {
 import { blockColocationDependents } from "./block_dependents.ts";
 import {
   actionFlagsAsBitmask,
+  addOrderingEdgeBetweenActions,
   completionPseudoTaskOf,
   findLatestResourceAction,
-  orderActions,
 } from "../graph/mod.ts";
 import { applyEdgeFlagsToActions } from "./update_edge.ts";
 
@@ -92,7 +92,9 @@ function updateOne(s: ActionFlagPropagator, edge: IncomingEdge, then: GraphActio
   }
   const end = completionActionFor(first, then);
   if (end !== first) {
-    if (!orderActions(end, then, edge.type)) return ORDERING_SIDE_CHANGED_BITS.nothing;
+    if (!addOrderingEdgeBetweenActions(end, then, edge.type)) {
+      return ORDERING_SIDE_CHANGED_BITS.nothing;
+    }
     edge.type = ORDERING_FLAGS.none;
     // The action `then` now waits for a group's or clone's completion action, such as `running`.
     // Mark `then` as changed, so that this new ordering is evaluated.

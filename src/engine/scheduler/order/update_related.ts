@@ -15,11 +15,11 @@ import { type ActionFlagPropagator, ORDERING_SIDE_CHANGED_BITS } from "./flag_pr
 import {
   ACTION_FLAG_BITS,
   actionFlagsAsBitmask,
+  addOrderingEdgeBetweenActions,
   announcedOrOwnTaskOf,
   clearActionFlagWithReason,
   findLatestResourceAction,
   instanceTaskOfCloneAction,
-  orderActions,
 } from "../graph/mod.ts";
 import { findCompatibleCloneInstance, unassignAndStop } from "../assign/mod.ts";
 
@@ -128,7 +128,7 @@ function updateInterleaved(s: ActionFlagPropagator, relation: OrderingFlagPropag
     const firstPart = findLatestResourceAction(beside, task, node);
     const thenPart = findLatestResourceAction(instance, then.task, node);
     if (firstPart === null || thenPart === null) continue;
-    if (orderActions(firstPart, thenPart, type)) {
+    if (addOrderingEdgeBetweenActions(firstPart, thenPart, type)) {
       s.touch(thenPart);
       changed |= ORDERING_SIDE_CHANGED_BITS.first | ORDERING_SIDE_CHANGED_BITS.then;
     }

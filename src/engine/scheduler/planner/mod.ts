@@ -56,23 +56,26 @@ export {
   type ConfiguredResourceInstance,
 } from "./input/configured_input.ts";
 export {
-  inputForCycleRetry,
-  isPausedBySchedulingCycle,
-  retryDelayAfterPlanCycle,
+  inputForRetryAfterPlanLoop,
+  isPausedByPlanLoop,
+  retryDelayAfterPlanLoop,
 } from "./rules/cycles.ts";
-export { currentSchedulerInput, forecastPlan } from "./prediction/forecast.ts";
-export { onlyNodeThatMayBeRunning } from "./input/last_active.ts";
+export { forecastPlan, schedulerInputOfCurrentState } from "./prediction/forecast.ts";
+export { onlyPossiblyActiveNodeOf } from "./input/last_active.ts";
 export { isWronglyActiveOnSeveralNodes } from "./rules/multiple_active.ts";
 export {
   hasChangeNotCausedByPlan,
-  nextScheduleInput,
-  type PreviousPlan,
+  plannerInputForNextPlan,
+  type PreviousPlanWithInput,
 } from "./input/next_input.ts";
-export { predictPlanOutcomeInStages, type ProjectedPlan } from "./prediction/projection.ts";
+export {
+  type PredictedPlanAndOutcome,
+  predictPlanOutcomeInStages,
+} from "./prediction/projection.ts";
 export { resourcesLinkedByConstraints } from "./input/related_resources.ts";
 export {
-  activeNodesOf,
   isActiveFailedOrChanging,
+  nodesWithActiveUnitMember,
   resourceStatusOn,
 } from "./input/resource_status.ts";
 export { computePlan, computePlanInStages } from "./schedule.ts";

@@ -1,5 +1,5 @@
 /** Computes the plan for a running cluster. `mod.ts` describes the stages. */
-import { baseResourceId } from "../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import type { UnitName } from "../../../model/mod.ts";
 import type { BlockedResourceAction } from "../input.ts";
 import { runGeneratorToCompletion, runSchedulerInStages } from "../run.ts";
@@ -17,12 +17,15 @@ import {
   withExtraInstancesAsStopped,
 } from "./rules/overlap.ts";
 import { deferBlockedCloneInstances, withoutCircularMigrations } from "./rules/corrected_input.ts";
-import { retryDelayAfterPlanCycle, runsMostResourcesInPlanCycle } from "./rules/cycles.ts";
-import { plannedFencesOf, unitsBlockedByFencing } from "./rules/fencing.ts";
+import { isAtBestStateOfPlanLoop, retryDelayAfterPlanLoop } from "./rules/cycles.ts";
+import { plannedFencingsOf, unitsBlockedByFencing } from "./rules/fencing.ts";
 import { withholdUnsafeActions } from "./output/final_check.ts";
 import { reorderMovesToStartBeforeStop } from "./rules/overlap_move.ts";
 import { findPlacementsToStopMoveLoop, findStartsUndoneByLaterPlans } from "./rules/stable_plan.ts";
-import { type LiveSchedulerInput, liveSchedulerInput } from "./input/scheduler_input.ts";
+import {
+  type LiveClusterSchedulerInput,
+  schedulerInputForLiveCluster,
+} from "./input/scheduler_input.ts";
 import { gratuitousArpActions, withStopsOfSplitBrainCopies } from "./rules/multiple_active.ts";
 import { withReportsAdaptedToDcConfig } from "./rules/other_config.ts";
 import { unitPlacementsWithScores } from "./output/placements.ts";
@@ -53,7 +56,7 @@ interface Plan extends TransitionPlan {
    * The input of the scheduler run that produced the actions. If the scheduler was rerun with
    * corrected input, this is the input of the last run.
    */
-  readonly schedulerInput: LiveSchedulerInput;
+  readonly schedulerInput: LiveClusterSchedulerInput;
 }
 
 /** Runs all stages of planning, including cycle detection and the final check. */
@@ -65,7 +68,7 @@ export function* computeSafetyCheckedPlan(input: ScheduleInput): Generator<void,
     return yield* computeSafetyCheckedPlan({ ...input, targets: [] });
   }
   const { schedulerInput } = plan;
-  const finished = runsMostResourcesInPlanCycle(input) ? withoutChanges(plan, input) : plan;
+  const finished = isAtBestStateOfPlanLoop(input) ? withoutChanges(plan, input) : plan;
   return { ...withholdUnsafeActions(finished, schedulerInput, input), schedulerInput };
 }
 
@@ -96,7 +99,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const overlapping = unitsAllowingMoveOverlap(known);
   const copies = extraInstancesDuringMoves(known, overlapping);
   const input = withFailCountsHiddenForRetry(withExtraInstancesAsStopped(known, copies));
-  const unrestricted = liveSchedulerInput(input);
+  const unrestricted = schedulerInputForLiveCluster(input);
   yield;
   const [live, first] = yield* runSchedulerAvoidingUnreadyNodes(unrestricted, input);
   let [finalInput, working] = [live, first];
@@ -120,7 +123,7 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   );
   const actions = reorderMovesToStartBeforeStop(filtered, overlapping, copies, known, working);
   return {
-    fences: plannedFencesOf(working, live, input),
+    fences: plannedFencingsOf(working, live, input),
     actions: [...actions, ...gratuitousArpActions(actions, input)],
     blocked: onePerUnit(withColocationBlocks(
       [
@@ -141,7 +144,9 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
 function unitsIn(actions: readonly PlannedAction[], input: ScheduleInput): ReadonlySet<UnitName> {
   const unitOf = unitsByResourceId(input);
   return new Set(
-    actions.flatMap(({ resource }) => unitOf.get(baseResourceId(resource))?.name ?? []),
+    actions.flatMap(({ resource }) =>
+      unitOf.get(resourceIdWithoutInstanceNumber(resource))?.name ?? []
+    ),
   );
 }
 
@@ -188,7 +193,7 @@ function withoutChanges(plan: TransitionPlan, input: ScheduleInput): TransitionP
   const changes = plan.actions.filter((action) => !isNotificationAction(action));
   const staying = [...unitsIn(changes, input)].map((unit): BlockedUnit => ({
     unit,
-    reason: { kind: "cycle", unit, retryAfter: retryDelayAfterPlanCycle(input) },
+    reason: { kind: "cycle", unit, retryAfter: retryDelayAfterPlanLoop(input) },
     passing: false,
   }));
   return {

@@ -14,8 +14,8 @@ export { effectiveFailcount, findConfiguredOperation, totalFailcount } from "./f
 export { type ResolvedMetaAttributes, resolveMetaAttributes } from "./meta.ts";
 export {
   findConstraintResource,
-  nameInOperationHistory,
   OperationHistoryNameIndex,
+  resourceAliasInOperationHistory,
 } from "./names.ts";
 export { isNodeAvailable, type SchedulerNode } from "./node.ts";
 export { type ActionOrdering, ORDERING_FLAGS } from "./ordering.ts";
@@ -35,21 +35,21 @@ export {
 } from "./requirement.ts";
 export {
   blockActionsOnResource,
-  byInstanceNumber,
   childrenOf,
   type ChildResource,
   type Clone,
   type Colocation,
+  compareByInstanceNumber,
   containsResource,
   enclosingCloneOf,
   type Group,
   type LocationConstraintScores,
   type NodeScoreComponent,
-  type NodeScores,
   type NotificationPseudoActions,
   type Primitive,
   primitivesOf,
   type Resource,
+  type ResourceScoresByNode,
   roleRank,
   type TicketDependency,
   topLevelResourceOf,

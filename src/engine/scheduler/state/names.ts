@@ -17,7 +17,7 @@ export class OperationHistoryNameIndex {
 
   #note(resource: Resource): void {
     this.#known.add(resource.id);
-    const recorded = nameInOperationHistory(resource);
+    const recorded = resourceAliasInOperationHistory(resource);
     if (recorded !== null) this.#known.add(recorded);
     for (const child of childrenOf(resource)) this.#note(child);
   }
@@ -25,7 +25,7 @@ export class OperationHistoryNameIndex {
   /** Returns the resource name to use when a new operation history is created for this resource. */
   newName(resource: Primitive): string {
     if (resource.unique) return resource.id;
-    return (resource.orphan ? nameInOperationHistory(resource) : null) ?? resource.baseId;
+    return (resource.orphan ? resourceAliasInOperationHistory(resource) : null) ?? resource.baseId;
   }
 
   /**
@@ -34,14 +34,16 @@ export class OperationHistoryNameIndex {
    */
   shownName(resource: Primitive): string {
     const preferred = this.newName(resource);
-    return this.#known.has(preferred) ? preferred : nameInOperationHistory(resource) ?? resource.id;
+    return this.#known.has(preferred)
+      ? preferred
+      : resourceAliasInOperationHistory(resource) ?? resource.id;
   }
 }
 
 /**
  * Returns the name under which operation histories record the resource, or null if that is its id.
  */
-export function nameInOperationHistory(resource: Resource): string | null {
+export function resourceAliasInOperationHistory(resource: Resource): string | null {
   if (resource.kind !== "primitive") return null;
   if (resource.recordedAs !== null) return resource.recordedAs;
   if (resource.unique || resource.baseId === resource.id) return null;
@@ -67,5 +69,5 @@ export function findConstraintResource(working: WorkingSet, id: string): Resourc
 
 const anyRecordedAs = (resource: Resource, id: string): boolean =>
   resource.kind === "primitive"
-    ? (nameInOperationHistory(resource) ?? resource.id) === id
+    ? (resourceAliasInOperationHistory(resource) ?? resource.id) === id
     : childrenOf(resource).some((child) => anyRecordedAs(child, id));

@@ -1,6 +1,6 @@
 /** A primitive, group, clone or clone instance during one scheduler run (pe_resource_t). */
 import type { ResolvedMetaAttributes } from "./meta.ts";
-import type { Role, Score, TicketConstraint } from "../../../model/mod.ts";
+import type { ResourceRole, Score, TicketConstraint } from "../../../model/mod.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { GraphAction } from "./action.ts";
 import type {
@@ -64,8 +64,8 @@ interface ResourceBase {
   restarting: boolean;
   /** The definition has changed, and the agent can reload it without a restart. */
   reload: boolean;
-  role: Role;
-  nextRole: Role;
+  role: ResourceRole;
+  nextRole: ResourceRole;
   /**
    * The reason why the resource gets the role `nextRole`. Null if the only reason is that it was,
    * or was not, assigned to a node.
@@ -75,7 +75,7 @@ interface ResourceBase {
   readonly runningOn: SchedulerNode[];
   /** By node index: 1 if the resource has been probed on the node. */
   known: Uint8Array;
-  allowed: NodeScores;
+  allowed: ResourceScoresByNode;
   /** The assigned node. A group has that of its first assigned member. */
   assignedTo: SchedulerNode | null;
   /** The resource's location constraints, including those for node health. */
@@ -99,7 +99,7 @@ interface ResourceBase {
   parts: NodeScoreComponent[] | null;
 }
 
-export interface NodeScores {
+export interface ResourceScoresByNode {
   /**
    * The resource's score on each node, by node index. Each is between −INFINITY and INFINITY, or is
    * `SCORE_NOT_ALLOWED`.
@@ -199,7 +199,7 @@ export interface LocationConstraintScores {
   readonly aim?: PlannerLocationConstraint["aim"];
   readonly onlyIfEligible?: PlannerLocationConstraint["onlyIfEligible"];
   /** The role to which the constraint is limited, or null for all roles. */
-  readonly role: Role | null;
+  readonly role: ResourceRole | null;
   /** The scores by node index, only for the nodes that the constraint matches. */
   readonly scores: ReadonlyMap<number, Score>;
   readonly discovery: "always" | "never" | "exclusive";
@@ -224,8 +224,8 @@ export interface Colocation {
   readonly id: string;
   readonly dependent: Resource;
   readonly primary: Resource;
-  readonly dependentRole: Role | null;
-  readonly primaryRole: Role | null;
+  readonly dependentRole: ResourceRole | null;
+  readonly primaryRole: ResourceRole | null;
   readonly score: Score;
   readonly nodeAttribute: string;
   /** True for the implicit colocation between members of a group. */
@@ -272,7 +272,8 @@ export function containsResource(outer: Resource, inner: Resource): boolean {
 }
 
 /** Sorts instances by number (`rsc:2` before `rsc:10`), which is their creation order. */
-export const byInstanceNumber = (one: Resource, other: Resource): number => one.index - other.index;
+export const compareByInstanceNumber = (one: Resource, other: Resource): number =>
+  one.index - other.index;
 
 /** Blocks all actions on the resource until an administrator intervenes. */
 export function blockActionsOnResource(resource: Resource): void {
@@ -280,7 +281,7 @@ export function blockActionsOnResource(resource: Resource): void {
   resource.blocked = true;
 }
 
-const RANKS: Readonly<Record<Role, number>> = {
+const RANKS: Readonly<Record<ResourceRole, number>> = {
   unknown: 0,
   stopped: 1,
   started: 2,
@@ -289,4 +290,4 @@ const RANKS: Readonly<Record<Role, number>> = {
 };
 
 /** Ranks roles from `unknown` (lowest) to `promoted`, so that they can be compared. */
-export const roleRank = (role: Role): number => RANKS[role];
+export const roleRank = (role: ResourceRole): number => RANKS[role];

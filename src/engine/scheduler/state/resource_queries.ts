@@ -8,7 +8,7 @@ import {
   roleRank,
 } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
-import type { Role } from "../../../model/mod.ts";
+import type { ResourceRole } from "../../../model/mod.ts";
 import { needsFencing } from "./requirement.ts";
 
 /**
@@ -40,9 +40,9 @@ function singleNodeOrSeveral(
 }
 
 /** The highest current (`now`) or assigned (`next`) role of any primitive in the resource. */
-export function highestRoleOf(resource: Resource, when: "now" | "next"): Role {
+export function highestRoleOf(resource: Resource, when: "now" | "next"): ResourceRole {
   if (resource.kind === "primitive") return when === "now" ? resource.role : resource.nextRole;
-  let highest: Role = "unknown";
+  let highest: ResourceRole = "unknown";
   for (const child of resource.children) {
     const role = highestRoleOf(child, when);
     if (roleRank(role) > roleRank(highest)) highest = role;

@@ -1,6 +1,6 @@
 /** Creates and updates a resource's node scores. */
 import { addScores, INFINITY, type Score } from "../../../model/mod.ts";
-import { childrenOf, type NodeScores, type Resource } from "./resource.ts";
+import { childrenOf, type Resource, type ResourceScoresByNode } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { SchedulerNode } from "./node.ts";
  */
 export const SCORE_NOT_ALLOWED = -0x8000_0000;
 
-export const createUniformNodeScores = (nodes: number, score: Score): NodeScores => ({
+export const createUniformNodeScores = (nodes: number, score: Score): ResourceScoresByNode => ({
   scores: new Int32Array(nodes).fill(score),
   counts: null,
 });

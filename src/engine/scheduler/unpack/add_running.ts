@@ -13,7 +13,11 @@ import {
 } from "../state/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-export function addActiveNode(working: WorkingSet, resource: Resource, node: SchedulerNode): void {
+export function recordResourceActiveOnNode(
+  working: WorkingSet,
+  resource: Resource,
+  node: SchedulerNode,
+): void {
   if (resource.runningOn.includes(node)) return;
   resource.runningOn.push(node);
   if (resource.kind === "primitive") {
@@ -31,7 +35,7 @@ export function addActiveNode(working: WorkingSet, resource: Resource, node: Sch
   if (resource.kind === "primitive" && isMultiplyActive(resource)) {
     applyMultipleActive(working, resource);
   }
-  if (resource.parent !== null) addActiveNode(working, resource.parent, node);
+  if (resource.parent !== null) recordResourceActiveOnNode(working, resource.parent, node);
 }
 
 /**

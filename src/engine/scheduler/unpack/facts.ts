@@ -18,7 +18,7 @@ import { findResourceByHistoryName } from "./find_instance.ts";
 import { findOrCreateResourceAction, markUncleanAndScheduleFencing } from "../graph/mod.ts";
 import { roleForcedByTargetRole, unpackPrimitive } from "./resources.ts";
 import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
-import { addActiveNode } from "./add_running.ts";
+import { recordResourceActiveOnNode } from "./add_running.ts";
 
 /**
  * Applies each node's recorded resource states to the working set. Online nodes are processed
@@ -175,7 +175,7 @@ function noteMigration(
     name === undefined ? undefined : working.nodeByName.get(name);
   if (dangling) resource.danglingMigrations.unshift(node);
   const other = named(alsoOn);
-  if (other !== undefined) addActiveNode(working, resource, other);
+  if (other !== undefined) recordResourceActiveOnNode(working, resource, other);
   const source = named(partial?.source);
   const target = named(partial?.target);
   if (source !== undefined && target !== undefined) resource.partialMigration = { source, target };
@@ -232,7 +232,7 @@ function applyResourceState(
   const reaction = node.unclean ? "ignore" : fact.reaction ?? "ignore";
   applyOnFail(working, resource, reaction, node);
   if (roleRank(resource.role) > roleRank("stopped")) {
-    addActiveNode(working, resource, node);
+    recordResourceActiveOnNode(working, resource, node);
     if (reaction === "demote" || reaction === "block") resource.failed = true;
     else if (reaction !== "ignore") resource.failed = resource.stopping = true;
   } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {

@@ -24,7 +24,7 @@ import type {
 } from "../input.ts";
 import {
   type ResourceMetaAttributes,
-  type Role,
+  type ResourceRole,
   supportsUniqueClones,
 } from "../../../model/mod.ts";
 
@@ -187,8 +187,8 @@ function baseOf(
     stopping: false,
     restarting: false,
     reload: false,
-    role: "stopped" as Role,
-    nextRole: roleForcedByTargetRole(meta, parent) ?? "unknown" as Role,
+    role: "stopped" as ResourceRole,
+    nextRole: roleForcedByTargetRole(meta, parent) ?? "unknown" as ResourceRole,
     nextRoleBecause: null,
     runningOn: [],
     known: new Uint8Array(size),
@@ -205,7 +205,10 @@ function baseOf(
 }
 
 /** The role to which `target-role` limits the resource, or null if there is no limit. */
-export function roleForcedByTargetRole(meta: ResourceMetaAttributes, parent: Parent): Role | null {
+export function roleForcedByTargetRole(
+  meta: ResourceMetaAttributes,
+  parent: Parent,
+): ResourceRole | null {
   switch (meta.targetRole) {
     case undefined:
     case "started":

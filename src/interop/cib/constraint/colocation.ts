@@ -4,7 +4,7 @@
 import {
   type ColocationConstraint,
   parsePacemakerBoolean,
-  type Role,
+  type ResourceRole,
   type Score,
 } from "../../../model/mod.ts";
 import type { XmlElement } from "../element.ts";
@@ -128,9 +128,9 @@ const lastOf = ({ last }: ParsedResourceSet): readonly string[] => last === null
 function pair(
   { id, score, influence }: ColocationSettings,
   resource: string,
-  resourceRole: Role | null,
+  resourceRole: ResourceRole | null,
   withResource: string,
-  withRole: Role | null,
+  withRole: ResourceRole | null,
   nodeAttribute = "#uname",
 ): readonly ColocationConstraint[] {
   if (score === 0) return [];

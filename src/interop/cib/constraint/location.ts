@@ -1,6 +1,6 @@
 /** Reads `rsc_location` elements. Each yields one constraint per resource and rule. */
 import { getOwnProperty } from "../../../base/mod.ts";
-import type { LocationConstraint, Role } from "../../../model/mod.ts";
+import type { LocationConstraint, ResourceRole } from "../../../model/mod.ts";
 import type { NodeHealthColorScores } from "../../../engine/scheduler/mod.ts";
 import { childElementsNamed, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
@@ -10,7 +10,7 @@ import type { ConstraintResourceIdResolver } from "./names.ts";
 import {
   readResourceSets,
   resolveConstraintReference,
-  setsUpToFirstUnknownMember,
+  truncateAfterIncompleteResourceSet,
 } from "./resource_set.ts";
 
 export interface CibConstraintReadContext {
@@ -29,7 +29,7 @@ export function readLocationConstraints(
   const pattern = element.attributes["rsc-pattern"];
   const sets = readResourceSets(spec.reading, spec.names, element);
   if (sets === null) return [];
-  const read: LocationConstraint[] = setsUpToFirstUnknownMember(sets).flatMap((set) =>
+  const read: LocationConstraint[] = truncateAfterIncompleteResourceSet(sets).flatMap((set) =>
     set.resources.flatMap((resource) =>
       forResource(spec, element, resource, {
         role: set.role === null ? role : set.role,
@@ -193,7 +193,7 @@ function scoreOf(
  * Parses the role to which a location constraint is limited. Null means all roles. `Unpromoted` is
  * treated as all roles, because every instance runs unpromoted before it is promoted.
  */
-function roleOf(text: string | undefined, startedIsAll = true): Role | null | "wrong" {
+function roleOf(text: string | undefined, startedIsAll = true): ResourceRole | null | "wrong" {
   if (text === undefined) return null;
   const role = readCibRole(text);
   if (role === null || role === "unknown") return "wrong";

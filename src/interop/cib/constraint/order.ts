@@ -12,8 +12,8 @@ import {
   readOrderConstraintAction,
   readResourceSets,
   resolveConstraintReference,
-  setsUpToFirstUnknownMember,
   toResourceSet,
+  truncateAfterIncompleteResourceSet,
 } from "./resource_set.ts";
 
 export type ParsedOrderConstraint =
@@ -32,7 +32,7 @@ export function readOrderConstraint(
   const sets = readResourceSets(reading, names, element);
   if (sets === null) return null;
   if (sets.length > 0) {
-    const known = setsUpToFirstUnknownMember(sets).filter(({ complete }) => complete);
+    const known = truncateAfterIncompleteResourceSet(sets).filter(({ complete }) => complete);
     return { kind: "sets", sets: { id, sets: known, kind, symmetrical } };
   }
   const firstAction = readOrderConstraintAction(element.attributes["first-action"]);

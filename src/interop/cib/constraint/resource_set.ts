@@ -1,15 +1,15 @@
 /** Reads the resource sets of constraints, and expands templates and tags to their resources. */
 import {
+  type ConstraintResourceSet,
   type OrderConstraintAction,
   parsesAsBooleanTrue,
-  type ResourceSet,
 } from "../../../model/mod.ts";
 import { childElementsNamed, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
 import { readCibEnumValue, readCibRole, readCibScore } from "../value.ts";
 import type { ConstraintResourceIdResolver } from "./names.ts";
 
-export interface ParsedResourceSet extends ResourceSet {
+export interface ParsedResourceSet extends ConstraintResourceSet {
   /**
    * The set's `ordering` attribute in the CIB. The value `group` colocates each member with the
    * member before it.
@@ -92,7 +92,7 @@ function readSet(element: XmlElement, members: Members): ParsedResourceSet {
 }
 
 /** Truncates the list of resource sets after the first set that names a nonexistent resource. */
-export function setsUpToFirstUnknownMember(
+export function truncateAfterIncompleteResourceSet(
   sets: readonly ParsedResourceSet[],
 ): readonly ParsedResourceSet[] {
   const gap = sets.findIndex(({ complete }) => !complete);
@@ -110,7 +110,7 @@ export type ResolvedConstraintReference =
 export function resolveConstraintReference(
   names: ConstraintResourceIdResolver,
   name: string | undefined,
-  { role = null, action = null }: Partial<Pick<ResourceSet, "role" | "action">>,
+  { role = null, action = null }: Partial<Pick<ConstraintResourceSet, "role" | "action">>,
 ): ResolvedConstraintReference | null {
   const one = names.resource(name);
   if (one !== null) return { kind: "one", resource: one };
@@ -126,14 +126,14 @@ export function resolveConstraintReference(
 /** Wraps a single resource in a set, for a constraint whose other side is a template or tag. */
 export const toResourceSet = (
   meant: ResolvedConstraintReference,
-  settings: Partial<Pick<ResourceSet, "role" | "action">>,
+  settings: Partial<Pick<ConstraintResourceSet, "role" | "action">>,
 ): ParsedResourceSet =>
   meant.kind === "several" ? meant.set : newSet(meant.resource, [meant.resource], settings);
 
 const newSet = (
   id: string,
   resources: readonly string[],
-  settings: Partial<Pick<ResourceSet, "role" | "action" | "sequential">>,
+  settings: Partial<Pick<ConstraintResourceSet, "role" | "action" | "sequential">>,
 ): ParsedResourceSet => ({
   id,
   resources,

@@ -1,7 +1,11 @@
 /**
  * Reads `rsc_ticket` elements, each as one constraint per resource, and the state of the tickets.
  */
-import { parsesAsBooleanTrue, type Role, type TicketConstraint } from "../../../model/mod.ts";
+import {
+  parsesAsBooleanTrue,
+  type ResourceRole,
+  type TicketConstraint,
+} from "../../../model/mod.ts";
 import type { SchedulerTicketState } from "../../../engine/scheduler/mod.ts";
 import { childElementsNamed, elementAtPath, type XmlElement } from "../element.ts";
 import type { CibReadContext } from "../reading.ts";
@@ -11,7 +15,7 @@ import {
   readConstraintRoleFilter,
   readResourceSets,
   resolveConstraintReference,
-  setsUpToFirstUnknownMember,
+  truncateAfterIncompleteResourceSet,
 } from "./resource_set.ts";
 
 export function readTicketConstraint(
@@ -27,7 +31,7 @@ export function readTicketConstraint(
   const sets = readResourceSets(reading, names, element);
   if (sets === null) return [];
   if (sets.length > 0) {
-    return setsUpToFirstUnknownMember(sets).flatMap((set) =>
+    return truncateAfterIncompleteResourceSet(sets).flatMap((set) =>
       set.resources.map((resource) => constraintOf(element, set.id, ticket, resource, set.role))
     );
   }
@@ -52,7 +56,7 @@ function constraintOf(
   id: string,
   ticket: string,
   resource: string,
-  role: Role | null,
+  role: ResourceRole | null,
 ): TicketConstraint {
   const policy = readCibEnumValue(element.attributes["loss-policy"], [
     "fence",

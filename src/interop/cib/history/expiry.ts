@@ -33,7 +33,7 @@ export interface FailureExpiryInput {
   readonly redefined: () => boolean;
 }
 
-export function checkFailureExpiry(
+export function decideResourceFailureExpiry(
   { entry, failures, now, timeout, redefined }: FailureExpiryInput,
 ): FailureExpiryDecision {
   if (entry.execution === OPERATION_EXECUTION_STATUS.notInstalled) return VALID;

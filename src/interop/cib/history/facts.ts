@@ -8,13 +8,13 @@ import {
   stripInstanceSuffix,
 } from "../../../model/mod.ts";
 import {
-  type ClusterOptions,
   type RecurringOperationState,
   type ResourceStateOnNode,
   roleRank,
+  type SchedulerClusterProperties,
 } from "../../../engine/scheduler/mod.ts";
 import type { XmlElement } from "../element.ts";
-import { type CibNode, findNodeForState, markUnclean } from "../node.ts";
+import { type CibNode, findCibNodeForStateElement, markUnclean } from "../node.ts";
 import { type CibPrimitive, readOrphanPrimitive } from "../primitive.ts";
 import { readCibInteger } from "../value.ts";
 import {
@@ -27,10 +27,10 @@ import {
 import type { ParamDigestComparisonResult } from "./digest.ts";
 import { replayOperationHistoryEntry } from "./interpret.ts";
 import type { LrmResource } from "./records.ts";
-import { HistoryReplayState, type OperationHistoryContext } from "./state.ts";
+import { type ClusterFactsForOperationReplay, OperationHistoryReplayState } from "./state.ts";
 
 export function readResourceStatesFromHistory(
-  interpreter: OperationHistoryContext,
+  interpreter: ClusterFactsForOperationReplay,
   states: readonly XmlElement[],
   primitives: ReadonlyMap<string, CibPrimitive>,
 ): readonly ResourceStateOnNode[] {
@@ -39,7 +39,7 @@ export function readResourceStatesFromHistory(
   const facts: ResourceStateOnNode[] = [];
   const done = new Set<CibNode>();
   for (const element of states) {
-    const node = findNodeForState(nodes, element);
+    const node = findCibNodeForStateElement(nodes, element);
     if (node === null || done.has(node)) continue;
     // The history of an offline node matters only for fencing and shutdown locks.
     if (!node.online && !options.fencingEnabled && options.shutdownLock === null) continue;
@@ -53,7 +53,7 @@ export function readResourceStatesFromHistory(
 }
 
 function readFact(
-  interpreter: OperationHistoryContext,
+  interpreter: ClusterFactsForOperationReplay,
   record: LrmResource,
   node: CibNode,
   primitives: ReadonlyMap<string, CibPrimitive>,
@@ -67,7 +67,7 @@ function readFact(
   const primitive = known ??
     readOrphanPrimitive(interpreter.reading, options.nodeHealth, record.element);
   const wasManaged = managed.get(record.id) ?? isManaged(primitive, options);
-  const state = new HistoryReplayState(interpreter, record, primitive, node, wasManaged);
+  const state = new OperationHistoryReplayState(interpreter, record, primitive, node, wasManaged);
   const entries = sortHistoryEntries(record.entries.toReversed());
   for (const entry of entries) replayOperationHistoryEntry(state, entry);
   noteUnreachable(state);
@@ -98,7 +98,7 @@ function primitiveOf(
   return clone.unique && Number(number) >= Math.max(1, clone.max ?? nodes) ? null : cloned;
 }
 
-function isManaged(primitive: CibPrimitive, options: ClusterOptions): boolean {
+function isManaged(primitive: CibPrimitive, options: SchedulerClusterProperties): boolean {
   if (primitive.orphan && !options.stopOrphanResources) return false;
   const { meta } = primitive;
   const managed = meta.get("is-managed");
@@ -111,7 +111,9 @@ function isManaged(primitive: CibPrimitive, options: ClusterOptions): boolean {
  * Marks an offline node as unclean if a resource may be active on it, because only fencing proves
  * that it has stopped.
  */
-function noteUnreachable({ role, node, managed, record, interpreter }: HistoryReplayState) {
+function noteUnreachable(
+  { role, node, managed, record, interpreter }: OperationHistoryReplayState,
+) {
   if (roleRank(role) <= roleRank("stopped") || node.online || node.maintenance) return;
   if (managed && interpreter.options.fencingEnabled) {
     markUnclean(node, `${record.id} is thought to be active there`);
@@ -119,7 +121,7 @@ function noteUnreachable({ role, node, managed, record, interpreter }: HistoryRe
 }
 
 function toFact(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entries: readonly OperationHistoryEntry[],
 ): ResourceStateOnNode {
   const { record, role, reaction } = state;
@@ -151,7 +153,7 @@ function toFact(
  * whether the lock has expired.
  */
 function shutdownLockOf(
-  { record, interpreter: { options: { shutdownLock }, reading } }: HistoryReplayState,
+  { record, interpreter: { options: { shutdownLock }, reading } }: OperationHistoryReplayState,
 ): Pick<ResourceStateOnNode, "shutdownLock"> {
   const since = readCibInteger(record.element.attributes["shutdown-lock"]) ?? 0;
   if (shutdownLock === null || since === 0) return {};
@@ -161,7 +163,7 @@ function shutdownLockOf(
 
 /** Returns the recurring operations recorded since the last start or stop. */
 function recurringOf(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entries: readonly OperationHistoryEntry[],
   { start, stop }: LastStartAndStopIndexes,
 ): readonly RecurringOperationState[] {
@@ -179,7 +181,7 @@ function recurringOf(
 }
 
 function compareWith(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
 ): ParamDigestComparisonResult {
   const { primitive, node, stale, interpreter: { digests } } = state;
@@ -196,7 +198,7 @@ const DEFINING: ReadonlySet<string> = new Set(["monitor", "start", "promote", "m
  * takes precedence over a reload.
  */
 function definitionOf(
-  { primitive, node, interpreter: { digests } }: HistoryReplayState,
+  { primitive, node, interpreter: { digests } }: OperationHistoryReplayState,
   entries: readonly OperationHistoryEntry[],
   { start, stop }: LastStartAndStopIndexes,
 ): ResourceStateOnNode["definition"] {

@@ -5,22 +5,22 @@
 import { INFINITY } from "../../../model/mod.ts";
 import type {
   OperationHistories,
-  OperationHistoryUpdate,
   ResourceStateOnNode,
+  SimulatedHistoryEntry,
 } from "../../../engine/scheduler/mod.ts";
 import type { XmlElement } from "../element.ts";
 import type { CibNode } from "../node.ts";
 import type { CibPrimitive } from "../primitive.ts";
 import { OPERATION_EXECUTION_STATUS, type OperationHistoryEntry } from "./entry.ts";
 import { readResourceStatesFromHistory } from "./facts.ts";
-import type { OperationHistoryContext } from "./state.ts";
+import type { ClusterFactsForOperationReplay } from "./state.ts";
 
 /**
  * The parts of a CIB that are needed to interpret its operation histories. The node states come
  * only from the `node_state` elements. Interpreting a failed operation may later mark a node as
  * unclean.
  */
-export interface CibOperationHistoryInput extends OperationHistoryContext {
+export interface CibOperationHistoryInput extends ClusterFactsForOperationReplay {
   readonly states: readonly XmlElement[];
   readonly primitives: ReadonlyMap<string, CibPrimitive>;
 }
@@ -41,7 +41,7 @@ export class CibOperationHistories implements OperationHistories {
     return readResourceStatesFromHistory({ ...source, nodes }, source.states, source.primitives);
   }
 
-  after(steps: readonly OperationHistoryUpdate[]): CibOperationHistories {
+  after(steps: readonly SimulatedHistoryEntry[]): CibOperationHistories {
     if (steps.length === 0) return this;
     const { source } = this;
     const fenced = new Set<string>();
@@ -74,7 +74,7 @@ const switchedOff = (node: CibNode): CibNode => ({
 
 /** Creates the history entry of a simulated action that succeeded after all recorded operations. */
 function entryOf(
-  { names, task, interval, expects, migration }: OperationHistoryUpdate & { kind: "done" },
+  { names, task, interval, expects, migration }: SimulatedHistoryEntry & { kind: "done" },
   known: readonly OperationHistoryEntry[],
 ): OperationHistoryEntry {
   const callId = known.reduce((highest, one) => Math.max(highest, one.callId), 0) + 1;

@@ -9,21 +9,21 @@ import {
   OPERATION_EXECUTION_STATUS,
   type OperationHistoryEntry,
 } from "./entry.ts";
-import { checkFailureExpiry, hasBlockingFailure } from "./expiry.ts";
+import { decideResourceFailureExpiry, hasBlockingFailure } from "./expiry.ts";
 import {
   applyFailedMigrateFrom,
   replayFailedMigrateTo,
   replaySuccessfulMigrateTo,
 } from "./migration.ts";
-import { type OperationOutcome, remapOperationOutcome } from "./outcome.ts";
+import { type OperationExecutionAndExitStatus, remapOperationOutcome } from "./outcome.ts";
 import { isMoreSevereOnFailPolicy, onFailPolicyForFailedOperation } from "./reaction.ts";
-import type { HistoryReplayState } from "./state.ts";
+import type { OperationHistoryReplayState } from "./state.ts";
 
 /** Actions whose results do not show whether the resource is running. */
 const IGNORED_ACTIONS: ReadonlySet<string> = new Set(["notify", "meta-data"]);
 
 export function replayOperationHistoryEntry(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
 ): void {
   if (entry.task === "" || IGNORED_ACTIONS.has(entry.task)) return;
@@ -69,9 +69,9 @@ const ranOnNode = ({ onNode }: OperationHistoryEntry, { name }: CibNode): boolea
   onNode === name.toLowerCase();
 
 function applyFailure(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
-  outcome: OperationOutcome,
+  outcome: OperationExecutionAndExitStatus,
 ): void {
   if (onFailPolicyForFailedOperation(state, entry) === "ignore") {
     succeed(state, entry, entry.expected);
@@ -85,12 +85,12 @@ function applyFailure(
   if (outcome.execution === OPERATION_EXECUTION_STATUS.fatalError) state.ban(null, "fatal-error");
 }
 
-function isExpired(state: HistoryReplayState, entry: OperationHistoryEntry): boolean {
+function isExpired(state: OperationHistoryReplayState, entry: OperationHistoryEntry): boolean {
   const { primitive, node, record, interpreter: { reading, failcounts, digests } } = state;
   const unique = primitive.clone === null || primitive.clone.unique;
   const name = unique ? record.id : stripInstanceSuffix(record.id);
   const failures = failcounts.of(name, node);
-  const { expired, clear } = checkFailureExpiry({
+  const { expired, clear } = decideResourceFailureExpiry({
     entry,
     failures,
     now: reading.now,
@@ -104,7 +104,7 @@ function isExpired(state: HistoryReplayState, entry: OperationHistoryEntry): boo
 }
 
 function timeoutOf(
-  { primitive, record }: HistoryReplayState,
+  { primitive, record }: OperationHistoryReplayState,
   failed: boolean,
   entry: OperationHistoryEntry,
 ): Millis {
@@ -118,9 +118,9 @@ function timeoutOf(
  * caller must ignore the entry, which happens only for failed operations.
  */
 function dropExpired(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
-  outcome: OperationOutcome,
+  outcome: OperationExecutionAndExitStatus,
 ): boolean {
   if (isMaskedProbeFailure(entry) && entry.exit !== entry.expected) {
     if (roleRank(state.role) <= roleRank("stopped")) state.role = "unknown";
@@ -136,7 +136,7 @@ function dropExpired(
   return true;
 }
 
-function applyPending(state: HistoryReplayState, entry: OperationHistoryEntry): void {
+function applyPending(state: OperationHistoryReplayState, entry: OperationHistoryEntry): void {
   const { task } = entry;
   if (task === "start") {
     state.startPending = true;
@@ -151,7 +151,11 @@ function applyPending(state: HistoryReplayState, entry: OperationHistoryEntry): 
 }
 
 /** Applies an operation that succeeded or is treated as successful. */
-function succeed(state: HistoryReplayState, entry: OperationHistoryEntry, exit: number): void {
+function succeed(
+  state: OperationHistoryReplayState,
+  entry: OperationHistoryEntry,
+  exit: number,
+): void {
   if (applySuccess(state, entry, exit)) cancelRecovery(state);
 }
 
@@ -160,7 +164,7 @@ function succeed(state: HistoryReplayState, entry: OperationHistoryEntry, exit: 
  * clears earlier failures.
  */
 function applySuccess(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
   exit: number,
 ): boolean {
@@ -199,16 +203,16 @@ function applySuccess(
  * Cancels the recovery from an earlier failure, because a later operation succeeded. A recovery by
  * stop, fence, ban or standby is not cancelled.
  */
-function cancelRecovery(state: HistoryReplayState): void {
+function cancelRecovery(state: OperationHistoryReplayState): void {
   if (["stop", "fence", "ban", "standby"].includes(state.reaction)) return;
   state.reaction = "ignore";
   state.clearNextRole();
 }
 
 function fail(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
-  { exit }: OperationOutcome,
+  { exit }: OperationExecutionAndExitStatus,
 ): void {
   const { task } = entry;
   const reaction = onFailPolicyForFailedOperation(state, entry);
@@ -242,7 +246,7 @@ function fail(
  * promoted. In all other cases it loses that role, so that later plans do not repeat the demote.
  */
 function failDemotion(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   exit: number,
   reaction: SchedulerOnFailPolicy,
 ): void {

@@ -9,7 +9,7 @@ import {
   OPERATION_EXECUTION_STATUS,
   type OperationHistoryEntry,
 } from "./entry.ts";
-import type { HistoryReplayState } from "./state.ts";
+import type { OperationHistoryReplayState } from "./state.ts";
 
 interface MigrationNodes {
   readonly source: string;
@@ -21,7 +21,7 @@ interface MigrationNodes {
  * as a whole may still be unfinished or may have failed.
  */
 export function replaySuccessfulMigrateTo(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
 ): void {
   const { records } = state.interpreter;
@@ -60,7 +60,7 @@ export function replaySuccessfulMigrateTo(
 
 /** Applies a failed migrate_to, after which the resource may be active on both nodes. */
 export function replayFailedMigrateTo(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
 ): void {
   const ends = migrationNodesOf(entry, state.node, null);
@@ -79,7 +79,7 @@ export function replayFailedMigrateTo(
  * still be active on the source node.
  */
 export function applyFailedMigrateFrom(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
 ): void {
   const ends = migrationNodesOf(entry, null, state.node);
@@ -96,7 +96,7 @@ export function applyFailedMigrateFrom(
  * migration.
  */
 const mayBeAt = (
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   end: string,
   ends: MigrationNodes,
   departure: OperationHistoryEntry | null,
@@ -105,13 +105,13 @@ const mayBeAt = (
   !state.interpreter.records.isUnknown(nameOf(state), end) &&
   !hasNewerState(state, end, ends, departure, arrival);
 
-function noteAlsoOn(state: HistoryReplayState, end: string): void {
+function noteAlsoOn(state: OperationHistoryReplayState, end: string): void {
   const node = onlineNode(state, end);
   if (node !== null) state.noteMigration({ alsoOn: node.name });
 }
 
 function findSuccessful(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   task: "migrate_to" | "migrate_from",
   node: string,
   other: string,
@@ -125,7 +125,7 @@ function findSuccessful(
  * clone instance, it returns an ID that matches nothing. This imitates Pacemaker, which searches
  * with an instance number that the history may not contain.
  */
-const nameOf = ({ record, primitive }: HistoryReplayState): string =>
+const nameOf = ({ record, primitive }: OperationHistoryReplayState): string =>
   primitive.clone === null || primitive.clone.unique ? record.id : UNMATCHED_ID;
 
 const UNMATCHED_ID = "";
@@ -153,14 +153,14 @@ function migrationNodesOf(
 const isNamed = (node: CibNode, name: string): boolean =>
   node.name.toLowerCase() === name.toLowerCase();
 
-const onlineNode = ({ interpreter }: HistoryReplayState, name: string): CibNode | null =>
+const onlineNode = ({ interpreter }: OperationHistoryReplayState, name: string): CibNode | null =>
   interpreter.nodes.find((node) => node.online && isNamed(node, name)) ?? null;
 
 /**
  * True if the operation history on `node` records a state of the resource from after the migration.
  */
 function hasNewerState(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   node: string,
   { source, target }: MigrationNodes,
   departure: OperationHistoryEntry | null,

@@ -6,9 +6,9 @@ import {
   OPERATION_EXECUTION_STATUS,
   type OperationHistoryEntry,
 } from "./entry.ts";
-import type { HistoryReplayState } from "./state.ts";
+import type { OperationHistoryReplayState } from "./state.ts";
 
-export interface OperationOutcome {
+export interface OperationExecutionAndExitStatus {
   readonly execution: number;
   readonly exit: number;
 }
@@ -19,9 +19,9 @@ export interface OperationOutcome {
  * or must be blocked.
  */
 export function remapOperationOutcome(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
-): OperationOutcome {
+): OperationExecutionAndExitStatus {
   let execution = entry.execution ?? OPERATION_EXECUTION_STATUS.error;
   let exit = entry.task === "monitor" ? healthy(entry.exit) : entry.exit;
   if (isMaskedProbeFailure(entry)) {
@@ -54,7 +54,7 @@ const healthy = (exit: number): number =>
     : exit;
 
 function refine(
-  state: HistoryReplayState,
+  state: OperationHistoryReplayState,
   entry: OperationHistoryEntry,
   exit: number,
   execution: number,
@@ -101,6 +101,9 @@ function refine(
  * Blocks the resource if a stop failed and the node cannot be fenced, because only fencing recovers
  * from a failed stop.
  */
-function blockIfUnrecoverable(state: HistoryReplayState, { task }: OperationHistoryEntry): void {
+function blockIfUnrecoverable(
+  state: OperationHistoryReplayState,
+  { task }: OperationHistoryEntry,
+): void {
   if (task === "stop" && !state.interpreter.canFence(state.node)) state.block();
 }

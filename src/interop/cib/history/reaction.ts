@@ -8,7 +8,7 @@ import { type CibOperation, effectiveOperationSettings, parseOnFailKeyword } fro
 import type { CibReadContext } from "../reading.ts";
 import type { CibPrimitive } from "../primitive.ts";
 import type { OperationHistoryEntry } from "./entry.ts";
-import type { HistoryReplayState } from "./state.ts";
+import type { OperationHistoryReplayState } from "./state.ts";
 import { readCibRole } from "../value.ts";
 
 const SEVERITY: readonly SchedulerOnFailPolicy[] = [
@@ -29,7 +29,8 @@ export const isMoreSevereOnFailPolicy = (
 ): boolean => SEVERITY.indexOf(one) > SEVERITY.indexOf(other);
 
 export function onFailPolicyForFailedOperation(
-  { interpreter: { reading, options: { fencingEnabled } }, primitive, record }: HistoryReplayState,
+  { interpreter: { reading, options: { fencingEnabled } }, primitive, record }:
+    OperationHistoryReplayState,
   entry: OperationHistoryEntry,
 ): SchedulerOnFailPolicy {
   const { task } = entry;

@@ -3,7 +3,7 @@
  * histories of two nodes.
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import type { AgentName } from "../../../engine/scheduler/mod.ts";
+import type { AgentClassProviderType } from "../../../engine/scheduler/mod.ts";
 import { childElementsNamed, elementAtPath, type XmlElement } from "../element.ts";
 import {
   compareHistoryEntries,
@@ -98,7 +98,7 @@ export class OperationHistoryIndex {
   add(
     node: string,
     names: readonly string[],
-    agent: AgentName,
+    agent: AgentClassProviderType,
     make: (known: readonly OperationHistoryEntry[]) => OperationHistoryEntry,
   ): void {
     const records = getOrInsertComputed(this.#byNode, node, () => new NodeRecords());
@@ -172,7 +172,10 @@ const ACTIONS: ReadonlySet<string> = new Set(["start", "stop", "migrate_to", "mi
 
 const nameOf = ({ attributes }: XmlElement): string => attributes["uname"] ?? "";
 
-function newRecord(id: string, { class: standard, provider, type }: AgentName): LrmResource {
+function newRecord(
+  id: string,
+  { class: standard, provider, type }: AgentClassProviderType,
+): LrmResource {
   const attributes = { id, type, class: standard, ...(provider === null ? {} : { provider }) };
   return { id, element: { name: "lrm_resource", attributes, children: [] }, entries: [] };
 }

@@ -1,10 +1,10 @@
 /** The state that accumulates while the history of one resource on one node is replayed. */
-import type { Role } from "../../../model/mod.ts";
+import type { ResourceRole } from "../../../model/mod.ts";
 import {
-  type AgentErrorBan,
-  type ClusterOptions,
+  type BanCausedByAgentError,
   type LiveMigrationState,
   roleRank,
+  type SchedulerClusterProperties,
   type SchedulerOnFailPolicy,
 } from "../../../engine/scheduler/mod.ts";
 import type { CibNode } from "../node.ts";
@@ -16,9 +16,9 @@ import type { FailcountTotals } from "./failcount.ts";
 import type { LrmResource, OperationHistoryIndex } from "./records.ts";
 
 /** The cluster-wide data needed to interpret an operation history. */
-export interface OperationHistoryContext {
+export interface ClusterFactsForOperationReplay {
   readonly reading: CibReadContext;
-  readonly options: ClusterOptions;
+  readonly options: SchedulerClusterProperties;
   readonly nodes: readonly CibNode[];
   readonly records: OperationHistoryIndex;
   readonly failcounts: FailcountTotals;
@@ -27,26 +27,26 @@ export interface OperationHistoryContext {
   readonly canFence: (node: CibNode) => boolean;
 }
 
-export class HistoryReplayState {
-  role: Role = "unknown";
+export class OperationHistoryReplayState {
+  role: ResourceRole = "unknown";
   reaction: SchedulerOnFailPolicy = "ignore";
   lastFailure: OperationHistoryEntry | null = null;
   failureIgnored = false;
   /** The reason why a probe could not check the resource, or null. */
   probeFailure: string | null = null;
   blocked = false;
-  nextRole: Role | null = null;
+  nextRole: ResourceRole | null = null;
   nextRoleCleared = false;
   pending: string | null = null;
   startPending = false;
   clearFailures: string | null = null;
-  readonly bans: AgentErrorBan[] = [];
+  readonly bans: BanCausedByAgentError[] = [];
   migrating: LiveMigrationState | null = null;
   /** Recurring operations whose failures have expired, and which must be rescheduled. */
   readonly stale: OperationHistoryEntry[] = [];
 
   constructor(
-    readonly interpreter: OperationHistoryContext,
+    readonly interpreter: ClusterFactsForOperationReplay,
     readonly record: LrmResource,
     readonly primitive: CibPrimitive,
     readonly node: CibNode,
@@ -70,7 +70,7 @@ export class HistoryReplayState {
   /**
    * Sets the role that the resource will have after recovery, unless a higher role is already set.
    */
-  raiseNextRole(role: Role): void {
+  raiseNextRole(role: ResourceRole): void {
     if (this.nextRole === null || roleRank(this.nextRole) < roleRank(role)) this.nextRole = role;
   }
 

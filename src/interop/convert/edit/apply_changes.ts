@@ -26,14 +26,14 @@ import {
   uncloneResource,
 } from "./containers.ts";
 import { removeFenceDeviceBan } from "./device_bans.ts";
-import { asTomlStringList, EditedConfigFile } from "./edited_file.ts";
+import { asTomlStringList, ClusterTomlEditBuffer } from "./edited_file.ts";
 import { importFenceDeviceFromCib, updateFenceDevice } from "./fence_devices.ts";
 import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
 import {
   addPlaceholderFenceDevices,
   removeLeftoverPlaceholderFenceDevices,
 } from "./manual_fencing.ts";
-import { addOrReplaceResourceOperation, removeOperations } from "./operations.ts";
+import { addOrReplaceResourceOperation, removeMatchingResourceOperations } from "./operations.ts";
 import { primitiveToTomlKeys, updateParamsOrUtilization } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import {
@@ -42,7 +42,7 @@ import {
   updateResourceOrOpDefaults,
 } from "./settings.ts";
 
-export interface AppliedCibChanges {
+export interface ConfigTextAfterCibChanges {
   readonly text: string;
   readonly notes: readonly string[];
 }
@@ -55,8 +55,8 @@ export function applyCibChanges(
   text: string,
   changes: readonly CibChange[],
   isLive = false,
-): Result<AppliedCibChanges, string> {
-  const file = new EditedConfigFile(text);
+): Result<ConfigTextAfterCibChanges, string> {
+  const file = new ClusterTomlEditBuffer(text);
   try {
     for (const change of changes) applyChange(file, change);
     const addsDevice = changes.some((one) => one.kind === "add" && isStonithPrimitive(one.element));
@@ -78,7 +78,7 @@ export const cibChangesToConfigEdit =
     return applied.ok ? ok(applied.value.text) : applied;
   };
 
-function applyChange(file: EditedConfigFile, change: CibChange): void {
+function applyChange(file: ClusterTomlEditBuffer, change: CibChange): void {
   const kind = "id" in change ? file.find(change.id)?.kind : undefined;
   switch (change.kind) {
     case "add":
@@ -100,7 +100,7 @@ function applyChange(file: EditedConfigFile, change: CibChange): void {
         ? updateFenceDevice(file, change.id, new Map(), [change.op])
         : addOrReplaceResourceOperation(file, change.id, change.op, change.kind === "op-set");
     case "op-remove":
-      return removeOperations(file, change.id, change.op);
+      return removeMatchingResourceOperations(file, change.id, change.op);
     case "group-add":
       file.apply(addResourcesToGroup(change.id, change.members, change));
       return adaptToEnclosingClone(file, change.id);
@@ -122,7 +122,7 @@ function applyChange(file: EditedConfigFile, change: CibChange): void {
   }
 }
 
-function remove(file: EditedConfigFile, id: string): void {
+function remove(file: ClusterTomlEditBuffer, id: string): void {
   const kind = file.find(id)?.kind;
   if (kind === undefined && removeFenceDeviceBan(file, id)) return;
   file.apply(removeConfigObject(id));
@@ -134,7 +134,7 @@ function remove(file: EditedConfigFile, id: string): void {
  * Deletes clones first, then groups, then resources, so that no deletion implicitly removes another
  * listed object.
  */
-function removeOnly(file: EditedConfigFile, ids: readonly string[]): void {
+function removeOnly(file: ClusterTomlEditBuffer, ids: readonly string[]): void {
   const depth = (id: string): number =>
     ["clone", "group", "resource"].indexOf(file.find(id)?.kind ?? "");
   for (const id of ids.toSorted((one, other) => depth(one) - depth(other))) {
@@ -158,7 +158,7 @@ const KINDS = {
   rsc_order: "order",
 } as const;
 
-function add(file: EditedConfigFile, element: XmlElement, replace: boolean): void {
+function add(file: ClusterTomlEditBuffer, element: XmlElement, replace: boolean): void {
   if (element.name === "fencing-level") return addFencingLevel(file, element);
   const { id, description } = element.attributes;
   const kind = isStonithPrimitive(element) ? "fence" : getOwnProperty(KINDS, element.name);
@@ -197,7 +197,7 @@ const nativeKeys = (table: TomlTable): TomlTable =>
  * referenced ones.
  */
 function addMembers(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   parent: XmlElement,
   replace: boolean,
 ): readonly string[] {

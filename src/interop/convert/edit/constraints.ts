@@ -9,14 +9,14 @@ import type { TomlTable } from "../../../config/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
 import { CibIdToNameMap } from "../pacemaker/names.ts";
-import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
+import { asTomlStringList, asTomlTables, type ClusterTomlEditBuffer } from "./edited_file.ts";
 import { banFenceDeviceFromNode } from "./device_bans.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { warnOfDisabledFailback } from "./settings.ts";
 import { convertCibFragment } from "./translate.ts";
 
 export function putConstraintInConfig(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   kind: "location" | "colocation" | "order",
   element: XmlElement,
 ): void {
@@ -33,7 +33,7 @@ export function putConstraintInConfig(
   }
 }
 
-function convertOne(file: EditedConfigFile, element: XmlElement): TomlTable {
+function convertOne(file: ClusterTomlEditBuffer, element: XmlElement): TomlTable {
   const names = namesOf(file, element);
   return convertCibFragment(file, "constraints", element, (configuration, copy) => {
     const none = new Set<string>();
@@ -47,7 +47,7 @@ function convertOne(file: EditedConfigFile, element: XmlElement): TomlTable {
  * top-level resources can match.
  */
 function expandPattern(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   pattern: string,
   element: XmlElement,
 ): readonly XmlElement[] {
@@ -86,7 +86,7 @@ const REFERENCES = [
  * Looks up the resources that a constraint refers to. A reference to a cloned resource resolves to
  * its clone.
  */
-function namesOf(file: EditedConfigFile, element: XmlElement): CibIdToNameMap {
+function namesOf(file: ClusterTomlEditBuffer, element: XmlElement): CibIdToNameMap {
   const names = new CibIdToNameMap();
   const parts = [element, ...descendantsOf(element)];
   const add = (id: string | undefined, qualifiers: readonly (string | undefined)[]): void => {

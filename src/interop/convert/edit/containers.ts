@@ -7,14 +7,14 @@ import {
   replaceResourcesInConstraints as redirect,
   type TomlTable,
 } from "../../../config/mod.ts";
-import { asTomlStringList, asTomlTables, type EditedConfigFile } from "./edited_file.ts";
-import { makeVirtualIpCloneable } from "./primitives.ts";
+import { asTomlStringList, asTomlTables, type ClusterTomlEditBuffer } from "./edited_file.ts";
+import { convertHbVipToIpaddr2 } from "./primitives.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { metaAttributesToTomlKeys } from "./settings.ts";
 
 /** Returns the TOML keys of a group or clone. `members` must already exist in the file. */
 export function groupOrCloneToTomlKeys(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   element: XmlElement,
   members: readonly string[],
 ): TomlTable {
@@ -34,7 +34,7 @@ export function groupOrCloneToTomlKeys(
   };
 }
 
-function primitivesOf(file: EditedConfigFile, id: string): readonly string[] {
+function primitivesOf(file: ClusterTomlEditBuffer, id: string): readonly string[] {
   const { kind, table } = file.resourceLike(id);
   return kind === "group" ? asTomlStringList(table["members"]) : [id];
 }
@@ -44,24 +44,28 @@ function primitivesOf(file: EditedConfigFile, id: string): readonly string[] {
  * constraints and preferred nodes move to the clone, as hb requires. Any hb:vip resource in it
  * becomes IPaddr2.
  */
-export function adaptToEnclosingClone(file: EditedConfigFile, id: string): void {
+export function adaptToEnclosingClone(file: ClusterTomlEditBuffer, id: string): void {
   const clone = file.cloneAround(id);
   if (clone === undefined) return;
   for (const name of primitivesOf(file, String(clone.table["of"]))) {
-    makeVirtualIpCloneable(file, name);
+    convertHbVipToIpaddr2(file, name);
   }
   applyRedirection(file, moveConstraintsToClone(clone.name), clone.name);
 }
 
 export function redirectConstraints(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   names: readonly string[],
   target: string,
 ): void {
   applyRedirection(file, redirect(names, target), target);
 }
 
-function applyRedirection(file: EditedConfigFile, edit: ConfigTextTransform, target: string): void {
+function applyRedirection(
+  file: ClusterTomlEditBuffer,
+  edit: ConfigTextTransform,
+  target: string,
+): void {
   const constraints = () => file.entries("location", "colocation", "order");
   const before = constraints();
   file.apply(edit);
@@ -71,7 +75,7 @@ function applyRedirection(file: EditedConfigFile, edit: ConfigTextTransform, tar
   });
 }
 
-export function uncloneResource(file: EditedConfigFile, id: string): void {
+export function uncloneResource(file: ClusterTomlEditBuffer, id: string): void {
   const clone = file.cloneAround(id) ?? file.resourceLike(id);
   if (clone.kind !== "clone") throw new CibChangeError(`${id} is not cloned`);
   const countOperations = (name: string) =>

@@ -3,14 +3,19 @@
  * device's `from` key, which lists the nodes that may use it.
  */
 import { fenceDeviceBanId } from "../../../model/mod.ts";
-import { asTomlStringList, type EditedConfigFile, isTomlTable, omitKeys } from "./edited_file.ts";
+import {
+  asTomlStringList,
+  type ClusterTomlEditBuffer,
+  isTomlTable,
+  omitKeys,
+} from "./edited_file.ts";
 import { readFenceDevice, writeFenceDeviceTables } from "./fence_devices.ts";
 
-const usersOf = (file: EditedConfigFile, id: string): readonly string[] =>
+const usersOf = (file: ClusterTomlEditBuffer, id: string): readonly string[] =>
   asTomlStringList(readFenceDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
 
 export function banFenceDeviceFromNode(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   id: string,
   node: string,
   constraint: string,
@@ -43,7 +48,7 @@ export function banFenceDeviceFromNode(
 }
 
 /** Removes the ban of a fence device by its constraint id. Returns false if no ban has that id. */
-export function removeFenceDeviceBan(file: EditedConfigFile, constraint: string): boolean {
+export function removeFenceDeviceBan(file: ClusterTomlEditBuffer, constraint: string): boolean {
   const nodes = file.nodes.map(({ name }) => name);
   for (const id of file.ids("fence")) {
     const users = usersOf(file, id);

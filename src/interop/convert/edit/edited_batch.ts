@@ -4,20 +4,20 @@
  */
 import {
   firstChildElementNamed,
-  parseXml,
-  type PcsBatchFileBaseline,
+  parseCibXml,
+  type PcsBatchFileAsFirstWritten,
   pcsBatchTextDigest,
   type PcsXmlBatchFile,
   type XmlElement,
 } from "../../cib/mod.ts";
 import { listConfigObjects } from "../../../config/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { type AppliedCibChanges, applyCibChanges } from "./apply_changes.ts";
+import { applyCibChanges, type ConfigTextAfterCibChanges } from "./apply_changes.ts";
 import { diffCibConfigurations, serializeXmlForComparison } from "./cib_difference.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 function configurationIn(xml: string): Result<XmlElement, string> {
-  const root = parseXml(xml);
+  const root = parseCibXml(xml);
   return root.ok ? ok(firstChildElementNamed(root.value, "configuration") ?? root.value) : root;
 }
 
@@ -37,8 +37,8 @@ export function cibConfigurationDigest(xml: string): string | null {
  * whose batch files had no XML.
  */
 export function applyPcsBatchFileEdits(
-  batch: PcsXmlBatchFile<PcsBatchFileBaseline>,
-): Result<AppliedCibChanges, string> {
+  batch: PcsXmlBatchFile<PcsBatchFileAsFirstWritten>,
+): Result<ConfigTextAfterCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;
   const applied = isXmlEdited && pcsBatchTextDigest(source) === stamp.source
@@ -55,7 +55,7 @@ function applyXmlEdits(
   text: string,
   written: string,
   edited: string,
-): Result<AppliedCibChanges, string> {
+): Result<ConfigTextAfterCibChanges, string> {
   const [before, after] = [configurationIn(written), configurationIn(edited)];
   if (!before.ok) return before;
   if (!after.ok) return after;

@@ -34,7 +34,7 @@ export const asTomlStringList = (value: Value): readonly string[] =>
 export const omitKeys = (table: TomlTable, keys: readonly string[]): TomlTable =>
   Object.fromEntries(Object.entries(table).filter(([key]) => !keys.includes(key)));
 
-export function parseTomlRoot(text: string): TomlTable {
+export function parseTomlRootTable(text: string): TomlTable {
   const root = readTomlValue(text, []);
   if (!isTomlTable(root)) throw new CibChangeError("the configuration is not valid TOML");
   return root;
@@ -46,7 +46,7 @@ export function parseTomlRoot(text: string): TomlTable {
  */
 const idOf = ({ name }: ConfigObjectEntry): string => name.replace(/\.part\d+$/, "");
 
-export class EditedConfigFile {
+export class ClusterTomlEditBuffer {
   readonly notes: Set<string> = new Set();
   #text: string;
   #entries: readonly ConfigObjectEntry[] | undefined;
@@ -61,7 +61,7 @@ export class EditedConfigFile {
   }
 
   get root(): TomlTable {
-    return this.#root ??= parseTomlRoot(this.#text);
+    return this.#root ??= parseTomlRootTable(this.#text);
   }
 
   /**

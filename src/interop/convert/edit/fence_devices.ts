@@ -7,9 +7,9 @@ import type { TomlTable } from "../../../config/mod.ts";
 import { findNodeMatchingPlugName } from "../../../model/mod.ts";
 import {
   convertFenceDevices,
+  fenceHostListParamNames,
   fencePlugParamNames,
-  fixedPlugInFenceParams,
-  hostListParamNames,
+  fixedPlugOfFenceDevice,
   nodesInHostList,
   tomlKeyForPacemakerFenceParam,
 } from "../pacemaker/fences.ts";
@@ -18,7 +18,7 @@ import {
   asTomlStringList,
   asTomlTable,
   asTomlTables,
-  type EditedConfigFile,
+  type ClusterTomlEditBuffer,
   isTomlTable,
   omitKeys,
 } from "./edited_file.ts";
@@ -41,7 +41,7 @@ export interface EditableFenceDevice {
 }
 
 function deviceOf(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   id: string,
   tables: readonly TomlTable[],
 ): EditableFenceDevice {
@@ -66,16 +66,19 @@ function deviceOf(
   };
 }
 
-export function readFenceDevice(file: EditedConfigFile, id: string): EditableFenceDevice {
+export function readFenceDevice(file: ClusterTomlEditBuffer, id: string): EditableFenceDevice {
   const parts = file.parts("fence", id);
   if (parts.length === 0) throw new CibChangeError(`there is no fence device ${id}`);
   return deviceOf(file, id, parts.map(({ table }) => table));
 }
 
-export const readFenceDevices = (file: EditedConfigFile): readonly EditableFenceDevice[] =>
+export const readFenceDevices = (file: ClusterTomlEditBuffer): readonly EditableFenceDevice[] =>
   file.ids("fence").map((id) => readFenceDevice(file, id));
 
-export function writeFenceDeviceTables(file: EditedConfigFile, device: EditableFenceDevice): void {
+export function writeFenceDeviceTables(
+  file: ClusterTomlEditBuffer,
+  device: EditableFenceDevice,
+): void {
   const { id, keys, plugs, levels, fencesAll } = device;
   const byLevel = Map.groupBy(plugs, ([node]) => levels.get(node) ?? 1);
   const tables = [...byLevel].map(([level, targets]): TomlTable => {
@@ -99,7 +102,7 @@ export function writeFenceDeviceTables(file: EditedConfigFile, device: EditableF
  * devices on a level must succeed, whereas Pacemaker without a topology needs only one device. The
  * device therefore goes on a new level after the node's other devices. Existing levels are kept.
  */
-function writeWithLevels(file: EditedConfigFile, device: EditableFenceDevice): void {
+function writeWithLevels(file: ClusterTomlEditBuffer, device: EditableFenceDevice): void {
   const current = readFenceDevices(file).find(({ id }) => id === device.id)?.levels;
   const targets = [...device.plugs.keys()];
   const added = targets.filter((node) => !current?.has(node));
@@ -112,11 +115,11 @@ function writeWithLevels(file: EditedConfigFile, device: EditableFenceDevice): v
   writeFenceDeviceTables(file, { ...device, levels });
 }
 
-function convertDevice(file: EditedConfigFile, element: XmlElement): EditableFenceDevice {
+function convertDevice(file: ClusterTomlEditBuffer, element: XmlElement): EditableFenceDevice {
   const pairs = childElementsNamed(element, "instance_attributes").flatMap(({ children }) =>
     children
   );
-  const lists = hostListParamNames(element.attributes["type"] ?? "");
+  const lists = fenceHostListParamNames(element.attributes["type"] ?? "");
   // Validate node names first: the converter skips unknown nodes, and a device without any known
   // node would target every node.
   for (const { attributes: { name = "", value = "" } } of pairs) {
@@ -141,7 +144,7 @@ function convertDevice(file: EditedConfigFile, element: XmlElement): EditableFen
   return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }
 
-export function importFenceDeviceFromCib(file: EditedConfigFile, element: XmlElement): void {
+export function importFenceDeviceFromCib(file: ClusterTomlEditBuffer, element: XmlElement): void {
   const device = convertDevice(file, element);
   const kept = Object.entries(file.find(device.id)?.table ?? {})
     .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
@@ -149,7 +152,7 @@ export function importFenceDeviceFromCib(file: EditedConfigFile, element: XmlEle
 }
 
 export function updateFenceDevice(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   id: string,
   values: NameValuePairUpdates,
   operations: readonly XmlElement[] = [],
@@ -183,7 +186,7 @@ export function updateFenceDevice(
   const keepsPlugs = ![...fencePlugParamNames(agent), "pcmk_host_map"].some((name) =>
     values.has(name)
   );
-  if (keepsPlugs && !hostListParamNames(agent).some((name) => values.has(name))) {
+  if (keepsPlugs && !fenceHostListParamNames(agent).some((name) => values.has(name))) {
     return writeFenceDeviceTables(file, { ...current, keys });
   }
   const plugs = new Map(
@@ -198,16 +201,18 @@ export function updateFenceDevice(
  * new parameters in `values` already name the target nodes.
  */
 function targetParams(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   { keys, plugs, fencesAll }: EditableFenceDevice,
   values: NameValuePairUpdates,
 ): NameValuePairUpdates {
   const agent = String(keys["agent"]);
   const owner = findNodeMatchingPlugName(
-    fixedPlugInFenceParams(agent, values) ?? "",
+    fixedPlugOfFenceDevice(agent, values) ?? "",
     file.nodes.map(({ name }) => name),
   );
-  const isListed = [...hostListParamNames(agent), "pcmk_host_map"].some((name) => values.get(name));
+  const isListed = [...fenceHostListParamNames(agent), "pcmk_host_map"].some((name) =>
+    values.get(name)
+  );
   if (fencesAll || isListed || owner !== null) return new Map();
   const isMapped = [...plugs].some(([node, plug]) => node !== plug);
   const nodes = [...plugs.keys()];

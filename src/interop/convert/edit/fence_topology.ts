@@ -2,12 +2,15 @@
 import type { XmlElement } from "../../cib/mod.ts";
 import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";
-import type { EditedConfigFile } from "./edited_file.ts";
+import type { ClusterTomlEditBuffer } from "./edited_file.ts";
 import { readFenceDevice, readFenceDevices, writeFenceDeviceTables } from "./fence_devices.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 
 /** The devices of a node by level, in ascending order. */
-function topologyOf(file: EditedConfigFile, node: string): ReadonlyMap<number, readonly string[]> {
+function topologyOf(
+  file: ClusterTomlEditBuffer,
+  node: string,
+): ReadonlyMap<number, readonly string[]> {
   const devices = readFenceDevices(file).filter(({ levels }) => levels.has(node));
   return new Map(
     [...Map.groupBy(devices, ({ levels }) => levels.get(node) ?? 1)]
@@ -16,7 +19,7 @@ function topologyOf(file: EditedConfigFile, node: string): ReadonlyMap<number, r
   );
 }
 
-function setLevel(file: EditedConfigFile, id: string, node: string, level: number): void {
+function setLevel(file: ClusterTomlEditBuffer, id: string, node: string, level: number): void {
   const device = readFenceDevice(file, id);
   if (!device.plugs.has(node)) {
     throw new CibChangeError(`${id} cannot fence ${node}; add the node to its pcmk_host_list`);
@@ -24,12 +27,12 @@ function setLevel(file: EditedConfigFile, id: string, node: string, level: numbe
   writeFenceDeviceTables(file, { ...device, levels: new Map(device.levels).set(node, level) });
 }
 
-function noteTopology(file: EditedConfigFile, node: string): void {
+function noteTopology(file: ClusterTomlEditBuffer, node: string): void {
   const levels = [...topologyOf(file, node)].map(([level, ids]) => `${level}: ${ids.join(",")}`);
   file.note(`Fencing levels of ${node}: ${levels.join("; ")}`);
 }
 
-export function addFencingLevel(file: EditedConfigFile, element: XmlElement): void {
+export function addFencingLevel(file: ClusterTomlEditBuffer, element: XmlElement): void {
   const { index = "", target } = element.attributes;
   if (!/^[1-9]$/.test(index)) {
     throw new CibChangeError(`invalid fencing level ${index}: expected 1 to 9`);
@@ -69,7 +72,7 @@ export function addFencingLevel(file: EditedConfigFile, element: XmlElement): vo
  * own level.
  */
 export function removeFencingLevels(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   { index, target, devices }: Extract<CibChange, { kind: "level-remove" }>,
 ): void {
   const nodes = target === undefined ? file.nodes.map(({ name }) => name) : [file.node(target)];

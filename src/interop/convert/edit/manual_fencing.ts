@@ -5,12 +5,12 @@
  * node. So each node without a real device gets a manual one as a placeholder. As in Pacemaker, a
  * failover from such a node waits for an administrator.
  */
-import { addManualFencing, nameOfNeededManualFenceDevice } from "../../../config/mod.ts";
+import { addManualFenceDevice, nameOfNeededManualFenceDevice } from "../../../config/mod.ts";
 import {
   asTomlStringList,
   asTomlTable,
   asTomlTables,
-  type EditedConfigFile,
+  type ClusterTomlEditBuffer,
   isTomlTable,
 } from "./edited_file.ts";
 
@@ -19,7 +19,7 @@ import {
  * manual device for a node that has no real device yet. `addPlaceholderFenceDevices` and `hb node
  * add` create them.
  */
-const placeholdersIn = (file: EditedConfigFile): ReadonlyMap<string, string> =>
+const placeholdersIn = (file: ClusterTomlEditBuffer): ReadonlyMap<string, string> =>
   new Map(
     file.entries("fence").flatMap(({ name, table: { agent, nodes, level } }) => {
       const node = asTomlStringList(nodes).join();
@@ -27,7 +27,7 @@ const placeholdersIn = (file: EditedConfigFile): ReadonlyMap<string, string> =>
     }),
   );
 
-function uncoveredNodes(file: EditedConfigFile): readonly string[] {
+function uncoveredNodes(file: ClusterTomlEditBuffer): readonly string[] {
   const lists = file.entries("fence").map(({ table }) => table["nodes"]);
   if (asTomlTable(file.root["fencing"])["enabled"] === false || lists.includes(undefined)) {
     return [];
@@ -39,11 +39,11 @@ function uncoveredNodes(file: EditedConfigFile): readonly string[] {
     .map(({ name }) => String(name)).filter((name) => !covered.includes(name));
 }
 
-export function addPlaceholderFenceDevices(file: EditedConfigFile): void {
+export function addPlaceholderFenceDevices(file: ClusterTomlEditBuffer): void {
   for (const node of uncoveredNodes(file)) {
     const name = nameOfNeededManualFenceDevice(node, file.text);
     if (name === null) continue;
-    file.apply(addManualFencing(name, node));
+    file.apply(addManualFenceDevice(name, node));
     file.note(
       `${node} has no fence device yet, so a failover from it waits for hb fence confirm. The ` +
         `manual device ${name} stands in until you create one`,
@@ -52,7 +52,7 @@ export function addPlaceholderFenceDevices(file: EditedConfigFile): void {
 }
 
 export function removePlaceholderFenceDevices(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   nodes: readonly string[],
 ): void {
   for (const [node, name] of placeholdersIn(file)) {
@@ -66,7 +66,7 @@ export function removePlaceholderFenceDevices(
  * Removes the manual fence devices that served as placeholders, once the last real fence device has
  * been deleted.
  */
-export function removeLeftoverPlaceholderFenceDevices(file: EditedConfigFile): void {
+export function removeLeftoverPlaceholderFenceDevices(file: ClusterTomlEditBuffer): void {
   const placeholders = placeholdersIn(file);
   if (placeholders.size === file.entries("fence").length && uncoveredNodes(file).length > 0) {
     removePlaceholderFenceDevices(file, [...placeholders.keys()]);

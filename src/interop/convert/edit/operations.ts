@@ -8,7 +8,7 @@ import {
 import { parseDurationMillis, type TomlTable } from "../../../config/mod.ts";
 import { ACTIONS_WITH_CONFIGURABLE_TIMEOUT } from "../../../model/mod.ts";
 import { OperationConverter } from "../pacemaker/operations.ts";
-import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
+import { asTomlTable, asTomlTables, type ClusterTomlEditBuffer, omitKeys } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { convertCibFragment, xmlElement } from "./translate.ts";
 
@@ -49,7 +49,7 @@ function checkNames(op: XmlElement): void {
 
 /** Converts `<op>` elements to the keys `monitor` and `operation`. */
 export function operationsToTomlKeys(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   operations: readonly XmlElement[],
 ): TomlTable {
   operations.forEach(checkNames);
@@ -70,7 +70,10 @@ const replacesDefaultMonitor = ({ interval, depth, role }: TomlTable): boolean =
  * Disables hb's default monitor unless the resource defines a monitor that replaces it. Pacemaker
  * runs only the monitors that a resource defines.
  */
-export function withoutImplicitMonitor(file: EditedConfigFile, resource: TomlTable): TomlTable {
+export function withoutImplicitMonitor(
+  file: ClusterTomlEditBuffer,
+  resource: TomlTable,
+): TomlTable {
   if (operationsIn(resource).some(replacesDefaultMonitor)) return resource;
   if (operationsIn(resource).every(({ interval }) => interval === undefined)) {
     file.note(`${resource["name"]} has no monitor operation, so hb will not detect its failures`);
@@ -109,7 +112,7 @@ function withoutOperation(resource: TomlTable, removed: string): TomlTable {
 }
 
 export function addOrReplaceResourceOperation(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   id: string,
   op: XmlElement,
   replace: boolean,
@@ -133,7 +136,11 @@ export function addOrReplaceResourceOperation(
   file.update(entry, wanted === BASIC_MONITOR ? withoutImplicitMonitor(file, updated) : updated);
 }
 
-export function removeOperations(file: EditedConfigFile, id: string, op: XmlElement): void {
+export function removeMatchingResourceOperations(
+  file: ClusterTomlEditBuffer,
+  id: string,
+  op: XmlElement,
+): void {
   const entry = file.primitive(id);
   const found = operationsIn(entry.table).filter((table) => matches(table, op));
   if (found.length === 0) {

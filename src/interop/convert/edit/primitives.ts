@@ -8,7 +8,7 @@ import {
   writeAgentAndParams,
 } from "../pacemaker/agent.ts";
 import {
-  setUtilization,
+  convertCibUtilizationToToml,
   unsupportedAgentReason,
   usesOcfCheckLevel,
 } from "../pacemaker/resources.ts";
@@ -16,8 +16,8 @@ import type { NameValuePairUpdates } from "./cib_change.ts";
 import {
   asTomlTable,
   asTomlTables,
+  type ClusterTomlEditBuffer,
   type ConfigObjectEntry,
-  type EditedConfigFile,
   omitKeys,
 } from "./edited_file.ts";
 import { operationsToTomlKeys, withoutImplicitMonitor } from "./operations.ts";
@@ -33,7 +33,7 @@ import {
 const VIP = "hb:vip";
 const IPADDR = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
 
-export function primitiveToTomlKeys(file: EditedConfigFile, element: XmlElement): TomlTable {
+export function primitiveToTomlKeys(file: ClusterTomlEditBuffer, element: XmlElement): TomlTable {
   const { id = "", template, description: _, ...agent } = element.attributes;
   if (template !== undefined) {
     throw new CibChangeError(`hb does not support @${template} in commands; use hb config edit`);
@@ -62,7 +62,7 @@ export function primitiveToTomlKeys(file: EditedConfigFile, element: XmlElement)
 }
 
 /** Converts the agent, if the element has one, the parameters and the utilization. */
-function agentKeys(file: EditedConfigFile, element: XmlElement, mayBeVip: boolean): TomlTable {
+function agentKeys(file: ClusterTomlEditBuffer, element: XmlElement, mayBeVip: boolean): TomlTable {
   const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
     const table = configuration.task.draft.table("[[resource]]");
     const params = configuration.pairsIn(copy, "instance_attributes");
@@ -76,13 +76,13 @@ function agentKeys(file: EditedConfigFile, element: XmlElement, mayBeVip: boolea
       if (problem !== null) throw new CibChangeError(problem);
       writeAgentAndParams(configuration, table, copy, params, mayBeVip);
     }
-    setUtilization(configuration, table, copy);
+    convertCibUtilizationToToml(configuration, table, copy);
   });
   return asTomlTables(tables["resource"])[0] ?? {};
 }
 
 export function updateParamsOrUtilization(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   id: string,
   key: "params" | "utilization",
   values: NameValuePairUpdates,
@@ -104,7 +104,7 @@ export function updateParamsOrUtilization(
 }
 
 /** Converts an hb:vip resource to IPaddr2, because hb:vip cannot be cloned. */
-export function makeVirtualIpCloneable(file: EditedConfigFile, id: string): void {
+export function convertHbVipToIpaddr2(file: ClusterTomlEditBuffer, id: string): void {
   const entry = file.primitive(id);
   if (entry.table["agent"] === VIP) updateVip(file, entry, new Map(), false);
 }
@@ -114,7 +114,7 @@ export function makeVirtualIpCloneable(file: EditedConfigFile, id: string): void
  * one of the parameters.
  */
 function updateVip(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   entry: ConfigObjectEntry,
   values: NameValuePairUpdates,
   mayBeVip: boolean,

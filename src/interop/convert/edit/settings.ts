@@ -7,12 +7,12 @@ import {
   convertRscAndOpDefaults,
   isMetaAttribute,
   tomlKeyOfMetaAttribute,
-  writeMetaAttributes,
+  writeMetaAttributesToTomlTable,
 } from "../pacemaker/meta.ts";
 import { convertClusterProperties, tomlPathOfProperty } from "../pacemaker/properties.ts";
 import { dropInapplicableCloneLimits } from "../pacemaker/resources.ts";
 import type { NameValuePairUpdates } from "./cib_change.ts";
-import { asTomlTable, asTomlTables, type EditedConfigFile, omitKeys } from "./edited_file.ts";
+import { asTomlTable, asTomlTables, type ClusterTomlEditBuffer, omitKeys } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import {
   buildNvPairSetElement,
@@ -35,7 +35,7 @@ function checkMetaNames(names: Iterable<string>): void {
  * the resource, group or clone already has and will keep.
  */
 export function metaAttributesToTomlKeys(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   kind: "resource" | "group" | "clone",
   element: XmlElement,
   current: TomlTable = {},
@@ -58,7 +58,7 @@ export function metaAttributesToTomlKeys(
       // command may put the resource in a promotable clone. The complete file is validated at the
       // end.
       const table = configuration.task.draft.table(`[[${kind}]]`);
-      writeMetaAttributes(configuration, table, fitting, { kind, promotable: true });
+      writeMetaAttributesToTomlTable(configuration, table, fitting, { kind, promotable: true });
     },
   );
   const keys = asTomlTables(tables[kind])[0] ?? {};
@@ -67,7 +67,7 @@ export function metaAttributesToTomlKeys(
 }
 
 export function updateMetaAttributes(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   id: string,
   values: NameValuePairUpdates,
 ): void {
@@ -85,7 +85,7 @@ export function updateMetaAttributes(
  * Warns that location preferences will not move a running resource, unless `auto_failback` is
  * enabled. The cause is hb's default stickiness, which is infinite while Pacemaker's is 0.
  */
-export function warnOfDisabledFailback(file: EditedConfigFile): void {
+export function warnOfDisabledFailback(file: ClusterTomlEditBuffer): void {
   if (asTomlTable(file.root["cluster"])["auto_failback"] === true) return;
   file.note(
     "Stickiness is infinite because auto_failback is false, so preferences do not move a running " +
@@ -99,7 +99,7 @@ const OPERATION_DEFAULTS: Readonly<Record<string, string>> = {
 };
 
 export function updateResourceOrOpDefaults(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   section: "rsc_defaults" | "op_defaults",
   values: NameValuePairUpdates,
 ): void {
@@ -122,7 +122,7 @@ export function updateResourceOrOpDefaults(
 }
 
 export function updateClusterProperties(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   values: NameValuePairUpdates,
 ): void {
   for (const name of nvPairNamesToRemove(values)) {
@@ -151,7 +151,7 @@ export function updateClusterProperties(
   }
 }
 
-function merge(file: EditedConfigFile, tables: TomlTable, path: readonly string[] = []): void {
+function merge(file: ClusterTomlEditBuffer, tables: TomlTable, path: readonly string[] = []): void {
   for (const [key, value] of Object.entries(tables)) {
     if (typeof value === "object") merge(file, asTomlTable(value), [...path, key]);
     else file.set([...path, key], value);

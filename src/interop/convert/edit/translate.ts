@@ -8,7 +8,7 @@ import { ConvertedConfigBuilder } from "../draft.ts";
 import { CibConversionTracker, redactParamValue } from "../pacemaker/configuration.ts";
 import { type StatementConversionDiagnostic, StatementConversionTracker } from "../statement.ts";
 import type { NameValuePairUpdates } from "./cib_change.ts";
-import { type EditedConfigFile, parseTomlRoot } from "./edited_file.ts";
+import { type ClusterTomlEditBuffer, parseTomlRootTable } from "./edited_file.ts";
 import { CibChangeError } from "./cib_change_error.ts";
 import { rejectInvalidCibValues } from "./strict_values.ts";
 
@@ -38,7 +38,7 @@ export const nvPairNamesToRemove = (values: NameValuePairUpdates): readonly stri
  * is an error instead.
  */
 export function convertCibFragment(
-  file: EditedConfigFile,
+  file: ClusterTomlEditBuffer,
   section: string,
   element: XmlElement,
   rules: (configuration: CibConversionTracker, element: XmlElement) => void,
@@ -68,7 +68,7 @@ export function convertCibFragment(
   for (const remark of account.remarks) {
     file.note(`${remark.fate === "needless" ? "Ignoring " : ""}${describe(remark)}`);
   }
-  return parseTomlRoot(draft.lines.join("\n"));
+  return parseTomlRootTable(draft.lines.join("\n"));
 }
 
 const describe = ({ statement, text }: StatementConversionDiagnostic): string =>

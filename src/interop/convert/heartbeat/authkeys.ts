@@ -4,7 +4,7 @@
  */
 import { formatClusterKeyLine, parseKeysFile } from "../../../config/mod.ts";
 import type { SourceStatement } from "../statement.ts";
-import { type ConversionTask, findInputFile } from "../task.ts";
+import { type ConfigConversionContext, findConverterInputFile } from "../task.ts";
 
 interface AuthkeysLine {
   /** The first word of the line: `auth` or a key number. */
@@ -24,7 +24,7 @@ interface AuthkeysLine {
  * run Heartbeat. hb uses a new key, so that knowing an old secret does not give control of the
  * cluster.
  */
-export function formatAuthkeysAsComments(task: ConversionTask): string {
+export function formatAuthkeysAsComments(task: ConfigConversionContext): string {
   const { account } = task;
   const lines = readLines(task);
   const keys = lines.filter(({ first }) => first !== "auth");
@@ -54,8 +54,8 @@ const HEADER = `
 # The old secret from authkeys, for nodes that still run Heartbeat. hb does not need it here.
 # If you uncomment it, hb accepts messages from anyone who knows it.`;
 
-function readLines(task: ConversionTask): readonly AuthkeysLine[] {
-  const file = findInputFile(task, "authkeys");
+function readLines(task: ConfigConversionContext): readonly AuthkeysLine[] {
+  const file = findConverterInputFile(task, "authkeys");
   return (file?.text ?? "").replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((content, index) => {
     const [first = "", second = "", secret = ""] = content.trim().split(/\s+/);
     if (first === "" || first.startsWith("#")) return [];

@@ -2,21 +2,25 @@
 import { parsePacemakerBoolean } from "../../../model/mod.ts";
 import { LOG_FACILITIES } from "../../../config/mod.ts";
 import type { ConvertedConfigBuilder } from "../draft.ts";
-import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
+import {
+  type HaCfDirectiveLookup,
+  nodeNamesEqualIgnoringCase,
+  readUnsignedInteger,
+} from "./ha_cf.ts";
 
 /**
  * Writes a [[node]] table for each node in ha.cf. Returns the node names, each spelled as in its
  * first occurrence.
  */
 export function convertNodeDirectives(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   draft: ConvertedConfigBuilder,
 ): readonly string[] {
   const { account } = settings;
   const names: string[] = [];
   for (const { values, statement } of settings.all("node")) {
     for (const name of values) {
-      if (names.some((each) => isSameNodeName(each, name))) {
+      if (names.some((each) => nodeNamesEqualIgnoringCase(each, name))) {
         account.needless(statement, `${name} is already listed`);
         continue;
       }
@@ -27,7 +31,10 @@ export function convertNodeDirectives(
   return names;
 }
 
-export function convertClusterName(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
+export function convertClusterName(
+  settings: HaCfDirectiveLookup,
+  draft: ConvertedConfigBuilder,
+): void {
   const directive = settings.last("cluster");
   if (directive === null) return;
   const name = directive.values.join(" ");
@@ -42,7 +49,7 @@ export type HeartbeatResourceFileKind = "haresources" | "CIB" | "CIB that is not
  * stickiness controls failback instead.
  */
 export function convertAutoFailbackDirective(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   draft: ConvertedConfigBuilder,
   decider: HeartbeatResourceFileKind,
 ): void {
@@ -69,7 +76,10 @@ export function convertAutoFailbackDirective(
   }
 }
 
-export function convertLogDirectives(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
+export function convertLogDirectives(
+  settings: HaCfDirectiveLookup,
+  draft: ConvertedConfigBuilder,
+): void {
   const { account } = settings;
   const log = draft.table("[log]");
   const path = (word: string) => word.startsWith("/") ? word : null;

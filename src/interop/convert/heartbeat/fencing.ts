@@ -1,7 +1,11 @@
 /** Converts `stonith`, `stonith_host` and `watchdog` to [[fence]] and [watchdog]. */
 import { getOwnProperty } from "../../../base/mod.ts";
 import type { ConvertedConfigBuilder } from "../draft.ts";
-import { type HaCfDirective, type HaCfSettings, isSameNodeName } from "./ha_cf.ts";
+import {
+  type HaCfDirective,
+  type HaCfDirectiveLookup,
+  nodeNamesEqualIgnoringCase,
+} from "./ha_cf.ts";
 
 /**
  * The parameter names of cluster-glue's external plugins, in the order of their values in ha.cf.
@@ -28,7 +32,7 @@ const PLUGINS: Readonly<Record<string, string>> = {
 const TARGETS = ["hostname", "hostlist", "nodename"];
 
 export function convertHaCfFencing(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   nodes: readonly string[],
   draft: ConvertedConfigBuilder,
 ): void {
@@ -68,7 +72,7 @@ const agentName = (type: string): string =>
 /** Converts `stonith_host FROM TYPE PARAMETERS…`. Returns the nodes that the device fences. */
 function convertHost(
   { values: [from = "", type = "", ...written], statement }: HaCfDirective,
-  { account }: HaCfSettings,
+  { account }: HaCfDirectiveLookup,
   nodes: readonly string[],
   draft: ConvertedConfigBuilder,
 ): readonly string[] {
@@ -87,7 +91,9 @@ function convertHost(
     names.flatMap((name, at) => values[at] ? [[name, values[at]]] : []),
   );
   const listed = TARGETS.flatMap((name) => getOwnProperty(params, name)?.split(/[\s,]+/) ?? []);
-  const targets = nodes.filter((node) => listed.some((each) => isSameNodeName(node, each)));
+  const targets = nodes.filter((node) =>
+    listed.some((each) => nodeNamesEqualIgnoringCase(node, each))
+  );
   if (targets.length === 0) {
     account.refused(
       statement,
@@ -95,7 +101,7 @@ function convertHost(
     );
     return [];
   }
-  const by = nodes.find((node) => isSameNodeName(node, from));
+  const by = nodes.find((node) => nodeNamesEqualIgnoringCase(node, from));
   if (by === undefined && from !== "*") {
     account.refused(
       statement,

@@ -4,7 +4,7 @@
  */
 import { formatSpellingSuggestion } from "../../../base/mod.ts";
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
-import type { InputFile } from "../task.ts";
+import type { ConverterInputFile } from "../task.ts";
 
 export interface HaCfDirective {
   readonly statement: SourceStatement;
@@ -35,7 +35,7 @@ export type HaCfDirectiveName = typeof HA_CF_DIRECTIVES[number];
  * accepts a directive that is written in the wrong letter case or with an `=`.
  */
 export function readHaCf(
-  { name: file, text }: InputFile,
+  { name: file, text }: ConverterInputFile,
   account: StatementConversionTracker,
 ): readonly HaCfDirective[] {
   return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
@@ -94,7 +94,7 @@ const withoutSecrets = (name: string, values: readonly string[]): string =>
  * Looks up ha.cf directives. As in Heartbeat, the last line wins if a single-valued directive is
  * repeated.
  */
-export class HaCfSettings {
+export class HaCfDirectiveLookup {
   constructor(
     readonly directives: readonly HaCfDirective[],
     readonly account: StatementConversionTracker,
@@ -155,7 +155,7 @@ export class HaCfSettings {
 }
 
 /** Compares node names case-insensitively, as Heartbeat does. */
-export const isSameNodeName = (node: string, name: string): boolean =>
+export const nodeNamesEqualIgnoringCase = (node: string, name: string): boolean =>
   node.toLowerCase() === name.toLowerCase();
 
 export const readUnsignedInteger = (word: string): number | null =>

@@ -3,7 +3,7 @@
  * preferred node. Source: the ResourceManager shell script of Heartbeat 3.0.6.
  */
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
-import type { InputFile } from "../task.ts";
+import type { ConverterInputFile } from "../task.ts";
 
 export interface HaresourcesLine {
   /** The preferred node. Heartbeat ignores its case. */
@@ -21,7 +21,7 @@ interface Word {
 }
 
 export function readHaresources(
-  file: InputFile,
+  file: ConverterInputFile,
   account: StatementConversionTracker,
 ): readonly HaresourcesLine[] {
   const enter = (word: Word, text = word.text): SourceStatement => {

@@ -3,11 +3,15 @@
  * statement.
  *
  *     haresources ─ readHaresources ─► groups, resources ─► virtual IPs ─┐
- *     ha.cf ─ readHaCf ─► HaCfSettings ─► nodes, times, links ◄──────────┘ pings, fencing, logs
+ *     ha.cf ─ readHaCf ─► HaCfDirectiveLookup ─► nodes, times, links ◄──────────┘ pings, fencing, logs
  */
 import { parsePacemakerBoolean } from "../../../model/mod.ts";
 import type { StatementConversionTracker } from "../statement.ts";
-import { type ConversionTask, findInputFile, type LocalHostFacts } from "../task.ts";
+import {
+  type ConfigConversionContext,
+  type ConverterHostFacts,
+  findConverterInputFile,
+} from "../task.ts";
 import {
   convertAutoFailbackDirective,
   convertClusterName,
@@ -16,7 +20,7 @@ import {
   type HeartbeatResourceFileKind,
 } from "./cluster.ts";
 import { convertHaCfFencing } from "./fencing.ts";
-import { HaCfSettings, isSameNodeName, readHaCf } from "./ha_cf.ts";
+import { HaCfDirectiveLookup, nodeNamesEqualIgnoringCase, readHaCf } from "./ha_cf.ts";
 import { type HaresourcesLine, readHaresources } from "./haresources.ts";
 import { convertHeartbeatLinks } from "./links.ts";
 import type { IpaddrArgument } from "./ipaddr_argument.ts";
@@ -33,15 +37,23 @@ const ACTIVE_HA_CF = "/etc/ha.d/ha.cf";
  *
  * @param host facts about the local host, or null if they are unavailable.
  */
-export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | null): void {
+export function convertHeartbeat(
+  task: ConfigConversionContext,
+  host: ConverterHostFacts | null,
+): void {
   const { draft, account } = task;
-  const [config, resources] = [findInputFile(task, "ha.cf"), findInputFile(task, "haresources")];
+  const [config, resources] = [
+    findConverterInputFile(task, "ha.cf"),
+    findConverterInputFile(task, "haresources"),
+  ];
   const lines = resources === null ? [] : readHaresources(resources, account);
   if (config === null) return void convertAlone(lines, task);
-  const settings = new HaCfSettings(readHaCf(config, account), account);
+  const settings = new HaCfDirectiveLookup(readHaCf(config, account), account);
   const decider = resourceSourceOf(settings, task);
   const nodes = convertNodeDirectives(settings, draft);
-  const here = nodes.some((node) => isSameNodeName(node, host?.hostname ?? "")) ? host : null;
+  const here = nodes.some((node) => nodeNamesEqualIgnoringCase(node, host?.hostname ?? ""))
+    ? host
+    : null;
   const [nodeDirective] = settings.all("node");
   if (
     here === null && host !== null && nodeDirective !== undefined && config.name === ACTIVE_HA_CF
@@ -66,7 +78,10 @@ export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | nu
  * Converts a haresources file that comes without an ha.cf. The node names are taken from the lines
  * of haresources.
  */
-function convertAlone(lines: readonly HaresourcesLine[], { draft, account }: ConversionTask): void {
+function convertAlone(
+  lines: readonly HaresourcesLine[],
+  { draft, account }: ConfigConversionContext,
+): void {
   const nodes = new Map(lines.map((line) => [line.node.toLowerCase(), line]));
   for (const { node, statement } of nodes.values()) {
     draft.table("[[node]]").set("name", node, statement);
@@ -76,8 +91,8 @@ function convertAlone(lines: readonly HaresourcesLine[], { draft, account }: Con
 }
 
 function resourceSourceOf(
-  settings: HaCfSettings,
-  { files, account }: ConversionTask,
+  settings: HaCfDirectiveLookup,
+  { files, account }: ConfigConversionContext,
 ): HeartbeatResourceFileKind {
   const nodeDirective = settings.last("crm", "pacemaker");
   if (nodeDirective === null) return "haresources";

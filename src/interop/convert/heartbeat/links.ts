@@ -5,8 +5,12 @@
 import { formatTomlValue, isInNetwork, parseIpNetwork } from "../../../config/mod.ts";
 import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
-import type { LocalHostFacts } from "../task.ts";
-import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
+import type { ConverterHostFacts } from "../task.ts";
+import {
+  type HaCfDirectiveLookup,
+  nodeNamesEqualIgnoringCase,
+  readUnsignedInteger,
+} from "./ha_cf.ts";
 import {
   DEFAULT_UDP_PORT,
   type HaCfMediaAndUdpPorts,
@@ -20,14 +24,14 @@ export interface LinkConversionContext {
   /** The virtual IPs defined in haresources. */
   readonly virtualIps: readonly IpaddrArgument[];
   /** Facts about the local host, or null if it is not a cluster node. */
-  readonly host: LocalHostFacts | null;
+  readonly host: ConverterHostFacts | null;
 }
 
 /** The address of each node on one link, by node name. */
 type Addresses = Readonly<Record<string, string>>;
 
 export function convertHeartbeatLinks(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   draft: ConvertedConfigBuilder,
   around: LinkConversionContext,
 ): void {
@@ -65,7 +69,7 @@ export function convertHeartbeatLinks(
 }
 
 /** Converts `serial DEVICE…` and `baud RATE`. Source: ha.cf(5). */
-function convertSerial(settings: HaCfSettings, draft: ConvertedConfigBuilder): void {
+function convertSerial(settings: HaCfDirectiveLookup, draft: ConvertedConfigBuilder): void {
   const lines = settings.all("serial");
   const baud = settings.last("baud");
   const speed = readUnsignedInteger(baud?.values[0] ?? "");
@@ -213,7 +217,9 @@ function addressesHere(
   peers: readonly string[],
   { nodes, host, virtualIps }: LinkConversionContext,
 ): Addresses | null {
-  const self = nodes.find((node) => host !== null && isSameNodeName(node, host.hostname));
+  const self = nodes.find((node) =>
+    host !== null && nodeNamesEqualIgnoringCase(node, host.hostname)
+  );
   const other = nodes.find((node) => node !== self);
   if (host === null || self === undefined || other === undefined || nodes.length !== 2) return null;
   const held = (host.interfaces.find(({ name }) => name === interfaceName)?.addresses ?? [])

@@ -1,6 +1,6 @@
 /** Parses the network media of ha.cf: ucast, bcast and mcast. */
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
-import { type HaCfDirective, type HaCfSettings, readUnsignedInteger } from "./ha_cf.ts";
+import { type HaCfDirective, type HaCfDirectiveLookup, readUnsignedInteger } from "./ha_cf.ts";
 
 export interface HeartbeatMedium {
   readonly kind: "bcast" | "ucast" | "mcast";
@@ -24,7 +24,7 @@ export interface HaCfMediaAndUdpPorts {
 export const DEFAULT_UDP_PORT = 694;
 
 /** Reads the media in file order, because `udpport` applies only to the lines after it. */
-export function readHeartbeatMedia(settings: HaCfSettings): HaCfMediaAndUdpPorts {
+export function readHeartbeatMedia(settings: HaCfDirectiveLookup): HaCfMediaAndUdpPorts {
   const { account } = settings;
   const ports: HaCfMediaAndUdpPorts["ports"][number][] = [];
   let port = DEFAULT_UDP_PORT;

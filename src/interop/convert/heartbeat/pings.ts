@@ -2,7 +2,7 @@
 import { parseIpNetwork, resolvePingIntervalAndDeadping } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
-import type { HaCfSettings } from "./ha_cf.ts";
+import type { HaCfDirectiveLookup } from "./ha_cf.ts";
 import { readHaCfDuration } from "./times.ts";
 
 /**
@@ -11,7 +11,7 @@ import { readHaCfDuration } from "./times.ts";
  * @param times the keepalive and deadtime of the converted cluster.
  */
 export function convertHaCfPingDirectives(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   draft: ConvertedConfigBuilder,
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {
@@ -55,7 +55,7 @@ export function convertHaCfPingDirectives(
 }
 
 function setDeadping(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   tables: readonly ConvertedTomlTableBuilder[],
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {

@@ -1,7 +1,7 @@
 /** Converts `respawn`, and explains each directive that has no key in cluster.toml. */
 import { type ConvertedConfigBuilder, toValidConfigObjectName } from "../draft.ts";
 import { omissionReasonsByKeyword } from "../reason.ts";
-import type { HaCfDirective, HaCfSettings } from "./ha_cf.ts";
+import type { HaCfDirective, HaCfDirectiveLookup } from "./ha_cf.ts";
 
 const OWN_PROTOCOL = "hb uses its own protocol, which does not need this setting";
 const ONE_PROGRAM = "hb does not use Pacemaker's daemons";
@@ -31,7 +31,7 @@ const WITHOUT_KEY = omissionReasonsByKeyword({
 });
 
 export function convertRespawnAndUnmappedDirectives(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   draft: ConvertedConfigBuilder,
 ): void {
   const { account } = settings;
@@ -65,7 +65,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 
 function convertRespawn(
   { values, statement }: HaCfDirective,
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   draft: ConvertedConfigBuilder,
 ): void {
   const { account } = settings;

@@ -1,8 +1,8 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
 import type { ConvertedConfigBuilder, ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
-import type { LocalHostFacts } from "../task.ts";
-import { isSameNodeName } from "./ha_cf.ts";
+import type { ConverterHostFacts } from "../task.ts";
+import { nodeNamesEqualIgnoringCase } from "./ha_cf.ts";
 import type { HaresourcesLine } from "./haresources.ts";
 import { type IpaddrArgument, parseIpaddrArgument } from "./ipaddr_argument.ts";
 import { type HaresourcesScript, parseHaresourcesScriptSpec } from "./scripts.ts";
@@ -22,7 +22,7 @@ interface Resource {
 export interface HaresourcesContext {
   readonly nodes: readonly string[];
   /** Facts about the local host, or null if it is not a cluster node. */
-  readonly host: LocalHostFacts | null;
+  readonly host: ConverterHostFacts | null;
   readonly draft: ConvertedConfigBuilder;
   readonly account: StatementConversionTracker;
 }
@@ -78,7 +78,7 @@ function group(
   const main = members.find(({ script }) => script?.isService) ?? members.at(-1) ?? first;
   const table = others.length === 0 ? first.table : draft.table("[[group]]");
   if (others.length > 0) table.set("name", draft.freeName(`${main.name}-group`), statement);
-  const preferred = nodes.find((each) => isSameNodeName(each, node));
+  const preferred = nodes.find((each) => nodeNamesEqualIgnoringCase(each, node));
   if (preferred === undefined) {
     const known = nodes.length === 0 ? "" : `; the nodes are ${nodes.join(", ")}`;
     account.refused(

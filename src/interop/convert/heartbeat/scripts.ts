@@ -5,7 +5,7 @@
 import { explainMissingAgent } from "../../../config/mod.ts";
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
-import type { LocalHostFacts } from "../task.ts";
+import type { ConverterHostFacts } from "../task.ts";
 
 /**
  * Heartbeat's scripts that only wrap an OCF agent, each with the OCF parameter names for its
@@ -48,7 +48,7 @@ const HELPER_SCRIPTS =
  */
 export function parseHaresourcesScriptSpec(
   word: string,
-  host: LocalHostFacts | null,
+  host: ConverterHostFacts | null,
 ): Result<HaresourcesScript, string> {
   const [name = "", ...written] = word.split("::");
   // Heartbeat's shell code drops empty arguments.

@@ -4,14 +4,14 @@
  */
 import {
   HEARTBEAT_TIMER_LIMITS,
-  heartbeatTimesOf,
+  heartbeatTimingWithDefaults,
   MIN_KEEPALIVES_PER_DEADTIME,
   parseDurationMillis,
 } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
-import type { HaCfDirectiveName, HaCfSettings } from "./ha_cf.ts";
+import type { HaCfDirectiveLookup, HaCfDirectiveName } from "./ha_cf.ts";
 
 type TimeName = keyof typeof HEARTBEAT_TIMER_LIMITS;
 
@@ -32,7 +32,10 @@ const DEADTIME: Millis = 10_000;
  * Writes keepalive, deadtime, warntime and initdead to [cluster]. Returns the resulting keepalive
  * and deadtime.
  */
-export function convertHaCfTimeouts(settings: HaCfSettings, cluster: ConvertedTomlTableBuilder) {
+export function convertHaCfTimeouts(
+  settings: HaCfDirectiveLookup,
+  cluster: ConvertedTomlTableBuilder,
+) {
   const { account } = settings;
   const read = (name: TimeName) => {
     const time = readHaCfDuration(settings, name);
@@ -41,7 +44,7 @@ export function convertHaCfTimeouts(settings: HaCfSettings, cluster: ConvertedTo
   const deadtime = read("deadtime") ?? HEARTBEAT_DEADTIME;
   const keepalive = limitKeepalive(read("keepalive") ?? HEARTBEAT_KEEPALIVE, deadtime, account);
   const [warntime, initdead] = [read("warntime"), read("initdead")];
-  const usual = heartbeatTimesOf({
+  const usual = heartbeatTimingWithDefaults({
     keepalive: keepalive.value,
     deadtime: deadtime.value,
     warntime: null,
@@ -91,7 +94,7 @@ function setTime(
  * `ms` and `us`.
  */
 export function readHaCfDuration(
-  settings: HaCfSettings,
+  settings: HaCfDirectiveLookup,
   name: HaCfDirectiveName,
 ): { readonly value: Millis; readonly statement: SourceStatement } | null {
   const found = settings.value(name, readMillis, "a duration such as 10 or 1500ms");

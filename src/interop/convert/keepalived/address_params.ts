@@ -3,12 +3,12 @@ import { parseVipRoutes, type TomlValue, VIP_PARAMS } from "../../../config/mod.
 import { formatMissingValuePlaceholder } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
-import { readNumberDirective } from "./tracked.ts";
-import type { VirtualAddress } from "./virtual_address.ts";
+import { readKeepalivedNumberInRange } from "./tracked.ts";
+import type { KeepalivedVirtualIp } from "./virtual_address.ts";
 
 export interface VirtualAddressDefinition {
   readonly instance: VrrpInstance;
-  readonly address: VirtualAddress;
+  readonly address: KeepalivedVirtualIp;
 }
 
 /**
@@ -91,7 +91,7 @@ function garpTime(
   reporter: KeepalivedConversionReporter,
 ): string | null {
   const entry = directives.get(keyword);
-  const seconds = readNumberDirective(directives, keyword, [0, 86_400], reporter);
+  const seconds = readKeepalivedNumberInRange(directives, keyword, [0, 86_400], reporter);
   if (entry === undefined || seconds === null) return null;
   reporter.cite([entry]);
   return seconds === 0 ? "off" : `${seconds}s`;

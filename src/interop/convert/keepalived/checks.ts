@@ -10,12 +10,12 @@ import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import {
   addNamedLocationConstraint,
+  buildUnameRuleExpression,
   type KeepalivedCheckLocationRule,
   reportWeightsTooSmallToFailOver,
-  ruleMatchingHosts,
   writeVrrpPriorityClampRules,
 } from "./priorities.ts";
-import type { VrrpCheckWeight, VrrpTrackedCheck } from "./tracked.ts";
+import type { VrrpTrackedCheck, VrrpTrackPriorityWeight } from "./tracked.ts";
 
 /**
  * One place where keepalived.conf tracks a check, with the check's definition and its effective
@@ -24,7 +24,7 @@ import type { VrrpCheckWeight, VrrpTrackedCheck } from "./tracked.ts";
 interface Use {
   readonly tracked: VrrpTrackedCheck;
   readonly definition: KeepalivedCheckDefinition;
-  readonly weight: VrrpCheckWeight;
+  readonly weight: VrrpTrackPriorityWeight;
   readonly params: KeepalivedCheckDefinition["params"];
 }
 
@@ -82,7 +82,11 @@ export class KeepalivedCheckConverter {
       const verb = score === null ? "requires" : "tracks";
       const table = addNamedLocationConstraint(reporter.draft, `${resource}-${verb}-${check}`)
         .set("resource", resource, reporter.cite(lines))
-        .set("rule", hosts === null ? rule : `${ruleMatchingHosts(hosts)} and (${rule})`, "");
+        .set(
+          "rule",
+          hosts === null ? rule : `${buildUnameRuleExpression(hosts)} and (${rule})`,
+          "",
+        );
       if (score === "attribute") table.set("score_attribute", check, "");
       else table.set("score", score ?? "-INFINITY", score === null ? "" : "ten times the weight");
     }
@@ -122,7 +126,7 @@ export class KeepalivedCheckConverter {
   #resourceFor(uses: Uses, hosts: readonly KeepalivedHost[] | null): string {
     const { draft } = this.reporter;
     const [{ tracked, params, definition: { interval } }] = uses;
-    const key = JSON.stringify([identityOf(uses[0]), hosts && ruleMatchingHosts(hosts)]);
+    const key = JSON.stringify([identityOf(uses[0]), hosts && buildUnameRuleExpression(hosts)]);
     const known = this.#names.get(key);
     if (known !== undefined) return known;
     const name = draft.freeName(tracked.name + (tracked.kind === "track_interface" ? "-up" : ""));
@@ -162,7 +166,7 @@ export class KeepalivedCheckConverter {
     if (hosts === null) return;
     clone.set("max", hosts.length, "");
     draft.table("[[location]]").set("resource", name, "")
-      .set("rule", ruleMatchingHosts(hosts, "ne"), "the other hosts do not use this check")
+      .set("rule", buildUnameRuleExpression(hosts, "ne"), "the other hosts do not use this check")
       .set("score", "-INFINITY", "");
   }
 }

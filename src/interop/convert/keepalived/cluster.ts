@@ -3,7 +3,7 @@ import { formatMillis } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
-import { readNumberDirective } from "./tracked.ts";
+import { readKeepalivedNumberInRange } from "./tracked.ts";
 
 /**
  * Writes the [cluster] table of cluster.toml.
@@ -60,7 +60,7 @@ function writeTimes(
     );
   }
   const counts = instances.map((instance) =>
-    readNumberDirective(instance.directives, "down_timer_adverts", [1, 100], reporter) ??
+    readKeepalivedNumberInRange(instance.directives, "down_timer_adverts", [1, 100], reporter) ??
       DEFAULT_DOWN_TIMER_ADVERTS
   );
   const counted = instances.flatMap(({ directives }) => directives.get("down_timer_adverts") ?? []);
@@ -89,7 +89,12 @@ const MAX_KEEPALIVE = 60_000;
 const MAX_DEADTIME = 3_600_000;
 
 function advertOf(instance: VrrpInstance, reporter: KeepalivedConversionReporter): number | null {
-  const seconds = readNumberDirective(instance.directives, "advert_int", [0.01, 255], reporter);
+  const seconds = readKeepalivedNumberInRange(
+    instance.directives,
+    "advert_int",
+    [0.01, 255],
+    reporter,
+  );
   const entry = instance.directives.get("advert_int");
   if (seconds === null || entry === undefined) return null;
   if (Number.isInteger(seconds) || instance.version === 3) return seconds;

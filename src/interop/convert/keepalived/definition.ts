@@ -7,10 +7,10 @@ import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { buildPgrepCheckCommand } from "./process_check.ts";
 import {
-  readNumberDirective,
-  readVrrpCheckWeight,
-  type VrrpCheckWeight,
+  readKeepalivedNumberInRange,
+  readVrrpTrackPriorityWeight,
   type VrrpTrackedCheck,
+  type VrrpTrackPriorityWeight,
 } from "./tracked.ts";
 
 type Params = Readonly<Record<string, string | number>>;
@@ -20,7 +20,7 @@ export interface KeepalivedCheckDefinition {
   readonly params: Params;
   /** The check interval, in seconds. */
   readonly interval: number;
-  readonly weight: VrrpCheckWeight;
+  readonly weight: VrrpTrackPriorityWeight;
   /** The lines of keepalived.conf that define the check. An interface check has none. */
   readonly lines: Readonly<
     Record<"block" | "params" | "interval" | "weight", readonly KeepalivedDirective[]>
@@ -117,8 +117,8 @@ export function readKeepalivedCheckDefinition(
   const weight = directives.get("weight");
   return {
     params,
-    interval: readNumberDirective(directives, "interval", [1, 86_400], reporter) ?? 1,
-    weight: (weight && readVrrpCheckWeight(weight, weight.args, reporter)) ??
+    interval: readKeepalivedNumberInRange(directives, "interval", [1, 86_400], reporter) ?? 1,
+    weight: (weight && readVrrpTrackPriorityWeight(weight, weight.args, reporter)) ??
       { value: defaultWeight, isReversed: false },
     lines: {
       block: [block],
@@ -160,7 +160,7 @@ function scriptParams(
     );
   }
   const integer = (word: string, max: number): Params => {
-    const value = readNumberDirective(directives, word, [1, max], reporter);
+    const value = readKeepalivedNumberInRange(directives, word, [1, max], reporter);
     return value === null ? {} : { [word]: Math.ceil(value) };
   };
   return {
@@ -183,7 +183,7 @@ function processParams(
 ): Params | null {
   const command = buildPgrepCheckCommand(directives, reporter);
   const delay = (param: string, word: string): Params => {
-    const seconds = readNumberDirective(directives, directives.has(word) ? word : "delay", [
+    const seconds = readKeepalivedNumberInRange(directives, directives.has(word) ? word : "delay", [
       0,
       3600,
     ], reporter);

@@ -2,8 +2,8 @@
  * Parses keepalived.conf into a tree. Each entry has a keyword, arguments and an optional block.
  */
 import type { SourceStatement, StatementConversionTracker } from "../statement.ts";
-import type { InputFile } from "../task.ts";
-import { preprocessKeepalivedConf, type SourceLine } from "./source_lines.ts";
+import type { ConverterInputFile } from "../task.ts";
+import { type KeepalivedConfLine, preprocessKeepalivedConf } from "./source_lines.ts";
 
 export interface KeepalivedDirective {
   readonly keyword: string;
@@ -70,11 +70,11 @@ export class KeepalivedParser {
    * The lines with an `@host` condition that did not apply to at least one host. The key is the
    * line number.
    */
-  readonly #elsewhere = new Map<number, SourceLine>();
+  readonly #elsewhere = new Map<number, KeepalivedConfLine>();
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
 
-  constructor(readonly file: InputFile, readonly account: StatementConversionTracker) {}
+  constructor(readonly file: ConverterInputFile, readonly account: StatementConversionTracker) {}
 
   read(host: string | null): readonly KeepalivedDirective[] {
     const { lines, elsewhere } = preprocessKeepalivedConf(this.file.text, host);
@@ -191,7 +191,7 @@ export class KeepalivedParser {
     if (this.#statements.size > known) this.account.refused(statement, why);
   }
 
-  #statement(at: SourceLine, index: number, text: string): SourceStatement {
+  #statement(at: KeepalivedConfLine, index: number, text: string): SourceStatement {
     const column = at.columnOf(index);
     const key = `${at.line}:${column}:${text}`;
     const known = this.#statements.get(key);
@@ -222,7 +222,7 @@ interface Word {
   readonly text: string;
   /** The token as written, including quotes. */
   readonly raw: string;
-  readonly at: SourceLine;
+  readonly at: KeepalivedConfLine;
   readonly index: number;
 }
 
@@ -246,7 +246,7 @@ const textOf = ({ first, words }: Header): string =>
 const WORDS =
   /(\{\{.*?\}\}|\{%.*?%\}|<%.*?%>|\$\{[^}]*\}|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^\s{}])+|[{}]/g;
 
-function wordsOf(at: SourceLine): readonly Word[] {
+function wordsOf(at: KeepalivedConfLine): readonly Word[] {
   const words = [...at.text.matchAll(WORDS)].map(({ 0: raw, index }): Word => {
     const kind = raw === "{" || raw === "}" ? raw : "word";
     return { kind, text: kind === "word" ? unquoted(raw) : raw, raw, at, index };

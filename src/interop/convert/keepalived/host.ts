@@ -2,10 +2,10 @@
  * Determines the hosts of a keepalived setup, which has either one file per host or one file with
  * `@host` lines.
  */
-import { isPrototypeKey } from "../../../base/mod.ts";
+import { isObjectPrototypeProperty } from "../../../base/mod.ts";
 import { toValidConfigObjectName } from "../draft.ts";
 import type { StatementConversionTracker } from "../statement.ts";
-import type { InputFile, LocalHostFacts as HostFacts } from "../task.ts";
+import type { ConverterHostFacts as HostFacts, ConverterInputFile } from "../task.ts";
 import { type KeepalivedDirective, KeepalivedParser } from "./entry.ts";
 import { hostNamesInConditions } from "./source_lines.ts";
 
@@ -28,7 +28,7 @@ const UNKNOWN =
  * @param here facts about the local host, or null if they are unavailable.
  */
 export function readKeepalivedHosts(
-  files: readonly InputFile[],
+  files: readonly ConverterInputFile[],
   account: StatementConversionTracker,
   here: HostFacts | null,
 ): readonly KeepalivedHost[] {
@@ -64,7 +64,7 @@ export function readKeepalivedHosts(
  * True if the file belongs to the local host: its source address is a local one or, if it has none,
  * it is in /etc/keepalived.
  */
-function isFileOf({ name, text }: InputFile, { interfaces }: HostFacts): boolean {
+function isFileOf({ name, text }: ConverterInputFile, { interfaces }: HostFacts): boolean {
   const source = /^\s*(?:unicast|mcast)_src_ip\s+([\w.:]+)/m.exec(text)?.[1];
   const held = interfaces.flatMap(({ addresses }) => addresses.map((each) => each.split("/")[0]));
   return source === undefined ? name.startsWith("/etc/keepalived/") : held.includes(source);
@@ -128,5 +128,5 @@ export const formatMissingValuePlaceholder = (what: string): string => `<${what}
  */
 export function sanitizeNodeName(text: string): string | null {
   const plain = toValidConfigObjectName(text, 64);
-  return plain === "" || isPrototypeKey(plain) ? null : plain;
+  return plain === "" || isObjectPrototypeProperty(plain) ? null : plain;
 }

@@ -3,9 +3,9 @@ import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedDirective } from "./entry.ts";
 import { findGlobalDef, type KeepalivedHost } from "./host.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
-import { readTrackedChecks, type VrrpTrackedCheck } from "./tracked.ts";
+import { readVrrpTrackedChecks, type VrrpTrackedCheck } from "./tracked.ts";
 import { VRRP_INSTANCE_OMISSION_REASONS } from "./omissions.ts";
-import { readVirtualAddress, type VirtualAddress } from "./virtual_address.ts";
+import { type KeepalivedVirtualIp, parseKeepalivedVirtualIp } from "./virtual_address.ts";
 
 export interface VrrpInstance {
   readonly host: KeepalivedHost;
@@ -13,7 +13,7 @@ export interface VrrpInstance {
   readonly statement: SourceStatement;
   /** The single-valued directives by keyword. As in keepalived, the last occurrence wins. */
   readonly directives: ReadonlyMap<string, KeepalivedDirective>;
-  readonly addresses: readonly VirtualAddress[];
+  readonly addresses: readonly KeepalivedVirtualIp[];
   readonly routes: readonly KeepalivedDirective[];
   readonly peers: readonly KeepalivedDirective[];
   readonly tracked: readonly VrrpTrackedCheck[];
@@ -123,7 +123,7 @@ export function readVrrpInstance(
   const addresses = [
     ...blocks.get("virtual_ipaddress") ?? [],
     ...blocks.get("virtual_ipaddress_excluded") ?? [],
-  ].flatMap((each) => readVirtualAddress(each, reporter) ?? []);
+  ].flatMap((each) => parseKeepalivedVirtualIp(each, reporter) ?? []);
   return {
     host,
     name: entry.args[0] ?? "",
@@ -132,7 +132,7 @@ export function readVrrpInstance(
     addresses,
     routes: blocks.get("virtual_routes") ?? [],
     peers: blocks.get("unicast_peer") ?? [],
-    tracked: readTrackedChecks(host, blocks, reporter),
+    tracked: readVrrpTrackedChecks(host, blocks, reporter),
     notifyLines: notices,
     version: versionOf(host, entry, addresses),
   };
@@ -141,7 +141,7 @@ export function readVrrpInstance(
 function versionOf(
   host: KeepalivedHost,
   entry: KeepalivedDirective,
-  addresses: readonly VirtualAddress[],
+  addresses: readonly KeepalivedVirtualIp[],
 ): 2 | 3 {
   if (addresses[0]?.address.includes(":")) return 3;
   const version = entry.block?.findLast(({ keyword }) => keyword === "version") ??

@@ -9,7 +9,11 @@
  * without a key.
  */
 import type { StatementConversionTracker } from "../statement.ts";
-import type { ConversionTask, InputFile, LocalHostFacts as HostFacts } from "../task.ts";
+import type {
+  ConfigConversionContext,
+  ConverterHostFacts as HostFacts,
+  ConverterInputFile,
+} from "../task.ts";
 import { KeepalivedCheckConverter } from "./checks.ts";
 import { convertVrrpToClusterTable } from "./cluster.ts";
 import type { KeepalivedDirective } from "./entry.ts";
@@ -17,7 +21,7 @@ import { type KeepalivedHost, readKeepalivedHosts } from "./host.ts";
 import { KeepalivedConversionReporter } from "./reporter.ts";
 import { writeNodesAndLinks } from "./links.ts";
 import { readVrrpNodePreferences, writeAutoFailbackOption } from "./placement.ts";
-import { writeFailbackDelay } from "./preempt_delay.ts";
+import { convertPreemptDelay } from "./preempt_delay.ts";
 import { writeVrrpResourceOrGroup } from "./services.ts";
 import { readVrrpInstancesAndSyncGroups } from "./unit.ts";
 import { GLOBAL_DEFS_OMISSION_REASONS, TOP_LEVEL_OMISSION_REASONS } from "./omissions.ts";
@@ -29,7 +33,7 @@ import { convertLvsVirtualServers } from "./virtual_servers.ts";
  * @param here facts about the local host, or null if they are unavailable.
  */
 export function convertKeepalived(
-  { files, draft, account }: ConversionTask,
+  { files, draft, account }: ConfigConversionContext,
   here: HostFacts | null = null,
 ): void {
   const own = files.filter(isKeepalived);
@@ -58,14 +62,14 @@ export function convertKeepalived(
       writeVrrpResourceOrGroup(unit, place, interfaceNames, context)
     );
     writeAutoFailbackOption(placed.map(({ place }) => place), tables, reporter);
-    writeFailbackDelay(placed, reporter);
+    convertPreemptDelay(placed, reporter);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
     convertLvsVirtualServers(hosts, names, reporter);
   }
   for (const host of hosts) reportRemainingEntries(host, account, reporter);
 }
 
-const isKeepalived = ({ name, text }: InputFile): boolean =>
+const isKeepalived = ({ name, text }: ConverterInputFile): boolean =>
   /keepalived[^/]*$/i.test(name) ||
   /^\s*(@\S+\s+)?(global_defs|vrrp_instance|vrrp_script|vrrp_sync_group|virtual_server)\b/m.test(
     text,

@@ -4,7 +4,7 @@ import type { KeepalivedDirective } from "./entry.ts";
 import { formatMissingValuePlaceholder, type KeepalivedHost } from "./host.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
-import { readNumberDirective } from "./tracked.ts";
+import { readKeepalivedNumberInRange } from "./tracked.ts";
 import type { VrrpInstanceOrSyncGroup } from "./unit.ts";
 
 /** keepalived's default priority. */
@@ -45,7 +45,7 @@ export function readVrrpNodePreferences(
   const ranks = [...hosts].flatMap((host): readonly Rank[] => {
     const own = instances.filter((instance) => instance.host === host);
     const priorities = own.map((each) =>
-      readNumberDirective(each.directives, "priority", [1, 255], reporter)
+      readKeepalivedNumberInRange(each.directives, "priority", [1, 255], reporter)
     );
     const priority = priorities.find((each) => each !== null) ?? DEFAULT_PRIORITY;
     return own.slice(0, 1).map((instance) => ({ instance, priority }));

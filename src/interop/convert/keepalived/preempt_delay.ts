@@ -3,7 +3,7 @@ import type { KeepalivedDirective } from "./entry.ts";
 import type { VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
 import { initialVrrpStateOf, type VrrpNodePreferences } from "./placement.ts";
-import { readNumberDirective } from "./tracked.ts";
+import { readKeepalivedNumberInRange } from "./tracked.ts";
 import type { VrrpInstanceOrSyncGroup } from "./unit.ts";
 
 interface Delay {
@@ -11,7 +11,7 @@ interface Delay {
   readonly entry: KeepalivedDirective;
 }
 
-export function writeFailbackDelay(
+export function convertPreemptDelay(
   units: readonly { readonly unit: VrrpInstanceOrSyncGroup; readonly place: VrrpNodePreferences }[],
   reporter: KeepalivedConversionReporter,
 ): void {
@@ -44,7 +44,7 @@ function delayOf(
   reporter: KeepalivedConversionReporter,
 ): Delay | null {
   const entry = directives.get("preempt_delay");
-  const seconds = readNumberDirective(directives, "preempt_delay", [0, 1000], reporter);
+  const seconds = readKeepalivedNumberInRange(directives, "preempt_delay", [0, 1000], reporter);
   if (entry === undefined || seconds === null) return null;
   const ignored = seconds === 0
     ? "this setting is turned off"

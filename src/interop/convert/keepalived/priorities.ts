@@ -31,7 +31,7 @@ export interface KeepalivedCheckLocationRule {
 }
 
 /** Returns a rule that matches these hosts or, with "ne", all other hosts. */
-export function ruleMatchingHosts(
+export function buildUnameRuleExpression(
   hosts: readonly KeepalivedHost[],
   operator: "eq" | "ne" = "eq",
 ): string {
@@ -130,7 +130,7 @@ export function writeVrrpPriorityClampRules(
           { when: `${when} and ${rule}`, total: total + Number(score) },
           { when: `${when} and ${otherwise}`, total },
         ]),
-      [{ when: ruleMatchingHosts([host]), total: base }],
+      [{ when: buildUnameRuleExpression([host]), total: base }],
     );
     for (const { when, total } of combinations) {
       if (total === base || total === limited(total)) continue;

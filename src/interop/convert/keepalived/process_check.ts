@@ -2,7 +2,7 @@
 import { quoteShellArgument } from "../../../base/mod.ts";
 import type { KeepalivedDirective } from "./entry.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
-import { readNumberDirective } from "./tracked.ts";
+import { readKeepalivedNumberInRange } from "./tracked.ts";
 
 type Directives = ReadonlyMap<string, KeepalivedDirective>;
 
@@ -25,8 +25,8 @@ export function buildPgrepCheckCommand(
   const selector = usesCommandLine
     ? `fx ${quoteShellArgument(start + suffix(directives, words.length > 1, reporter))}`
     : `x ${quoteShellArgument(escaped(name.slice(0, COMM)))}`;
-  const max = readNumberDirective(directives, "quorum_max", [0, 65_535], reporter);
-  const min = readNumberDirective(directives, "quorum", [1, 65_535], reporter) ??
+  const max = readKeepalivedNumberInRange(directives, "quorum_max", [0, 65_535], reporter);
+  const min = readKeepalivedNumberInRange(directives, "quorum", [1, 65_535], reporter) ??
     (max === 0 ? 0 : 1);
   if (min === 1 && max === null) return `pgrep -${selector}`;
   const count = `test "$(pgrep -c${selector})"`;

@@ -21,7 +21,7 @@ import { convertNotifyDirectives } from "./notify_scripts.ts";
 import { type VrrpNodePreferences, writeNodePreferences } from "./placement.ts";
 import type { VrrpInstanceOrSyncGroup, VrrpVirtualRouter } from "./unit.ts";
 import { checksTrackedByVrrpUnit, writeNoCarrierBanRule } from "./unit_tracking.ts";
-import type { VirtualAddress } from "./virtual_address.ts";
+import type { KeepalivedVirtualIp } from "./virtual_address.ts";
 
 export interface KeepalivedConversionContext {
   readonly hosts: readonly KeepalivedHost[];
@@ -143,7 +143,7 @@ function addressesOf(
   });
 }
 
-const addressAlone = ({ address }: VirtualAddress): string =>
+const addressAlone = ({ address }: KeepalivedVirtualIp): string =>
   address.split("/")[0]?.toLowerCase() ?? "";
 
 function writeAddress(

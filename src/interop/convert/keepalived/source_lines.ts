@@ -3,7 +3,7 @@
  * and expands definitions. Source: keepalived.conf(5), 2.2.7, "Advanced configuration".
  */
 
-export interface SourceLine {
+export interface KeepalivedConfLine {
   /**
    * The line number, from 1. Text expanded from a definition has the number of the line that uses
    * it.
@@ -15,9 +15,9 @@ export interface SourceLine {
 }
 
 export interface PreprocessedKeepalivedConf {
-  readonly lines: readonly SourceLine[];
+  readonly lines: readonly KeepalivedConfLine[];
   /** The lines that an `@host` condition excludes for this host. */
-  readonly elsewhere: readonly SourceLine[];
+  readonly elsewhere: readonly KeepalivedConfLine[];
 }
 
 /**
@@ -62,8 +62,8 @@ export function hostNamesInConditions(text: string): readonly string[] {
 }
 
 class SourceReader implements PreprocessedKeepalivedConf {
-  readonly lines: SourceLine[] = [];
-  readonly elsewhere: SourceLine[] = [];
+  readonly lines: KeepalivedConfLine[] = [];
+  readonly elsewhere: KeepalivedConfLine[] = [];
   readonly #host: string | null;
   readonly #definitions = new Map<string, string>([["_HASH", "#"], ["_BANG", "!"]]);
 
@@ -103,7 +103,7 @@ class SourceReader implements PreprocessedKeepalivedConf {
     }
   }
 
-  #add(line: SourceLine): void {
+  #add(line: KeepalivedConfLine): void {
     if (line.text.trim() !== "" && this.lines.length < MAX_LINES) this.lines.push(line);
   }
 

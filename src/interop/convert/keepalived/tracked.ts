@@ -12,13 +12,13 @@ export interface VrrpTrackedCheck {
   /** The name of the interface, or of the `vrrp_script` or similar block. */
   readonly name: string;
   /** The weight on the tracking line. If null, the weight in the check's definition applies. */
-  readonly weight: VrrpCheckWeight | null;
+  readonly weight: VrrpTrackPriorityWeight | null;
   /** The setting that makes keepalived ignore this check's weight, if there is one. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
   readonly entry: KeepalivedDirective;
 }
 
-export interface VrrpCheckWeight {
+export interface VrrpTrackPriorityWeight {
   /**
    * The amount by which the check changes the VRRP priority. With 0, a failed check puts the
    * instance into the FAULT state, so that the host gives up its virtual IPs.
@@ -31,7 +31,7 @@ export interface VrrpCheckWeight {
   readonly isReversed: boolean;
 }
 
-export const readTrackedChecks = (
+export const readVrrpTrackedChecks = (
   host: KeepalivedHost,
   blocks: ReadonlyMap<string, readonly KeepalivedDirective[]>,
   reporter: KeepalivedConversionReporter,
@@ -40,7 +40,9 @@ export const readTrackedChecks = (
     (blocks.get(kind) ?? []).map((entry): VrrpTrackedCheck => {
       const [word, ...rest] = entry.args;
       const words = word === "weight" ? rest : entry.args;
-      const weight = words.length === 0 ? null : readVrrpCheckWeight(entry, words, reporter);
+      const weight = words.length === 0
+        ? null
+        : readVrrpTrackPriorityWeight(entry, words, reporter);
       return { host, kind, name: entry.keyword, weight, entry };
     })
   );
@@ -48,11 +50,11 @@ export const readTrackedChecks = (
 /**
  * Parses a weight such as `-20` or `2 reverse`. Reports an error and returns null if it is invalid.
  */
-export function readVrrpCheckWeight(
+export function readVrrpTrackPriorityWeight(
   entry: KeepalivedDirective,
   [text = "", ...rest]: readonly string[],
   reporter: KeepalivedConversionReporter,
-): VrrpCheckWeight | null {
+): VrrpTrackPriorityWeight | null {
   if (/^[+-]?\d{1,3}$/.test(text) && Math.abs(Number(text)) <= 254) {
     return { value: Number(text), isReversed: rest[0] === "reverse" };
   }
@@ -64,7 +66,7 @@ export function readVrrpCheckWeight(
  * Returns the numeric value of a directive. Null if the directive is missing, or if it is invalid
  * or out of range, which is reported.
  */
-export function readNumberDirective(
+export function readKeepalivedNumberInRange(
   directives: ReadonlyMap<string, KeepalivedDirective>,
   word: string,
   [min, max]: readonly [number, number],

@@ -3,7 +3,7 @@ import { parseIpNetwork } from "../../../config/mod.ts";
 import type { KeepalivedDirective } from "./entry.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
 
-export interface VirtualAddress {
+export interface KeepalivedVirtualIp {
   /** The address in the format of `hb:vip`, such as `10.0.0.5/24` or `fd00::5/64`. */
   readonly address: string;
   /** The `dev` option, or null to use the instance's interface. */
@@ -20,10 +20,10 @@ const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "prefer
 const UNSUPPORTED_FLAGS = ["home", "-nodad", "autojoin", "noprefixroute", "mngtmpaddr"];
 
 /** Parses an address line. Reports an error and returns null if the address is invalid. */
-export function readVirtualAddress(
+export function parseKeepalivedVirtualIp(
   entry: KeepalivedDirective,
   reporter: KeepalivedConversionReporter,
-): VirtualAddress | null {
+): KeepalivedVirtualIp | null {
   const { keyword, args } = entry;
   const [plain = "", prefix] = keyword.split("/");
   const isAddress = parseIpNetwork(keyword) !== null;

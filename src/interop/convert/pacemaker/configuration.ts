@@ -16,7 +16,7 @@ import type { TomlValue } from "../../../config/mod.ts";
 import { findSecretsInParams, redactSecretsInText } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement, StatementConversionDiagnostic } from "../statement.ts";
-import type { ConversionTask } from "../task.ts";
+import type { ConfigConversionContext } from "../task.ts";
 
 /** The `nvpair` that takes precedence among all sets that define its name. */
 export interface EffectiveNvPair {
@@ -55,7 +55,7 @@ export class CibConversionTracker {
    * positions from `entries`.
    */
   constructor(
-    readonly task: Pick<ConversionTask, "draft" | "account">,
+    readonly task: Pick<ConfigConversionContext, "draft" | "account">,
     readonly root: XmlElement,
     entries: readonly CibSourceFile[],
   ) {

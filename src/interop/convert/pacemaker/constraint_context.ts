@@ -8,9 +8,9 @@ import type { CibConversionTracker } from "./configuration.ts";
 import type { CibIdToNameMap, ConvertedCibObject } from "./names.ts";
 import type { PacemakerNode } from "./nodes.ts";
 import {
-  omittedAsUnconverted,
-  omittedAsUnnecessary,
   type SettingOmissionReason,
+  unconvertedSettingReason,
+  unnecessarySettingReason,
 } from "../reason.ts";
 
 export interface ConstraintConversionContext {
@@ -38,20 +38,22 @@ export function addConstraintTomlTable(
 }
 
 /** Resolves a resource id, or returns the reason why a constraint on it cannot be converted. */
-export function resolveConstraintTarget(
+export function resolveConstraintResource(
   { names, ids, fences }: ConstraintConversionContext,
   id = "",
 ): ConvertedCibObject | SettingOmissionReason {
   const found = names.find(id);
-  if (found?.isUnused) return omittedAsUnnecessary(`no resource uses template ${id}`);
+  if (found?.isUnused) return unnecessarySettingReason(`no resource uses template ${id}`);
   if (found !== null) return found;
-  if (fences.has(id)) return omittedAsUnnecessary("fence devices are not resources in hb");
-  return ids.has(id) ? omittedAsUnconverted(`${id} was not converted`) : omittedAsUnnecessary(
-    `${id || "the resource"} does not exist, so this constraint has no effect`,
-  );
+  if (fences.has(id)) return unnecessarySettingReason("fence devices are not resources in hb");
+  return ids.has(id)
+    ? unconvertedSettingReason(`${id} was not converted`)
+    : unnecessarySettingReason(
+      `${id || "the resource"} does not exist, so this constraint has no effect`,
+    );
 }
 
-export const isOmissionReason = (
+export const isSettingOmissionReason = (
   found: ConvertedCibObject | SettingOmissionReason,
 ): found is SettingOmissionReason => "fate" in found;
 
@@ -73,15 +75,15 @@ export function resolveResourceSets(
     ).map((reference) => ({
       element,
       reference,
-      meant: resolveConstraintTarget(context, reference.attributes["id"]),
+      meant: resolveConstraintResource(context, reference.attributes["id"]),
     }))
   );
-  const wrong = found.map(({ meant }) => meant).find(isOmissionReason);
+  const wrong = found.map(({ meant }) => meant).find(isSettingOmissionReason);
   if (wrong !== undefined) return wrong;
   const seen = new Set<string>();
   return elements.map((element) => {
     const members = found.flatMap(({ element: of, meant, reference }) => {
-      if (of !== element || isOmissionReason(meant) || seen.has(meant.name)) return [];
+      if (of !== element || isSettingOmissionReason(meant) || seen.has(meant.name)) return [];
       seen.add(meant.name);
       return [{ meant, reference }];
     });

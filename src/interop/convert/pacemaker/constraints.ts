@@ -16,15 +16,15 @@ import { convertLocationConstraint } from "./locations.ts";
 import { toTomlScore } from "./toml_values.ts";
 import type { ConvertedCibObject } from "./names.ts";
 import {
-  omittedAsUnconverted,
-  omittedAsUnnecessary,
   type SettingOmissionReason,
+  unconvertedSettingReason,
+  unnecessarySettingReason,
 } from "../reason.ts";
 import {
   addConstraintTomlTable,
   type ConstraintConversionContext,
-  isOmissionReason,
-  resolveConstraintTarget,
+  isSettingOmissionReason,
+  resolveConstraintResource,
   type ResolvedResourceSets,
   resolveResourceSets,
 } from "./constraint_context.ts";
@@ -39,7 +39,7 @@ function convertOne(
   element: XmlElement,
 ): SettingOmissionReason | null {
   if (firstChildElementNamed(element, "lifetime") !== null) {
-    return omittedAsUnconverted(
+    return unconvertedSettingReason(
       "hb does not support constraint lifetimes; use a date in the rule of a [[location]]",
     );
   }
@@ -51,9 +51,9 @@ function convertOne(
     case "rsc_order":
       return convertOrder(context, element);
     case "rsc_ticket":
-      return omittedAsUnconverted("hb does not support tickets or multi-site clusters");
+      return unconvertedSettingReason("hb does not support tickets or multi-site clusters");
     default:
-      return omittedAsUnconverted(`hb does not support ${element.name}`);
+      return unconvertedSettingReason(`hb does not support ${element.name}`);
   }
 }
 
@@ -72,10 +72,10 @@ function pairOf(
   one: string,
   other: string,
 ): Two | SettingOmissionReason {
-  const first = resolveConstraintTarget(context, element.attributes[one]);
-  const second = resolveConstraintTarget(context, element.attributes[other]);
-  if (isOmissionReason(first)) return first;
-  return isOmissionReason(second) ? second : { first, second };
+  const first = resolveConstraintResource(context, element.attributes[one]);
+  const second = resolveConstraintResource(context, element.attributes[other]);
+  if (isSettingOmissionReason(first)) return first;
+  return isSettingOmissionReason(second) ? second : { first, second };
 }
 
 function convertColocation(
@@ -87,24 +87,24 @@ function convertColocation(
   const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return omittedAsUnnecessary("a colocation with only one resource has no effect");
+    return unnecessarySettingReason("a colocation with only one resource has no effect");
   }
   const isListed =
     sets?.some(({ element: { attributes } }) =>
       (attributes["ordering"] ?? "group").toLowerCase() !== "group"
     ) ?? false;
   if (isListed && sets?.length !== 1) {
-    return omittedAsUnconverted(
+    return unconvertedSettingReason(
       "hb does not support the ordering attribute with multiple sets; split the constraint",
     );
   }
   if (sets === null && readCibScore(score) === 0) {
-    return omittedAsUnnecessary("a colocation with score 0 has no effect");
+    return unnecessarySettingReason("a colocation with score 0 has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "rsc", "with-rsc") : null;
   if (pair !== null && "fate" in pair) return pair;
   if (pair !== null && pair.first.name === pair.second.name) {
-    return omittedAsUnnecessary("this constraint relates a resource to itself");
+    return unnecessarySettingReason("this constraint relates a resource to itself");
   }
   const table = addConstraintTomlTable(context, "[[colocation]]", element);
   if (sets !== null) setSets(context, table, sets, isListed);
@@ -142,13 +142,13 @@ function convertOrder(
   const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return omittedAsUnnecessary("an order with only one resource has no effect");
+    return unnecessarySettingReason("an order with only one resource has no effect");
   }
   const pair = sets === null ? pairOf(context, element, "first", "then") : null;
   if (pair !== null && "fate" in pair) return pair;
   const never = pair === null ? null : findUnpromotable(pair, element);
   if (never !== null) {
-    return omittedAsUnconverted(
+    return unconvertedSettingReason(
       `Pacemaker ignores this order because ${never.name} is not promotable; to start it ` +
         'after the promotion, add an [[order]] with then_action = "start"',
     );

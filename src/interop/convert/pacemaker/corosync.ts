@@ -1,5 +1,5 @@
 /** Parses corosync.conf. Source: corosync.conf(5). */
-import type { ConversionTask, InputFile } from "../task.ts";
+import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { PacemakerNode } from "./nodes.ts";
 
@@ -24,11 +24,12 @@ interface Open extends Section {
   readonly inner: Open[];
 }
 
-export const isCorosyncConf = ({ text }: InputFile): boolean => /^[ \t]*totem[ \t]*\{/m.test(text);
+export const isCorosyncConf = ({ text }: ConverterInputFile): boolean =>
+  /^[ \t]*totem[ \t]*\{/m.test(text);
 
 export function readCorosyncConf(
-  { account }: ConversionTask,
-  { name: file, text }: InputFile,
+  { account }: ConfigConversionContext,
+  { name: file, text }: ConverterInputFile,
 ): CorosyncConf {
   const root = newSection("");
   const open: { section: Open; statement: SourceStatement }[] = [];

@@ -4,11 +4,11 @@
  * unrecognized.
  */
 import {
-  omittedAsUnconverted,
-  omittedAsUnnecessary,
   type SettingOmissionReason,
+  unconvertedSettingReason,
+  unnecessarySettingReason,
 } from "../reason.ts";
-import type { ConversionTask } from "../task.ts";
+import type { ConfigConversionContext } from "../task.ts";
 import { type CorosyncConf, walkCorosyncSettings } from "./corosync.ts";
 
 /**
@@ -17,12 +17,14 @@ import { type CorosyncConf, walkCorosyncSettings } from "./corosync.ts";
  */
 type Rule = readonly [section: string, keys: string, reason: SettingOmissionReason];
 
-const INTERNAL = omittedAsUnnecessary("this setting only tunes Corosync's own protocol or process");
-const INACTIVE = omittedAsUnnecessary("this setting has no effect here");
-const LINKS = omittedAsUnnecessary(
+const INTERNAL = unnecessarySettingReason(
+  "this setting only tunes Corosync's own protocol or process",
+);
+const INACTIVE = unnecessarySettingReason("this setting has no effect here");
+const LINKS = unnecessarySettingReason(
   "hb sends heartbeats on every [[link]], by default to UDP port 694",
 );
-const NETWORK = omittedAsUnconverted(
+const NETWORK = unconvertedSettingReason(
   "hb convert did not create a link from this setting; add or edit a [[link]]",
 );
 
@@ -42,25 +44,25 @@ const RULES: readonly Rule[] = [
   [
     "totem",
     "secauth crypto_(hash|model|type|compat) key keyfile block_unlisted_ips",
-    omittedAsUnnecessary("hb authenticates every message with its own keys file"),
+    unnecessarySettingReason("hb authenticates every message with its own keys file"),
   ],
   ["totem", "transport ip_version link_mode rrp_.*", LINKS],
   [
     "totem",
     "consensus heartbeat_failures_allowed",
-    omittedAsUnconverted(
+    unconvertedSettingReason(
       "this setting changes the failover time, which only deadtime controls in hb; review it",
     ),
   ],
   [
     "totem",
     "token_warning",
-    omittedAsUnconverted("set warntime in [cluster] to this percentage of deadtime"),
+    unconvertedSettingReason("set warntime in [cluster] to this percentage of deadtime"),
   ],
   [
     "totem",
     "netmtu knet_mtu",
-    omittedAsUnconverted("hb has no MTU setting; test the links if their MTU is low"),
+    unconvertedSettingReason("hb has no MTU setting; test the links if their MTU is low"),
   ],
   [
     "totem.interface",
@@ -71,21 +73,21 @@ const RULES: readonly Rule[] = [
   [
     "totem.interface",
     "mcastport",
-    omittedAsUnconverted("hb uses UDP port 694; open it, or set port in [[link]]"),
+    unconvertedSettingReason("hb uses UDP port 694; open it, or set port in [[link]]"),
   ],
   [
     "totem.interface",
     "knet_transport",
-    omittedAsUnconverted("hb supports only UDP; open UDP port 694"),
+    unconvertedSettingReason("hb supports only UDP; open UDP port 694"),
   ],
   ["totem.interface", "bindnetaddr mcastaddr broadcast ttl member.memberaddr", NETWORK],
   ["nodelist.node", "ring\\d_addr", NETWORK],
   [
     "nodelist.node",
     "name nodeid quorum_votes",
-    omittedAsUnconverted("the CIB lacks this node; add a [[node]]"),
+    unconvertedSettingReason("the CIB lacks this node; add a [[node]]"),
   ],
-  ["quorum", "provider", omittedAsUnnecessary("hb has built-in quorum")],
+  ["quorum", "provider", unnecessarySettingReason("hb has built-in quorum")],
   [
     "quorum",
     "two_node votes=1 last_man_standing_window auto_tie_breaker_node " +
@@ -95,21 +97,21 @@ const RULES: readonly Rule[] = [
   [
     "quorum",
     "auto_tie_breaker",
-    omittedAsUnconverted(
+    unconvertedSettingReason(
       "hb has no automatic tie breaker; set votes = 2 in the [[node]] that must win a tie",
     ),
   ],
   [
     "quorum",
     "votes expected_votes expected_votes_tracking last_man_standing allow_downscale",
-    omittedAsUnconverted(
+    unconvertedSettingReason(
       "hb always counts the votes of all configured nodes; review votes in each [[node]]",
     ),
   ],
   [
     "quorum.device",
     ".*",
-    omittedAsUnconverted(
+    unconvertedSettingReason(
       "hb does not support a corosync quorum device; add a [[node]] with witness = true, or an " +
         "[arbiter]",
     ),
@@ -117,28 +119,32 @@ const RULES: readonly Rule[] = [
   [
     "logging",
     ".*",
-    omittedAsUnnecessary("this setting applies to Corosync's log; see [log] for hb's log"),
+    unnecessarySettingReason("this setting applies to Corosync's log; see [log] for hb's log"),
   ],
   ["resources", "watchdog_device=(off)?", INACTIVE],
   [
     "resources",
     "watchdog_.*",
-    omittedAsUnconverted("add a [watchdog] table to reset a node on which hb hangs"),
+    unconvertedSettingReason("add a [watchdog] table to reset a node on which hb hangs"),
   ],
   [
     "resources",
     ".*",
-    omittedAsUnconverted("hb does not monitor memory or load itself; see [cluster.node_health]"),
+    unconvertedSettingReason(
+      "hb does not monitor memory or load itself; see [cluster.node_health]",
+    ),
   ],
   [
     "nozzle",
     ".*",
-    omittedAsUnconverted("hb provides no tunnel interface; move its traffic to another network"),
+    unconvertedSettingReason(
+      "hb provides no tunnel interface; move its traffic to another network",
+    ),
   ],
   [
     "uidgid",
     ".*",
-    omittedAsUnconverted("only root and members of the haclient group can control hb"),
+    unconvertedSettingReason("only root and members of the haclient group can control hb"),
   ],
   ["system", "qb_ipc_type sched_rr priority move_to_root_cgroup state_dir allow_knet_.*", INTERNAL],
   ["qb", "ipc_type", INTERNAL],
@@ -156,7 +162,10 @@ const matches = ([section, keys]: Rule, path: string, value: string): boolean =>
     );
 };
 
-export function reportCorosyncOmissions({ account }: ConversionTask, { root }: CorosyncConf): void {
+export function reportCorosyncOmissions(
+  { account }: ConfigConversionContext,
+  { root }: CorosyncConf,
+): void {
   for (const [path, { value, statement }] of walkCorosyncSettings(root)) {
     if (account.outcomesOf(statement).size > 0) continue;
     const reason = RULES.find((rule) => matches(rule, path, value))?.[2];

@@ -3,7 +3,7 @@
  * votequorum(5).
  */
 import { formatMillis } from "../../../model/mod.ts";
-import type { ConversionTask } from "../task.ts";
+import type { ConfigConversionContext } from "../task.ts";
 import {
   type CorosyncConf,
   type CorosyncSetting,
@@ -18,7 +18,7 @@ const DEFAULT_TOKEN = 3000;
 const DEFAULT_COEFFICIENT = 650;
 
 export function convertCorosyncSettings(
-  task: ConversionTask,
+  task: ConfigConversionContext,
   corosync: CorosyncConf,
   nodes: readonly PacemakerNode[],
 ): void {
@@ -30,7 +30,7 @@ export function convertCorosyncSettings(
 
 /** Returns null if the setting is absent or invalid, and reports an invalid value. */
 function numberOf(
-  { account }: ConversionTask,
+  { account }: ConfigConversionContext,
   setting: CorosyncSetting | undefined,
 ): number | null {
   if (setting === undefined) return null;
@@ -39,7 +39,7 @@ function numberOf(
   return null;
 }
 
-function convertToken(task: ConversionTask, corosync: CorosyncConf): void {
+function convertToken(task: ConfigConversionContext, corosync: CorosyncConf): void {
   const token = findCorosyncSetting(corosync, "totem", "token");
   const coefficient = findCorosyncSetting(corosync, "totem", "token_coefficient");
   const origin = [token, coefficient].flatMap((setting) => setting?.statement ?? []);
@@ -55,7 +55,7 @@ function convertToken(task: ConversionTask, corosync: CorosyncConf): void {
   if (keepalive < 1000) cluster.set("keepalive", formatMillis(keepalive), "a fifth of deadtime");
 }
 
-function convertEncryption({ draft }: ConversionTask, corosync: CorosyncConf): void {
+function convertEncryption({ draft }: ConfigConversionContext, corosync: CorosyncConf): void {
   const setting = findCorosyncSetting(corosync, "totem", "crypto_cipher") ??
     findCorosyncSetting(corosync, "totem", "secauth");
   if (setting === undefined) return;
@@ -64,7 +64,7 @@ function convertEncryption({ draft }: ConversionTask, corosync: CorosyncConf): v
 }
 
 function convertVotes(
-  task: ConversionTask,
+  task: ConfigConversionContext,
   corosync: CorosyncConf,
   nodes: readonly PacemakerNode[],
 ): void {
@@ -87,7 +87,11 @@ function convertVotes(
   if (expected && numberOf(task, expected) === total) account.carried(expected.statement);
 }
 
-function convertQuorum(task: ConversionTask, corosync: CorosyncConf, nodeCount: number): void {
+function convertQuorum(
+  task: ConfigConversionContext,
+  corosync: CorosyncConf,
+  nodeCount: number,
+): void {
   const cluster = task.draft.table("[cluster]");
   const twoNode = findCorosyncSetting(corosync, "quorum", "two_node");
   const provider = findCorosyncSetting(corosync, "quorum", "provider");

@@ -2,7 +2,7 @@
  * Parses each `crm configure` command into the CIB elements that it creates. Source: crmsh 4.4,
  * crm(8).
  */
-import { parseXml, type XmlElement } from "../../cib/mod.ts";
+import { parseCibXml, type XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
 import {
   normalizeCrmScore,
@@ -365,7 +365,7 @@ function levels(words: CrmWordCursor): readonly XmlElement[] {
  * the file.
  */
 function xml(source: string, line: number): XmlElement {
-  const read = parseXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));
+  const read = parseCibXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));
   if (!read.ok) throw new CrmSyntaxError(read.problem);
   return read.value;
 }

@@ -8,7 +8,7 @@ import {
 } from "./crm_tokens.ts";
 
 /** Maps the keyword that starts an attribute set, such as `params`, to its CIB element name. */
-export type CrmAttributeSetKeywords = Readonly<Record<string, string>>;
+export type CibElementNameByCrmKeyword = Readonly<Record<string, string>>;
 
 /**
  * Parses `[params] name=value … meta …`. If `first` gives an element name, the first set may omit
@@ -16,7 +16,7 @@ export type CrmAttributeSetKeywords = Readonly<Record<string, string>>;
  */
 export function parseCrmAttributeSets(
   words: CrmWordCursor,
-  names: CrmAttributeSetKeywords,
+  names: CibElementNameByCrmKeyword,
   first: string | null,
   others: readonly string[] = [],
 ): readonly XmlElement[] {

@@ -1,7 +1,7 @@
 /** Builds a CIB from the output of `crm configure show` or from typed crm commands. */
 import type { XmlElement } from "../../cib/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";
-import type { ConversionTask, InputFile } from "../task.ts";
+import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import { CRM_CHILD_PLACEHOLDER_TAG, parseCrmCommand } from "./crm_commands.ts";
 import { redactParamValue } from "./configuration.ts";
 import {
@@ -19,12 +19,12 @@ const CRM_COMMAND =
   /^(?:primitive|rsc_defaults|op_defaults|property|rsc_template|location|colocation|fencing_topology|clone|ms)\s+\S/;
 
 /** True if the file contains crm commands. */
-export const containsCrmShellCommands = ({ text }: InputFile): boolean =>
+export const containsCrmShellCommands = ({ text }: ConverterInputFile): boolean =>
   text.split("\n").some((line) => CRM_COMMAND.test(line.slice(crmCommandOffsetIn(line))));
 
 export function parseCrmShellCommandsToCib(
-  { account }: ConversionTask,
-  { name: file, text }: InputFile,
+  { account }: ConfigConversionContext,
+  { name: file, text }: ConverterInputFile,
 ): XmlElement {
   const elements = splitCrmCommands(text).flatMap((command) => {
     const [read, problem] = attempt(command);
@@ -51,7 +51,9 @@ const MAX_QUOTE_LENGTH = 120;
  * Returns a function that quotes an element: `name=value` for a pair, otherwise the rest of its
  * source line.
  */
-export function createCrmSourceExcerpter({ text }: InputFile): (element: XmlElement) => string {
+export function createCrmSourceExcerpter(
+  { text }: ConverterInputFile,
+): (element: XmlElement) => string {
   const lines = text.split(/\r?\n/);
   return ({ name, attributes, at }) => {
     const { name: key = "", value } = attributes;

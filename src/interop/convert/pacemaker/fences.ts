@@ -190,7 +190,7 @@ export const fencePlugParamNames = (agent: string): readonly string[] =>
  * Returns the names of the parameters that list the nodes that a device fences. All but
  * `pcmk_host_list` belong to cluster-glue's plugins.
  */
-export const hostListParamNames = (agent: string): readonly string[] => [
+export const fenceHostListParamNames = (agent: string): readonly string[] => [
   "pcmk_host_list",
   "hostlist",
   "hostname",
@@ -206,7 +206,7 @@ export const nodesInHostList = (param: string, list: string): readonly string[] 
  * Returns the plug that a fence device's `port`, `plug` or `nodename` parameter sets, if any.
  * Pacemaker passes that plug for every node, even if `pcmk_host_map` names another.
  */
-export const fixedPlugInFenceParams = (
+export const fixedPlugOfFenceDevice = (
   agent: string,
   values: ReadonlyMap<string, string | null>,
 ): string | undefined =>
@@ -222,13 +222,13 @@ function plugsOf(
   values: ReadonlyMap<string, string>,
   nodes: readonly PacemakerNode[],
 ): ReadonlyMap<string, string> {
-  const plug = fixedPlugInFenceParams(agent, values);
+  const plug = fixedPlugOfFenceDevice(agent, values);
   const map = new Map(
     // A backslash escapes a separator in the plug's name.
     [...(values.get("pcmk_host_map") ?? "").matchAll(/([^;\s:=]+)[:=]((?:\\.|[^;\s:=])+)/gs)]
       .map(([, node = "", port = ""]) => [node.toLowerCase(), port.replace(/\\(.)/gs, "$1")]),
   );
-  const param = hostListParamNames(agent).find((name) => values.has(name)) ?? "";
+  const param = fenceHostListParamNames(agent).find((name) => values.has(name)) ?? "";
   const listed = nodesInHostList(param, values.get(param)?.toLowerCase() ?? "");
   const known = nodes.map(({ name }) => name);
   const named = [...new Set([...map.keys(), ...listed])]

@@ -1,7 +1,7 @@
 /** Creates [[link]] tables from corosync.conf. A CIB does not describe the cluster network. */
 import { parseIpNetwork } from "../../../config/mod.ts";
 import type { SourceStatement } from "../statement.ts";
-import type { ConversionTask } from "../task.ts";
+import type { ConfigConversionContext } from "../task.ts";
 import { type CorosyncConf, findCorosyncSections, findNodelistEntry } from "./corosync.ts";
 import type { PacemakerNode } from "./nodes.ts";
 
@@ -17,7 +17,7 @@ const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]"
  * the warning cites this statement.
  */
 export function convertCorosyncLinks(
-  task: ConversionTask,
+  task: ConfigConversionContext,
   corosync: CorosyncConf | null,
   nodes: readonly PacemakerNode[],
   named: SourceStatement | undefined,
@@ -35,7 +35,7 @@ export function convertCorosyncLinks(
 
 /** Writes the nodes from Corosync's nodelist, for input without a CIB. */
 export function convertCorosyncNodes(
-  { draft }: ConversionTask,
+  { draft }: ConfigConversionContext,
   { root }: CorosyncConf,
 ): readonly PacemakerNode[] {
   return findCorosyncSections(root, "nodelist", "node").flatMap(
@@ -52,7 +52,7 @@ export function convertCorosyncNodes(
 
 /** Writes a link for each ring in which every node has an address. */
 function writeRings(
-  { draft, account }: ConversionTask,
+  { draft, account }: ConfigConversionContext,
   corosync: CorosyncConf,
   nodes: readonly PacemakerNode[],
 ): void {

@@ -8,16 +8,16 @@ import {
 import { toTomlScore } from "./toml_values.ts";
 import type { ConvertedCibObject } from "./names.ts";
 import {
-  omittedAsUnconverted,
-  omittedAsUnnecessary,
   type SettingOmissionReason,
+  unconvertedSettingReason,
+  unnecessarySettingReason,
 } from "../reason.ts";
 import { convertLocationRule, type LocationNodeOrRule } from "./rules.ts";
 import {
   addConstraintTomlTable,
   type ConstraintConversionContext,
-  isOmissionReason,
-  resolveConstraintTarget,
+  isSettingOmissionReason,
+  resolveConstraintResource,
   resolveResourceSets,
 } from "./constraint_context.ts";
 
@@ -40,7 +40,7 @@ export function convertLocationConstraint(
   const { node, score } = element.attributes;
   if (node !== undefined && (score ?? targets[0]?.by.attributes["score"]) !== undefined) {
     const place = resolveNode(context, { kind: "node", node });
-    if (place === null) return omittedAsUnnecessary(`node ${node} does not exist`);
+    if (place === null) return unnecessarySettingReason(`node ${node} does not exist`);
     for (const target of targets) write(context, element, target, place, null);
     return null;
   }
@@ -48,13 +48,13 @@ export function convertLocationConstraint(
     configuration.resolve(one) ?? []
   );
   if (rules.length === 0) {
-    return omittedAsUnnecessary("this constraint has neither a score nor a rule");
+    return unnecessarySettingReason("this constraint has neither a score nor a rule");
   }
   const reasons = rules.map((rule) => {
     const where = convertLocationRule(configuration.reading, rule, context.nodes);
     const place = where === null ? null : resolveNode(context, where);
-    if (where === null) return omittedAsUnconverted(UNCONVERTIBLE_RULE);
-    if (place === null) return omittedAsUnnecessary("the node does not exist");
+    if (where === null) return unconvertedSettingReason(UNCONVERTIBLE_RULE);
+    if (place === null) return unnecessarySettingReason("the node does not exist");
     for (const target of targets) write(context, element, target, place, rule);
     return null;
   });
@@ -85,8 +85,8 @@ function targetsOf(
       : sets.flatMap(({ element: by, members }) => members.map((named) => ({ named, by })));
   }
   if (pattern === undefined) {
-    const named = resolveConstraintTarget(context, rsc);
-    return isOmissionReason(named) ? named : [{ named, by: element }];
+    const named = resolveConstraintResource(context, rsc);
+    return isSettingOmissionReason(named) ? named : [{ named, by: element }];
   }
   const ids = context.configuration.section("resources")?.children
     .flatMap(({ name, attributes: { id } }) => name === "template" || id === undefined ? [] : id);
@@ -94,10 +94,10 @@ function targetsOf(
     .flatMap((id) => context.names.find(id) ?? []);
   // Rules can refer to submatches of the pattern, which hb does not support.
   if (childElementsNamed(element, "rule").length > 0 && pattern.includes("(")) {
-    return omittedAsUnconverted(UNCONVERTIBLE_RULE);
+    return unconvertedSettingReason(UNCONVERTIBLE_RULE);
   }
   return found.length === 0
-    ? omittedAsUnnecessary("the pattern matches no resource")
+    ? unnecessarySettingReason("the pattern matches no resource")
     : found.map((named) => ({ named, by: element }));
 }
 

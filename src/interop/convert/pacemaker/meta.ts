@@ -6,9 +6,9 @@ import { INFINITY, type ResourceMetaAttributes } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
 import {
-  omittedAsUnconverted,
-  omittedAsUnnecessary,
   type SettingOmissionReason,
+  unconvertedSettingReason,
+  unnecessarySettingReason,
 } from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
@@ -22,7 +22,10 @@ export function convertRscAndOpDefaults(configuration: CibConversionTracker): vo
   const table = configuration.task.draft.table("[defaults]");
   const section = configuration.section("rsc_defaults");
   const pairs = configuration.pairsIn(section, "meta_attributes");
-  writeMetaAttributes(configuration, table, pairs, { kind: "defaults", promotable: true });
+  writeMetaAttributesToTomlTable(configuration, table, pairs, {
+    kind: "defaults",
+    promotable: true,
+  });
   for (const { element } of configuration.pairsIn(section, "instance_attributes")) {
     configuration.report(
       "left",
@@ -48,7 +51,7 @@ export function convertRscAndOpDefaults(configuration: CibConversionTracker): vo
   }
 }
 
-export function writeMetaAttributes(
+export function writeMetaAttributesToTomlTable(
   configuration: CibConversionTracker,
   table: ConvertedTomlTableBuilder,
   pairs: readonly EffectiveNvPair[],
@@ -114,43 +117,43 @@ function explain(
   const [field] = Object.keys(meta);
   if (field === undefined) {
     return getOwnProperty(KNOWN, name) ??
-      omittedAsUnnecessary("this attribute has no effect in Pacemaker");
+      unnecessarySettingReason("this attribute has no effect in Pacemaker");
   }
   if (field === "restartType") {
     return meta.restartType === "restart"
-      ? omittedAsUnconverted(
+      ? unconvertedSettingReason(
         "hb does not support restart-type; the kind of an [[order]] " +
           "determines whether dependent resources restart",
       )
-      : omittedAsUnnecessary("this is the default");
+      : unnecessarySettingReason("this is the default");
   }
   if (field === "colocated") {
     return meta.colocated
-      ? omittedAsUnnecessary("group members are always colocated")
-      : omittedAsUnconverted(
+      ? unnecessarySettingReason("group members are always colocated")
+      : unconvertedSettingReason(
         "group members are always colocated; replace the group with an [[order]]",
       );
   }
   if (field === "ordered" && kind === "group") {
     return meta.ordered
-      ? omittedAsUnnecessary("group members always start in order")
-      : omittedAsUnconverted(
+      ? unnecessarySettingReason("group members always start in order")
+      : unconvertedSettingReason(
         "group members always start in order; replace the group with a [[colocation]]",
       );
   }
   const role = meta.targetRole;
   if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
-    return omittedAsUnnecessary("the resource is not promotable, so this role means started");
+    return unnecessarySettingReason("the resource is not promotable, so this role means started");
   }
   if (kind === "clone" || !hasCloneOnlyMetaAttribute(meta)) return null;
   return kind === "defaults"
-    ? omittedAsUnconverted(
+    ? unconvertedSettingReason(
       "hb does not support this setting as a default; set it in each [[clone]]",
     )
-    : omittedAsUnnecessary("this setting applies only to clones");
+    : unnecessarySettingReason("this setting applies only to clones");
 }
 
-const GUEST = omittedAsUnconverted(
+const GUEST = unconvertedSettingReason(
   "hb does not support guest nodes; manage the guest's services " +
     "from the host, or install hb in the guest",
 );
@@ -162,8 +165,8 @@ const KNOWN: Readonly<Record<string, SettingOmissionReason>> = {
   "remote-port": GUEST,
   "remote-connect-timeout": GUEST,
   "remote-allow-migrate": GUEST,
-  "container-attribute-target": omittedAsUnconverted("hb does not support bundles"),
-  container: omittedAsUnconverted(
+  "container-attribute-target": unconvertedSettingReason("hb does not support bundles"),
+  container: unconvertedSettingReason(
     "hb does not support the container attribute; add an [[order]] between the two resources",
   ),
 };

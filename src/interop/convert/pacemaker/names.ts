@@ -1,5 +1,5 @@
 /** Maps the ids in a CIB to names in cluster.toml. */
-import { isPrototypeKey } from "../../../base/mod.ts";
+import { isObjectPrototypeProperty } from "../../../base/mod.ts";
 import { toValidConfigObjectName } from "../draft.ts";
 
 /** The kinds of object that a constraint can refer to. */
@@ -21,7 +21,9 @@ export class CibIdToNameMap {
   /** Returns a valid, unused cluster.toml name for a CIB id, and reserves that name. */
   make(id: string, maxLength = 64): string {
     const plain = toValidConfigObjectName(id, maxLength);
-    const usable = plain === "" || isPrototypeKey(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
+    const usable = plain === "" || isObjectPrototypeProperty(plain)
+      ? `x-${plain}`.replace(/-$/, "")
+      : plain;
     for (let count = 1;; count++) {
       const end = count === 1 ? "" : `-${count}`;
       const name = `${usable.slice(0, maxLength - end.length)}${end}`;

@@ -5,7 +5,7 @@ import { getOwnProperty } from "../../../base/mod.ts";
 import { compareNames, parsesAsBooleanTrue } from "../../../model/mod.ts";
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { CibConversionTracker } from "./configuration.ts";
-import { setUtilization } from "./resources.ts";
+import { convertCibUtilizationToToml } from "./resources.ts";
 
 export interface PacemakerNode {
   readonly id: string;
@@ -75,7 +75,7 @@ function convertNode(
       configuration.set(table, `attributes.${formatTomlKey(pair.name)}`, pair.value, pair.element);
     } else configuration.report("left", pair.element, reason);
   }
-  setUtilization(configuration, table, element);
+  convertCibUtilizationToToml(configuration, table, element);
 }
 
 /**

@@ -19,9 +19,9 @@ import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import type { SourceStatement } from "../statement.ts";
 import type { CibConversionTracker } from "./configuration.ts";
 import {
-  omittedAsUnconverted,
-  omittedAsUnnecessary,
   type SettingOmissionReason,
+  unconvertedSettingReason,
+  unnecessarySettingReason,
 } from "../reason.ts";
 import { toTomlDuration } from "./toml_values.ts";
 
@@ -80,32 +80,32 @@ export class OperationConverter {
   #write(operation: Operation): SettingOmissionReason | null {
     const { name, interval, settings } = operation;
     if (!ACTIONS_WITH_CONFIGURABLE_TIMEOUT.some((known) => known === name)) {
-      return omittedAsUnnecessary(`hb does not schedule the ${name} operation`);
+      return unnecessarySettingReason(`hb does not schedule the ${name} operation`);
     }
     const isMonitor = name === "monitor";
     const role = readCibRole(settings.get("role")?.value);
     if (isMonitor && role === "stopped") {
-      return omittedAsUnconverted(
+      return unconvertedSettingReason(
         "hb does not monitor stopped resources; it probes them when a node joins",
       );
     }
     const ofRole = role === "promoted" || (role === "unpromoted" && this.promotable) ? role : null;
     if (!this.promotable && (role === "promoted" || name === "promote" || name === "demote")) {
-      return omittedAsUnnecessary("the resource is not promotable");
+      return unnecessarySettingReason("the resource is not promotable");
     }
     const depth = depthOf(settings);
     const key = `${name} ${depth} ${ofRole ?? ""}`;
     if (this.#keys.has(key)) {
       return interval === 0
-        ? omittedAsUnnecessary("probes use the timeout of the monitor")
-        : omittedAsUnconverted("hb supports only one monitor for each depth and role");
+        ? unnecessarySettingReason("probes use the timeout of the monitor")
+        : unconvertedSettingReason("hb supports only one monitor for each depth and role");
     }
     if (isMonitor && interval === 0 && (depth > 0 || ofRole !== null)) {
-      return omittedAsUnnecessary("probes use the basic monitor, without a depth or role");
+      return unnecessarySettingReason("probes use the basic monitor, without a depth or role");
     }
     const keys = this.#keysOf(operation, { isMonitor, depth, role: ofRole });
     const [only] = keys;
-    if (only === undefined) return omittedAsUnnecessary("hb runs this operation by default");
+    if (only === undefined) return unnecessarySettingReason("hb runs this operation by default");
     this.#keys.add(key);
     this.#fill(name, keys, operation);
     return null;

@@ -9,11 +9,11 @@
 import {
   descendantsOf,
   firstChildElementNamed,
-  parseXml,
+  parseCibXml,
   upgradeLegacyCibSchema,
   type XmlElement,
 } from "../../cib/mod.ts";
-import type { ConversionTask, InputFile } from "../task.ts";
+import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import { CibConversionTracker, type CibSourceFile, redactParamValue } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
 import { convertRscAndOpDefaults } from "./meta.ts";
@@ -35,9 +35,9 @@ import { convertCorosyncLinks, convertCorosyncNodes } from "./links.ts";
 import { CibIdToNameMap } from "./names.ts";
 import { convertPacemakerNodes } from "./nodes.ts";
 import { convertClusterProperties } from "./properties.ts";
-import { ResourceConverter } from "./resources.ts";
+import { CibResourceToTomlConverter } from "./resources.ts";
 
-export function convertPacemaker(task: ConversionTask): void {
+export function convertPacemaker(task: ConfigConversionContext): void {
   const read = task.files.flatMap((file) => readFile(task, file) ?? []);
   const file = task.files.find(isCorosyncConf);
   const corosync = file === undefined ? null : readCorosyncConf(task, file);
@@ -52,7 +52,7 @@ export function convertPacemaker(task: ConversionTask): void {
     ? convertCorosyncNodes(task, corosync)
     : ofCib;
   convertRscAndOpDefaults(configuration);
-  new ResourceConverter(configuration, names).convert();
+  new CibResourceToTomlConverter(configuration, names).convert();
   const fences = convertFenceDevices(configuration, nodes, ofDevices);
   const ids = new Set(
     [...descendantsOf(root)].flatMap(({ name, attributes: { id } }) =>
@@ -93,7 +93,7 @@ const RESOURCES: ReadonlySet<string> = new Set([
  * Copies the cluster name from corosync.conf, and enables `auto_failback`. A later step overwrites
  * the name if the CIB has a `cluster-name` property.
  */
-function nameCluster({ draft }: ConversionTask, corosync: CorosyncConf | null): void {
+function nameCluster({ draft }: ConfigConversionContext, corosync: CorosyncConf | null): void {
   const cluster = draft.table("[cluster]");
   const written = corosync && findCorosyncSetting(corosync, "totem", "cluster_name");
   if (written) cluster.set("name", new CibIdToNameMap().make(written.value), written.statement);
@@ -130,7 +130,7 @@ const LEFT = {
 const OTHERS = /(^|\/)(ha\.cf|haresources|authkeys|keepalived\.conf)$/;
 
 /** True if the file's first element is `<cib>` or `<configuration>`. */
-function isCib({ text }: InputFile): boolean {
+function isCib({ text }: ConverterInputFile): boolean {
   const start = text.slice(0, MAX_HEAD).replaceAll(/<!--.*?-->/gs, "");
   return /^\s*(?:<\?xml[^>]*>\s*)?<(?:cib|configuration)[\s>]/.test(start);
 }
@@ -141,7 +141,7 @@ function isCib({ text }: InputFile): boolean {
  */
 const MAX_HEAD = 10_000;
 
-function readFile(task: ConversionTask, file: InputFile): CibSourceFile | null {
+function readFile(task: ConfigConversionContext, file: ConverterInputFile): CibSourceFile | null {
   const { name, text } = file;
   const { account } = task;
   if (OTHERS.test(name) || isCorosyncConf(file)) return null;
@@ -153,7 +153,7 @@ function readFile(task: ConversionTask, file: InputFile): CibSourceFile | null {
     };
   }
   if (!isCib(file)) return null;
-  const read = parseXml(text);
+  const read = parseCibXml(text);
   if (!read.ok) {
     const statement = { file: name, line: 1, column: 1, text: "<cib>" };
     account.enter(statement);

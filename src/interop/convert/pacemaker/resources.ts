@@ -11,11 +11,11 @@ import { explainInvalidCapacityName, formatTomlKey } from "../../../config/mod.t
 import type { ConvertedTomlTableBuilder } from "../draft.ts";
 import { convertResourceParamsToToml, formatCibAgent, writeAgentAndParams } from "./agent.ts";
 import type { CibConversionTracker, EffectiveNvPair } from "./configuration.ts";
-import { type MetaAttributeOwner, writeMetaAttributes } from "./meta.ts";
+import { type MetaAttributeOwner, writeMetaAttributesToTomlTable } from "./meta.ts";
 import type { CibIdToNameMap, ConvertedCibObjectKind } from "./names.ts";
 import { OperationConverter } from "./operations.ts";
 
-export class ResourceConverter {
+export class CibResourceToTomlConverter {
   readonly #all: XmlElement | null;
   /**
    * Templates whose operations are copied into each resource, because some resource overrides one
@@ -145,13 +145,13 @@ export class ResourceConverter {
   }
 
   #settings(table: ConvertedTomlTableBuilder, element: XmlElement, spec: MetaAttributeOwner): void {
-    writeMetaAttributes(
+    writeMetaAttributesToTomlTable(
       this.configuration,
       table,
       this.configuration.pairsIn(element, "meta_attributes"),
       spec,
     );
-    setUtilization(this.configuration, table, element);
+    convertCibUtilizationToToml(this.configuration, table, element);
   }
 
   #operations(table: ConvertedTomlTableBuilder, element: XmlElement, promotable: boolean): boolean {
@@ -186,7 +186,7 @@ export class ResourceConverter {
       this.configuration.pairsIn(element, "meta_attributes"),
       promotable,
     );
-    writeMetaAttributes(this.configuration, table, pairs, { kind: "clone", promotable });
+    writeMetaAttributesToTomlTable(this.configuration, table, pairs, { kind: "clone", promotable });
     const clone = this.names.find(element.attributes["id"]);
     // A constraint on a cloned resource applies to its clone.
     for (const { name, attributes: { id = "" } } of [child, ...child.children]) {
@@ -295,7 +295,7 @@ function withInherited(
 }
 
 /** Converts the utilization of a node or resource. */
-export function setUtilization(
+export function convertCibUtilizationToToml(
   configuration: CibConversionTracker,
   table: ConvertedTomlTableBuilder,
   element: XmlElement,

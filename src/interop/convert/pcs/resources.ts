@@ -100,7 +100,10 @@ export function agentOfPcsCommand(
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
-export const readResourceCreateCommand: PcsCommandToCibChanges = (command, { config, agents }) => {
+export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
+  command,
+  { config, agents },
+) => {
   const { words: [id = "", , ...rest], options } = command;
   if (rest.includes("bundle")) {
     throwPcsError("hb does not support bundles; use ocf:heartbeat:podman");
@@ -217,7 +220,7 @@ function currentAgent(
   return [...agents.values()].flat().find((agent) => agent.name === name);
 }
 
-export const readResourceCloneCommand: PcsCommandToCibChanges = (command, context) => {
+export const pcsResourceCloneToCibChanges: PcsCommandToCibChanges = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
   const group = config.groups.find(({ members }) => members.some((member) => member === id));
@@ -243,7 +246,7 @@ export const readResourceCloneCommand: PcsCommandToCibChanges = (command, contex
   ];
 };
 
-export const readResourceUpdateCommand: PcsCommandToCibChanges = (command, context) => {
+export const pcsResourceUpdateToCibChanges: PcsCommandToCibChanges = (command, context) => {
   const [id = "", ...rest] = command.words;
   const clauses = splitPcsClauses(rest, (word) => word === "op" || word === "meta");
   const params = parseNameValueUpdates(wordsOfPcsClause(clauses, ""));
@@ -265,7 +268,10 @@ export const readResourceUpdateCommand: PcsCommandToCibChanges = (command, conte
   ];
 };
 
-export const readResourceDeleteCommand: PcsCommandToCibChanges = ({ name, words }, { config }) => {
+export const pcsResourceDeleteToCibChanges: PcsCommandToCibChanges = (
+  { name, words },
+  { config },
+) => {
   const isDevice = name.startsWith("stonith");
   const known = isDevice
     ? config.fencing.devices.map(({ name }): string => name)
@@ -277,7 +283,7 @@ export const readResourceDeleteCommand: PcsCommandToCibChanges = ({ name, words 
   );
 };
 
-export const readOperationAddCommand: PcsCommandToCibChanges = (
+export const pcsOpAddToCibChanges: PcsCommandToCibChanges = (
   { words: [id = "", name = "", ...rest] },
 ) => [
   { kind: "op-add", id, op: newOperation(readOperation(name, rest)) },
@@ -287,7 +293,7 @@ const OPERATION_ID = new RegExp(
   `^(.+)-(${ACTIONS_WITH_CONFIGURABLE_TIMEOUT.join("|")})-interval-(\\w+)$`,
 );
 
-export const readPcsOpRemoveCommand: PcsCommandToCibChanges = (
+export const pcsOpRemoveToCibChanges: PcsCommandToCibChanges = (
   { words: [first = "", action, ...rest] },
 ) => {
   if (action !== undefined) {
@@ -304,7 +310,7 @@ export const readPcsOpRemoveCommand: PcsCommandToCibChanges = (
  * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
  * removed from group members.
  */
-export const createPcsUnsetMetaCommandReader =
+export const pcsConverterUnsettingMetaAttribute =
   (attribute: string): PcsCommandToCibChanges => ({ words }, { config }) =>
     words.flatMap((id) => {
       const clone = config.clones.find(({ name, of }) => name === id || of === id);

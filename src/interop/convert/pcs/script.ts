@@ -1,7 +1,7 @@
 /** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
 import { ok } from "../../../base/mod.ts";
 import { baseNameOf, type SourceStatement, type StatementConversionTracker } from "../statement.ts";
-import type { ConversionTask, InputFile } from "../task.ts";
+import type { ConfigConversionContext, ConverterInputFile } from "../task.ts";
 import type { PcsAgentsByName } from "./agents.ts";
 import {
   catchPcsError,
@@ -27,11 +27,11 @@ import {
 /** Files of other formats, which are never scripts even if a comment mentions a pcs command. */
 const OTHER_FILES = /(?:^|\/)(?:ha\.cf|haresources|authkeys)$|\.(?:conf|xml|crm)$/;
 
-export const isPcsScript = ({ name, text }: InputFile): boolean =>
+export const isPcsScript = ({ name, text }: ConverterInputFile): boolean =>
   !OTHER_FILES.test(name) && containsPcsCommands(text);
 
 /** True if the file is the output of `pcs config` or `pcs resource config`. */
-export const isPcsListing = ({ text }: InputFile): boolean =>
+export const isPcsConfigOutput = ({ text }: ConverterInputFile): boolean =>
   /^(?:Corosync Nodes:|Pacemaker Nodes:|[ \t]*Resource: \S+ \(class=)/m.test(text);
 
 interface Step extends PcsCommandLine {
@@ -42,7 +42,7 @@ interface Step extends PcsCommandLine {
 
 type Report = (statement: SourceStatement, problem: string) => void;
 
-function readSteps({ name: file, text }: InputFile, report: Report): readonly Step[] {
+function readSteps({ name: file, text }: ConverterInputFile, report: Report): readonly Step[] {
   const steps: Step[] = [];
   try {
     for (const { at, words, output } of parseShellCommands(text)) {
@@ -76,7 +76,7 @@ export function summarizePcsCommand(words: readonly string[]): string {
 }
 
 /** The agents whose meta-data the conversion of these files needs. */
-export const agentNamesInPcsScripts = (files: readonly InputFile[]): readonly string[] =>
+export const agentNamesInPcsScripts = (files: readonly ConverterInputFile[]): readonly string[] =>
   files.filter(isPcsScript).flatMap((file) => readSteps(file, () => {})).flatMap((step) => {
     const command = findPcsSubcommand(PCS_EDIT_SUBCOMMANDS, step);
     return (command && agentOfPcsCommand(command, null)) ?? [];
@@ -87,8 +87,8 @@ export const agentNamesInPcsScripts = (files: readonly InputFile[]): readonly st
  * resulting lines.
  */
 export function convertPcsScripts(
-  task: ConversionTask,
-  scripts: readonly InputFile[],
+  task: ConfigConversionContext,
+  scripts: readonly ConverterInputFile[],
   agents: PcsAgentsByName,
 ): readonly string[] {
   const { account, draft } = task;

@@ -5,7 +5,7 @@ import { convertCorosyncSettings } from "../pacemaker/corosync_settings.ts";
 import { convertCorosyncLinks, convertCorosyncNodes } from "../pacemaker/links.ts";
 import { CibIdToNameMap } from "../pacemaker/names.ts";
 import type { SourceStatement } from "../statement.ts";
-import type { ConversionTask } from "../task.ts";
+import type { ConfigConversionContext } from "../task.ts";
 import {
   parseNameValueWords,
   type PcsClause,
@@ -26,7 +26,7 @@ export interface PcsNode {
 }
 
 /** Reads `NODE [addr=ADDRESS]… NODE …`. */
-export function readPcsNodes(words: readonly string[]): readonly PcsNode[] {
+export function parsePcsNodeArguments(words: readonly string[]): readonly PcsNode[] {
   const [stray, ...nodes] = splitPcsClauses(words, (word) => !word.includes("="));
   if (stray?.words.length || nodes.length === 0) throwPcsError("expected a node name");
   return nodes.map(({ keyword, words }) => ({
@@ -57,13 +57,15 @@ export function parsePcsClusterSetup(line: PcsCommandLine): Setup {
   });
   const clauses = splitPcsClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
   const [name = "", ...members] = wordsOfPcsClause(clauses, "");
-  const nodes = readPcsNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
+  const nodes = parsePcsNodeArguments(members).toSorted((one, other) =>
+    compareNames(one.name, other.name)
+  );
   return { name, nodes, clauses: clauses.slice(1) };
 }
 
 /** @param line the command line after "cluster setup". */
 export function convertClusterSetup(
-  task: ConversionTask,
+  task: ConfigConversionContext,
   line: PcsCommandLine,
   statement: SourceStatement,
 ): void {

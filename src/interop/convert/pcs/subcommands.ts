@@ -31,14 +31,14 @@ import {
 import { type IncompleteClusterConfig, parseIncompleteClusterConfig } from "./intermediate.ts";
 import {
   cibChangeToAddGroupMembers,
-  createPcsUnsetMetaCommandReader,
   parseNameValueUpdates,
-  readOperationAddCommand,
-  readPcsOpRemoveCommand,
-  readResourceCloneCommand,
-  readResourceCreateCommand,
-  readResourceDeleteCommand,
-  readResourceUpdateCommand,
+  pcsConverterUnsettingMetaAttribute,
+  pcsOpAddToCibChanges,
+  pcsOpRemoveToCibChanges,
+  pcsResourceCloneToCibChanges,
+  pcsResourceCreateToCibChanges,
+  pcsResourceDeleteToCibChanges,
+  pcsResourceUpdateToCibChanges,
 } from "./resources.ts";
 
 export interface PcsEditSubcommand extends PcsSyntax {
@@ -72,17 +72,20 @@ const LEVELS = "[target NODE] [stonith DEVICE…]";
 export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> = {
   "resource create": edit(
     `ID AGENT ${CLAUSES} [clone|promotable …] [--group GROUP] ${POSITION} [--disabled] [--no-default-ops] [--future] [--force]`,
-    readResourceCreateCommand,
+    pcsResourceCreateToCibChanges,
   ),
-  "stonith create": edit(`ID AGENT ${CLAUSES} [--force]`, readResourceCreateCommand),
-  "resource|stonith update": edit("ID NAME=VALUE|op|meta… [--force]", readResourceUpdateCommand),
+  "stonith create": edit(`ID AGENT ${CLAUSES} [--force]`, pcsResourceCreateToCibChanges),
+  "resource|stonith update": edit(
+    "ID NAME=VALUE|op|meta… [--force]",
+    pcsResourceUpdateToCibChanges,
+  ),
   "resource|stonith meta": edit(
     "ID NAME=VALUE…",
     ({ words: [id = "", ...rest] }) => [{ kind: "meta", id, values: parseNameValueUpdates(rest) }],
   ),
-  "resource|stonith delete|remove": edit("ID…", readResourceDeleteCommand),
-  "resource|stonith op add": edit("ID ACTION [NAME=VALUE…]", readOperationAddCommand),
-  "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", readPcsOpRemoveCommand),
+  "resource|stonith delete|remove": edit("ID…", pcsResourceDeleteToCibChanges),
+  "resource|stonith op add": edit("ID ACTION [NAME=VALUE…]", pcsOpAddToCibChanges),
+  "resource|stonith op delete|remove": edit("ID [ACTION NAME=VALUE…]", pcsOpRemoveToCibChanges),
   "resource utilization": edit(
     "ID NAME=VALUE…",
     (
@@ -101,11 +104,11 @@ export const PCS_EDIT_SUBCOMMANDS: Readonly<Record<string, PcsEditSubcommand>> =
   ),
   "resource group delete|remove": groupRemove,
   "resource ungroup": groupRemove,
-  "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", readResourceCloneCommand),
+  "resource clone|promotable": edit("RESOURCE [CLONE] [NAME=VALUE…]", pcsResourceCloneToCibChanges),
   "resource unclone": edit("RESOURCE", ({ words: [id = ""] }) => [{ kind: "unclone", id }]),
-  "resource enable": edit("RESOURCE…", createPcsUnsetMetaCommandReader("target-role")),
+  "resource enable": edit("RESOURCE…", pcsConverterUnsettingMetaAttribute("target-role")),
   "resource disable": setMeta("target-role", "Stopped"),
-  "resource manage": edit("RESOURCE…", createPcsUnsetMetaCommandReader("is-managed")),
+  "resource manage": edit("RESOURCE…", pcsConverterUnsettingMetaAttribute("is-managed")),
   "resource unmanage": setMeta("is-managed", "false"),
   "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", readBanOrMoveCommand),
   "resource clear": edit("RESOURCE [NODE] [--promoted]", readResourceClearCommand),

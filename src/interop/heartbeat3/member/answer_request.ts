@@ -3,16 +3,16 @@
  * map to Heartbeat's hb_standby and hb_takeover, and create no persistent setting.
  */
 import type { Instant, NodeName } from "../../../model/mod.ts";
-import type { Request } from "../../../engine/node/mod.ts";
-import { LOCAL_AND_FOREIGN_GROUPS } from "./group_ownership.ts";
-import type { HeartbeatMemberState } from "./member_view.ts";
+import type { AdminOrAgentRequest } from "../../../engine/node/mod.ts";
+import { OWNS_ALL_RESOURCE_GROUPS } from "./group_ownership.ts";
+import type { Heartbeat3MemberState } from "./member_view.ts";
 
 /**
  * Executes an operator's request. Returns null if it was accepted, or the reason for the refusal.
  */
 export function executeHeartbeat3AdminRequest(
-  request: Request,
-  sources: HeartbeatMemberState,
+  request: AdminOrAgentRequest,
+  sources: Heartbeat3MemberState,
   now: Instant,
 ): string | null {
   const { self, takeover, partner: { name: partner } } = sources;
@@ -20,9 +20,9 @@ export function executeHeartbeat3AdminRequest(
     case "standby":
       if (!request.on) return NOTHING_LASTS;
       if (request.lasts !== undefined) return NOTHING_ENDS;
-      if (request.node === self) return takeover.give(LOCAL_AND_FOREIGN_GROUPS, now);
+      if (request.node === self) return takeover.give(OWNS_ALL_RESOURCE_GROUPS, now);
       return request.node === partner
-        ? takeover.take(LOCAL_AND_FOREIGN_GROUPS)
+        ? takeover.take(OWNS_ALL_RESOURCE_GROUPS)
         : `there is no node ${request.node}`;
     case "move":
       return move(request.unit, request.to, sources, now);
@@ -47,7 +47,7 @@ const NOTHING_ENDS = "Heartbeat 3 has no persistent standby mode, so --for is no
 function move(
   name: string,
   to: NodeName | null,
-  { self, partner: { name: partner }, lines, groups, takeover }: HeartbeatMemberState,
+  { self, partner: { name: partner }, lines, groups, takeover }: Heartbeat3MemberState,
   now: Instant,
 ): string | null {
   const line = lines.find(({ unit }) =>

@@ -21,17 +21,17 @@ import {
 } from "../../../model/mod.ts";
 import type { HaresourcesGroupReconciler } from "./group_runner.ts";
 import {
-  FOREIGN_GROUPS,
-  formatGroupOwnership,
-  type GroupOwnership,
-  LOCAL_AND_FOREIGN_GROUPS,
-  LOCAL_GROUPS,
-  NO_GROUPS,
-  parseGroupOwnership,
-  swapLocalAndForeignGroups,
+  formatResourceGroupOwnership,
+  ownershipMaskFromOtherNodesView,
+  OWNS_ALL_RESOURCE_GROUPS,
+  OWNS_GROUPS_PREFERRING_PEER,
+  OWNS_GROUPS_PREFERRING_SELF,
+  OWNS_NO_RESOURCE_GROUPS,
+  parseResourceGroupOwnership,
+  type ResourceGroupOwnershipMask,
 } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
-import type { GroupOwnershipProtocol, TakeoverContext } from "./takeover.ts";
+import type { GroupOwnershipProtocol, GroupOwnershipProtocolContext } from "./takeover.ts";
 
 /**
  * Two timeouts with the same values as in Heartbeat. `START_DELAY` is the wait before groups are
@@ -66,22 +66,27 @@ type Handover =
   | {
     readonly role: "giver";
     step: "asks" | "stops" | "waits";
-    what: GroupOwnership;
+    what: ResourceGroupOwnershipMask;
     until: Instant;
   }
-  | { readonly role: "taker"; step: "waits" | "starts"; what: GroupOwnership; until: Instant };
+  | {
+    readonly role: "taker";
+    step: "waits" | "starts";
+    what: ResourceGroupOwnershipMask;
+    until: Instant;
+  };
 
-export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
+export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
   #stage: Stage = "waiting";
-  #held: GroupOwnership = NO_GROUPS;
-  #theirs: GroupOwnership = NO_GROUPS;
+  #held: ResourceGroupOwnershipMask = OWNS_NO_RESOURCE_GROUPS;
+  #theirs: ResourceGroupOwnershipMask = OWNS_NO_RESOURCE_GROUPS;
   #isPartnerSettled = false;
   #handover: Handover | null = null;
   /**
    * The resource groups that this node took over while its peer was unreachable. The peer may still
    * be running them.
    */
-  #taken: GroupOwnership = NO_GROUPS;
+  #taken: ResourceGroupOwnershipMask = OWNS_NO_RESOURCE_GROUPS;
   /**
    * True if this node must give resource groups back to its peer under `auto_failback`. That
    * applies to groups taken over after the peer's failure or shutdown, but not to groups that were
@@ -100,7 +105,7 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
   #latest = { generation: 0, seq: 0 };
 
   constructor(
-    private readonly host: TakeoverContext,
+    private readonly host: GroupOwnershipProtocolContext,
     private readonly groups: HaresourcesGroupReconciler,
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}
@@ -114,13 +119,13 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     return this.#stage === "left";
   }
 
-  get theirs(): GroupOwnership {
+  get theirs(): ResourceGroupOwnershipMask {
     return this.#theirs;
   }
 
   begin(): void {
     this.#held = this.lines().filter(({ unit }) => this.groups.running.includes(unit.name))
-      .reduce((held, { side }) => held | side, NO_GROUPS);
+      .reduce((held, { side }) => held | side, OWNS_NO_RESOURCE_GROUPS);
     this.#stage = "starting";
     this.host.say({ t: "starting" });
     this.#hold(this.#held);
@@ -138,9 +143,9 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
         return this.#receiveHandoverMessage(received, now);
       case "hb_takeover": {
         const wanted =
-          parseGroupOwnership(heartbeatMessageFieldValue(received.message, "rsc_hold")) ??
-            LOCAL_AND_FOREIGN_GROUPS;
-        this.give(swapLocalAndForeignGroups(wanted), now);
+          parseResourceGroupOwnership(heartbeatMessageFieldValue(received.message, "rsc_hold")) ??
+            OWNS_ALL_RESOURCE_GROUPS;
+        this.give(ownershipMaskFromOtherNodesView(wanted), now);
       }
     }
   }
@@ -148,34 +153,38 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
   partnerGone(how: "silent" | "left"): void {
     this.#handover = null;
     this.#isPartnerSettled = true;
-    this.#theirs = NO_GROUPS;
+    this.#theirs = OWNS_NO_RESOURCE_GROUPS;
     if (this.#stage === "leaving" || this.#stage === "left") return;
-    this.#taken = how === "silent" ? LOCAL_AND_FOREIGN_GROUPS & ~this.#held : NO_GROUPS;
+    this.#taken = how === "silent"
+      ? OWNS_ALL_RESOURCE_GROUPS & ~this.#held
+      : OWNS_NO_RESOURCE_GROUPS;
     this.#owesFailback = true;
     this.#stage = "settled";
-    this.#takeMore(LOCAL_AND_FOREIGN_GROUPS);
+    this.#takeMore(OWNS_ALL_RESOURCE_GROUPS);
   }
 
   partnerReturned(): void {
     if (this.#stage !== "settled") return;
-    this.#theirs = swapLocalAndForeignGroups(LOCAL_AND_FOREIGN_GROUPS & ~this.#held | this.#taken);
+    this.#theirs = ownershipMaskFromOtherNodesView(
+      OWNS_ALL_RESOURCE_GROUPS & ~this.#held | this.#taken,
+    );
     this.#isPartnerSettled = true;
     this.#isTakingOver = false;
     this.#hold(this.#held & ~this.#taken);
-    this.#taken = NO_GROUPS;
+    this.#taken = OWNS_NO_RESOURCE_GROUPS;
     this.#sendHoldings();
   }
 
   partnerRestarted(): void {
     this.#isPartnerSettled = false;
-    this.#taken = NO_GROUPS;
+    this.#taken = OWNS_NO_RESOURCE_GROUPS;
     if (this.#handover?.role === "taker" && this.#handover.step === "starts") {
       this.#isTakingOver = true;
     }
     this.#handover = null;
   }
 
-  give(what: GroupOwnership, now: Instant): string | null {
+  give(what: ResourceGroupOwnershipMask, now: Instant): string | null {
     const why = this.#handoverRefusal();
     if (why !== null) return why;
     this.#isPartnerSettled = false;
@@ -184,9 +193,11 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     return null;
   }
 
-  take(what: GroupOwnership): string | null {
+  take(what: ResourceGroupOwnershipMask): string | null {
     const why = this.#handoverRefusal();
-    if (why === null) this.host.say({ t: "hb_takeover", rsc_hold: formatGroupOwnership(what) });
+    if (why === null) {
+      this.host.say({ t: "hb_takeover", rsc_hold: formatResourceGroupOwnership(what) });
+    }
     return why;
   }
 
@@ -195,7 +206,7 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     this.#stage = "leaving";
     this.#handover = null;
     this.#isTakingOver = false;
-    this.#hold(NO_GROUPS);
+    this.#hold(OWNS_NO_RESOURCE_GROUPS);
     this.#sendHoldings("shutdown");
   }
 
@@ -216,11 +227,11 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     }
     const isCalm = this.#isPartnerSettled && !this.#isTakingOver && this.host.isPartnerActive();
     this.#resolveOwnershipConflict(isCalm, now);
-    const owes = this.#owesFailback && (this.#held & FOREIGN_GROUPS) !== 0 &&
+    const owes = this.#owesFailback && (this.#held & OWNS_GROUPS_PREFERRING_PEER) !== 0 &&
       this.host.isAutoFailback();
     if (isCalm && owes) {
       this.#owesFailback = false;
-      this.give(FOREIGN_GROUPS, now);
+      this.give(OWNS_GROUPS_PREFERRING_PEER, now);
     }
     this.#passOnGivenUp(isCalm, now);
   }
@@ -242,11 +253,12 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
   }
 
   #receiveHoldings({ message, generation, seq }: ReceivedHeartbeatMessage, now: Instant): void {
-    const held = parseGroupOwnership(heartbeatMessageFieldValue(message, "rsc_hold"));
+    const held = parseResourceGroupOwnership(heartbeatMessageFieldValue(message, "rsc_hold"));
     const { generation: lastGeneration, seq: last } = this.#latest;
     if (held === null || (generation === lastGeneration && seq < last)) return;
     this.#latest = { generation, seq };
-    const isWhole = heartbeatMessageFieldValue(message, "rtype") === "full" || held === NO_GROUPS;
+    const isWhole = heartbeatMessageFieldValue(message, "rtype") === "full" ||
+      held === OWNS_NO_RESOURCE_GROUPS;
     this.#theirs = isWhole ? held : this.#theirs | held;
     const isSettled = heartbeatMessageFieldValue(message, "isstable");
     if (isSettled === "0") {
@@ -261,7 +273,7 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     this.#isPartnerSettled = true;
     if (this.#stage === "starting" || this.#stage === "undecided") {
       // Drop the groups that the peer has taken over in the meantime.
-      this.#hold(this.#held & ~swapLocalAndForeignGroups(this.#theirs));
+      this.#hold(this.#held & ~ownershipMaskFromOtherNodesView(this.#theirs));
       return this.#decide();
     }
     if (!wasSettled) this.#sendHoldings();
@@ -273,13 +285,15 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
    */
   #decide(): void {
     this.#stage = "settled";
-    if ((this.#theirs & FOREIGN_GROUPS) === 0) this.#takeMore(LOCAL_GROUPS);
+    if ((this.#theirs & OWNS_GROUPS_PREFERRING_PEER) === 0) {
+      this.#takeMore(OWNS_GROUPS_PREFERRING_SELF);
+    }
     this.#sendHoldings();
   }
 
   #receiveHandoverMessage({ message }: ReceivedHeartbeatMessage, now: Instant): void {
-    const what = parseGroupOwnership(heartbeatMessageFieldValue(message, "rsc_hold")) ??
-      LOCAL_AND_FOREIGN_GROUPS;
+    const what = parseResourceGroupOwnership(heartbeatMessageFieldValue(message, "rsc_hold")) ??
+      OWNS_ALL_RESOURCE_GROUPS;
     const info = heartbeatMessageFieldValue(message, "info");
     const handover = this.#handover;
     if (info === "me") {
@@ -304,7 +318,7 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     if (handover.role === "taker" && handover.step === "waits") {
       handover.step = "starts";
       handover.what = what;
-      this.#hold(this.#held | swapLocalAndForeignGroups(what));
+      this.#hold(this.#held | ownershipMaskFromOtherNodesView(what));
     } else if (handover.role === "giver" && handover.step === "waits") {
       this.#handover = null;
       this.#sendHoldings();
@@ -337,10 +351,10 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
    * this node, this node starts them. If both nodes own a group, this node stops it.
    */
   #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
-    const both = this.#held & swapLocalAndForeignGroups(this.#theirs);
-    const isOrphaned =
-      ((this.#held | swapLocalAndForeignGroups(this.#theirs)) & LOCAL_GROUPS) === 0;
-    if (!isCalm || (both === NO_GROUPS && !isOrphaned)) {
+    const both = this.#held & ownershipMaskFromOtherNodesView(this.#theirs);
+    const isOrphaned = ((this.#held | ownershipMaskFromOtherNodesView(this.#theirs)) &
+      OWNS_GROUPS_PREFERRING_SELF) === 0;
+    if (!isCalm || (both === OWNS_NO_RESOURCE_GROUPS && !isOrphaned)) {
       this.#conflictSince = null;
       return;
     }
@@ -352,7 +366,7 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
       return;
     }
     this.#conflictSince = null;
-    if (isOrphaned) this.#takeMore(LOCAL_GROUPS);
+    if (isOrphaned) this.#takeMore(OWNS_GROUPS_PREFERRING_SELF);
     else this.#hold(this.#held & ~both);
     this.#sendHoldings();
   }
@@ -366,16 +380,16 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
       instantAfter(this.#givenUpAt, FAILED_START_HANDOVER_DELAY) > now
     ) return;
     this.#givenUpAt = null;
-    this.give(given.reduce((all, { side }) => all | side, NO_GROUPS), now);
+    this.give(given.reduce((all, { side }) => all | side, OWNS_NO_RESOURCE_GROUPS), now);
   }
 
-  #takeMore(what: GroupOwnership): void {
+  #takeMore(what: ResourceGroupOwnershipMask): void {
     if ((what & ~this.#held) === 0) return;
     this.#isTakingOver = true;
     this.#hold(this.#held | what);
   }
 
-  #hold(held: GroupOwnership): void {
+  #hold(held: ResourceGroupOwnershipMask): void {
     this.#held = held;
     this.groups.want(
       this.lines().filter(({ side }) => (side & held) !== 0).map(({ unit }) => unit.name),
@@ -386,14 +400,14 @@ export class HandshakeTakeoverProtocol implements GroupOwnershipProtocol {
     const isSettled = this.#stage === "settled" && this.#handover === null;
     this.host.say({
       t: "resource",
-      rsc_hold: formatGroupOwnership(this.#held),
+      rsc_hold: formatResourceGroupOwnership(this.#held),
       rtype: "full",
       isstable: isSettled ? "1" : "0",
       info,
     });
   }
 
-  #sendHandoverMessage(info: "me" | "other" | "done", what: GroupOwnership): void {
-    this.host.say({ t: "ask_resources", rsc_hold: formatGroupOwnership(what), info });
+  #sendHandoverMessage(info: "me" | "other" | "done", what: ResourceGroupOwnershipMask): void {
+    this.host.say({ t: "ask_resources", rsc_hold: formatResourceGroupOwnership(what), info });
   }
 }

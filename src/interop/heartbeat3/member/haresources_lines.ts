@@ -2,14 +2,18 @@
 import {
   type ClusterConfig,
   formatAgentRef,
-  type HeartbeatConfig,
+  type Heartbeat3CompatConfig,
   type NodeName,
   type ResourceConfig,
   type Unit,
   type UnitName,
   unitsOf,
 } from "../../../model/mod.ts";
-import { FOREIGN_GROUPS, type GroupOwnership, LOCAL_GROUPS } from "./group_ownership.ts";
+import {
+  OWNS_GROUPS_PREFERRING_PEER,
+  OWNS_GROUPS_PREFERRING_SELF,
+  type ResourceGroupOwnershipMask,
+} from "./group_ownership.ts";
 
 /** One line of haresources, such as `node1 IPaddr::10.0.0.1/24/eth0 nginx`. */
 export interface HaresourcesLine {
@@ -18,7 +22,7 @@ export interface HaresourcesLine {
    * Whether the group is local or foreign, in Heartbeat's terms. It is local if this node is its
    * preferred node.
    */
-  readonly side: GroupOwnership;
+  readonly side: ResourceGroupOwnershipMask;
   /** The first resource of the line, which identifies the group in Heartbeat's requests. */
   readonly key: string;
 }
@@ -29,12 +33,14 @@ export interface HaresourcesLine {
  */
 export const haresourcesLinesOf = (
   config: ClusterConfig,
-  { lines }: HeartbeatConfig,
+  { lines }: Heartbeat3CompatConfig,
   self: NodeName,
 ): readonly HaresourcesLine[] =>
   unitsOf(config).map((unit) => ({
     unit,
-    side: (unit.prefer[0] ?? config.nodes[0]?.name) === self ? LOCAL_GROUPS : FOREIGN_GROUPS,
+    side: (unit.prefer[0] ?? config.nodes[0]?.name) === self
+      ? OWNS_GROUPS_PREFERRING_SELF
+      : OWNS_GROUPS_PREFERRING_PEER,
     key: lines[unit.name] ?? keyOf(unit.members[0]),
   }));
 

@@ -5,7 +5,7 @@
  */
 import {
   type AgentTraitsMap,
-  deriveExecutorSettings,
+  deriveResourceExecutorConfig,
   Executor,
 } from "../../../engine/executor/mod.ts";
 import {
@@ -22,7 +22,7 @@ import {
   EffectQueue,
   type Event,
   type HbReleaseInfo,
-  type HeartbeatConfig,
+  type Heartbeat3CompatConfig,
   type Instant,
   instantAfter,
   type LinkName,
@@ -39,15 +39,15 @@ import {
   type Effect,
   type EngineInput,
   handleProcessExitOrInterfaceEvent,
-  LocalLinkStates,
+  LocalLinkStateTracker,
   RejectedDatagramCounter,
 } from "../../../engine/node/mod.ts";
 import { executeHeartbeat3AdminRequest } from "./answer_request.ts";
 import { HaresourcesGroupReconciler } from "./group_runner.ts";
-import { HandshakeTakeoverProtocol } from "./handshake.ts";
-import { LegacyAutoFailbackProtocol } from "./legacy.ts";
+import { Heartbeat3TakeoverHandshake } from "./handshake.ts";
+import { Heartbeat3LegacyFailbackProtocol } from "./legacy.ts";
 import { type HaresourcesLine, haresourcesLinesOf } from "./haresources_lines.ts";
-import { heartbeatMemberSnapshot, type HeartbeatMemberState } from "./member_view.ts";
+import { clusterSnapshotInHeartbeat3Mode, type Heartbeat3MemberState } from "./member_view.ts";
 import { Heartbeat3PeerLivenessTracker, PROTOCOL_SWITCH_FIELD_NAME } from "./partner.ts";
 import type { GroupOwnershipProtocol } from "./takeover.ts";
 import { effectToActivateConfig, SwitchToNativeProtocol } from "./upgrade.ts";
@@ -100,7 +100,7 @@ export class Heartbeat3MemberEngine {
   readonly #groups: HaresourcesGroupReconciler;
   readonly #takeover: GroupOwnershipProtocol;
   readonly #upgrade: SwitchToNativeProtocol;
-  readonly #links: LocalLinkStates;
+  readonly #links: LocalLinkStateTracker;
   readonly #rejected = new RejectedDatagramCounter();
   readonly #wall = new WallClock();
   readonly #counts = { sent: 0, received: 0 };
@@ -132,19 +132,19 @@ export class Heartbeat3MemberEngine {
       init.authkeys,
     );
     this.#partner = new Heartbeat3PeerLivenessTracker(partner, config, now);
-    this.#executor = new Executor(deriveExecutorSettings(config, null, self), {}, () => "");
+    this.#executor = new Executor(deriveResourceExecutorConfig(config, null, self), {}, () => "");
     this.#groups = new HaresourcesGroupReconciler(
       self,
       init.generation,
       this.#executor,
       this.#lines,
     );
-    this.#links = new LocalLinkStates(self, config.links);
+    this.#links = new LocalLinkStateTracker(self, config.links);
     this.#upgrade = new SwitchToNativeProtocol(this.#partner, config, init.keys);
     this.#askNodesAt = this.#nextHeartbeatAt = now;
     const TakeoverClass = heartbeatOf(config).legacyFailback
-      ? LegacyAutoFailbackProtocol
-      : HandshakeTakeoverProtocol;
+      ? Heartbeat3LegacyFailbackProtocol
+      : Heartbeat3TakeoverHandshake;
     const host = {
       partner,
       say: (fields: Readonly<Record<string, string | null>>) =>
@@ -211,10 +211,10 @@ export class Heartbeat3MemberEngine {
   }
 
   snapshot(now: Instant): ClusterStatusSnapshot {
-    return heartbeatMemberSnapshot(this.#sources, now);
+    return clusterSnapshotInHeartbeat3Mode(this.#sources, now);
   }
 
-  get #sources(): HeartbeatMemberState {
+  get #sources(): Heartbeat3MemberState {
     return {
       ...this.#init,
       config: this.#config,
@@ -305,7 +305,7 @@ export class Heartbeat3MemberEngine {
     this.#lines = haresourcesLinesOf(config, heartbeatOf(config), self);
     this.#partner.configure(config);
     this.#links.configure(config.links);
-    this.#executor.configure(deriveExecutorSettings(config, this.#agents, self), now);
+    this.#executor.configure(deriveResourceExecutorConfig(config, this.#agents, self), now);
     this.#groups.configure(this.#lines);
   }
 
@@ -461,7 +461,7 @@ export class Heartbeat3MemberEngine {
 const restartOnlySettings = ({ nodes, heartbeat }: ClusterConfig): string =>
   JSON.stringify([nodes.map(({ name }) => name), heartbeat?.authkeys, heartbeat?.legacyFailback]);
 
-function heartbeatOf({ heartbeat }: ClusterConfig): HeartbeatConfig {
+function heartbeatOf({ heartbeat }: ClusterConfig): Heartbeat3CompatConfig {
   assert(heartbeat !== null, "a member goes by a configuration with [compat]");
   return heartbeat;
 }

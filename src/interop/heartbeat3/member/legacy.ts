@@ -15,14 +15,14 @@ import {
 } from "../../../model/mod.ts";
 import type { HaresourcesGroupReconciler } from "./group_runner.ts";
 import {
-  type GroupOwnership,
-  LOCAL_AND_FOREIGN_GROUPS,
-  LOCAL_GROUPS,
-  NO_GROUPS,
-  swapLocalAndForeignGroups,
+  ownershipMaskFromOtherNodesView,
+  OWNS_ALL_RESOURCE_GROUPS,
+  OWNS_GROUPS_PREFERRING_SELF,
+  OWNS_NO_RESOURCE_GROUPS,
+  type ResourceGroupOwnershipMask,
 } from "./group_ownership.ts";
 import { findGroupByFirstResource, type HaresourcesLine } from "./haresources_lines.ts";
-import type { GroupOwnershipProtocol, TakeoverContext } from "./takeover.ts";
+import type { GroupOwnershipProtocol, GroupOwnershipProtocolContext } from "./takeover.ts";
 
 const REQUEST_RETRY_INTERVAL: Millis = 30_000;
 
@@ -30,7 +30,7 @@ const NO_HANDOVER =
   "with auto_failback legacy, groups move only when their preferred node starts or " +
   "their active node stops";
 
-export class LegacyAutoFailbackProtocol implements GroupOwnershipProtocol {
+export class Heartbeat3LegacyFailbackProtocol implements GroupOwnershipProtocol {
   #stage: "waiting" | "member" | "leaving" | "left" = "waiting";
   /**
    * Groups that this node is stopping because the peer requested them. The value is the request's
@@ -44,7 +44,7 @@ export class LegacyAutoFailbackProtocol implements GroupOwnershipProtocol {
   #taken: readonly UnitName[] = [];
 
   constructor(
-    private readonly host: TakeoverContext,
+    private readonly host: GroupOwnershipProtocolContext,
     private readonly groups: HaresourcesGroupReconciler,
     private readonly lines: () => readonly HaresourcesLine[],
   ) {}
@@ -62,11 +62,12 @@ export class LegacyAutoFailbackProtocol implements GroupOwnershipProtocol {
    * The resource groups that the peer runs. Heartbeat's legacy protocol does not announce them, so
    * an active peer is assumed to run every group that this node does not.
    */
-  get theirs(): GroupOwnership {
-    if (!this.host.isPartnerActive()) return NO_GROUPS;
+  get theirs(): ResourceGroupOwnershipMask {
+    if (!this.host.isPartnerActive()) return OWNS_NO_RESOURCE_GROUPS;
     const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));
-    return swapLocalAndForeignGroups(
-      missing.reduce((all, { side }) => all | side, NO_GROUPS) & LOCAL_AND_FOREIGN_GROUPS,
+    return ownershipMaskFromOtherNodesView(
+      missing.reduce((all, { side }) => all | side, OWNS_NO_RESOURCE_GROUPS) &
+        OWNS_ALL_RESOURCE_GROUPS,
     );
   }
 
@@ -74,7 +75,9 @@ export class LegacyAutoFailbackProtocol implements GroupOwnershipProtocol {
     this.#stage = "member";
     this.groups.want(this.groups.running);
     for (const { unit, side } of this.lines()) {
-      if (side === LOCAL_GROUPS && !this.groups.wanted.has(unit.name)) this.#asked.add(unit.name);
+      if (side === OWNS_GROUPS_PREFERRING_SELF && !this.groups.wanted.has(unit.name)) {
+        this.#asked.add(unit.name);
+      }
     }
     this.#askAt = now;
   }

@@ -12,14 +12,14 @@ import {
 import {
   buildUnitViews,
   type ClusterStatusSnapshot,
-  type LocalLinkStates,
+  type LocalLinkStateTracker,
   type NodeLifecyclePhase,
   type NodeView,
 } from "../../../engine/node/mod.ts";
 import type { Executor } from "../../../engine/executor/mod.ts";
 import type { ParsedAuthkeysFile } from "../protocol/mod.ts";
 import type { HaresourcesGroupReconciler } from "./group_runner.ts";
-import { swapLocalAndForeignGroups } from "./group_ownership.ts";
+import { ownershipMaskFromOtherNodesView } from "./group_ownership.ts";
 import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { Heartbeat3PeerLivenessTracker } from "./partner.ts";
 import type { GroupOwnershipProtocol } from "./takeover.ts";
@@ -28,7 +28,7 @@ import type { GroupOwnershipProtocol } from "./takeover.ts";
  * The parts of `Heartbeat3MemberEngine` that are needed to build a status snapshot and to execute
  * operator requests.
  */
-export interface HeartbeatMemberState {
+export interface Heartbeat3MemberState {
   readonly config: ClusterConfig;
   readonly self: NodeName;
   readonly heartbeatGeneration: number;
@@ -39,7 +39,7 @@ export interface HeartbeatMemberState {
   readonly groups: HaresourcesGroupReconciler;
   readonly executor: Executor;
   readonly takeover: GroupOwnershipProtocol;
-  readonly links: LocalLinkStates;
+  readonly links: LocalLinkStateTracker;
   readonly phase: NodeLifecyclePhase;
   /**
    * The warning to show while the switch from the Heartbeat 3 protocol to hb's own protocol is
@@ -49,15 +49,15 @@ export interface HeartbeatMemberState {
   readonly counters: Readonly<Record<string, number>>;
 }
 
-export function heartbeatMemberSnapshot(
-  sources: HeartbeatMemberState,
+export function clusterSnapshotInHeartbeat3Mode(
+  sources: Heartbeat3MemberState,
   now: Instant,
 ): ClusterStatusSnapshot {
   const { config, self, partner, groups, lines, release } = sources;
   const isPeerAlive = partner.state === "alive";
   const theirs = Object.fromEntries(
     lines.filter(({ side }) =>
-      isPeerAlive && (swapLocalAndForeignGroups(sources.takeover.theirs) & side) !== 0
+      isPeerAlive && (ownershipMaskFromOtherNodesView(sources.takeover.theirs) & side) !== 0
     )
       .flatMap(({ unit }) => unit.members.map(({ id }) => [id, STARTED_REPORT] as const)),
   );
@@ -106,7 +106,7 @@ export function heartbeatMemberSnapshot(
 
 const STARTED_REPORT: ResourceReport = { ...STOPPED_RESOURCE_REPORT, state: "started" };
 
-function warningsOf({ authkeys, awaited }: HeartbeatMemberState): readonly string[] {
+function warningsOf({ authkeys, awaited }: Heartbeat3MemberState): readonly string[] {
   const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";
   return [
     "Heartbeat 3 compatibility mode (heartbeat3 in [compat]): hb's usual guarantees do " +
@@ -141,7 +141,7 @@ const SHOWN = {
 } as const;
 
 const viewSelf = (
-  { self, phase, heartbeatGeneration, release }: HeartbeatMemberState,
+  { self, phase, heartbeatGeneration, release }: Heartbeat3MemberState,
 ): NodeView => ({
   ...COMMON,
   name: self,
@@ -155,7 +155,7 @@ const viewSelf = (
   hb: { ...release, understood: true },
 });
 
-function viewPartner({ partner }: HeartbeatMemberState, now: Instant): NodeView {
+function viewPartner({ partner }: Heartbeat3MemberState, now: Instant): NodeView {
   const { name, state, generation, aliveSince } = partner;
   const isPeerAlive = state === "alive";
   const isAwaited = isPeerAlive ? !partner.isActive : state === "unseen";

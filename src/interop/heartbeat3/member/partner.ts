@@ -24,7 +24,7 @@ export type Heartbeat3PeerState = "unseen" | "alive" | "silent" | "left";
  * - `newLife`: the peer has started a new generation.
  * - `returned`: the peer was declared dead, but had only been unreachable.
  */
-export type PeerLivenessChange = "none" | "newLife" | "returned";
+export type Heartbeat3PeerLivenessChange = "none" | "newLife" | "returned";
 
 export interface Heartbeat3PeerTimeouts {
   readonly deadtime: Millis;
@@ -107,7 +107,7 @@ export class Heartbeat3PeerLivenessTracker {
   receive(
     { type, generation, message }: ReceivedHeartbeatMessage,
     now: Instant,
-  ): PeerLivenessChange {
+  ): Heartbeat3PeerLivenessChange {
     const isNew = generation > this.#generation;
     if (this.#state === "left" && !isNew) return "none";
     const wasDead = this.#state === "silent";

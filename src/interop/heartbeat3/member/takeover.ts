@@ -4,7 +4,7 @@
  */
 import type { ReceivedHeartbeatMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
-import type { GroupOwnership } from "./group_ownership.ts";
+import type { ResourceGroupOwnershipMask } from "./group_ownership.ts";
 
 export interface GroupOwnershipProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */
@@ -18,12 +18,12 @@ export interface GroupOwnershipProtocol {
   partnerReturned(): void;
   partnerRestarted(): void;
   /** Hands these groups to the peer (hb_standby). Returns null, or the reason for a refusal. */
-  give(what: GroupOwnership, now: Instant): string | null;
+  give(what: ResourceGroupOwnershipMask, now: Instant): string | null;
   /**
    * Asks the peer to hand over these resource groups, as Heartbeat's hb_takeover does. Returns null
    * on success, or the reason for a refusal.
    */
-  take(what: GroupOwnership): string | null;
+  take(what: ResourceGroupOwnershipMask): string | null;
   /** Stops all groups, then announces the shutdown to the peer with a `shutdone` message. */
   leave(): void;
   settle(now: Instant): void;
@@ -36,14 +36,14 @@ export interface GroupOwnershipProtocol {
    * The resource groups that the peer owns. In this value, "local" and "foreign" are relative to
    * the peer, not to this node.
    */
-  readonly theirs: GroupOwnership;
+  readonly theirs: ResourceGroupOwnershipMask;
 }
 
 /**
  * The services that `Heartbeat3MemberEngine` provides to a `GroupOwnershipProtocol`: sending
  * messages, and querying the peer's state and the configuration.
  */
-export interface TakeoverContext {
+export interface GroupOwnershipProtocolContext {
   readonly partner: NodeName;
   /** Sends the peer a Heartbeat message with these fields. */
   say(fields: Readonly<Record<string, string | null>>): void;

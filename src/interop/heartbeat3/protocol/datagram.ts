@@ -36,7 +36,7 @@ export type DatagramRejectReason = "malformed" | Exclude<SignatureCheckResult, "
 
 const AUTH = "auth";
 
-export function writeDatagram(
+export function encodeHeartbeat3Datagram(
   message: HeartbeatMessage,
   form: Heartbeat3DatagramFormat,
   keys: ParsedAuthkeysFile,
@@ -54,7 +54,7 @@ export function writeDatagram(
 }
 
 /** Decodes a datagram, and rejects it unless its signature is valid. */
-export function readDatagram(
+export function decodeHeartbeat3Datagram(
   bytes: Uint8Array,
   keys: ParsedAuthkeysFile,
 ): Result<DecodedHeartbeat3Datagram, DatagramRejectReason> {

@@ -1,7 +1,7 @@
 /**
  * The wire protocol of Heartbeat 3.0.6 on UDP port 694. hb's own protocol is in `wire`.
  *
- *     bytes ─► readDatagram (framing, signature) ─► HeartbeatReliableChannel (duplicates) ─► ReceivedHeartbeatMessage
+ *     bytes ─► decodeHeartbeat3Datagram (framing, signature) ─► HeartbeatReliableChannel (duplicates) ─► ReceivedHeartbeatMessage
  *     fields ─► HeartbeatReliableChannel.write (sequence number, generation, signature) ─► bytes
  *
  * Invariants

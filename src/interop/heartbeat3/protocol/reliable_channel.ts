@@ -12,8 +12,8 @@ import {
 import type { ParsedAuthkeysFile } from "./authentication.ts";
 import {
   type DatagramRejectReason,
+  decodeHeartbeat3Datagram,
   type Heartbeat3DatagramFormat,
-  readDatagram,
 } from "./datagram.ts";
 import { ReceiveWindow } from "./receive_window.ts";
 import {
@@ -76,7 +76,7 @@ export class HeartbeatReliableChannel {
   }
 
   read(bytes: Uint8Array, now: Instant, wall: WallTime): HeartbeatDatagramReceiveResult {
-    const read = readDatagram(bytes, this.keys);
+    const read = decodeHeartbeat3Datagram(bytes, this.keys);
     if (!read.ok) return { ...NOTHING, junk: read.problem };
     const { message } = read.value;
     const from = asNodeName(heartbeatMessageFieldValue(message, "src") ?? "");

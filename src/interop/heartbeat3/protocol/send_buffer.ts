@@ -7,7 +7,7 @@ import {
   type WallTime,
 } from "../../../model/mod.ts";
 import type { ParsedAuthkeysFile } from "./authentication.ts";
-import { type Heartbeat3DatagramFormat, writeDatagram } from "./datagram.ts";
+import { encodeHeartbeat3Datagram, type Heartbeat3DatagramFormat } from "./datagram.ts";
 import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 
 /**
@@ -73,6 +73,6 @@ export class RetransmissionBuffer {
       ts: Math.floor(wall / 1000).toString(16),
       ttl: HOPS,
     });
-    return writeDatagram([...message, ...common], this.form, this.keys);
+    return encodeHeartbeat3Datagram([...message, ...common], this.form, this.keys);
   }
 }

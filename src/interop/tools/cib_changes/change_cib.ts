@@ -2,14 +2,14 @@
 import { ok } from "../../../base/mod.ts";
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import { bansInCib } from "../ban_xml.ts";
-import { hasToolOption, type Options, toolOptionValue } from "../options.ts";
+import { hasToolOption, lastValueOfToolOption, type Options } from "../options.ts";
 import {
   failWithNoSuchObject,
   failWithUnsupportedFeature,
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
   printErrorAndReturnExitStatus,
-  rerunOutsideDaemon,
+  requestRerunOutsideDaemon,
   ToolExitStatus,
   withActiveConfig,
   withClusterStatus,
@@ -48,7 +48,7 @@ export async function changeCibLocationConstraint(
       "hb apply",
     );
   const source = sourceOf(options);
-  const section = toolOptionValue(options, "section") ?? "constraints";
+  const section = lastValueOfToolOption(options, "section") ?? "constraints";
   if (source === null || section !== "constraints" || hasToolOption(options, "xpath")) {
     return unsupported();
   }
@@ -76,8 +76,10 @@ export async function changeCibLocationConstraint(
 }
 
 function sourceOf(options: Options): XmlFileOrText | null {
-  const text = toolOptionValue(options, "text");
-  const file = hasToolOption(options, "pipe") ? "/dev/stdin" : toolOptionValue(options, "file");
+  const text = lastValueOfToolOption(options, "text");
+  const file = hasToolOption(options, "pipe")
+    ? "/dev/stdin"
+    : lastValueOfToolOption(options, "file");
   return text !== undefined ? { text } : file !== undefined ? { file } : null;
 }
 
@@ -107,7 +109,7 @@ async function changeFile(
   call: ImitatedToolInvocation,
 ): Promise<ImitatedToolOutcome> {
   const { command, constraint } = change;
-  if (call.host === undefined) return rerunOutsideDaemon(call);
+  if (call.host === undefined) return requestRerunOutsideDaemon(call);
   if (command === "patch") {
     return failWithUnsupportedFeature(call, "--patch with CIB_file", "cibadmin --replace");
   }

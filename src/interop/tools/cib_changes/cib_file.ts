@@ -5,7 +5,7 @@ import {
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
   printErrorAndReturnExitStatus,
-  rerunOutsideDaemon,
+  requestRerunOutsideDaemon,
   ToolExitStatus,
 } from "../tool.ts";
 
@@ -20,7 +20,7 @@ export async function withParsedXml(
   call: ImitatedToolInvocation,
   next: (root: XmlElement) => ImitatedToolOutcome | Promise<ImitatedToolOutcome>,
 ): Promise<ImitatedToolOutcome> {
-  if (call.host === undefined) return rerunOutsideDaemon(call);
+  if (call.host === undefined) return requestRerunOutsideDaemon(call);
   const name = "file" in source ? source.file : "the XML text";
   const text: Result<string, string> = "file" in source
     ? await call.host.readFile(source.file)

@@ -6,7 +6,11 @@
  * the current constraint still matches the copy.
  */
 import { childElementsNamed, type XmlElement } from "../../../base/xml/mod.ts";
-import { defineToolWithOptions, type ToolOptionAliases, toolOptionValue } from "../options.ts";
+import {
+  defineOptionParsingTool,
+  lastValueOfToolOption,
+  type ToolOptionAliases,
+} from "../options.ts";
 import {
   failWithUnsupportedFeature,
   type ImitatedToolInvocation,
@@ -29,8 +33,8 @@ const SPELLINGS: ToolOptionAliases = {
 const SECTION = "/cib/configuration/constraints";
 const DIFFERENT = 1;
 
-export const crmDiffTool = defineToolWithOptions(SPELLINGS, (options, call) => {
-  const [from, to] = [toolOptionValue(options, "old"), toolOptionValue(options, "new")];
+export const crmDiffTool = defineOptionParsingTool(SPELLINGS, (options, call) => {
+  const [from, to] = [lastValueOfToolOption(options, "old"), lastValueOfToolOption(options, "new")];
   if (from === undefined || to === undefined) {
     return printErrorAndReturnExitStatus(
       call,
@@ -74,7 +78,7 @@ function printPatch(before: XmlElement, after: XmlElement, call: ImitatedToolInv
   return DIFFERENT;
 }
 
-export interface ConstraintPatch {
+export interface ConstraintXmlBeforeAndAfter {
   /** The constraint before the patch. Null if the patch creates the constraint. */
   readonly before: XmlElement | null;
   readonly after: XmlElement;
@@ -84,7 +88,7 @@ export interface ConstraintPatch {
  * Extracts the old and new constraint from a crm_diff patch. Returns null unless the patch creates
  * or replaces exactly one constraint.
  */
-export function readConstraintPatch(diff: XmlElement): ConstraintPatch | null {
+export function readConstraintPatch(diff: XmlElement): ConstraintXmlBeforeAndAfter | null {
   const changes = childElementsNamed(diff, "change");
   const contents = changes.flatMap(({ attributes: { path }, children }) =>
     path?.startsWith(SECTION) && children.length === 1 ? children : []

@@ -3,12 +3,12 @@ import type { XmlElement } from "../../../base/xml/mod.ts";
 import {
   type ClusterConfig,
   type ColocationConstraint,
+  type ConstraintResourceSet,
   formatScore,
   type LocationConstraint,
   type OrderConstraint,
   preferredNodeScoresOf,
-  type ResourceSet,
-  type Role,
+  type ResourceRole,
   type Rule,
 } from "../../../model/mod.ts";
 import { capitalizeFirst } from "../pacemaker_format.ts";
@@ -34,7 +34,7 @@ export const constraintElements = (config: ClusterConfig): readonly XmlElement[]
   ),
 ];
 
-const roleName = (role: Role | null): string | null => role && capitalizeFirst(role);
+const roleName = (role: ResourceRole | null): string | null => role && capitalizeFirst(role);
 
 export function locationElement(constraint: LocationConstraint): XmlElement {
   const { id, resource: rsc, where } = constraint;
@@ -118,7 +118,7 @@ const orderOptions = (
     symmetrical: nullIfDefault(kind !== "serialize", symmetrical),
   });
 
-const set = (members: ResourceSet): XmlElement =>
+const set = (members: ConstraintResourceSet): XmlElement =>
   buildXmlElement(
     "resource_set",
     xmlAttributesOmittingUnset({

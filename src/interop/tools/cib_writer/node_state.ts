@@ -1,7 +1,7 @@
 /** Builds the `<node_state>` elements of the CIB's status section. */
 import type { XmlElement } from "../../../base/xml/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import { isPartitionMember } from "../../../views/status/mod.ts";
+import { isInLocalClusterPartition } from "../../../views/status/mod.ts";
 import { buildNvpairElements, buildXmlElement } from "../xml.ts";
 
 /**
@@ -14,7 +14,7 @@ const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boo
   (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
 
 export function nodeStateElement(node: NodeView, index: number): XmlElement {
-  const here = isPartitionMember(node);
+  const here = isInLocalClusterPartition(node);
   const attributes = {
     id: index + 1,
     uname: node.name,

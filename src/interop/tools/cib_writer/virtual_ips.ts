@@ -1,5 +1,5 @@
 /** Replaces the built-in hb:vip with IPaddr2, which needs one resource for each address. */
-import { splitListParam } from "../../../config/mod.ts";
+import { splitSpaceSeparatedParam } from "../../../config/mod.ts";
 import {
   asResourceId,
   type ClusterConfig,
@@ -51,7 +51,7 @@ export function replaceVipsWithIpaddr2(config: ClusterConfig): ClusterConfig {
 function split(resource: ResourceConfig): readonly ResourceConfig[] {
   if (!isVirtualIp(resource.agent)) return [resource];
   const { address = "", interface: nic, label: iflabel, preferred_lft } = resource.params;
-  return splitListParam(address).map((word, index) => {
+  return splitSpaceSeparatedParam(address).map((word, index) => {
     const [ip = "", cidr_netmask] = word.split("/");
     const params = { ip, cidr_netmask, nic, ...ip.includes(":") ? { preferred_lft } : { iflabel } };
     return {

@@ -1,6 +1,6 @@
 /** The sections of crm_mon's output, and the options that select them. */
 import { getOwnProperty, ok, refuse, type Result } from "../../../base/mod.ts";
-import { hasToolOption, type Options, toolOptionValue } from "../options.ts";
+import { hasToolOption, lastValueOfToolOption, type Options } from "../options.ts";
 
 const SUMMARY = ["stack", "dc", "times", "counts", "maint-mode"] as const;
 const FENCING = ["fencing-failed", "fencing-pending", "fencing-succeeded"] as const;
@@ -43,7 +43,7 @@ export function selectMonSections(
   if (hasToolOption(options, "fence history")) {
     // The levels of --fence-history, from crm_mon(8): 0 is off, 1 shows failed and pending actions,
     // 2 and 3 show all.
-    const level = Number(toolOptionValue(options, "fence history") ?? 2);
+    const level = Number(lastValueOfToolOption(options, "fence history") ?? 2);
     change(FENCING, level > 0);
     change(["fencing-succeeded"], level > 1);
   }

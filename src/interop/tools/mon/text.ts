@@ -30,17 +30,17 @@ import { formatPacemakerOperationKey } from "../operation_lines.ts";
 import type { MonSection } from "./sections.ts";
 import {
   cloneInstancesIncludingStopped,
+  crmMonLastChangeFields,
   type CrmMonNode,
   type CrmMonView,
   FENCING_CLIENT_NAME,
   formatCtime,
   formatUtcTimestamp,
-  lastConfigChangeOf,
   PACEMAKER_FEATURE_SET,
   PACEMAKER_VERSION,
   pacemakerNodeIdOf,
-  pacemakerResultOf,
   PLACEHOLDER_OPERATION_CALL_ID,
+  toPacemakerOperationResult,
 } from "./view.ts";
 
 export interface MonTextOptions {
@@ -113,7 +113,7 @@ function summary({ snapshot, madeAt, counts }: CrmMonView, options: MonTextOptio
       `${hasMixedVersions(snapshot) ? "MIXED-VERSION " : ""}partition ${
         quorum.held ? "with" : "WITHOUT"
       } quorum`;
-  const { time, user, client, origin } = lastConfigChangeOf(snapshot);
+  const { time, user, client, origin } = crmMonLastChangeFields(snapshot);
   const remarks = formatParenthesizedList([
     ...counts.disabled === 0 ? [] : [`${counts.disabled} DISABLED`],
     ...counts.blocked === 0 ? [] : [`${counts.blocked} BLOCKED from further action due to failure`],
@@ -239,7 +239,7 @@ const operationLines = ({ places }: CrmMonNode, { timing }: MonTextOptions): Blo
   places.flatMap((place) => [
     formatBulletLine(2, `${historyTitle(place)}:`),
     ...place.here.history.map((entry) => {
-      const { code, text } = pacemakerResultOf(entry);
+      const { code, text } = toPacemakerOperationResult(entry);
       const times = `last-rc-change="${formatCtime(entry.wall)}" ` +
         `exec-time="${Math.round(entry.took)}ms" queue-time="0ms" rc=${code} (${text})`;
       const details = [
@@ -262,7 +262,7 @@ const failureLines = (nodes: readonly CrmMonNode[], { detail }: MonTextOptions):
 
 function failure(id: string, node: string, entry: FinishedOperationReport): string {
   const { action, interval, status, reason, wall } = entry;
-  const { text, execution } = pacemakerResultOf(entry);
+  const { text, execution } = toPacemakerOperationResult(entry);
   const task = interval > 0 ? `${duration(interval)}-interval ${action}` : action;
   const result = status === null
     ? `could not be executed (${execution}${reason && `: ${reason}`})`
@@ -272,7 +272,7 @@ function failure(id: string, node: string, entry: FinishedOperationReport): stri
 }
 
 function detailedFailure(id: string, node: string, entry: FinishedOperationReport): string {
-  const { code, text, execution } = pacemakerResultOf(entry);
+  const { code, text, execution } = toPacemakerOperationResult(entry);
   return `${
     formatPacemakerOperationKey(id, entry)
   } on ${node} '${text}' (${code}): call=${PLACEHOLDER_OPERATION_CALL_ID}, ` +

@@ -22,7 +22,7 @@ import {
   countResourceInstances,
   crmMonNodeAndUnitRowsOf,
   formatWallTime,
-  isPartitionMember,
+  isInLocalClusterPartition,
   type ReportedResource,
   reportedResourcesByNode,
   resourceRowsOnNode,
@@ -124,7 +124,7 @@ export const pacemakerNodeIdOf = (name: string, { nodes }: ClusterStatusSnapshot
 const isSelectedNode = (name: string, { node = name }: CrmMonFilter): boolean => name === node;
 
 const attributesOf = (node: NodeView): CrmMonNode["attributes"] =>
-  isPartitionMember(node)
+  isInLocalClusterPartition(node)
     ? Object.entries({ ...node.attributes.permanent, ...node.attributes.transient })
       .toSorted(([one], [other]) => one < other ? -1 : 1)
     : [];
@@ -138,7 +138,9 @@ function deviceRow(
   snapshot: ClusterStatusSnapshot,
 ): ResourceRow {
   const hasAgent = agent.kind !== "manual" && agent.kind !== "watchdog";
-  const candidates = snapshot.nodes.filter((node) => isPartitionMember(node) && !node.standby)
+  const candidates = snapshot.nodes.filter((node) =>
+    isInLocalClusterPartition(node) && !node.standby
+  )
     .flatMap((
       { name: node },
     ) => hasAgent ? on.filter((here) => here.node === node) : { node, state: "unknown" });
@@ -252,7 +254,7 @@ function selected<Unit extends CrmMonUnitRow>(unit: Unit, filter: CrmMonFilter):
  * Returns crm_mon's "Last change" fields for the active configuration revision. They are empty in
  * Heartbeat 3 mode, which has no revisions.
  */
-export function lastConfigChangeOf(
+export function crmMonLastChangeFields(
   { revisions }: ClusterStatusSnapshot,
 ): Readonly<Record<"time" | "user" | "client" | "origin", string>> {
   if (revisions === undefined) return { time: "", user: "", client: "", origin: "" };
@@ -271,7 +273,7 @@ export const formatUtcTimestamp = (wall: WallTime): string =>
  * Returns an operation's result in Pacemaker's terms. If the agent returned no exit status, the
  * result is the generic error 1.
  */
-export const pacemakerResultOf = (
+export const toPacemakerOperationResult = (
   { status, meaning }: FinishedOperationReport,
 ): { readonly code: number; readonly text: string; readonly execution: string } =>
   status === null

@@ -15,18 +15,18 @@ import type { MonSection } from "./sections.ts";
 import { unitsWithInactiveMembers } from "./text.ts";
 import {
   cloneInstancesIncludingStopped,
+  crmMonLastChangeFields,
   type CrmMonNode,
   type CrmMonView,
   FENCING_CLIENT_NAME,
   formatCtime,
   formatUtcTimestamp,
-  lastConfigChangeOf,
   PACEMAKER_FEATURE_SET,
   PACEMAKER_VERSION,
   pacemakerNodeIdOf,
-  pacemakerResultOf,
   pacemakerTaskNameOf,
   PLACEHOLDER_OPERATION_CALL_ID,
+  toPacemakerOperationResult,
 } from "./view.ts";
 
 /**
@@ -67,7 +67,7 @@ export function buildCrmMonXml(
       ...when("stack", buildXmlElement("stack", { type: "corosync" })),
       ...when("dc", currentDc(snapshot)),
       ...when("times", buildXmlElement("last_update", { time: formatCtime(madeAt) })),
-      ...when("times", buildXmlElement("last_change", lastConfigChangeOf(snapshot))),
+      ...when("times", buildXmlElement("last_change", crmMonLastChangeFields(snapshot))),
       ...when("counts", buildXmlElement("nodes_configured", { number: snapshot.nodes.length })),
       ...when("counts", buildXmlElement("resources_configured", { number, disabled, blocked })),
       ...when("options", clusterOptions(snapshot)),
@@ -221,8 +221,8 @@ function resourceHistory({ resource, here }: ReportedResource): XmlElement {
     buildXmlElement("operation_history", {
       call: PLACEHOLDER_OPERATION_CALL_ID,
       task: pacemakerTaskNameOf(entry),
-      rc: pacemakerResultOf(entry).code,
-      rc_text: pacemakerResultOf(entry).text,
+      rc: toPacemakerOperationResult(entry).code,
+      rc_text: toPacemakerOperationResult(entry).text,
       ...entry.interval === 0 ? {} : { interval: `${entry.interval}ms` },
       "last-rc-change": formatCtime(entry.wall),
       "exec-time": `${Math.round(entry.took)}ms`,
@@ -236,7 +236,7 @@ function failure(
   { resource, here: { node, lastFailure: entry } }: ReportedResource,
 ): readonly XmlElement[] {
   if (entry === null) return [];
-  const { code, text, execution } = pacemakerResultOf(entry);
+  const { code, text, execution } = toPacemakerOperationResult(entry);
   return [buildXmlElement("failure", {
     op_key: formatPacemakerOperationKey(resource.id, entry),
     node,

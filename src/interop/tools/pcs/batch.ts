@@ -11,7 +11,7 @@ import {
   formatPcsXmlBatchFile,
   parsePcsBatchFile,
   type PcsBatchFile,
-  type PcsBatchFileBaseline,
+  type PcsBatchFileAsFirstWritten,
   pcsBatchTextDigest,
   type PcsXmlBatchFile,
 } from "../../cib/mod.ts";
@@ -27,7 +27,7 @@ import { escapeUnprintable, ok, refuse } from "../../../base/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfCibOmissions } from "../cib_writer/omissions.ts";
 import { buildCibFromConfig, cibSectionOf } from "../cib_writer/write_cib.ts";
-import { configForDisplay } from "../shown_config.ts";
+import { redactConfigUnlessSecretsWanted } from "../shown_config.ts";
 import {
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
@@ -35,7 +35,7 @@ import {
   withActiveConfig,
 } from "../tool.ts";
 import { printXml } from "../xml.ts";
-import { requirePcsHostAccess, unwrapOrThrowPcsError } from "./host.ts";
+import { requirePcsToolDependencies, unwrapOrThrowPcsError } from "./host.ts";
 
 const digestOfShown = (shown: ClusterConfig): string => pcsBatchTextDigest(JSON.stringify(shown));
 
@@ -43,11 +43,11 @@ const outdated = (file: string): string =>
   `the configuration has changed since ${file} was saved, and the push would undo that change ` +
   "(see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands";
 
-export async function readBatchFile(
+export async function readPcsBatchFile(
   file: string,
   call: ImitatedToolInvocation,
 ): Promise<PcsBatchFile> {
-  const content = await requirePcsHostAccess(call).readFile(file);
+  const content = await requirePcsToolDependencies(call).readFile(file);
   const remedy = `create it with: pcs cluster cib ${file}`;
   if (!content.ok) throwPcsError(`cannot read ${file}: ${content.problem}; ${remedy}`);
   const batch = parsePcsBatchFile(content.value) ?? throwPcsError(
@@ -76,10 +76,10 @@ async function withActiveSource(
   { stamp, xml, source, appended }: PcsXmlBatchFile<ExportedCibDigests>,
   file: string,
   call: ImitatedToolInvocation,
-): Promise<PcsXmlBatchFile<PcsBatchFileBaseline>> {
+): Promise<PcsXmlBatchFile<PcsBatchFileAsFirstWritten>> {
   const active = await call.config?.();
   if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
-  const shown = await configForDisplay(
+  const shown = await redactConfigUnlessSecretsWanted(
     call,
     parseIncompleteClusterConfig(active.value).config,
     stamp.hasSecrets,
@@ -112,7 +112,7 @@ const contentOf = (batch: PcsBatchFile, file: string): string =>
     )
   }\n`;
 
-export const writeBatchFile = (
+export const writePcsBatchFile = (
   file: string,
   batch: PcsBatchFile,
   call: ImitatedToolInvocation,
@@ -125,7 +125,7 @@ async function writeFile(
 ): Promise<void> {
   // Reject device files such as /dev/null, because the atomic write would replace them by renaming.
   if (/^\/dev\/(?!shm\/)/.test(file)) throwPcsError(`cannot write ${file}: use a regular file`);
-  const problem = await requirePcsHostAccess(call).writeFile(file, content);
+  const problem = await requirePcsToolDependencies(call).writeFile(file, content);
   if (problem !== null) throwPcsError(`cannot write ${file}: ${problem}`);
 }
 
@@ -152,7 +152,7 @@ export function runPcsClusterCib(
   ]);
   const hasSecrets = file !== undefined || options.has("--show-secrets");
   return withActiveConfig(call, async (active, text) => {
-    const config = await configForDisplay(call, active, hasSecrets);
+    const config = await redactConfigUnlessSecretsWanted(call, active, hasSecrets);
     const cib = buildCibFromConfig(config, unwrapOrThrowPcsError(await call.status()).snapshot);
     const xml = printXml(
       cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
@@ -183,12 +183,12 @@ export async function runPcsCibPush(
   const { file = throwPcsError("specify the file to push"), scope = "configuration", original } =
     readOperands(words, ["scope", "diff-against"]);
   if (scope !== "configuration") throwPcsError("hb supports only scope=configuration");
-  const batch = await readBatchFile(file, call);
+  const batch = await readPcsBatchFile(file, call);
   const digest = pcsBatchTextDigest(batch.text);
   const expected = original === undefined
     ? batch.base
-    : pcsBatchTextDigest((await readBatchFile(original, call)).text);
-  const status = await requirePcsHostAccess(call).run({
+    : pcsBatchTextDigest((await readPcsBatchFile(original, call)).text);
+  const status = await requirePcsToolDependencies(call).run({
     what: `push ${file}`,
     edit: (active) =>
       [expected, digest].includes(pcsBatchTextDigest(active))
@@ -198,7 +198,7 @@ export async function runPcsCibPush(
   if (status !== ToolExitStatus.ok) return status;
   // Update the file's record of which configuration it is based on, so that it can be pushed again.
   // Many pcs tutorials edit and push the same file repeatedly.
-  const problem = await requirePcsHostAccess(call).writeFile(
+  const problem = await requirePcsToolDependencies(call).writeFile(
     file,
     contentOf({ ...batch, base: digest }, file),
   );

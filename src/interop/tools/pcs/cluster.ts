@@ -2,14 +2,14 @@
 import {
   parseNameValueWords,
   parsePcsClusterSetup,
+  parsePcsNodeArguments,
   PCS_CLUSTER_SETUP_USAGE,
   type PcsCommandLine,
-  readPcsNodes,
   throwPcsError,
 } from "../../convert/mod.ts";
 import type { ImitatedToolInvocation } from "../tool.ts";
-import type { ClusterSetupRequest, PcsNodeActionRequest } from "./cluster_request.ts";
-import { requirePcsHostAccess } from "./host.ts";
+import type { PcsClusterSetupRequest, PcsNodeActionRequest } from "./cluster_request.ts";
+import { requirePcsToolDependencies } from "./host.ts";
 import type { PcsRuntimeCommand } from "./runtime.ts";
 
 /** Corosync 3.1's default token timeout. */
@@ -24,7 +24,7 @@ const onNodes = (action: PcsNodeActionRequest["action"], usage: string): PcsRunt
   waitsItself: true,
   run: ({ words, options }, call, timeout) => {
     if (options.has("--all") && words.length > 0) throwPcsError("specify either nodes or --all");
-    return requirePcsHostAccess(call).administer({
+    return requirePcsToolDependencies(call).administer({
       action,
       nodes: options.has("--all") ? "all" : words.map(validHost),
       force: options.has("--force"),
@@ -37,7 +37,7 @@ function authenticate(
   { words, options }: PcsCommandLine,
   call: ImitatedToolInvocation,
 ): Promise<number> {
-  const nodes = words.length === 0 ? null : readPcsNodes(words);
+  const nodes = words.length === 0 ? null : parsePcsNodeArguments(words);
   if (options.has("-u") || options.has("-p")) {
     call.printError("Note: hb connects by SSH, so it ignores -u and -p");
   }
@@ -46,7 +46,7 @@ function authenticate(
       "Note: hb does not save addr=. SSH uses the node name; repeat addr= in the setup",
     );
   }
-  return requirePcsHostAccess(call).administer({
+  return requirePcsToolDependencies(call).administer({
     action: "auth",
     nodes: nodes?.map(({ name }) => validHost(name)) ?? "all",
     force: false,
@@ -54,7 +54,7 @@ function authenticate(
   });
 }
 
-function setupRequest(line: PcsCommandLine): Omit<ClusterSetupRequest, "timeout"> {
+function setupRequest(line: PcsCommandLine): Omit<PcsClusterSetupRequest, "timeout"> {
   const { name, nodes, clauses } = parsePcsClusterSetup(line);
   nodes.forEach((node) => validHost(node.name));
   if (new Set(nodes.map(({ addresses }) => addresses.length || 1)).size > 1) {
@@ -96,7 +96,7 @@ export const PCS_CLUSTER_SUBCOMMANDS: Readonly<Record<string, PcsRuntimeCommand>
     usage: PCS_CLUSTER_SETUP_USAGE,
     waitsItself: true,
     run: (line, call, timeout) =>
-      requirePcsHostAccess(call).administer({ ...setupRequest(line), timeout }),
+      requirePcsToolDependencies(call).administer({ ...setupRequest(line), timeout }),
   },
   "cluster start": onNodes("start", "[NODE…] [--all] [--wait]"),
   "cluster stop": onNodes("stop", "[NODE…] [--all] [--force]"),

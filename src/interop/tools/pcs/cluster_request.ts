@@ -14,7 +14,7 @@ export interface PcsNodeActionRequest {
   readonly timeout: Millis | null;
 }
 
-export interface ClusterSetupRequest extends Pick<PcsNodeActionRequest, "timeout"> {
+export interface PcsClusterSetupRequest extends Pick<PcsNodeActionRequest, "timeout"> {
   readonly action: "setup";
   readonly name: string;
   readonly nodes: readonly PcsNode[];

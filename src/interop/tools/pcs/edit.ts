@@ -14,8 +14,8 @@ import { type ClusterConfig, parsePacemakerBoolean } from "../../../model/mod.ts
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { commandsToSyncRuntimeSettings } from "../request_changes.ts";
 import { type ImitatedToolInvocation, ToolExitStatus } from "../tool.ts";
-import { parseConfigInPcsBatchFile, readBatchFile, writeBatchFile } from "./batch.ts";
-import { requirePcsHostAccess, unwrapOrThrowPcsError } from "./host.ts";
+import { parseConfigInPcsBatchFile, readPcsBatchFile, writePcsBatchFile } from "./batch.ts";
+import { requirePcsToolDependencies, unwrapOrThrowPcsError } from "./host.ts";
 
 type Command = PcsSubcommand<PcsEditSubcommand>;
 
@@ -27,19 +27,19 @@ const agentsFor = (
   config: ClusterConfig,
   call: ImitatedToolInvocation,
 ): Promise<PcsAgentsByName> =>
-  requirePcsHostAccess(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
+  requirePcsToolDependencies(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
 
 export async function applyPcsEditToBatchFile(
   command: Command,
   file: string,
   call: ImitatedToolInvocation,
 ): Promise<number> {
-  const batch = await readBatchFile(file, call);
+  const batch = await readPcsBatchFile(file, call);
   const agents = await agentsFor(command, parseConfigInPcsBatchFile(batch, file), call);
   const { text, notes, incomplete } = unwrapOrThrowPcsError(
     applyPcsCommand(command, agents, batch.text),
   );
-  await writeBatchFile(file, { ...batch, text }, call);
+  await writePcsBatchFile(file, { ...batch, text }, call);
   call.printError(notes.map((note) => `Note: ${note}`));
   if (incomplete !== null) call.printError(`Note: ${file} cannot be pushed yet: ${incomplete}`);
   return ToolExitStatus.ok;
@@ -54,7 +54,7 @@ export async function applyPcsEditToCluster(
   const changes = command.entry.read(command, { config, agents });
   const { snapshot } = unwrapOrThrowPcsError(await call.status());
   let notes: readonly string[] = [];
-  const status = await requirePcsHostAccess(call).run({
+  const status = await requirePcsToolDependencies(call).run({
     what: `run ${summarizePcsCommand([...command.name.split(" "), ...command.words])}`,
     afterwards: commandsToSyncRuntimeSettings(changes, command.words, snapshot.wishes),
     edit: (text) => {

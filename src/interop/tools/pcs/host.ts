@@ -3,7 +3,7 @@ import { throwPcsError } from "../../convert/mod.ts";
 import type { Result } from "../../../base/mod.ts";
 import type { ImitatedToolInvocation, PcsToolDependencies } from "../tool.ts";
 
-export const requirePcsHostAccess = ({ host }: ImitatedToolInvocation): PcsToolDependencies =>
+export const requirePcsToolDependencies = ({ host }: ImitatedToolInvocation): PcsToolDependencies =>
   host ?? throwPcsError("the daemon cannot run this command; use hb tool pcs");
 
 export const unwrapOrThrowPcsError = <Value>(result: Result<Value, string>): Value =>

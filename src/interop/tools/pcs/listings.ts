@@ -8,11 +8,11 @@ import {
 import {
   applyRuntimeMetaOverrides,
   type ClusterConfig,
+  type ConstraintResourceSet,
   fenceDeviceBans,
   formatScore,
   type LocationConstraint,
   type ResourceConfig,
-  type ResourceSet,
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { bansByNode } from "../../../views/status/mod.ts";
@@ -174,7 +174,7 @@ const locations: Listing = ({ config, snapshot }, names) => {
   return section("Location Constraints", lines);
 };
 
-const setsLine = (sets: readonly ResourceSet[]): string =>
+const setsLine = (sets: readonly ConstraintResourceSet[]): string =>
   sets.flatMap(({ resources, sequential, requireAll, action, role }) => [
     "set",
     ...resources,

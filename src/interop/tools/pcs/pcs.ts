@@ -19,7 +19,7 @@ import {
 import type { ClusterConfig, Millis } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { resourceGroupAndCloneNames } from "../../../views/status/mod.ts";
-import { configForDisplay } from "../shown_config.ts";
+import { redactConfigUnlessSecretsWanted } from "../shown_config.ts";
 import {
   type ImitatedToolInvocation,
   type ImitatedToolOutcome,
@@ -28,10 +28,10 @@ import {
   withActiveConfig,
   withClusterStatus,
 } from "../tool.ts";
-import { parseConfigInPcsBatchFile, readBatchFile } from "./batch.ts";
+import { parseConfigInPcsBatchFile, readPcsBatchFile } from "./batch.ts";
 import { PCS_CLUSTER_SUBCOMMANDS } from "./cluster.ts";
 import { applyPcsEditToBatchFile, applyPcsEditToCluster, splitOffRuntimeSettings } from "./edit.ts";
-import { requirePcsHostAccess, unwrapOrThrowPcsError } from "./host.ts";
+import { requirePcsToolDependencies, unwrapOrThrowPcsError } from "./host.ts";
 import { PCS_LISTING_FORMATTERS } from "./listings.ts";
 import { PCS_QUERY_COMMANDS } from "./queries.ts";
 import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
@@ -39,7 +39,9 @@ import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
 const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...PCS_CLUSTER_SUBCOMMANDS, ...PCS_QUERY_COMMANDS };
 
 /** Runs a pcs command. As in the real pcs, the exit status of every failure is 1. */
-export async function pcs(call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
+export async function runImitatedPcsCommand(
+  call: ImitatedToolInvocation,
+): Promise<ImitatedToolOutcome> {
   try {
     const outcome = await dispatch(withDefaultVerb(parsePcsCommandLine(call.args)), call);
     if (typeof outcome !== "number") return { ...outcome, failed: ToolExitStatus.error };
@@ -153,14 +155,14 @@ async function list(
     // redacted. The other listings skip redaction, because it has to wait for the agents'
     // meta-data.
     const config = entry.endsWith("config")
-      ? await configForDisplay(call, real, options.has("--show-secrets"))
+      ? await redactConfigUnlessSecretsWanted(call, real, options.has("--show-secrets"))
       : real;
     call.print(PCS_LISTING_FORMATTERS[entry]({ config, text, snapshot }, words));
     return ToolExitStatus.ok;
   };
   const file = options.get("-f");
   if (file !== undefined) {
-    const batch = await readBatchFile(file, call);
+    const batch = await readPcsBatchFile(file, call);
     return await print(parseConfigInPcsBatchFile(batch, file), batch.text, null);
   }
   return await withActiveConfig(
@@ -200,7 +202,7 @@ async function finish(
   call: ImitatedToolInvocation,
 ): Promise<ImitatedToolOutcome> {
   if (timeout === null || !command.entry.usage.includes("--wait")) return outcome;
-  const host = requirePcsHostAccess(call);
+  const host = requirePcsToolDependencies(call);
   const status = typeof outcome === "number" ? outcome : await host.run(
     "hb" in outcome
       ? { hb: outcome.hb.map((words) => [...words, "--timeout", `${timeout}ms`]) }

@@ -16,7 +16,7 @@ import {
   type CrmMonView,
 } from "../mon/view.ts";
 import { type ImitatedToolInvocation, type ImitatedToolOutcome, ToolExitStatus } from "../tool.ts";
-import { requirePcsHostAccess } from "./host.ts";
+import { requirePcsToolDependencies } from "./host.ts";
 
 type Command = PcsSubcommand<PcsSyntax>;
 
@@ -52,7 +52,7 @@ async function fullStatus({ options }: Command, call: ImitatedToolInvocation): P
   const detail = options.has("--full");
   const sections = new Set([...DEFAULT_MON_SECTIONS, ...detail ? FULL : []]);
   // hb replaces corosync, pacemaker and pcsd, so all three are shown with the state of hb.service.
-  const link = await requirePcsHostAccess(call).readFile(ENABLED_UNIT);
+  const link = await requirePcsToolDependencies(call).readFile(ENABLED_UNIT);
   const state = `active/${link.ok ? "enabled" : "disabled"}`;
   call.tabulate([
     `Cluster name: ${view.snapshot.cluster}`,

@@ -10,7 +10,7 @@ import { explainUnknownResourceState } from "../text/rows.ts";
 import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 
 /** The retention period of the activity history. */
-export const RESOURCE_ACTIVITY_RETENTION: Millis = 86_400_000;
+export const ACTIVE_NODE_HISTORY_RETENTION_MS: Millis = 86_400_000;
 
 /**
  * The maximum number of time spans kept for each resource, group or clone. One that moves more
@@ -29,7 +29,7 @@ const SPAN_SCHEMA = v.strictObject({
   on: v.nullable(v.array(v.string())),
 });
 
-export const ACTIVITY_HISTORY_SCHEMA = v.pipe(
+export const ACTIVE_NODE_HISTORY_SCHEMA = v.pipe(
   v.array(
     v.strictObject({
       unit: v.string(),
@@ -39,20 +39,20 @@ export const ACTIVITY_HISTORY_SCHEMA = v.pipe(
   v.maxLength(MAX_UNITS),
 );
 
-export type ResourceActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY_HISTORY_SCHEMA>>;
-export type ResourceActivitySpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
+export type ActiveNodeHistory = Readonly<v.InferOutput<typeof ACTIVE_NODE_HISTORY_SCHEMA>>;
+export type ActiveNodesTimeSpan = Readonly<v.InferOutput<typeof SPAN_SCHEMA>>;
 
 /**
  * Returns the history of where resources were active, updated with the current cluster status
  * `snapshot`.
  * @param maxGap the longest time between two snapshots that still counts as continuous observation.
  */
-export const extendActivityHistory = (
-  before: ResourceActivityHistory,
+export const extendActiveNodeHistory = (
+  before: ActiveNodeHistory,
   snapshot: ClusterStatusSnapshot,
   now: WallTime,
   maxGap: Millis,
-): ResourceActivityHistory =>
+): ActiveNodeHistory =>
   snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map((unit) => {
     const known = before.find(({ unit: name }) => name === unit.name)?.spans ?? [];
     return {
@@ -73,7 +73,7 @@ const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.pr
 export function activeOrPromotedNodes(
   unit: UnitView,
   snapshot: ClusterStatusSnapshot,
-): ResourceActivitySpan["on"] {
+): ActiveNodesTimeSpan["on"] {
   const activeNodes = unit.clone?.promotable
     ? promotedNodesOf(unit, snapshot)
     : activeNodesOf(unit, snapshot);
@@ -84,14 +84,16 @@ export function activeOrPromotedNodes(
 }
 
 function withSpan(
-  known: readonly ResourceActivitySpan[],
-  on: ResourceActivitySpan["on"],
+  known: readonly ActiveNodesTimeSpan[],
+  on: ActiveNodesTimeSpan["on"],
   now: WallTime,
   maxGap: Millis,
-): ResourceActivitySpan[] {
+): ActiveNodesTimeSpan[] {
   // Drop expired spans. Also drop or shorten spans that reach into the future, because the clock
   // may have been set back.
-  const spans = known.filter(({ from, to }) => from < now && to > now - RESOURCE_ACTIVITY_RETENTION)
+  const spans = known.filter(({ from, to }) =>
+    from < now && to > now - ACTIVE_NODE_HISTORY_RETENTION_MS
+  )
     .map((span) => ({ ...span, to: Math.min(span.to, now) }));
   const last = spans.at(-1);
   if (last === undefined || now - last.to > maxGap) return keepLatest([...spans, at(now, on)]);
@@ -99,14 +101,13 @@ function withSpan(
   return isSame(last.on, on) ? extended : keepLatest([...extended, at(now, on)]);
 }
 
-const at = (now: WallTime, on: ResourceActivitySpan["on"]): ResourceActivitySpan => ({
+const at = (now: WallTime, on: ActiveNodesTimeSpan["on"]): ActiveNodesTimeSpan => ({
   from: now,
   to: now,
   on,
 });
 
-const keepLatest = (spans: ResourceActivitySpan[]): ResourceActivitySpan[] =>
-  spans.slice(-MAX_SPANS);
+const keepLatest = (spans: ActiveNodesTimeSpan[]): ActiveNodesTimeSpan[] => spans.slice(-MAX_SPANS);
 
-const isSame = (one: ResourceActivitySpan["on"], other: ResourceActivitySpan["on"]): boolean =>
+const isSame = (one: ActiveNodesTimeSpan["on"], other: ActiveNodesTimeSpan["on"]): boolean =>
   one?.join("\n") === other?.join("\n");

@@ -5,7 +5,7 @@ import type { Event } from "../../../engine/node/mod.ts";
 import { describeUnreachableService } from "../warnings/external_checks.ts";
 import { countWithNoun, formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format.ts";
 import { HEALTH_CHECK_STATE_PHRASES } from "../warnings/health_checks.ts";
-import { formatHbVersion, formatProtocolLevels } from "../warnings/versions.ts";
+import { formatHbVersion, formatProtocolLevelRange } from "../warnings/versions.ts";
 import { describeDiscardedConfigRevision } from "../warnings/revisions.ts";
 import { describeStrayCleared, describeStrayResource } from "../warnings/strays.ts";
 
@@ -33,7 +33,7 @@ export function describeEvent(event: Event): EventDescription {
 }
 
 /** The end of the message about a node whose quorum configuration differs from this node's. */
-export const QUORUM_MISMATCH_TEXT =
+export const QUORUM_CONFIG_MISMATCH_TEXT =
   "has different nodes, votes, links, timers or arbiter in its cluster.toml, so the " +
   "two nodes ignore each other's votes. Make the files identical, then reload hb on " +
   "both";
@@ -141,7 +141,7 @@ const SENTENCES: Sentences = {
         "longer accepted",
     ),
   termsDiffer: ({ node }) =>
-    error(`Quorum configuration mismatch: ${node} ${QUORUM_MISMATCH_TEXT}`),
+    error(`Quorum configuration mismatch: ${node} ${QUORUM_CONFIG_MISMATCH_TEXT}`),
   termsAgree: ({ node }) =>
     info(`Quorum configuration mismatch resolved: the vote of ${node} counts again`),
   setting: ({ user, what, by }) =>
@@ -237,8 +237,10 @@ const SENTENCES: Sentences = {
   notUnderstood: ({ node, release, own }) =>
     error(
       `Incompatible versions: ${node} runs ${formatHbVersion(release)} (protocol ` +
-        `${formatProtocolLevels(release)}) and this node runs ${formatHbVersion(own)} (protocol ` +
-        `${formatProtocolLevels(own)}). Upgrade the older node`,
+        `${formatProtocolLevelRange(release)}) and this node runs ${
+          formatHbVersion(own)
+        } (protocol ` +
+        `${formatProtocolLevelRange(own)}). Upgrade the older node`,
     ),
   releasing: ({ resources, why }) =>
     error(`Stopping resources: ${joinWithAnd(resources)}, because ${why}`),

@@ -17,10 +17,10 @@ import { openApiDocument, STATUS_FORMAT_VERSION } from "./openapi.ts";
 import {
   checkMainLoopLiveness,
   checkNodeCanTakeOver,
-  checkNodeHealth,
-  checkNodeReady,
   checkNodeRunsUnit,
   checkQuorateAndRunningUnits,
+  evaluateNodeHealthEndpoint,
+  evaluateReadyzEndpoint,
   findUnitViewByName,
   type HealthEndpointCheckResults,
 } from "./health_endpoints.ts";
@@ -154,8 +154,11 @@ const metricsBy = (names: string | undefined, document: StatusDocument): string 
 
 function addProbes(app: StatusHttpApp): void {
   app.get("/livez", (context) => answer(context, checkMainLoopLiveness(context.var.document)));
-  app.get("/readyz", (context) => answer(context, checkNodeReady(context.var.document)));
-  app.get("/health", (context) => answer(context, checkNodeHealth(context.var.document)));
+  app.get("/readyz", (context) => answer(context, evaluateReadyzEndpoint(context.var.document)));
+  app.get(
+    "/health",
+    (context) => answer(context, evaluateNodeHealthEndpoint(context.var.document)),
+  );
   app.get(
     "/cluster",
     (context) => answer(context, checkQuorateAndRunningUnits(context.var.document)),

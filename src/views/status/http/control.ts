@@ -10,10 +10,10 @@ import {
   BAN_SCOPE_SCHEMA,
   type ClusterState,
   FENCE_ACTION_SCHEMA,
-  NAME_SCHEMA,
+  LENGTH_LIMITED_NAME_SCHEMA,
   type NodeName,
 } from "../../../model/mod.ts";
-import type { Request } from "../../../engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../engine/node/mod.ts";
 import {
   answerJson,
   createStatusHttpApp,
@@ -29,7 +29,7 @@ export type OperatorRequestReply = string | null | { readonly warning: string };
 
 /** Passes an operator's request to the cluster engine. `by` is the user who sent it, if known. */
 export type OperatorRequestSubmitter = (
-  request: Request,
+  request: AdminOrAgentRequest,
   by: string | null,
 ) => Promise<OperatorRequestReply>;
 
@@ -73,13 +73,15 @@ interface ControlRoute {
    */
   readonly isOwn?: true;
   /** Returns null if the body does not match the schema. */
-  readonly read: (body: unknown) => Request | null;
+  readonly read: (body: unknown) => AdminOrAgentRequest | null;
 }
 
 const controlRoute = <Entries extends v.ObjectEntries>(
   form: string,
   entries: Entries,
-  toRequest: (parsed: v.InferOutput<v.StrictObjectSchema<Entries, undefined>>) => Request,
+  toRequest: (
+    parsed: v.InferOutput<v.StrictObjectSchema<Entries, undefined>>,
+  ) => AdminOrAgentRequest,
 ): ControlRoute => ({
   form,
   read: (body) => {
@@ -101,11 +103,11 @@ const Lasts = v.optional(
   v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(366 * 86_400_000)),
 );
 
-const nodeRoute = (toRequest: (node: NodeName) => Request): ControlRoute =>
+const nodeRoute = (toRequest: (node: NodeName) => AdminOrAgentRequest): ControlRoute =>
   controlRoute('{"node": "NODE"}', { node: Node }, ({ node }) => toRequest(node));
 
 /** A route whose body names a resource, group or clone. */
-const resourceRoute = (toRequest: (name: string) => Request): ControlRoute =>
+const resourceRoute = (toRequest: (name: string) => AdminOrAgentRequest): ControlRoute =>
   controlRoute(
     '{"resource": "RESOURCE"}',
     { resource: v.string() },
@@ -210,9 +212,9 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
     ...controlRoute(
       '{"id": "UNIQUE ID", "text": "CONTENTS OF cluster.toml", "base": "HASH", "what": "SUMMARY"}',
       {
-        id: NAME_SCHEMA,
+        id: LENGTH_LIMITED_NAME_SCHEMA,
         text: v.string(),
-        base: NAME_SCHEMA,
+        base: LENGTH_LIMITED_NAME_SCHEMA,
         what: v.string(),
         login: v.optional(Value, null),
         force: v.optional(v.boolean(), false),

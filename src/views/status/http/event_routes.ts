@@ -4,7 +4,7 @@ import { asNodeName, type NodeName } from "../../../model/mod.ts";
 import { answerJson, type StatusHttpApp } from "./app.ts";
 import type { EventHistoryTail, PeerEventHistory } from "../events/merge_histories.ts";
 
-export const EVENTS_PATH = "/control/events";
+export const EVENT_HISTORY_URL_PATH = "/control/events";
 
 export interface LocalEventHistory extends EventHistoryTail {
   readonly node: NodeName;
@@ -13,7 +13,7 @@ export interface LocalEventHistory extends EventHistoryTail {
   readonly peers: readonly NodeName[];
 }
 
-export interface EventHistorySource {
+export interface EventHistoryFetchers {
   readonly own: () => Promise<LocalEventHistory>;
   /**
    * Fetches a peer's event history. On failure, returns the reason, which is shown after "Cannot
@@ -22,9 +22,9 @@ export interface EventHistorySource {
   readonly ofPeer: (node: NodeName) => Promise<Result<PeerEventHistory, string>>;
 }
 
-export function addEventRoutes(app: StatusHttpApp, source: EventHistorySource): void {
-  app.get(EVENTS_PATH, async (context) => answerJson(context, await source.own()));
-  app.get(`${EVENTS_PATH}/:node`, async (context) => {
+export function addEventRoutes(app: StatusHttpApp, source: EventHistoryFetchers): void {
+  app.get(EVENT_HISTORY_URL_PATH, async (context) => answerJson(context, await source.own()));
+  app.get(`${EVENT_HISTORY_URL_PATH}/:node`, async (context) => {
     const history = await source.ofPeer(asNodeName(context.req.param("node")));
     return history.ok
       ? answerJson(context, history.value)

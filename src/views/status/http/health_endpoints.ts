@@ -41,7 +41,7 @@ export function checkMainLoopLiveness(
 }
 
 /** `/readyz`: the node has joined, has a link up, and is not in standby or maintenance. */
-export function checkNodeReady({ snapshot }: StatusDocument): HealthEndpointCheckResults {
+export function evaluateReadyzEndpoint({ snapshot }: StatusDocument): HealthEndpointCheckResults {
   const { links } = snapshot;
   const self = localNodeOf(snapshot);
   const cut = links.length > 0 && links.every(({ up }) => !up);
@@ -54,7 +54,9 @@ export function checkNodeReady({ snapshot }: StatusDocument): HealthEndpointChec
 }
 
 /** `/health`: the node is a member, is not unclean, and has no failed resource. */
-export function checkNodeHealth({ snapshot }: StatusDocument): HealthEndpointCheckResults {
+export function evaluateNodeHealthEndpoint(
+  { snapshot }: StatusDocument,
+): HealthEndpointCheckResults {
   const failed = snapshot.units.flatMap((unit) => unit.resources)
     .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
     .map(({ id }) => id);
@@ -101,7 +103,7 @@ export function checkNodeCanTakeOver(
     resource.on.some((here) => here.node === node && isAtMigrationThreshold(resource, here))
   ).map(({ id }) => id);
   return [
-    ...checkNodeHealth(document),
+    ...evaluateNodeHealthEndpoint(document),
     {
       name: "holder",
       problem: held.length === 0

@@ -16,8 +16,8 @@ import { type MetricSample, type MetricValue, renderPrometheusText } from "./exp
 import { uncleanReasonOf } from "../fence_state.ts";
 import {
   allReportedResources,
+  isInLocalClusterPartition,
   isNodeUp,
-  isPartitionMember,
   isReportedActive,
   unmanagedLabelOf,
   upNodeNames,
@@ -45,7 +45,7 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
   const up = upNodeNames(snapshot);
   const places = allReportedResources(snapshot).filter(({ here }) => up.has(here.node));
   const statusOf = (node: NodeView): Readonly<Record<string, boolean>> => ({
-    online: isPartitionMember(node),
+    online: isInLocalClusterPartition(node),
     standby: node.standby,
     standby_onfail: false,
     maintenance: node.maintenance,

@@ -7,7 +7,7 @@ import type { StatusDocument } from "../document.ts";
 import { servicesUnreachableFromStandby } from "../warnings/external_checks.ts";
 import { failoverReadinessMetricSamples, isReadyToTakeOver } from "../warnings/failover.ts";
 import { uncleanReasonOf } from "../fence_state.ts";
-import { currentHealthChecks } from "../warnings/health_checks.ts";
+import { healthCheckStatesOnOnlineNodes } from "../warnings/health_checks.ts";
 import {
   allReportedResources,
   isNodeUp,
@@ -158,10 +158,10 @@ function figuresOf(
     hb_resource_disabled: resources.map((one) => [{ resource: one.id }, isTargetRoleStopped(one)]),
     hb_resource_managed: resources.map(({ id, managed }) => [{ resource: id }, managed]),
     hb_resource_failcount: byPlace(places, ({ here }) => here.failcount),
-    hb_health_check_passing: currentHealthChecks(snapshot).map((
+    hb_health_check_passing: healthCheckStatesOnOnlineNodes(snapshot).map((
       { resource, node, name, state },
     ) => [{ resource, node, check: name }, state === "passing"]),
-    hb_certificate_expiry_timestamp_seconds: currentHealthChecks(snapshot).flatMap((
+    hb_certificate_expiry_timestamp_seconds: healthCheckStatesOnOnlineNodes(snapshot).flatMap((
       { resource, node, name, certificate },
     ) =>
       certificate ? [[{ resource, node, check: name }, certificate.notAfter / 1000] as const] : []

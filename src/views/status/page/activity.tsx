@@ -5,7 +5,7 @@
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
-import { RESOURCE_ACTIVITY_RETENTION, type ResourceActivitySpan } from "../events/activity.ts";
+import { ACTIVE_NODE_HISTORY_RETENTION_MS, type ActiveNodesTimeSpan } from "../events/activity.ts";
 import { formatElapsedTime } from "../format.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 
@@ -15,7 +15,7 @@ const STEP = 120_000;
 /** Limits the number of bars, to keep the section readable. */
 const MAX_STRIPS = 12;
 
-export function ActivityHistorySection({ screen: { document } }: { screen: StatusRenderInput }) {
+export function ActiveNodeHistorySection({ screen: { document } }: { screen: StatusRenderInput }) {
   const { snapshot, activity = [], madeAt } = document;
   if (activity.length === 0) return null;
   const end = Math.ceil(madeAt / STEP) * STEP;
@@ -68,8 +68,8 @@ export function ActivityHistorySection({ screen: { document } }: { screen: Statu
 }
 
 interface SpanBarProps {
-  readonly span: ResourceActivitySpan;
-  readonly next: ResourceActivitySpan | undefined;
+  readonly span: ActiveNodesTimeSpan;
+  readonly next: ActiveNodesTimeSpan | undefined;
   readonly end: WallTime;
   readonly unit: string;
   readonly snapshot: ClusterStatusSnapshot;
@@ -77,9 +77,9 @@ interface SpanBarProps {
 
 function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarProps) {
   if (on === null) return null;
-  const start = end - RESOURCE_ACTIVITY_RETENTION;
+  const start = end - ACTIVE_NODE_HISTORY_RETENTION_MS;
   const percent = (at: WallTime) =>
-    Math.max(0, Math.min(100, (at - start) / RESOURCE_ACTIVITY_RETENTION * 100));
+    Math.max(0, Math.min(100, (at - start) / ACTIVE_NODE_HISTORY_RETENTION_MS * 100));
   // Extend the latest span to the right edge of the bar. That edge is the current time rounded up
   // to a multiple of `STEP`.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;
@@ -104,7 +104,7 @@ const maxActiveNodes = (name: string, { units }: ClusterStatusSnapshot): number 
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
 /** The text alternative for screen readers, with the latest span first. */
-const ariaLabelOf = (unit: string, spans: readonly ResourceActivitySpan[]): string =>
+const ariaLabelOf = (unit: string, spans: readonly ActiveNodesTimeSpan[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
       `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${

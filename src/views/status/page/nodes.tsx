@@ -7,7 +7,7 @@ import {
   resourceRowsIn,
 } from "../../crm_mon/mod.ts";
 import { isReadyToTakeOver } from "../warnings/failover.ts";
-import { isPartitionMember } from "../queries.ts";
+import { isInLocalClusterPartition } from "../queries.ts";
 import type { StatusRenderInput } from "../text/section.ts";
 import { StatusIcon } from "./marks.tsx";
 
@@ -55,7 +55,7 @@ function Node({ row, screen: { rows, document } }: NodeCardProps) {
           ? `runs ${runs.slice(0, MAX_NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`
           : row.witness
           ? "quorum vote only"
-          : node !== undefined && isPartitionMember(node)
+          : node !== undefined && isInLocalClusterPartition(node)
           ? "no active resources"
           : "resource state unknown"}
       </p>

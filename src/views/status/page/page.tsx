@@ -22,7 +22,7 @@ import {
   summarySection,
   warningsSection,
 } from "../text/screen_cluster.ts";
-import { describeRecentEvents, eventsSection } from "../text/screen_history.ts";
+import { describeRecentEvents, renderRecentEventsSection } from "../text/screen_history.ts";
 import { renderLinksSection } from "../text/screen_links.ts";
 import {
   buildStatusRenderInput,
@@ -30,9 +30,9 @@ import {
   type StatusSection,
   type StatusSectionRenderer,
 } from "../text/section.ts";
-import { mixedVersionPrefix } from "../warnings/versions.ts";
+import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
-import { ActivityHistorySection } from "./activity.tsx";
+import { ActiveNodeHistorySection } from "./activity.tsx";
 import { LatestIncidentSection } from "./incident.tsx";
 import { LinksSection } from "./links.tsx";
 import {
@@ -64,7 +64,7 @@ const CUSTOM_SECTIONS: ReadonlySet<StatusSectionRenderer> = new Set([
   nodeListSection,
   renderLinksSection,
   resourceListSection,
-  eventsSection,
+  renderRecentEventsSection,
 ]);
 
 const FLAGS = { inactive: true, failcounts: true };
@@ -179,7 +179,7 @@ const Main = (
         <Events screen={screen} />
       </div>
       <div>
-        <ActivityHistorySection screen={screen} />
+        <ActiveNodeHistorySection screen={screen} />
         <LinksSection screen={screen} />
         {selectStatusSections(FLAGS).filter((draw) => !CUSTOM_SECTIONS.has(draw)).map((draw) => (
           <Lines section={draw(screen)} />
@@ -217,7 +217,8 @@ function Banner({ screen: { document }, headline: { state, clauses } }: PageProp
         <p>
           Current DC: {coordinator ?? "NONE"}
           {epoch === null ? "" : ` (epoch ${epoch.counter})`} -{" "}
-          {mixedVersionPrefix(snapshot)}partition <b>{quorum.held ? "with" : "WITHOUT"}</b>{" "}
+          {crmMonMixedVersionLabel(snapshot)}partition <b>{quorum.held ? "with" : "WITHOUT"}</b>
+          {" "}
           quorum ({formatQuorumVotes(quorum)})
         </p>
         {snapshot.maintenance && (

@@ -23,8 +23,8 @@ import type {
 import { uncleanReasonOf } from "../fence_state.ts";
 import { joinWithAnd } from "../format.ts";
 import {
+  isInLocalClusterPartition,
   isNodeUp,
-  isPartitionMember,
   isReportedActive,
   isTargetRoleStopped,
   resourcesByCloneInstance,
@@ -42,7 +42,7 @@ export function crmMonNodeAndUnitRowsOf(snapshot: ClusterStatusSnapshot): CrmMon
   const busy = new Set(units.flatMap(resourceRowsIn).flatMap(({ nodes }) => nodes));
   const nodes = snapshot.nodes.map((node): NodeRow => ({
     name: node.name,
-    online: isPartitionMember(node),
+    online: isInLocalClusterPartition(node),
     pending: node.standing === "pending",
     unclean: uncleanReasonOf(node, snapshot) !== null,
     standby: node.standby,

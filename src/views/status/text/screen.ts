@@ -19,11 +19,11 @@ import {
   pendingFencingSection,
 } from "./screen_fencing.ts";
 import {
-  attributesSection,
-  eventsSection,
   failedActionsSection,
   migrationSummarySection,
-  operationsSection,
+  renderNodeAttributesSection,
+  renderOperationHistorySection,
+  renderRecentEventsSection,
 } from "./screen_history.ts";
 import { renderLinksSection } from "./screen_links.ts";
 import { healthChecksSection } from "../warnings/health_checks.ts";
@@ -32,7 +32,7 @@ import { renderSplitBrainProtectionSection } from "./screen_safeguards.ts";
 import {
   buildStatusRenderInput,
   renderStatusSections,
-  type StatusDisplayFlags,
+  type StatusContentCliFlags,
   type StatusFormatOptions,
   type StatusSectionRenderer,
 } from "./section.ts";
@@ -40,7 +40,7 @@ import {
 /** Renders the status as lines of text. Control characters are escaped, except for colour codes. */
 export const renderStatusText = (
   document: StatusDocument,
-  flags: StatusDisplayFlags = {},
+  flags: StatusContentCliFlags = {},
   options: StatusFormatOptions = {},
 ): readonly string[] =>
   renderStatusSections(
@@ -52,7 +52,9 @@ export const renderStatusText = (
  * Returns the status sections that these options select, in display order. Both the text status and
  * the HTML page use this list.
  */
-export function selectStatusSections(flags: StatusDisplayFlags): readonly StatusSectionRenderer[] {
+export function selectStatusSections(
+  flags: StatusContentCliFlags,
+): readonly StatusSectionRenderer[] {
   const { byNode, inactive, failcounts, fencing } = flags;
   const history = flags.operations || flags.timing;
   const sections: readonly (readonly [shown: boolean | undefined, draw: StatusSectionRenderer])[] =
@@ -67,8 +69,8 @@ export function selectStatusSections(flags: StatusDisplayFlags): readonly Status
       [!byNode, resourceListSection],
       [byNode && inactive, inactiveResourcesSection],
       [true, healthChecksSection],
-      [flags.attributes, attributesSection],
-      [history, operationsSection],
+      [flags.attributes, renderNodeAttributesSection],
+      [history, renderOperationHistorySection],
       [failcounts && !history, migrationSummarySection],
       [true, failedActionsSection],
       [fencing, fenceDevicesSection],
@@ -76,7 +78,7 @@ export function selectStatusSections(flags: StatusDisplayFlags): readonly Status
       [true, pendingFencingSection],
       [fencing, fencingHistorySection],
       [flags.bans, negativeLocationsSection],
-      [inactive, eventsSection],
+      [inactive, renderRecentEventsSection],
     ];
   return sections.flatMap(([shown, draw]) => shown ? [draw] : []);
 }

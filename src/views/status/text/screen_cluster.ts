@@ -16,7 +16,7 @@ import { countWithNoun, formatQuorumVotes, formatWallTime } from "../format.ts";
 import { resourceRowsOnNode } from "./rows.ts";
 import type { StatusRenderInput, StatusSection } from "./section.ts";
 import { countResourceInstances } from "../queries.ts";
-import { mixedVersionPrefix } from "../warnings/versions.ts";
+import { crmMonMixedVersionLabel } from "../warnings/versions.ts";
 import { statusWarningsOf } from "../warnings/warnings.ts";
 
 export function warningsSection({ document, paint }: StatusRenderInput): StatusSection {
@@ -30,7 +30,7 @@ export function summarySection({ document, paint, zone }: StatusRenderInput): St
   const { snapshot, madeAt, madeBy, version } = document;
   const { quorum, coordinator, epoch, nodes } = snapshot;
   const term = epoch === null ? "" : ` (epoch ${epoch.counter})`;
-  const word = mixedVersionPrefix(snapshot);
+  const word = crmMonMixedVersionLabel(snapshot);
   const mixed = word === "" ? "" : paint(word, "yellow");
   const votes = quorum.held
     ? `partition ${paint("with", "green")} quorum`

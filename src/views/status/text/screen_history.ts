@@ -12,7 +12,7 @@ import {
   type ReportedResource,
   reportedResourcesByNode,
 } from "../queries.ts";
-import { formatProtocolLevels } from "../warnings/versions.ts";
+import { formatProtocolLevelRange } from "../warnings/versions.ts";
 import { formatElapsedTime, formatOperationWithInterval, formatWallTime } from "../format.ts";
 
 /** The number of recent events that the text status shows. */
@@ -22,7 +22,7 @@ const RECENT = 10;
  * Renders the Node Attributes section (`hb status -A`): built-in values such as each node's
  * generation and version, then its attributes, sorted by name as in crm_mon.
  */
-export function attributesSection({ document }: StatusRenderInput): StatusSection {
+export function renderNodeAttributesSection({ document }: StatusRenderInput): StatusSection {
   const { nodes } = document.snapshot;
   return {
     title: "Node Attributes",
@@ -42,7 +42,12 @@ export function attributesSection({ document }: StatusRenderInput): StatusSectio
           : "DIFFERENT",
       ),
       ...(node.hb
-        ? [row("hb", `${node.hb.version ?? "unknown version"}, ${formatProtocolLevels(node.hb)}`)]
+        ? [
+          row(
+            "hb",
+            `${node.hb.version ?? "unknown version"}, ${formatProtocolLevelRange(node.hb)}`,
+          ),
+        ]
         : []),
       ...(node.witness ? [row("witness", "yes")] : []),
       ...(node.votes === 1 ? [] : [row("votes", String(node.votes))]),
@@ -92,7 +97,7 @@ export function migrationSummarySection(screen: StatusRenderInput): StatusSectio
 }
 
 /** The `-o` section: the operation history, with times if `-t` is given. */
-export function operationsSection(screen: StatusRenderInput): StatusSection {
+export function renderOperationHistorySection(screen: StatusRenderInput): StatusSection {
   const run = reportedResourcesByNode(
     screen.document.snapshot,
     ({ here }) => here.history.length > 0 || here.failcount > 0,
@@ -135,7 +140,9 @@ export const describeRecentEvents = ({ events }: StatusDocument, limit: number) 
     .filter(({ level }) => level !== "debug").slice(-limit);
 
 /** The recent events, oldest first. */
-export function eventsSection({ document, paint, zone }: StatusRenderInput): StatusSection {
+export function renderRecentEventsSection(
+  { document, paint, zone }: StatusRenderInput,
+): StatusSection {
   return {
     title: "Recent Events",
     lines: describeRecentEvents(document, RECENT).map(({ wall, level, text }) => {

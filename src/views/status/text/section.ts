@@ -15,7 +15,7 @@ import { type CrmMonNodeAndUnitRows, crmMonNodeAndUnitRowsOf } from "./rows.ts";
 export interface StatusRenderInput {
   readonly document: StatusDocument;
   readonly rows: CrmMonNodeAndUnitRows;
-  readonly flags: StatusDisplayFlags;
+  readonly flags: StatusContentCliFlags;
   readonly paint: Colourizer;
   readonly zone: string | undefined;
 }
@@ -28,7 +28,7 @@ export interface StatusFormatOptions {
 
 export function buildStatusRenderInput(
   whole: StatusDocument,
-  flags: StatusDisplayFlags,
+  flags: StatusContentCliFlags,
   { colour, zone }: StatusFormatOptions,
 ): StatusRenderInput {
   const document = escapeUnprintableInData(whole);
@@ -54,7 +54,7 @@ export const renderStatusSections = (
     ]);
 
 /** The options of `hb status` that select what is shown. They use crm_mon's letters. */
-export interface StatusDisplayFlags {
+export interface StatusContentCliFlags {
   /** `-A`: show node attributes. */
   readonly attributes?: boolean;
   /** `-f`: show fail counts. */

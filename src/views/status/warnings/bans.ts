@@ -12,7 +12,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceBanView, UnitView } from "../../../engine/node/mod.ts";
 import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
-import { formatTimeLeft, joinWithAnd } from "../format.ts";
+import { formatSettingExpirySuffix, joinWithAnd } from "../format.ts";
 import type { StatusSectionRenderer } from "../text/section.ts";
 import {
   nodesWithAnyResourceActive,
@@ -29,7 +29,9 @@ export const bansOfUnitAndItsMembers = (
 
 /** Describes a ban, with the command that lifts it. */
 export const describeBanWithClearCommand = (ban: ResourceBanView): string =>
-  `${describeBan(ban.resource, ban)}${formatTimeLeft(ban.left)} (${formatClearBanCommand(ban)})`;
+  `${describeBan(ban.resource, ban)}${formatSettingExpirySuffix(ban.left)} (${
+    formatClearBanCommand(ban)
+  })`;
 
 /** One entry for each ban and each node that it applies to. */
 export const bansByNode = (

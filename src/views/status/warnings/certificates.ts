@@ -2,7 +2,7 @@
 import type { CertificateValidity, Millis, WallTime } from "../../../model/mod.ts";
 import { mediumSeverityWarning, type StatusDocument, type StatusWarning } from "../document.ts";
 import { formatElapsedTime } from "../format.ts";
-import { currentHealthChecks } from "./health_checks.ts";
+import { healthCheckStatesOnOnlineNodes } from "./health_checks.ts";
 
 const WARNING_PERIOD: Millis = 14 * 24 * 3_600_000;
 /**
@@ -17,7 +17,7 @@ const expiresSoon = ({ notBefore, notAfter }: CertificateValidity, now: WallTime
 export const warnOfExpiringCertificates = (
   { snapshot, madeAt }: StatusDocument,
 ): readonly StatusWarning[] =>
-  currentHealthChecks(snapshot).flatMap(({ resource, node, name, certificate }) =>
+  healthCheckStatesOnOnlineNodes(snapshot).flatMap(({ resource, node, name, certificate }) =>
     certificate !== undefined && expiresSoon(certificate, madeAt)
       ? [mediumSeverityWarning(
         `Certificate expires soon: ${name} of ${resource} on ${node} has ${

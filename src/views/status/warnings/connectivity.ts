@@ -2,7 +2,7 @@
  * Warns if a virtual IP is started but its interface has lost connectivity to clients. This does
  * not count as a resource failure.
  */
-import { CONNECTIVITY_LOSS_TEXTS, virtualIpConnectivityOf } from "../../../model/mod.ts";
+import { VIP_CONNECTIVITY_LOSS_TEXTS, virtualIpConnectivityOf } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot } from "../../../engine/node/mod.ts";
 import { criticalWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { joinWithAnd } from "../format.ts";
@@ -29,7 +29,7 @@ export function warnOfUnreachableVirtualIps(
       return warn(
         `${condition}: the interface of ${joinWithAnd(some)} on ${name} ` +
           `${
-            CONNECTIVITY_LOSS_TEXTS[connectivity]
+            VIP_CONNECTIVITY_LOSS_TEXTS[connectivity]
           }. Check the network of ${name}. If you removed an ` +
           "address or route on purpose, run there: systemctl restart hb",
       );

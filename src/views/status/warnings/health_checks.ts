@@ -20,7 +20,9 @@ interface ActiveCheck extends HealthCheckStatus {
  * Returns the health checks that online nodes report. Offline nodes are skipped, because their last
  * report is out of date.
  */
-export function currentHealthChecks(snapshot: ClusterStatusSnapshot): readonly ActiveCheck[] {
+export function healthCheckStatesOnOnlineNodes(
+  snapshot: ClusterStatusSnapshot,
+): readonly ActiveCheck[] {
   const online = upNodeNames(snapshot);
   return allReportedResources(snapshot).flatMap(({ resource, here: { node, check } }) =>
     check !== undefined && online.has(node) ? [{ ...check, resource: resource.id, node }] : []
@@ -39,9 +41,9 @@ export const healthChecksSection = (
   { document, paint }: Pick<StatusRenderInput, "document" | "paint">,
 ): StatusSection => ({
   title: "Health Checks",
-  lines: currentHealthChecks(document.snapshot).map(({ resource, node, name, state, detail }) =>
-    `  * ${resource} on ${node}: ${name} ${paint(state, COLORS[state])} (${detail})`
-  ),
+  lines: healthCheckStatesOnOnlineNodes(document.snapshot).map((
+    { resource, node, name, state, detail },
+  ) => `  * ${resource} on ${node}: ${name} ${paint(state, COLORS[state])} (${detail})`),
 });
 
 export function warnOfFailingHealthChecks(

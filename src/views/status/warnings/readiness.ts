@@ -5,7 +5,7 @@
 import type {
   ClusterStatusSnapshot,
   NodeView,
-  UnpassedReadinessCheck,
+  ResourceNotVerifiedStartable,
 } from "../../../engine/node/mod.ts";
 import { lowSeverityWarning, mediumSeverityWarning, type StatusWarning } from "../document.ts";
 import { countWithNoun } from "../format.ts";
@@ -23,7 +23,7 @@ export function hasPassedReadinessVerification({ readiness }: NodeView): boolean
   return readiness.verified && readiness.inconclusive.length === 0 ? true : null;
 }
 
-export const nodeReadinessWarnings = (
+export const standbyReadinessWarnings = (
   { nodes, units }: ClusterStatusSnapshot,
 ): readonly StatusWarning[] =>
   nodes.flatMap(({ name, readiness }) => {
@@ -38,7 +38,10 @@ export const nodeReadinessWarnings = (
     ];
   });
 
-const listed = (lead: string, entries: readonly UnpassedReadinessCheck[]): readonly string[] => [
+const listed = (
+  lead: string,
+  entries: readonly ResourceNotVerifiedStartable[],
+): readonly string[] => [
   ...entries.slice(0, LISTED).map(({ resource, reason }) => `${lead} ${resource}: ${reason}`),
   ...entries.length > LISTED
     ? [`${lead} ${countWithNoun(entries.length - LISTED, "more resource")}`]
@@ -49,7 +52,7 @@ const listed = (lead: string, entries: readonly UnpassedReadinessCheck[]): reado
  * Whether the daemon supports readiness verification. An older daemon does not, and rejects
  * requests that refer to it.
  */
-export const supportsReadinessVerification = (snapshot: ClusterStatusSnapshot): boolean =>
+export const daemonCanCheckStandbyReadiness = (snapshot: ClusterStatusSnapshot): boolean =>
   snapshot.nodes.some(({ readiness }) => readiness !== undefined);
 
 /**
@@ -60,4 +63,4 @@ export const forceFieldIfDaemonSupportsIt = (
   isForced: boolean,
   snapshot: ClusterStatusSnapshot,
 ): { readonly force?: true } =>
-  isForced && supportsReadinessVerification(snapshot) ? { force: true } : {};
+  isForced && daemonCanCheckStandbyReadiness(snapshot) ? { force: true } : {};

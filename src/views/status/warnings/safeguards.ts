@@ -1,5 +1,5 @@
 /** Warnings about fencing, the arbiter, watchdogs and ping nodes. */
-import { describeFenceConflict } from "../../../model/mod.ts";
+import { describeWrongNodeFencingRisk } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import {
   describeLastFenceFailure,
@@ -53,7 +53,7 @@ function warnOfUnclean(node: NodeView, snapshot: ClusterStatusSnapshot): readonl
 }
 
 const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarning[] =>
-  fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeFenceConflict)).map(
+  fencing.devices.flatMap(({ conflicts = [] }) => conflicts.map(describeWrongNodeFencingRisk)).map(
     criticalWarning,
   );
 

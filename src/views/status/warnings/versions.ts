@@ -21,7 +21,7 @@ export const hasMixedVersions = (snapshot: ClusterStatusSnapshot): boolean =>
  * Returns `MIXED-VERSION `, which crm_mon prints before `partition with quorum`. Empty if all nodes
  * run the same version.
  */
-export const mixedVersionPrefix = (snapshot: ClusterStatusSnapshot): string =>
+export const crmMonMixedVersionLabel = (snapshot: ClusterStatusSnapshot): string =>
   hasMixedVersions(snapshot) ? `${MIXED} ` : "";
 
 export function warnOfVersionMismatch(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
@@ -39,7 +39,7 @@ export function warnOfVersionMismatch(snapshot: ClusterStatusSnapshot): readonly
     hb?.understood === false
       ? criticalWarning(
         `Incompatible versions: ${name} runs ${formatHbVersion(hb)} (protocol ${
-          formatProtocolLevels(hb)
+          formatProtocolLevelRange(hb)
         }) ` +
           "and cannot communicate with this node. Upgrade the older node",
       )
@@ -53,5 +53,5 @@ export const formatHbVersion = ({ version }: HbReleaseInfo): string =>
   version === null ? "an unknown hb version" : `hb ${version}`;
 
 /** Formats the supported protocol levels: `level 1` or `levels 1 to 2`. */
-export const formatProtocolLevels = ({ lowest, highest }: HbReleaseInfo): string =>
+export const formatProtocolLevelRange = ({ lowest, highest }: HbReleaseInfo): string =>
   lowest === highest ? `level ${lowest}` : `levels ${lowest} to ${highest}`;

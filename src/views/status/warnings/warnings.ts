@@ -13,7 +13,7 @@ import type {
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { warnOfUnreachableVirtualIps } from "./connectivity.ts";
-import { QUORUM_MISMATCH_TEXT } from "../events/describe.ts";
+import { QUORUM_CONFIG_MISMATCH_TEXT } from "../events/describe.ts";
 import { warnOfFailedExternalChecks } from "./external_checks.ts";
 import { failoverReadinessWarnings } from "./failover.ts";
 import { isNodeSilentAndNotFenced, uncleanReasonOf } from "../fence_state.ts";
@@ -27,7 +27,7 @@ import {
   unreachableNodeNames,
   warnOfQuorumOverride,
 } from "./quorum_override.ts";
-import { nodeReadinessWarnings } from "./readiness.ts";
+import { standbyReadinessWarnings } from "./readiness.ts";
 import { warnOfChangedHostName } from "./host_name.ts";
 import { warnOfUnloadedConfigOrBinary } from "./rejected_files.ts";
 import { recommendDeadtime } from "../text/screen_links.ts";
@@ -51,7 +51,12 @@ import {
   type StatusDocument,
   type StatusWarning,
 } from "../document.ts";
-import { formatElapsedTime, formatQuorumVotes, formatTimeLeft, joinWithAnd } from "../format.ts";
+import {
+  formatElapsedTime,
+  formatQuorumVotes,
+  formatSettingExpirySuffix,
+  joinWithAnd,
+} from "../format.ts";
 
 export function statusWarningsOf(document: StatusDocument): readonly StatusWarning[] {
   const { snapshot } = document;
@@ -78,7 +83,7 @@ export function statusWarningsOf(document: StatusDocument): readonly StatusWarni
     ...snapshot.nodes.flatMap((node) => warnOfNode(node, document)),
     ...warnOfVersionMismatch(snapshot),
     ...warnOfLinks(snapshot),
-    ...nodeReadinessWarnings(snapshot),
+    ...standbyReadinessWarnings(snapshot),
     ...warnOfLockedFormerPgsqlPrimaries(snapshot),
     ...failoverReadinessWarnings(document),
     ...warnOfCrashingPrograms(document),
@@ -212,7 +217,9 @@ function warnOfPendingConfig(
 function warnOfOtherConfig({ name, sameTerms, sameConfig }: NodeView): readonly StatusWarning[] {
   if (sameTerms === false) {
     return [
-      mediumSeverityWarning(`Quorum configuration mismatch: ${name} ${QUORUM_MISMATCH_TEXT}`),
+      mediumSeverityWarning(
+        `Quorum configuration mismatch: ${name} ${QUORUM_CONFIG_MISMATCH_TEXT}`,
+      ),
     ];
   }
   return sameConfig === false
@@ -344,7 +351,7 @@ function overrideNotices(snapshot: ClusterStatusSnapshot): readonly StatusWarnin
     node: NodeName | null,
   ): string => {
     const one = limited.find((each) => each.wish === setting && each.node === node);
-    return formatTimeLeft(one?.left ?? null);
+    return formatSettingExpirySuffix(one?.left ?? null);
   };
   const known = new Set(resourceGroupAndCloneNames({ units }));
   const mine = (names: readonly string[]) => names.filter((name) => known.has(name));

@@ -10,9 +10,9 @@ import {
 import { Random } from "../../../../src/base/mod.ts";
 import {
   type ArbiterConfig,
+  asInstant,
   asNodeName,
   type Instant,
-  instant,
   type Millis,
 } from "../../../../src/model/mod.ts";
 import { SimulatedStore, type StoreFault } from "./simulated_store.ts";
@@ -132,7 +132,7 @@ export class ArbiterSimulation {
   }
 
   clockOf({ rate, offset }: Contestant): Instant {
-    return instant(offset + rate * this.time);
+    return asInstant(offset + rate * this.time);
   }
 
   want(node: Contestant, wanted: boolean): void {

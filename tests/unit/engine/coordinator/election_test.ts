@@ -2,14 +2,14 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { electCoordinator, type ElectionInput } from "../../../../src/engine/coordinator/mod.ts";
+import { type DcElectionInput, electCoordinator } from "../../../../src/engine/coordinator/mod.ts";
 import {
   asNodeName,
   type Epoch,
   formatReasonClause,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import type { Heartbeat } from "../../../../src/engine/wire/mod.ts";
+import type { FullHeartbeatMessage } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { keepalive } from "../membership/membership_cluster.ts";
 
@@ -22,7 +22,7 @@ const epoch = (counter: number, node = N2, generation = 1): Epoch => ({
 });
 
 /** The view of n1 in a three-node cluster: ready, without peers, and before any epoch. */
-const ALONE: ElectionInput = {
+const ALONE: DcElectionInput = {
   self: N1,
   generation: 5,
   phase: "ready",
@@ -38,7 +38,7 @@ const ALONE: ElectionInput = {
   peers: [],
 };
 
-const peer = (name: NodeName, fields: Partial<Heartbeat> = {}) => ({
+const peer = (name: NodeName, fields: Partial<FullHeartbeatMessage> = {}) => ({
   name,
   keepalive: { ...keepalive([]), ...fields },
 });
@@ -52,14 +52,14 @@ const echoOf = (node: NodeName) => ({
   twins: false,
 });
 
-const leads = (at: Epoch): Partial<Heartbeat> => ({
+const leads = (at: Epoch): Partial<FullHeartbeatMessage> => ({
   epoch: at,
   coordinator: at.node,
   highest: at.counter,
   leads: { members: [at.node], quorum: true },
 });
 
-const decided = (changes: Partial<ElectionInput>) => {
+const decided = (changes: Partial<DcElectionInput>) => {
   const result = electCoordinator({ ...ALONE, ...changes });
   switch (result.kind) {
     case "lead":
@@ -199,7 +199,7 @@ Deno.test("connected nodes converge on one DC from any initial state", () => {
   });
   fc.assert(fc.property(fc.array(start, { minLength: 2, maxLength: 5 }), (starts) => {
     const names = nodes(starts.length);
-    type ElectionState = Pick<ElectionInput, "accepted" | "highest" | "leading"> & {
+    type ElectionState = Pick<DcElectionInput, "accepted" | "highest" | "leading"> & {
       coordinator: NodeName | null;
     };
     const states: ElectionState[] = starts.map(({ highest, claims, generation }, index) => ({

@@ -1,7 +1,12 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { DampenedPingCounts } from "../../../../src/engine/coordinator/mod.ts";
-import { asNodeName, asPingNodeName, instant, type PingConfig } from "../../../../src/model/mod.ts";
+import {
+  asInstant,
+  asNodeName,
+  asPingNodeName,
+  type PingConfig,
+} from "../../../../src/model/mod.ts";
 
 const N1 = asNodeName("n1");
 const N2 = asNodeName("n2");
@@ -20,8 +25,8 @@ const CONFIG = { pings: [ping(GATE), ping(DNS)], deadtime: 2000 };
  */
 function settled(): DampenedPingCounts {
   const reach = new DampenedPingCounts(CONFIG);
-  for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, instant(0));
-  reach.tick(instant(2000));
+  for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, asInstant(0));
+  reach.tick(asInstant(2000));
   return reach;
 }
 
@@ -29,14 +34,14 @@ const numbers = (reach: DampenedPingCounts) => [reach.of(N1), reach.of(N2)];
 
 Deno.test("a node's count of reachable ping targets is unknown until every target has a result that is stable for deadtime", () => {
   const reach = new DampenedPingCounts(CONFIG);
-  reach.note(N1, { [GATE]: true }, instant(0));
-  reach.tick(instant(2000));
+  reach.note(N1, { [GATE]: true }, asInstant(0));
+  reach.tick(asInstant(2000));
   assertEquals(numbers(reach), [null, null]);
-  reach.note(N1, { [GATE]: true, [DNS]: false }, instant(3000));
-  assertEquals(reach.deadline(), instant(5000));
-  reach.tick(instant(4999));
+  reach.note(N1, { [GATE]: true, [DNS]: false }, asInstant(3000));
+  assertEquals(reach.deadline(), asInstant(5000));
+  reach.tick(asInstant(4999));
   assertEquals(numbers(reach), [null, null]);
-  reach.tick(instant(5000));
+  reach.tick(asInstant(5000));
   assertEquals(numbers(reach), [1, null]);
   assertEquals(reach.deadline(), Infinity);
 });
@@ -44,29 +49,29 @@ Deno.test("a node's count of reachable ping targets is unknown until every targe
 Deno.test("if two nodes lose the same ping target at slightly different times, their counts of reachable targets drop together", () => {
   const reach = settled();
   const dead = { [GATE]: false, [DNS]: true };
-  reach.note(N1, dead, instant(3000));
-  reach.tick(instant(4900));
+  reach.note(N1, dead, asInstant(3000));
+  reach.tick(asInstant(4900));
   assertEquals(numbers(reach), [2, 2]);
-  reach.note(N2, dead, instant(4900));
-  reach.tick(instant(6899));
+  reach.note(N2, dead, asInstant(4900));
+  reach.tick(asInstant(6899));
   assertEquals(numbers(reach), [2, 2]);
-  reach.tick(instant(6900));
+  reach.tick(asInstant(6900));
   assertEquals(numbers(reach), [1, 1]);
 });
 
 Deno.test("if only one node can no longer reach the ping targets, its ping score drops after deadtime", () => {
   const reach = settled();
-  reach.note(N1, { [GATE]: false, [DNS]: false }, instant(3000));
-  reach.note(N1, { [DNS]: false, [GATE]: false }, instant(4000));
-  reach.tick(instant(5000));
+  reach.note(N1, { [GATE]: false, [DNS]: false }, asInstant(3000));
+  reach.note(N1, { [DNS]: false, [GATE]: false }, asInstant(4000));
+  reach.tick(asInstant(5000));
   assertEquals(numbers(reach), [0, 2]);
 });
 
 Deno.test("a ping outage shorter than deadtime does not change the scores", () => {
   const reach = settled();
-  reach.note(N1, { [GATE]: false, [DNS]: true }, instant(3000));
-  reach.note(N1, { [GATE]: true, [DNS]: true }, instant(4000));
-  reach.tick(instant(6000));
+  reach.note(N1, { [GATE]: false, [DNS]: true }, asInstant(3000));
+  reach.note(N1, { [GATE]: true, [DNS]: true }, asInstant(4000));
+  reach.tick(asInstant(6000));
   assertEquals(numbers(reach), [2, 2]);
 });
 
@@ -79,7 +84,7 @@ Deno.test("if a node leaves, its count of reachable ping targets is cleared imme
 
 Deno.test("ping scores count only the ping nodes of the new configuration after a change", () => {
   const reach = settled();
-  reach.configure({ ...CONFIG, pings: [ping(GATE)] }, instant(3000));
-  reach.tick(instant(5000));
+  reach.configure({ ...CONFIG, pings: [ping(GATE)] }, asInstant(3000));
+  reach.tick(asInstant(5000));
   assertEquals(numbers(reach), [1, 1]);
 });

@@ -5,7 +5,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
   chooseSplitBrainWinner,
-  type SplitBrainCandidate,
+  type SplitBrainWinnerCandidate,
 } from "../../../../src/engine/coordinator/mod.ts";
 import { asNodeName, asUnitName } from "../../../../src/model/mod.ts";
 import { aResourceConfig, STOPPED } from "../scheduler/story.ts";
@@ -26,7 +26,7 @@ const copyOn = (
   name: string,
   runs: Readonly<Record<string, number>>,
   cutOffFor: number | null = null,
-): SplitBrainCandidate => ({
+): SplitBrainWinnerCandidate => ({
   node: asNodeName(name),
   inStandby: false,
   resources: Object.fromEntries(

@@ -6,7 +6,10 @@ import {
   parseAgentRef,
   type ResourceConfig,
 } from "../../../../src/model/mod.ts";
-import type { AgentExecutionEnvironment, Operation } from "../../../../src/engine/executor/mod.ts";
+import type {
+  AgentExecutionEnvironment,
+  ResourceAgentOperation,
+} from "../../../../src/engine/executor/mod.ts";
 
 export const HOST: AgentExecutionEnvironment = {
   cluster: "web",
@@ -47,8 +50,8 @@ let operations = 0;
 export const operation = (
   agent: string | ResourceConfig,
   action: AgentAction,
-  changes: Partial<Operation> = {},
-): Operation => ({
+  changes: Partial<ResourceAgentOperation> = {},
+): ResourceAgentOperation => ({
   id: ++operations,
   resource: typeof agent === "string" ? resource(agent) : agent,
   action,

@@ -1,7 +1,7 @@
 /** The effect of operation results on a resource: states, fail counts, expiry and cleanup. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { INFINITY, instant } from "../../../../src/model/mod.ts";
+import { asInstant, INFINITY } from "../../../../src/model/mod.ts";
 import {
   dummyResource,
   ERROR,
@@ -203,7 +203,7 @@ Deno.test("a restarted daemon adopts and stops a resource that was removed from 
   const second = new ExecutorRig([], first.executor.saved()).tick().end(OK);
   assertEquals(stateAndFailcount(second), ["started", 0]);
   second.order("a", "stop").end(OK);
-  assertEquals(second.executor.changesSince(0, instant(0)), { resources: {}, gone: [A.id] });
+  assertEquals(second.executor.changesSince(0, asInstant(0)), { resources: {}, gone: [A.id] });
 });
 
 Deno.test("the executor records a resource as running in its saved state before the start action finishes", () => {

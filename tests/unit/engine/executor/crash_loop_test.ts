@@ -3,7 +3,7 @@
  * crash loop.
  */
 import { assertEquals } from "@std/assert";
-import { asResourceId, INFINITY, instant } from "../../../../src/model/mod.ts";
+import { asInstant, asResourceId, INFINITY } from "../../../../src/model/mod.ts";
 import { resource } from "./agents.ts";
 import { dummyResource, ExecutorRig, exited, OK } from "./executor_rig.ts";
 
@@ -15,7 +15,7 @@ function failCounts(properties: string, uptime: number): readonly number[] {
   const rig = ExecutorRig.busy(dummyResource("app", { agent: resource("systemd:app").agent }));
   return Array.from({ length: 5 }, () => {
     rig.now += uptime;
-    rig.executor.noteProcessExit(asResourceId("app"), instant(rig.now));
+    rig.executor.noteProcessExit(asResourceId("app"), asInstant(rig.now));
     rig.tick().end(exited(0, `LoadState=loaded\n${properties}`));
     const { failcount } = rig.of("app");
     rig.order("app", "stop").end(OK).order("app", "start").end(OK);

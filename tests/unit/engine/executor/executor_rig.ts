@@ -4,22 +4,22 @@
  */
 import {
   type AgentAction,
+  asInstant,
   asNodeName,
   asResourceId,
   type DispatchedActionName,
   type Epoch,
   type Event,
-  instant,
   type ResourceConfig,
   type ResourceId,
 } from "../../../../src/model/mod.ts";
 import { reverseOrderStopSteps } from "../../../../src/engine/executor/stop_order.ts";
 import {
-  type CloneSettings,
+  type EffectiveCloneMetaAttributes,
   Executor,
-  type ExecutorSettings,
-  type Operation,
   type RawAgentRunResult,
+  type ResourceAgentOperation,
+  type ResourceExecutorConfig,
   type SavedResourceStates,
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
@@ -56,7 +56,7 @@ export const epoch = (counter: number): Epoch => ({
  * The agent meta-data for these tests: the Dummy agent can reload the parameter named `reloadable`,
  * and `pin` is private.
  */
-const AGENTS: ExecutorSettings["agents"] = new Map([
+const AGENTS: ResourceExecutorConfig["agents"] = new Map([
   ["ocf:heartbeat:Dummy", {
     timeouts: {},
     reload: { action: "reload-agent", parameters: new Set(["reloadable"]) },
@@ -67,7 +67,7 @@ const AGENTS: ExecutorSettings["agents"] = new Map([
 export class ExecutorRig {
   readonly executor: Executor;
   /** Operations that have begun and not ended. */
-  readonly running = new Map<number, Operation>();
+  readonly running = new Map<number, ResourceAgentOperation>();
   readonly begun: string[] = [];
   readonly cancelled: number[] = [];
   readonly events: Event[] = [];
@@ -77,7 +77,7 @@ export class ExecutorRig {
   constructor(
     resources: readonly ResourceConfig[],
     saved: SavedResourceStates = {},
-    private readonly clone: CloneSettings | null = null,
+    private readonly clone: EffectiveCloneMetaAttributes | null = null,
     private readonly startFailureIsFatal = true,
   ) {
     this.executor = new Executor(
@@ -108,7 +108,7 @@ export class ExecutorRig {
     return rig.clear();
   }
 
-  #rules(resources: readonly ResourceConfig[]): ExecutorSettings {
+  #rules(resources: readonly ResourceConfig[]): ResourceExecutorConfig {
     const instances = resources.map((each) => [each, this.clone] as const);
     const { startFailureIsFatal } = this;
     return {
@@ -121,7 +121,7 @@ export class ExecutorRig {
   }
 
   configure(...resources: readonly ResourceConfig[]): this {
-    this.executor.configure(this.#rules(resources), instant(this.now));
+    this.executor.configure(this.#rules(resources), asInstant(this.now));
     return this;
   }
 
@@ -139,7 +139,7 @@ export class ExecutorRig {
 
   tick(now = this.now): this {
     this.now = now;
-    this.executor.tick(instant(now));
+    this.executor.tick(asInstant(now));
     return this.#drain();
   }
 
@@ -164,12 +164,12 @@ export class ExecutorRig {
   end(outcome: RawAgentRunResult, id = [...this.running.keys()].at(-1)): this {
     if (id === undefined) throw new Error("nothing runs");
     this.running.delete(id);
-    this.executor.finished({ operation: id, outcome, wall: 0, took: 1 }, instant(this.now));
+    this.executor.finished({ operation: id, outcome, wall: 0, took: 1 }, asInstant(this.now));
     return this.#drain();
   }
 
   of(id: string) {
-    const { resources } = this.executor.changesSince(0, instant(this.now));
+    const { resources } = this.executor.changesSince(0, asInstant(this.now));
     const report = resources[asResourceId(id)];
     if (report === undefined) throw new Error(`no ${id}`);
     return report;
@@ -184,7 +184,7 @@ export class ExecutorRig {
   }
 
   #drain(): this {
-    for (const effect of this.executor.drain(instant(this.now))) {
+    for (const effect of this.executor.drain(asInstant(this.now))) {
       switch (effect.kind) {
         case "runAgent": {
           const { operation } = effect;
@@ -205,5 +205,5 @@ export class ExecutorRig {
 }
 
 const describeOperation = (
-  { action, depth, resource }: Operation & { readonly action: AgentAction },
+  { action, depth, resource }: ResourceAgentOperation & { readonly action: AgentAction },
 ) => `${action}${depth === 0 ? "" : depth} ${resource.id}`;

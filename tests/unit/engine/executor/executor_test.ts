@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { asResourceId, instant } from "../../../../src/model/mod.ts";
+import { asInstant, asResourceId } from "../../../../src/model/mod.ts";
 import {
   dummyResource,
   ERROR,
@@ -41,7 +41,7 @@ Deno.test("a started resource is monitored at its interval until it is stopped",
 Deno.test("a monitor is repeated once if the service's process exits while the monitor runs", () => {
   const rig = ExecutorRig.busy(A).tick(10_000);
   // The running monitor may have checked the service before its process exited.
-  rig.executor.noteProcessExit(A.id, instant(10_001));
+  rig.executor.noteProcessExit(A.id, asInstant(10_001));
   rig.end(OK).tick(10_002);
   assertEquals(rig.begun, ["monitor a", "monitor a"]);
   rig.end(OK).tick(19_000);
@@ -50,15 +50,15 @@ Deno.test("a monitor is repeated once if the service's process exits while the m
 
 Deno.test("if a service's process exits during a probe, hb runs the monitor action immediately after the probe", () => {
   const rig = new ExecutorRig([A]).tick();
-  rig.executor.noteProcessExit(A.id, instant(0));
+  rig.executor.noteProcessExit(A.id, asInstant(0));
   rig.end(OK).tick(1);
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
 Deno.test("if a service's process exits during a stop or a start, hb runs no extra monitor action", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
-  rig.executor.noteProcessExit(A.id, instant(0));
-  rig.end(OK).executor.noteProcessExit(A.id, instant(0));
+  rig.executor.noteProcessExit(A.id, asInstant(0));
+  rig.end(OK).executor.noteProcessExit(A.id, asInstant(0));
   rig.end(OK).tick(9_999);
   assertEquals(rig.begun, ["stop a", "start a"]);
 });
@@ -168,7 +168,7 @@ Deno.test("once a resource that was removed from the configuration has stopped, 
   const version = rig.executor.version;
   rig.tick(10_000).end(OK).end(OK);
   rig.order("a", "stop").end(OK);
-  const { resources, gone } = rig.executor.changesSince(version, instant(0));
+  const { resources, gone } = rig.executor.changesSince(version, asInstant(0));
   assertEquals([Object.keys(resources), gone], [["b"], [asResourceId("a")]]);
 });
 
@@ -181,7 +181,7 @@ Deno.test("a resource that is removed before its probe ends is still probed and 
     rig.order(id, "stop");
   }
   while (rig.running.size > 0) rig.end(OK).tick();
-  assertEquals(rig.executor.changesSince(0, instant(0)).resources, {});
+  assertEquals(rig.executor.changesSince(0, asInstant(0)).resources, {});
   assertEquals(rig.begun.filter((each) => each.startsWith("stop")).length, 9);
 });
 

@@ -1,8 +1,11 @@
 /** The order in which a node stops its resources without a DC. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { deriveExecutorSettings, localStopOrder } from "../../../../src/engine/executor/mod.ts";
-import { asNodeName, instant } from "../../../../src/model/mod.ts";
+import {
+  deriveResourceExecutorConfig,
+  localStopOrder,
+} from "../../../../src/engine/executor/mod.ts";
+import { asInstant, asNodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { ExecutorRig, exited, OK } from "./executor_rig.ts";
 
@@ -20,7 +23,10 @@ interface Case extends Partial<ClusterShape> {
 function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   const config = clusterConfig({ nodes: 2, defaults: ['monitor = "off"'], ...shape });
   const rig = new ExecutorRig([]);
-  rig.executor.configure(deriveExecutorSettings(config, new Map(), asNodeName("n1")), instant(0));
+  rig.executor.configure(
+    deriveResourceExecutorConfig(config, new Map(), asNodeName("n1")),
+    asInstant(0),
+  );
   const finish = (except?: string): void => {
     for (const { id, action, resource } of [...rig.running.values()]) {
       if (resource.id === except) continue;

@@ -1,22 +1,25 @@
 /** The limit on concurrent agents, and the priority of queued operations. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { createOneOffOperation, type Operation } from "../../../../src/engine/executor/mod.ts";
+import {
+  createOneOffOperation,
+  type ResourceAgentOperation,
+} from "../../../../src/engine/executor/mod.ts";
 import { OperationQueue } from "../../../../src/engine/executor/operation_queue.ts";
-import { type AgentAction, instant, NEVER } from "../../../../src/model/mod.ts";
+import { type AgentAction, asInstant, NEVER } from "../../../../src/model/mod.ts";
 import { resource } from "./agents.ts";
 
 const DUMMY = resource("ocf:heartbeat:Dummy");
 
-const work = (id: number, action: AgentAction, of = DUMMY): Operation => ({
+const work = (id: number, action: AgentAction, of = DUMMY): ResourceAgentOperation => ({
   ...createOneOffOperation(of, action, 20_000),
   id,
 });
 
 const begin = (workload: OperationQueue, limit: number, now = 0): readonly number[] =>
-  workload.begin(limit, instant(now)).map(({ id }) => id);
+  workload.begin(limit, asInstant(now)).map(({ id }) => id);
 
-function submitted(...operations: readonly Operation[]): OperationQueue {
+function submitted(...operations: readonly ResourceAgentOperation[]): OperationQueue {
   const workload = new OperationQueue();
   for (const operation of operations) workload.submit(operation);
   return workload;

@@ -1,11 +1,11 @@
 /** Promotable clones on one node: roles, monitors per role and fail counts per operation. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import type { CloneSettings } from "../../../../src/engine/executor/mod.ts";
+import type { EffectiveCloneMetaAttributes } from "../../../../src/engine/executor/mod.ts";
 import { INFINITY, type MonitorConfig, type ResourceConfig } from "../../../../src/model/mod.ts";
 import { dummyResource, ERROR, ExecutorRig, exited, NOT_RUNNING, OK } from "./executor_rig.ts";
 
-const CLONE: CloneSettings = {
+const CLONE: EffectiveCloneMetaAttributes = {
   max: 2,
   nodeMax: 1,
   unique: false,

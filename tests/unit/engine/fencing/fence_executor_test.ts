@@ -8,6 +8,7 @@ import {
 import { Random } from "../../../../src/base/mod.ts";
 import {
   asFenceDeviceName,
+  asInstant,
   DEFAULT_FENCING_CONFIG,
   type DispatchedActionId,
   type Epoch,
@@ -15,7 +16,6 @@ import {
   type FenceAttempt,
   type FenceDeviceConfig,
   type FenceOrder,
-  instant,
 } from "../../../../src/model/mod.ts";
 import { device, n1, n2, n3 } from "./fencing_simulation.ts";
 
@@ -47,7 +47,7 @@ class ExecutorHarness {
 
   constructor(devices: readonly FenceDeviceConfig[], saved: readonly FenceAttempt[] = []) {
     const fencing = { ...DEFAULT_FENCING_CONFIG, devices };
-    this.fenceExecutor = new FenceExecutor(n1, fencing, saved, new Random(1), instant(0));
+    this.fenceExecutor = new FenceExecutor(n1, fencing, saved, new Random(1), asInstant(0));
   }
 
   order(serial: number, changes: Partial<FenceOrder> = {}, counter = 1): void {
@@ -80,7 +80,7 @@ class ExecutorHarness {
   }
 
   at() {
-    return instant(this.now);
+    return asInstant(this.now);
   }
 
   #drain(): void {

@@ -1,6 +1,6 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { instant } from "../../../../src/model/mod.ts";
+import { asInstant } from "../../../../src/model/mod.ts";
 import {
   device,
   done,
@@ -326,7 +326,7 @@ Deno.test("watchdog fencing succeeds once the target has been unreachable for th
   const dog = device("dog", { agent: { kind: "watchdog" } });
   const cluster = new FencingSimulation([dog]);
   cluster.watchdogOf = 20_000;
-  cluster.silentSince = instant(-10_000);
+  cluster.silentSince = asInstant(-10_000);
   cluster.needs = [need(n2)];
   cluster.run(14_900);
   assertEquals([cluster.results, cluster.calls], [[], []]);
@@ -339,7 +339,7 @@ Deno.test("watchdog fencing succeeds once the target has been unreachable for th
 Deno.test("watchdog fencing does not succeed if the target becomes reachable again", () => {
   const cluster = new FencingSimulation([device("dog", { agent: { kind: "watchdog" } })]);
   cluster.watchdogOf = 20_000;
-  cluster.silentSince = instant(0);
+  cluster.silentSince = asInstant(0);
   cluster.needs = [need(n2)];
   cluster.run(24_000);
   cluster.silentSince = null;
@@ -351,7 +351,7 @@ Deno.test("watchdog fencing fails if the target node had no armed watchdog or is
   const dog = device("dog", { agent: { kind: "watchdog" } });
   for (
     const [silentSince, watchdogOf, why] of [
-      [instant(-1e9), null, "the node's last report showed no watchdog that would reset it"],
+      [asInstant(-1e9), null, "the node's last report showed no watchdog that would reset it"],
       [null, 20_000, "watchdog fencing works only if the node is unreachable from all peers"],
     ] as const
   ) {

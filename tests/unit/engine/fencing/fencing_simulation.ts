@@ -11,6 +11,7 @@ import {
 import type { ConfirmedFenceResult, NodeToFence } from "../../../../src/engine/fencing/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
+  asInstant,
   asNodeName,
   DEFAULT_FENCING_CONFIG,
   earliestInstant,
@@ -18,7 +19,6 @@ import {
   type Event,
   type FenceDeviceConfig,
   type Instant,
-  instant,
   instantAfter,
   type Millis,
   type NodeName,
@@ -73,7 +73,7 @@ const EPOCH: Epoch = { counter: 1, node: n1, generation: 1 };
 const WALL = 1_000_000;
 
 export class FencingSimulation {
-  now: Instant = instant(0);
+  now: Instant = asInstant(0);
   needs: readonly NodeToFence[] = [];
   members: readonly NodeName[] = [n1, n3];
   /**

@@ -1,6 +1,6 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { provesTargetFenced } from "../../../../src/engine/fencing/mod.ts";
+import { doesAttemptProveNodeFenced } from "../../../../src/engine/fencing/mod.ts";
 import {
   asFenceDeviceName,
   asNodeName,
@@ -32,7 +32,7 @@ const attempt = (changes: Partial<FenceAttempt> = {}): FenceAttempt => ({
 });
 
 const proves = (devices: readonly FenceDeviceConfig[], changes: Partial<FenceAttempt> = {}) =>
-  provesTargetFenced({ ...DEFAULT_FENCING_CONFIG, devices }, attempt(changes));
+  doesAttemptProveNodeFenced({ ...DEFAULT_FENCING_CONFIG, devices }, attempt(changes));
 
 Deno.test("if a fencing level has only one device, that device's successful off or reboot proves that the node is off", () => {
   assertEquals(proves([device("power"), device("spare", { level: 2 })]), true);

@@ -1,8 +1,8 @@
 /** Tests the replay check that decides which generations of a peer are trusted. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { asNodeName, instant } from "../../../../src/model/mod.ts";
-import type { Heartbeat, PeerEcho } from "../../../../src/engine/wire/mod.ts";
+import { asInstant, asNodeName } from "../../../../src/model/mod.ts";
+import type { FullHeartbeatMessage, PeerEcho } from "../../../../src/engine/wire/mod.ts";
 import { PeerGenerationVerifier } from "../../../../src/engine/membership/identity_check.ts";
 import { type AlivePeer, newAlivePeer, type Peer } from "../../../../src/engine/membership/peer.ts";
 import { keepalive, LEASE, received } from "./membership_cluster.ts";
@@ -18,7 +18,7 @@ const UNSEEN: Peer = { kind: "unseen", dead: false };
  */
 function newCheck(): PeerGenerationVerifier {
   const identity = new PeerGenerationVerifier(N1, OWN);
-  identity.noteSent(10, instant(1000));
+  identity.noteSent(10, asInstant(1000));
   return identity;
 }
 
@@ -37,7 +37,7 @@ interface Scenario {
   readonly generation?: number;
   readonly known?: Peer;
   readonly others?: readonly Peer[];
-  readonly fields?: Partial<Heartbeat>;
+  readonly fields?: Partial<FullHeartbeatMessage>;
 }
 
 function isVerified(
@@ -50,11 +50,11 @@ function isVerified(
     verified: false,
   };
   const peers = new Map([[from, known], ...others.map((peer) => [N3, peer] as const)]);
-  return identity.check(datagram, peers, LEASE, instant(at)).accepted;
+  return identity.check(datagram, peers, LEASE, asInstant(at)).accepted;
 }
 
 const alive = (generation: number): Peer =>
-  newAlivePeer(UNSEEN, generation, instant(900), instant(900));
+  newAlivePeer(UNSEEN, generation, asInstant(900), asInstant(900));
 
 Deno.test("a node accepts a restarted peer's heartbeat only if that heartbeat acknowledges a recent message from the node's current daemon", () => {
   assertEquals(isVerified(newCheck()), true);
@@ -84,7 +84,7 @@ Deno.test("a node temporarily acknowledges heartbeats from peer generations that
     [2, false],
     [3, false],
   ]);
-  identity.tick(2000, instant(3100));
+  identity.tick(2000, asInstant(3100));
   assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
@@ -101,7 +101,7 @@ Deno.test("if a peer restarts twice, its newest daemon must acknowledge a messag
   const identity = newCheck();
   assertEquals(isVerified(identity, { at: 1100 }), true);
   assertEquals(isVerified(identity, { at: 1200, generation: 2 }), false);
-  identity.noteSent(11, instant(1150));
+  identity.noteSent(11, asInstant(1150));
   assertEquals(
     isVerified(identity, { at: 1200, generation: 4, fields: { hears: echo(11) } }),
     true,
@@ -111,11 +111,11 @@ Deno.test("if a peer restarts twice, its newest daemon must acknowledge a messag
 Deno.test("if two hosts use the same node name, a peer reports the duplicate once, after it knows that both are alive", () => {
   const identity = newCheck();
   isVerified(identity, { known: alive(2), at: 1100 });
-  assertEquals(identity.reportDuplicate(N2, instant(1050)), [], "the first may have gone since");
-  assertEquals(identity.reportDuplicate(N2, instant(1150)), [
+  assertEquals(identity.reportDuplicate(N2, asInstant(1050)), [], "the first may have gone since");
+  assertEquals(identity.reportDuplicate(N2, asInstant(1150)), [
     { kind: "sameName", node: N2, generation: 3 },
   ]);
-  assertEquals(identity.reportDuplicate(N2, instant(1200)), []);
+  assertEquals(identity.reportDuplicate(N2, asInstant(1200)), []);
 });
 
 Deno.test("if a peer acknowledges a message that this node never sent, this node detects that it was restored from a VM snapshot", () => {
@@ -133,10 +133,10 @@ Deno.test("if a peer acknowledges a message that this node never sent, this node
 
 Deno.test("if another host sends a heartbeat with this node's name, the node detects a duplicate name until a timeout passes", () => {
   const identity = newCheck();
-  assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
+  assertEquals(identity.hasDuplicate(2000, asInstant(1100)), false);
   assertEquals(isVerified(identity, { from: N1, generation: 8 }), false);
-  assertEquals(identity.hasDuplicate(2000, instant(3000)), true);
-  assertEquals(identity.hasDuplicate(2000, instant(3200)), false);
+  assertEquals(identity.hasDuplicate(2000, asInstant(3000)), true);
+  assertEquals(identity.hasDuplicate(2000, asInstant(3200)), false);
 });
 
 /**
@@ -144,7 +144,7 @@ Deno.test("if another host sends a heartbeat with this node's name, the node det
  * heartbeats, and has received message 5 from generation 3 of n2.
  */
 const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> = {}): Peer => ({
-  ...newAlivePeer(UNSEEN, 1, instant(1000), instant(1000)),
+  ...newAlivePeer(UNSEEN, 1, asInstant(1000), asInstant(1000)),
   hearsUs: true,
   keepalive: keepalive([
     { node: N2, generation: 3, seq: 5, alive: true, direct: true, twins: false, ...echoFields },
@@ -169,13 +169,13 @@ Deno.test("a node does not treat a replay of its own old heartbeat as a second h
   const identity = newCheck();
   const others = [vouching({ node: N1 })];
   isVerified(identity, { from: N1, others, fields: { hears: [] } });
-  assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
+  assertEquals(identity.hasDuplicate(2000, asInstant(1100)), false);
 });
 
 Deno.test("after sending 20,000 datagrams in bursts, a node can still look up when it sent an earlier message that a peer acknowledges", () => {
   const identity = newCheck();
   for (let seq = 11; seq <= 20_010; seq += 1) {
-    identity.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
+    identity.noteSent(seq, asInstant(1001 + Math.floor((seq - 11) / 500)));
   }
   const dated = [9, 10, 11, 510, 511, 20_010, 20_011]
     .map((seq) => identity.echoedSentAtOf(keepalive(echo(seq))));
@@ -184,7 +184,7 @@ Deno.test("after sending 20,000 datagrams in bursts, a node can still look up wh
 
 Deno.test("if a peer acknowledges a message older than the last 4,096 sent, the node no longer knows when it sent that message", () => {
   const identity = newCheck();
-  for (let seq = 11; seq <= 10_000; seq += 1) identity.noteSent(seq, instant(1000 + seq));
+  for (let seq = 11; seq <= 10_000; seq += 1) identity.noteSent(seq, asInstant(1000 + seq));
   const dated = [10, 5904, 5905, 10_000].map((seq) =>
     identity.echoedSentAtOf(keepalive(echo(seq)))
   );

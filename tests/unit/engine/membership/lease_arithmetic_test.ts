@@ -11,10 +11,10 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  type AbsentNodeTracker,
   isTwoNodeCluster,
   LEASE_FRACTION,
   type Membership,
+  type UnreachableNodeEvidenceTracker,
 } from "../../../../src/engine/membership/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { SkewedCluster } from "./skewed_cluster.ts";
@@ -23,7 +23,11 @@ import { configWithVotes } from "./voters.ts";
 /** The largest error of a clock's rate. */
 const SKEW = 0.05;
 
-type TakeoverRule = (one: AbsentNodeTracker, name: NodeName, of: Membership) => boolean;
+type TakeoverRule = (
+  one: UnreachableNodeEvidenceTracker,
+  name: NodeName,
+  of: Membership,
+) => boolean;
 
 const actualRule: TakeoverRule = (one, name) => one.isLeaseExpired(name);
 

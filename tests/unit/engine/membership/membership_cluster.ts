@@ -1,8 +1,8 @@
 /** Simulates the `Membership` of several nodes, with separate clocks and links that can fail. */
-import { asLinkName, type Instant, instant, type NodeName } from "../../../../src/model/mod.ts";
+import { asInstant, asLinkName, type Instant, type NodeName } from "../../../../src/model/mod.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import type {
-  Heartbeat,
+  FullHeartbeatMessage,
   ReceivedDatagram,
   SenderLifecyclePhase,
 } from "../../../../src/engine/wire/mod.ts";
@@ -18,10 +18,10 @@ export const ETH0 = asLinkName("bcast:eth0");
  * membership ignores.
  */
 export const keepalive = (
-  hears: Heartbeat["hears"],
+  hears: FullHeartbeatMessage["hears"],
   phase: SenderLifecyclePhase = "ready",
   listening = 0,
-): Heartbeat => ({
+): FullHeartbeatMessage => ({
   kind: "keepalive",
   phase,
   epoch: null,
@@ -84,7 +84,7 @@ export class MembershipCluster {
     const config = clusterConfig({ nodes: count });
     for (const [index, name] of this.names.entries()) {
       const offset = 1_000_000 * index;
-      const membership = new Membership(config, name, 1, instant(offset), null);
+      const membership = new Membership(config, name, 1, asInstant(offset), null);
       this.#nodes.set(name, { membership, offset, seq: 0 });
     }
   }
@@ -95,7 +95,7 @@ export class MembershipCluster {
 
   /** The current time on the node's clock. */
   now(name: NodeName): Instant {
-    return instant(this.time + this.#nodeOf(name).offset);
+    return asInstant(this.time + this.#nodeOf(name).offset);
   }
 
   cut(from: NodeName, to: NodeName): void {

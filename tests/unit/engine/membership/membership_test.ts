@@ -3,13 +3,13 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  asInstant,
   asLinkName,
   asNodeName,
   type InheritedLease,
-  instant,
   NEVER,
 } from "../../../../src/model/mod.ts";
-import type { Heartbeat, ReceivedDatagram } from "../../../../src/engine/wire/mod.ts";
+import type { FullHeartbeatMessage, ReceivedDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
 
@@ -25,21 +25,21 @@ class MembershipHarness {
   readonly membership: Membership;
 
   constructor(left: InheritedLease | null = null) {
-    this.membership = new Membership(CONFIG, N1, GENERATION, instant(0), left);
+    this.membership = new Membership(CONFIG, N1, GENERATION, asInstant(0), left);
   }
 
   receive(
     at: number,
     seq: number,
-    message: Heartbeat | null = null,
+    message: FullHeartbeatMessage | null = null,
     more: Partial<ReceivedDatagram> = {},
   ) {
     const datagram = { ...received({ from: N2, generation: 1, seq, message }, at), ...more };
-    return this.membership.receive(datagram, ETH0, instant(at))?.map(summarize);
+    return this.membership.receive(datagram, ETH0, asInstant(at))?.map(summarize);
   }
 
   tick(at: number) {
-    return this.membership.tick(instant(at)).map(summarize);
+    return this.membership.tick(asInstant(at)).map(summarize);
   }
 
   get peer() {
@@ -67,8 +67,8 @@ Deno.test("a peer becomes late exactly at warntime and dead exactly at deadtime"
     echoedSentAt: null,
     generation: 1,
     seq: 1,
-    lastHeartbeatAt: instant(100),
-    offset: { least: 0, notedAt: instant(100) },
+    lastHeartbeatAt: asInstant(100),
+    offset: { least: 0, notedAt: asInstant(100) },
     report: null,
   });
 });
@@ -79,7 +79,7 @@ Deno.test("if a peer's heartbeat arrives late, the peer counts as recovered and 
   node.tick(1500);
   assertEquals(node.receive(1600, 2), ["peerRecovered n2"]);
   assertEquals(node.receive(1700, 3), []);
-  assertEquals(node.membership.longestGap(N2, instant(1700)), 1600);
+  assertEquals(node.membership.longestGap(N2, asInstant(1700)), 1600);
 });
 
 Deno.test("the longest heartbeat gap includes a period in which the peer sent nothing, but not one in which heartbeats were lost", () => {
@@ -88,7 +88,7 @@ Deno.test("the longest heartbeat gap includes a period in which the peer sent no
     node.receive(0, 1);
     node.tick(2000);
     node.receive(3000, seq);
-    return node.membership.longestGap(N2, instant(3000));
+    return node.membership.longestGap(N2, asInstant(3000));
   };
   assertEquals(worstOf(2), 3000, "the peer stalled");
   assertEquals(worstOf(16), 0, "fourteen keepalives were lost");
@@ -114,7 +114,7 @@ Deno.test("a peer that announces its shutdown is offline immediately, and stays 
 
 Deno.test("a connection counts as two-way only if the peer acknowledges a recent message from this run of the daemon", () => {
   const node = new MembershipHarness();
-  node.membership.noteSent(10, instant(1000));
+  node.membership.noteSent(10, asInstant(1000));
   node.receive(1001, 1, keepalive([]));
   assertEquals(node.membership.isMutual(N2), false, "no echo");
   node.receive(1002, 2, echo(10, GENERATION - 1));
@@ -130,36 +130,36 @@ Deno.test("a connection counts as two-way only if the peer acknowledges a recent
 
 Deno.test("with three nodes, one peer's acknowledgement renews the lease, counted from when the acknowledged message was sent", () => {
   const node = new MembershipHarness();
-  node.membership.noteSent(10, instant(1000));
+  node.membership.noteSent(10, asInstant(1000));
   node.receive(2000, 1, echo(10));
-  assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
-  assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
+  assertEquals(node.membership.hasQuorumLease(asInstant(1000 + LEASE)), true);
+  assertEquals(node.membership.hasQuorumLease(asInstant(1001 + LEASE)), false);
 });
 
 Deno.test("a node keeps its lease after a peer restarts, until that peer reports a whole lease duration without acknowledging the node", () => {
   const node = new MembershipHarness();
-  node.membership.noteSent(10, instant(1000));
+  node.membership.noteSent(10, asInstant(1000));
   node.receive(1001, 1, echo(10));
   const next = { from: N2, generation: 2, seq: 1 };
   const receiveFromSuccessor = (seq: number, listening: number, at: number) =>
     node.membership.receive(
       received({ ...next, seq, message: keepalive([], "starting", listening) }, at),
       ETH1,
-      instant(at),
+      asInstant(at),
     );
   receiveFromSuccessor(1, 10, 1300);
-  assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
-  assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
+  assertEquals(node.membership.hasQuorumLease(asInstant(1000 + LEASE)), true);
+  assertEquals(node.membership.hasQuorumLease(asInstant(1001 + LEASE)), false);
   // Simulate a pause of this host, during which its clock also stopped. By that clock the lease is
   // still valid. However, the restarted peer has by now waited a whole lease without acknowledging
   // this node.
   receiveFromSuccessor(2, LEASE, 1400);
-  assertEquals(node.membership.hasQuorumLease(instant(1400)), false);
+  assertEquals(node.membership.hasQuorumLease(asInstant(1400)), false);
 });
 
 Deno.test("a heartbeat that arrives after a newer one is ignored", () => {
   const node = new MembershipHarness();
-  node.membership.noteSent(10, instant(1000));
+  node.membership.noteSent(10, asInstant(1000));
   node.receive(1002, 8, echo(10));
   node.receive(1003, 7, keepalive([], "left"));
   assertEquals(node.membership.isMutual(N2), true);
@@ -170,42 +170,42 @@ Deno.test("a late duplicate datagram on another link marks that link as up, but 
   node.receive(0, 1);
   const fields = { from: N2, generation: 1, seq: 1, message: null };
   const copy = { ...received(fields, null), first: false };
-  const events = node.membership.receive(copy, ETH1, instant(1900));
+  const events = node.membership.receive(copy, ETH1, asInstant(1900));
   assertEquals(events?.map(summarize), ["link n2"]);
   assertEquals(node.tick(2000), ["peerDead n2", "link n2"]);
-  node.membership.receive({ ...copy, seq: 0 }, ETH1, instant(2100));
+  node.membership.receive({ ...copy, seq: 0 }, ETH1, asInstant(2100));
   assertEquals(node.membership.off(N2), true, "a replay does not revive a dead peer");
 });
 
 Deno.test("a pause of this node does not count towards its peers' timeouts", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
-  node.membership.discountPause(3000, instant(3100));
+  node.membership.discountPause(3000, asInstant(3100));
   assertEquals(node.tick(3100), []);
   assertEquals(node.tick(3999), []);
   assertEquals(node.tick(4000), ["peerLate n2"]);
-  node.membership.discountPause(9000, instant(4100));
+  node.membership.discountPause(9000, asInstant(4100));
   assertEquals(
     node.peer.kind === "alive" && node.peer.lastHeartbeatAt,
-    instant(4100),
+    asInstant(4100),
     "not later than now",
   );
 });
 
 Deno.test("the time for which a node is paused counts towards the expiry of its own lease", () => {
   const node = new MembershipHarness();
-  node.membership.noteSent(10, instant(0));
+  node.membership.noteSent(10, asInstant(0));
   node.receive(1, 1, echo(10));
-  node.membership.discountPause(5000, instant(5001));
-  assertEquals(node.membership.hasQuorumLease(instant(5001)), false);
+  node.membership.discountPause(5000, asInstant(5001));
+  assertEquals(node.membership.hasQuorumLease(asInstant(5001)), false);
 });
 
 Deno.test("after a long pause, a node treats its peers as never seen, and declares them dead only after initdead", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
-  node.membership.resetAfterPause(instant(9000));
+  node.membership.resetAfterPause(asInstant(9000));
   assertEquals(node.peer, { kind: "unseen", dead: false });
-  assertEquals(node.membership.hasInitdeadPassed(instant(13_999)), false);
+  assertEquals(node.membership.hasInitdeadPassed(asInstant(13_999)), false);
   assertEquals(node.tick(13_999).filter((event) => event.startsWith("peer")), []);
   assertEquals(node.tick(14_000), ["peerDead n2", "peerDead n3"]);
 });
@@ -213,19 +213,19 @@ Deno.test("after a long pause, a node treats its peers as never seen, and declar
 Deno.test("after a node resumes from a long pause, it still marks links as down if they carry no heartbeats", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
-  node.membership.resetAfterPause(instant(1000));
+  node.membership.resetAfterPause(asInstant(1000));
   node.tick(2000);
-  assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, false]);
+  assertEquals(node.membership.links.of(N2, asInstant(2000)).map(({ up }) => up), [false, false]);
 });
 
 Deno.test("if one link carries no heartbeats for deadtime, only that link is marked as down", () => {
   const node = new MembershipHarness();
   node.receive(0, 1);
   const other = received({ from: N2, generation: 1, seq: 2, message: null }, 1500);
-  node.membership.receive(other, ETH1, instant(1500));
+  node.membership.receive(other, ETH1, asInstant(1500));
   assertEquals(node.tick(1999), []);
   assertEquals(node.tick(2000), ["link n2"]);
-  assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, true]);
+  assertEquals(node.membership.links.of(N2, asInstant(2000)).map(({ up }) => up), [false, true]);
 });
 
 Deno.test("a node allows extra time for a peer's messages only if all working links to that peer are serial", () => {
@@ -239,7 +239,7 @@ Deno.test("a node allows extra time for a peer's messages only if all working li
   node.membership.receive(
     received({ from: N2, generation: 1, seq: 1, message: null }, 0),
     line,
-    instant(0),
+    asInstant(0),
   );
   assertEquals(delay(), 1000);
   node.receive(10, 2);
@@ -263,9 +263,9 @@ Deno.test("if deadtime changes, the recorded longest gap between a peer's heartb
   const node = new MembershipHarness();
   node.receive(0, 1);
   node.receive(900, 2);
-  assertEquals(node.membership.longestGap(N2, instant(900)), 900);
+  assertEquals(node.membership.longestGap(N2, asInstant(900)), 900);
   node.membership.configure({ ...CONFIG, deadtime: 800, warntime: 400 });
-  assertEquals(node.membership.longestGap(N2, instant(900)), 0);
+  assertEquals(node.membership.longestGap(N2, asInstant(900)), 0);
 });
 
 Deno.test("after the membership timers run, their next deadline is always later, so they cannot cause a busy loop", () => {
@@ -273,7 +273,7 @@ Deno.test("after the membership timers run, their next deadline is always later,
   fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
     const node = new MembershipHarness();
     moments.toSorted((a, b) => a - b).forEach((at, index) => {
-      node.membership.noteSent(index, instant(at));
+      node.membership.noteSent(index, asInstant(at));
       node.receive(at, index, echo(index));
     });
     for (let turn = 0; turn < 20; turn += 1) {
@@ -288,12 +288,12 @@ Deno.test("after the membership timers run, their next deadline is always later,
 
 Deno.test("a restarted daemon keeps the previous daemon's lease, but never for longer than one lease duration", () => {
   const leases = [
-    [instant(300), 300],
-    [instant(1500), 1500],
+    [asInstant(300), 300],
+    [asInstant(1500), 1500],
     [null, 0],
     // The next two expiry times are far in the future. Such values occur if the lease file is
     // damaged, or if the previous daemon had quorum on its own.
-    [instant(1e15), 1500],
+    [asInstant(1e15), 1500],
     [NEVER, 1500],
   ] as const;
   for (const [until, end] of leases) {
@@ -302,7 +302,7 @@ Deno.test("a restarted daemon keeps the previous daemon's lease, but never for l
       ? null
       : { generation: 6, peers, arbiter: null, lent: null, heard: {} };
     const { membership } = new MembershipHarness(left);
-    assertEquals(membership.hasQuorumLease(instant(end)), true);
-    assertEquals(membership.hasQuorumLease(instant(end + 1)), false);
+    assertEquals(membership.hasQuorumLease(asInstant(end)), true);
+    assertEquals(membership.hasQuorumLease(asInstant(end + 1)), false);
   }
 });

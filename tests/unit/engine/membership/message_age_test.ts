@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { type Instant, instant } from "../../../../src/model/mod.ts";
+import { asInstant, type Instant } from "../../../../src/model/mod.ts";
 import {
   estimateMessageAge,
   type MinObservedPeerClockOffset,
@@ -25,7 +25,7 @@ function ages(
   let apart: MinObservedPeerClockOffset | null = null;
   return gaps.map((gap, index) => {
     time += gap;
-    const now = instant((time + delayOf(index)) * receiver);
+    const now = asInstant((time + delayOf(index)) * receiver);
     const aged = estimateMessageAge(apart, 1_000_000 + time * sender, null, now);
     apart = aged.offset;
     return aged.age;
@@ -56,15 +56,15 @@ Deno.test("if several consecutive messages are replayed 2 s late, estimateMessag
 });
 
 Deno.test("if the sender's clock was paused, estimateMessageAge uses the acknowledgement in the message to correct its estimate", () => {
-  const now = instant(10_000);
+  const now = asInstant(10_000);
   const { offset } = estimateMessageAge(null, 5000, null, now);
   // The sender's clock was paused for 3 s.
-  const later = instant(14_000);
+  const later = asInstant(14_000);
   assertEquals(Math.round(estimateMessageAge(offset, 6000, null, later).age / 100), 25);
-  const echoed = estimateMessageAge(offset, 6000, instant(13_950), later);
+  const echoed = estimateMessageAge(offset, 6000, asInstant(13_950), later);
   assertEquals(echoed.age, 50);
   assertEquals(
-    estimateMessageAge(echoed.offset, 6100, null, instant(14_100) as Instant).age <= 50,
+    estimateMessageAge(echoed.offset, 6100, null, asInstant(14_100) as Instant).age <= 50,
     true,
   );
 });

@@ -2,7 +2,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { PingNodeReachabilityTracker } from "../../../../src/engine/membership/mod.ts";
-import { asPingNodeName, instant, type PingConfig } from "../../../../src/model/mod.ts";
+import { asInstant, asPingNodeName, type PingConfig } from "../../../../src/model/mod.ts";
 
 const GATE = asPingNodeName("gate");
 const CONFIG: readonly PingConfig[] = [
@@ -11,17 +11,17 @@ const CONFIG: readonly PingConfig[] = [
 
 /** `PingNodeReachabilityTracker` with one ping node, and helpers that deliver its replies. */
 class Gate {
-  readonly pings = new PingNodeReachabilityTracker(CONFIG, instant(0));
+  readonly pings = new PingNodeReachabilityTracker(CONFIG, asInstant(0));
 
   answers(...at: readonly number[]): readonly string[] {
     return at.flatMap((each) => {
-      this.pings.answered(GATE, instant(each));
+      this.pings.answered(GATE, asInstant(each));
       return this.tick(each);
     });
   }
 
   tick(at: number): readonly string[] {
-    return this.pings.tick(instant(at)).map((event) =>
+    return this.pings.tick(asInstant(at)).map((event) =>
       event.kind === "ping" ? `${event.ping} ${event.reached} ${event.silent}` : event.kind
     );
   }
@@ -70,7 +70,7 @@ Deno.test("sporadic replies do not make an unreachable ping node recover", () =>
 Deno.test("if the local daemon is paused, the pause does not count towards a ping node's deadping timeout", () => {
   const gate = new Gate();
   gate.answers(1000);
-  gate.pings.discountPause(60_000, instant(61_500));
+  gate.pings.discountPause(60_000, asInstant(61_500));
   assertEquals(gate.tick(61_500), []);
   assertEquals(gate.tick(71_000), ["gate false 10000"]);
 });
@@ -79,9 +79,9 @@ Deno.test("a configuration reload keeps the reachability state of each ping node
   const gate = new Gate();
   gate.answers(1000);
   const other = { ...CONFIG[0]!, name: asPingNodeName("other") };
-  gate.pings.configure([...CONFIG, other], instant(2000));
+  gate.pings.configure([...CONFIG, other], asInstant(2000));
   assertEquals(gate.pings.states, { [GATE]: true });
-  gate.pings.configure([other], instant(3000));
+  gate.pings.configure([other], asInstant(3000));
   assertEquals(gate.pings.states, {});
 });
 
@@ -101,7 +101,7 @@ Deno.test("for any pattern of replies, at least half of deadping passes between 
           assert(gate.pings.deadline() > due);
         }
         at = next;
-        gate.pings.answered(GATE, instant(at));
+        gate.pings.answered(GATE, asInstant(at));
         look(at);
       }
       for (const [index, when] of changes.entries()) {

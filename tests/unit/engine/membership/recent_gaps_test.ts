@@ -1,10 +1,10 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { RecentHeartbeatGaps } from "../../../../src/engine/membership/recent_gaps.ts";
-import { instant } from "../../../../src/model/mod.ts";
+import { asInstant } from "../../../../src/model/mod.ts";
 
 const MINUTE = 60_000;
-const at = (minutes: number) => instant(minutes * MINUTE);
+const at = (minutes: number) => asInstant(minutes * MINUTE);
 
 /** The gaps of the last `count` minutes at minute `now`. */
 const last = (gaps: RecentHeartbeatGaps, count: number, now: number) =>
@@ -12,9 +12,9 @@ const last = (gaps: RecentHeartbeatGaps, count: number, now: number) =>
 
 Deno.test("hb records the longest gap between heartbeats for each minute, and keeps the records for an hour", () => {
   const gaps = new RecentHeartbeatGaps();
-  gaps.note(instant(1000), instant(2000));
-  gaps.note(instant(2000), instant(4500));
-  gaps.note(instant(4500), instant(5500));
+  gaps.note(asInstant(1000), asInstant(2000));
+  gaps.note(asInstant(2000), asInstant(4500));
+  gaps.note(asInstant(4500), asInstant(5500));
   gaps.note(at(2.1), at(2.2));
   assertEquals(gaps.list(at(2.2)).length, 60);
   assertEquals(last(gaps, 4, 2.2), [0, 2500, 0, 6000]);

@@ -1,21 +1,21 @@
 /**
- * Simulates `Membership` and `AbsentNodeTracker` on several nodes with skewed clocks, unreliable
- * links, suspends and restarts. It finds the moments at which one node could take over from another
- * that still runs resources.
+ * Simulates `Membership` and `UnreachableNodeEvidenceTracker` on several nodes with skewed clocks,
+ * unreliable links, suspends and restarts. It finds the moments at which one node could take over
+ * from another that still runs resources.
  */
 import {
-  AbsentNodeTracker,
-  ARBITER_VOTE_SHARING_FRACTION,
   hasQuorum,
   Membership,
+  SHARED_ARBITER_LEASE_FRACTION,
+  UnreachableNodeEvidenceTracker,
 } from "../../../../src/engine/membership/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
+  asInstant,
   type ClusterConfig,
   earliestInstant,
   type InheritedLease,
   type Instant,
-  instant,
   instantAfter,
   millisBetween,
   type NodeName,
@@ -49,7 +49,7 @@ interface SimulatedNode {
    * daemon is running.
    */
   nextLife: { readonly left: InheritedLease } | null;
-  absences: AbsentNodeTracker;
+  absences: UnreachableNodeEvidenceTracker;
   /**
    * Until this time on its own clock, the node holds the arbiter's vote. Its peers may count that
    * vote too.
@@ -94,14 +94,14 @@ export class SkewedCluster {
     this.names = config.nodes.map(({ name }) => name);
     for (const [index, name] of this.names.entries()) {
       const offset = 1_000_000 * index;
-      const now = instant(offset);
+      const now = asInstant(offset);
       const membership = new Membership(config, name, 1, now, null, leasePart);
       this.#nodes.set(name, {
         membership,
         generation: 1,
         lives: new Map(),
         nextLife: null,
-        absences: new AbsentNodeTracker(membership),
+        absences: new UnreachableNodeEvidenceTracker(membership),
         lendsUntil: now,
         rate: rates[index] ?? 1,
         offset,
@@ -170,7 +170,7 @@ export class SkewedCluster {
    * may take over although n2 still runs resources.
    */
   takeovers(
-    judge: (one: AbsentNodeTracker, name: NodeName, of: Membership) => boolean,
+    judge: (one: UnreachableNodeEvidenceTracker, name: NodeName, of: Membership) => boolean,
   ): readonly string[] {
     return this.names.flatMap((name) => {
       const one = this.#of(name);
@@ -217,7 +217,7 @@ export class SkewedCluster {
     one.generation += 1;
     const { leasePart } = this.#shape;
     one.membership = new Membership(this.#config, name, one.generation, now, left, leasePart);
-    one.absences = new AbsentNodeTracker(one.membership);
+    one.absences = new UnreachableNodeEvidenceTracker(one.membership);
     one.nextLife = null;
     one.inbox.length = 0;
     one.lives.clear();
@@ -233,7 +233,7 @@ export class SkewedCluster {
     one.membership.discountPause(overslept, now);
     if (millisBetween(one.lastKeepaliveAt, now) <= one.membership.lease) return;
     one.membership.resetAfterPause(now);
-    one.absences = new AbsentNodeTracker(one.membership);
+    one.absences = new UnreachableNodeEvidenceTracker(one.membership);
     one.holds = false;
   }
 
@@ -270,7 +270,7 @@ export class SkewedCluster {
     const message = {
       ...keepalive(membership.echoes(now), phase, membership.listening(now)),
       lent: membership.hasArbiter(now)
-        ? Math.max(0, millisBetween(now, one.lendsUntil)) * ARBITER_VOTE_SHARING_FRACTION
+        ? Math.max(0, millisBetween(now, one.lendsUntil)) * SHARED_ARBITER_LEASE_FRACTION
         : null,
     };
     const datagram = received({ from, generation, seq, message }, now);
@@ -299,7 +299,7 @@ export class SkewedCluster {
   }
 
   #now({ rate, offset }: Pick<SimulatedNode, "rate" | "offset">): Instant {
-    return instant(this.time * rate + offset);
+    return asInstant(this.time * rate + offset);
   }
 
   #of(name: NodeName): SimulatedNode {

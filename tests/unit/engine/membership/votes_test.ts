@@ -3,10 +3,10 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hasQuorum, Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  asInstant,
   asNodeName,
   type ClusterConfig,
   type InheritedLease,
-  instant,
 } from "../../../../src/model/mod.ts";
 import type { DcPartitionStatus } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, LEASE, received } from "./membership_cluster.ts";
@@ -24,7 +24,7 @@ class Voter {
   #seq = 0;
 
   constructor(config: ClusterConfig, left: InheritedLease | null = null) {
-    this.membership = new Membership(config, N1, 7, instant(0), left);
+    this.membership = new Membership(config, N1, 7, asInstant(0), left);
   }
 
   /**
@@ -37,13 +37,17 @@ class Voter {
     lent: number | null = null,
   ): void {
     const seq = this.#seq += 1;
-    this.membership.noteSent(seq, instant(at));
+    this.membership.noteSent(seq, asInstant(at));
     const message = { ...keepalive([{ ...HEARD, seq }]), leads, lent };
-    this.membership.receive(received({ from, generation: 1, seq, message }, at), ETH0, instant(at));
+    this.membership.receive(
+      received({ from, generation: 1, seq, message }, at),
+      ETH0,
+      asInstant(at),
+    );
   }
 
   hasQuorum(members: readonly (typeof N2)[], at: number): boolean {
-    return hasQuorum(this.membership.votes(members, instant(at)));
+    return hasQuorum(this.membership.votes(members, asInstant(at)));
   }
 
   /**
@@ -53,7 +57,7 @@ class Voter {
   leaseEnd(until: number): number | null {
     let last: number | null = null;
     for (let at = 0; at <= until; at += 1) {
-      if (this.membership.hasQuorumLease(instant(at))) last = at;
+      if (this.membership.hasQuorumLease(asInstant(at))) last = at;
     }
     return last;
   }
@@ -62,7 +66,7 @@ class Voter {
 Deno.test("a node with more than half of all votes has quorum alone", () => {
   const one = new Voter(configWithVotes([3, 1, 1]));
   assertEquals(one.hasQuorum([], 0), true);
-  assertEquals(one.membership.hasQuorumLease(instant(1e9)), true);
+  assertEquals(one.membership.hasQuorumLease(asInstant(1e9)), true);
 });
 
 Deno.test("a node with zero votes keeps its lease while the peers that acknowledge it have a majority of the votes", () => {
@@ -100,7 +104,7 @@ Deno.test("of two nodes with unequal votes, the one with fewer loses quorum when
   const small = new Voter(configWithVotes([1, 2]));
   small.echoFrom(N2, 1000);
   assertEquals(small.leaseEnd(20_000), 1000 + LEASE);
-  small.membership.tick(instant(20_000));
+  small.membership.tick(asInstant(20_000));
   assertEquals(small.membership.off(N2), true);
   assertEquals(small.hasQuorum([], 20_000), false);
 });
@@ -113,31 +117,31 @@ Deno.test("with an arbiter, the survivor of two nodes has quorum only while it h
     true,
     "the nodes hear each other: the arbiter may be off",
   );
-  one.membership.tick(instant(4000));
+  one.membership.tick(asInstant(4000));
   assertEquals(one.membership.off(N2), true);
   assertEquals(one.hasQuorum([], 4000), false);
-  one.membership.setArbiter(instant(6000));
+  one.membership.setArbiter(asInstant(6000));
   assertEquals(one.hasQuorum([], 6000), true);
   assertEquals(one.hasQuorum([], 6001), false);
   assertEquals(one.leaseEnd(9000), 6000);
   one.membership.setArbiter(null);
-  assertEquals(one.membership.hasQuorumLease(instant(4000)), false);
+  assertEquals(one.membership.hasQuorumLease(asInstant(4000)), false);
 });
 
 Deno.test("a node schedules a membership check for the moment when the arbiter's vote expires", () => {
   const one = new Voter(configWithVotes([1, 1], true));
-  one.membership.setArbiter(instant(700));
-  one.membership.tick(instant(600));
-  assertEquals(one.membership.deadline(), instant(701));
-  one.membership.tick(instant(701));
+  one.membership.setArbiter(asInstant(700));
+  one.membership.tick(asInstant(600));
+  assertEquals(one.membership.deadline(), asInstant(701));
+  one.membership.tick(asInstant(701));
   assertEquals(one.membership.deadline() > 701, true);
 });
 
 Deno.test("the arbiter's vote stops counting when the arbiter is removed from the configuration", () => {
   const one = new Voter(configWithVotes([1, 1, 1], true));
-  one.membership.setArbiter(instant(9000));
+  one.membership.setArbiter(asInstant(9000));
   one.membership.configure(configWithVotes([1, 1, 1]));
-  assertEquals(one.membership.votes([], instant(1)), { here: 1, of: 3, survivor: false });
+  assertEquals(one.membership.votes([], asInstant(1)), { here: 1, of: 3, survivor: false });
 });
 
 const WAIT_FOR_ALL = { waitForAll: true };
@@ -150,17 +154,17 @@ Deno.test("with wait_for_all, a node has no quorum until all nodes have been onl
   assertEquals(one.hasQuorum([N2], 100), false);
   one.echoFrom(N3, 200);
   assertEquals(one.membership.waitsFor, []);
-  one.membership.tick(instant(4000));
+  one.membership.tick(asInstant(4000));
   assertEquals(one.membership.waitsFor, [], "once is enough");
   assertEquals(one.hasQuorum([N2], 4000), true);
 });
 
 Deno.test("with wait_for_all, a node that starts without its only peer has no quorum even after initdead", () => {
   const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
-  one.membership.tick(instant(6000));
+  one.membership.tick(asInstant(6000));
   assertEquals(one.membership.off(N2), true);
   assertEquals(one.hasQuorum([], 6000), false);
-  assertEquals(one.membership.hasQuorumLease(instant(6000)), false);
+  assertEquals(one.membership.hasQuorumLease(asInstant(6000)), false);
 });
 
 Deno.test("with wait_for_all, a node stops waiting for missing nodes once it receives a heartbeat from a DC that has quorum", () => {
@@ -175,7 +179,7 @@ Deno.test("with wait_for_all, a restarted daemon waits for its peer unless the p
   const config = configWithVotes([1, 1], false, WAIT_FOR_ALL);
   const left = (until: number) => ({
     generation: 6,
-    peers: { [N2]: instant(until) },
+    peers: { [N2]: asInstant(until) },
     arbiter: null,
     lent: null,
     heard: {},
@@ -200,7 +204,7 @@ Deno.test("with wait_for_all, a node whose daemon was paused for a long time wai
   const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
   one.echoFrom(N2, 100);
   assertEquals(one.membership.waitsFor, []);
-  one.membership.resetAfterPause(instant(60_000));
+  one.membership.resetAfterPause(asInstant(60_000));
   assertEquals(one.membership.waitsFor, [N2]);
 });
 

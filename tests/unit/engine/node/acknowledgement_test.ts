@@ -2,10 +2,10 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { instantAfter } from "../../../../src/model/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import { FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
-const BAN: Request = {
+const BAN: AdminOrAgentRequest = {
   kind: "ban",
   name: "db",
   id: null,
@@ -13,9 +13,9 @@ const BAN: Request = {
   except: false,
   promoted: false,
 };
-const MAINTENANCE: Request = { kind: "maintenance", node: null, on: true };
-const UNMANAGE: Request = { kind: "manage", name: "db", on: false };
-const DISABLE: Request = { kind: "target", name: "db", role: "stopped" };
+const MAINTENANCE: AdminOrAgentRequest = { kind: "maintenance", node: null, on: true };
+const UNMANAGE: AdminOrAgentRequest = { kind: "manage", name: "db", on: false };
+const DISABLE: AdminOrAgentRequest = { kind: "target", name: "db", role: "stopped" };
 const WITNESS = { nodes: 3, node: { n3: ["witness = true"] } };
 
 for (const request of [BAN, MAINTENANCE, UNMANAGE, DISABLE]) {
@@ -92,7 +92,7 @@ Deno.test("if quorum needs a node whose disk is slow, a command returns only aft
 });
 
 Deno.test("if one of two nodes is offline, a command that changes a runtime setting warns that the offline node lacks the change", () => {
-  const warningOf = (request: Request, shape = {}) => {
+  const warningOf = (request: AdminOrAgentRequest, shape = {}) => {
     const rig = RecordRig.of({ nodes: 2, ...shape });
     rig.shutDown(n2);
     const { problem, warning = "" } = rig.command(n1, request);

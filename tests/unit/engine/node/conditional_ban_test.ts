@@ -4,14 +4,14 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import { engineOf, hb, isolateNode, submitRequest } from "../../cli/simulated_cluster.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 
-const onlyOn = (node: NodeName): Request & { kind: "ban" } => ({
+const onlyOn = (node: NodeName): AdminOrAgentRequest & { kind: "ban" } => ({
   kind: "ban",
   name: "web",
   id: "fence",

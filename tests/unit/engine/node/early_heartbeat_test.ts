@@ -4,7 +4,7 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { instant, instantAfter, type NodeName } from "../../../../src/model/mod.ts";
+import { asInstant, instantAfter, type NodeName } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { MessageCodec, verifyAndParseDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
@@ -13,7 +13,7 @@ import { CURRENT_RELEASE } from "../../../sim/cluster/cluster.ts";
 
 const CONFIG = clusterConfig({ nodes: 2, groups: ["web: vip"] });
 const [N1, N2] = CONFIG.nodes.map(({ name }) => name) as [NodeName, NodeName];
-const EARLY_HEARTBEAT_AT = instant(1000);
+const EARLY_HEARTBEAT_AT = asInstant(1000);
 const NOW = instantAfter(EARLY_HEARTBEAT_AT, 120);
 const GENERATION = 8;
 

@@ -1,18 +1,18 @@
 /** Tests that a failing health check moves a service, but never leaves it stopped on all nodes. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import type { Operation } from "../../../../src/engine/executor/mod.ts";
+import type { ResourceAgentOperation } from "../../../../src/engine/executor/mod.ts";
 import {
   asResourceId,
   asUnitName,
   type HealthCheckResult,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import { forecastPlan, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
-import { checkNodeHealth } from "../../../../src/views/status/http/health_endpoints.ts";
+import { evaluateNodeHealthEndpoint } from "../../../../src/views/status/http/health_endpoints.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { exitOutcome } from "../../../sim/cluster/host.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
@@ -97,7 +97,7 @@ Deno.test("/health and the status headline report a service that runs but fails 
   failOn(rig, rig.names);
   rig.during(10_000);
   const problems = (node: NodeName) =>
-    checkNodeHealth(rig.status(node)).flatMap(({ problem }) => problem ?? []);
+    evaluateNodeHealthEndpoint(rig.status(node)).flatMap(({ problem }) => problem ?? []);
   assertEquals([problems(n1), problems(n2)], [[], ["nginx failed on this node"]]);
   const { state, clauses } = statusHeadlineOf(rig.status());
   assertEquals([state, clauses[0]], ["critical", "web fails its health check on n2"]);
@@ -154,7 +154,7 @@ Deno.test("with retry_failed, if a health check failed on all nodes, hb moves th
 Deno.test("a standby whose start failed earlier gets one more start attempt when the health check fails on the active node", () => {
   for (const isRepaired of [true, false]) {
     const rig = new ServiceRig(SHAPE);
-    const isBroken = (node: NodeName, { action, resource }: Operation) =>
+    const isBroken = (node: NodeName, { action, resource }: ResourceAgentOperation) =>
       node === n1 && action === "start" && resource.id === nginx;
     rig.agent = (node, operation) => isBroken(node, operation) ? exitOutcome(1) : null;
     rig.boot().during(5000);
@@ -250,7 +250,7 @@ function waitingOnN1(shape: Partial<ClusterShape> = {}): ServiceRig {
 
 Deno.test("a move, a standby, a ban or a shutdown interrupts a start that waits for its health check", () => {
   const ban = { name: "web", id: null, nodes: [n1], except: false, promoted: false };
-  const requests: readonly (Request | null)[] = [
+  const requests: readonly (AdminOrAgentRequest | null)[] = [
     { kind: "move", unit: asUnitName("web"), to: n2 },
     { kind: "move", unit: asUnitName("web"), to: null },
     { kind: "standby", node: n1, on: true },

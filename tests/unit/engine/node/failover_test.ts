@@ -10,7 +10,11 @@ import {
   carrierLossAttributeName,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import { type Event, FailoverTracker, type Request } from "../../../../src/engine/node/mod.ts";
+import {
+  type AdminOrAgentRequest,
+  type Event,
+  FailoverPredictionTracker,
+} from "../../../../src/engine/node/mod.ts";
 import { statusHeadlineOf } from "../../../../src/views/status/headline.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import {
@@ -45,7 +49,7 @@ function cluster(shape: Partial<ClusterShape> = {}): Rig {
   return rig;
 }
 
-function request(rig: Rig, what: Request, node: NodeName = n1): void {
+function request(rig: Rig, what: AdminOrAgentRequest, node: NodeName = n1): void {
   assertEquals(rig.sendRequest(node, what), null);
   rig.run(1500);
 }
@@ -67,7 +71,7 @@ function failStartOn(rig: Rig, node: NodeName): void {
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 }
 
-function status(rig: Rig, node = n1, tracker = new FailoverTracker()): StatusDocument {
+function status(rig: Rig, node = n1, tracker = new FailoverPredictionTracker()): StatusDocument {
   const engine = engineOf(rig, node);
   while (tracker.advance(engine.failoverInput(rig.now), rig.now));
   return statusDocumentOf(engine.snapshot(rig.now), { failover: tracker.view, madeBy: node });
@@ -227,7 +231,7 @@ for (const { name, make, fault, warning } of CASES) {
 Deno.test("if a resource failed to start on a standby, the status reports that failover is impossible until hb cleanup", async () => {
   const rig = cluster();
   failStartOn(rig, n2);
-  const tracker = new FailoverTracker();
+  const tracker = new FailoverPredictionTracker();
   const document = status(rig, n1, tracker);
   assertEquals(states(document), ["web impossible null"]);
   assertMatch(renderMetrics(document), /^hb_node_ready\{node="n2"\} 0$/m);
@@ -297,7 +301,7 @@ Deno.test("if a resource's health check has failed on a node, the status shows t
 });
 
 const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;
-const QUIET: readonly (readonly [string, Partial<ClusterShape>, Request?])[] = [
+const QUIET: readonly (readonly [string, Partial<ClusterShape>, AdminOrAgentRequest?])[] = [
   ["a cluster of one node", { nodes: 1 }],
   ["a pinned resource", { more: [location('node = "n2"\nscore = "-INFINITY"')] }],
   ["a pinned resource whose peer is in standby", {
@@ -326,7 +330,7 @@ for (const [name, shape, command] of QUIET) {
 
 Deno.test("during a planned move, hb keeps its earlier failover prediction, and no node warns that failover is impossible", () => {
   const rig = cluster();
-  const trackers = rig.names.map((node) => [node, new FailoverTracker()] as const);
+  const trackers = rig.names.map((node) => [node, new FailoverPredictionTracker()] as const);
   for (const [node, tracker] of trackers) status(rig, node, tracker);
   const before = trackers[0]![1].view;
   rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
@@ -342,7 +346,7 @@ Deno.test("during a planned move, hb keeps its earlier failover prediction, and 
 
 Deno.test("while the cluster state does not change, the status reuses its prediction of whether a failover would succeed", () => {
   const rig = cluster();
-  const tracker = new FailoverTracker();
+  const tracker = new FailoverPredictionTracker();
   const { failover } = status(rig, n1, tracker);
   rig.run(130_000);
   assertStrictEquals(status(rig, n1, tracker).failover, failover);
@@ -350,7 +354,7 @@ Deno.test("while the cluster state does not change, the status reuses its predic
 
 Deno.test("if failover stays impossible for more than a few seconds, hb sends one alert, and another when failover is possible again", () => {
   const rig = cluster();
-  const tracker = new FailoverTracker();
+  const tracker = new FailoverPredictionTracker();
   const alerts = (on: boolean, seconds: number): readonly string[] => {
     rig.sendRequest(n1, { kind: "standby", node: n2, on });
     const events: Event[] = [];

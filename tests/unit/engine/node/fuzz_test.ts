@@ -10,7 +10,7 @@ import { readSavedState, serializeSavedState } from "../../../../src/daemon/stat
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { SavedState } from "../../../../src/engine/node/mod.ts";
 import { createStatusHttpApp } from "../../../../src/views/status/mod.ts";
-import { encodeAndSignDatagram, type Message } from "../../../../src/engine/wire/mod.ts";
+import { type DecodedPeerMessage, encodeAndSignDatagram } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { fuzzRuns, mutatedData, mutatedText } from "../../../support/fuzz.ts";
 import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
@@ -30,7 +30,7 @@ const settled = () =>
   Rig.settled({ nodes: 3, groups: ["web: vip nginx prefer n1"], alone: ["db"], more: FENCED });
 
 /** Returns sample messages that the nodes of a small cluster have sent. */
-function sampleMessages(): readonly Message[] {
+function sampleMessages(): readonly DecodedPeerMessage[] {
   const rig = new Rig(settled().config);
   for (const name of rig.names) rig.start(name);
   rig.run(1000);

@@ -1,27 +1,27 @@
 /** The load throttle, which runs fewer agents concurrently if the engine's timers fire late. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { instant, PACEMAKER_DEFAULT_CLUSTER_OPTIONS } from "../../../../src/model/mod.ts";
+import { asInstant, PACEMAKER_DEFAULT_CLUSTER_OPTIONS } from "../../../../src/model/mod.ts";
 import { LoadThrottle } from "../../../../src/engine/node/load_throttle.ts";
 
 const CONFIG = { keepalive: 200, deadtime: 1000, options: PACEMAKER_DEFAULT_CLUSTER_OPTIONS };
 
 const note = (throttle: LoadThrottle, late: number, now: number) =>
-  throttle.note(late, CONFIG, instant(now)).map((event) =>
+  throttle.note(late, CONFIG, asInstant(now)).map((event) =>
     event.kind === "heldUp" ? event.by : event
   );
 const concurrencyLimit = (throttle: LoadThrottle, now: number) =>
-  throttle.agentsAtOnce("ready", CONFIG, instant(now));
+  throttle.agentsAtOnce("ready", CONFIG, asInstant(now));
 
 Deno.test("the concurrency limit is twice the number of processors, unless node_action_limit is set", () => {
   const throttle = new LoadThrottle(4);
   assertEquals(concurrencyLimit(throttle, 0), 8);
   const options = { ...PACEMAKER_DEFAULT_CLUSTER_OPTIONS, nodeActionLimit: 3 };
-  assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
+  assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, asInstant(0)), 3);
 });
 
 Deno.test("if a node must stop its resources without a DC, it does not limit the number of concurrent agents", () => {
-  assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
+  assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, asInstant(0)), Infinity);
 });
 
 Deno.test("if timers fire late, hb halves the number of concurrent agents, and raises it again once timers are on time", () => {
@@ -53,7 +53,7 @@ Deno.test("a node remembers its longest timer delay for one to two days", () => 
   const throttle = new LoadThrottle(2);
   note(throttle, 300, 0);
   note(throttle, 40, 1000);
-  const worst = (now: number) => throttle.view("ready", CONFIG, instant(now)).worstLateness;
+  const worst = (now: number) => throttle.view("ready", CONFIG, asInstant(now)).worstLateness;
   const day = 86_400_000;
   assertEquals([worst(1000), worst(1.5 * day), worst(3 * day)], [300, 300, 0]);
 });

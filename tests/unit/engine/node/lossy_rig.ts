@@ -1,13 +1,17 @@
 /** A simulated cluster that drops selected messages and detects split brains. */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import type { EngineInput } from "../../../../src/engine/node/mod.ts";
-import type { Message } from "../../../../src/engine/wire/mod.ts";
+import type { DecodedPeerMessage } from "../../../../src/engine/wire/mod.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster/daemon.ts";
 import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 import { Rig } from "./rig.ts";
 
 /** Returns true if the message must be dropped. */
-export type MessageLossFilter = (from: NodeName, to: NodeName, message: Message | null) => boolean;
+export type MessageLossFilter = (
+  from: NodeName,
+  to: NodeName,
+  message: DecodedPeerMessage | null,
+) => boolean;
 
 export class LossyRig extends Rig {
   loses: MessageLossFilter = () => false;

@@ -1,8 +1,11 @@
 /** Resources that hb must leave running, and resources that an administrator starts manually. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
-import { asResourceId, instant, type NodeName } from "../../../../src/model/mod.ts";
-import { LeftoverResourceStopper, type Request } from "../../../../src/engine/node/mod.ts";
+import { asInstant, asResourceId, type NodeName } from "../../../../src/model/mod.ts";
+import {
+  type AdminOrAgentRequest,
+  LeftoverResourceStopper,
+} from "../../../../src/engine/node/mod.ts";
 import { type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
@@ -14,7 +17,7 @@ const LONG = 12_000;
 const nodesRunning = (rig: Rig, id: string): readonly NodeName[] =>
   rig.names.filter((name) => rig.runsOn(name).includes(id));
 
-function command(rig: Rig, request: Request, wait = 100, on = n2): void {
+function command(rig: Rig, request: AdminOrAgentRequest, wait = 100, on = n2): void {
   assertEquals(rig.sendRequest(on, request), null);
   rig.run(wait);
 }
@@ -78,19 +81,23 @@ Deno.test("when hb stops the resources that a crashed daemon left running, it sk
   const host = rig.host(n1);
   const { saved } = host.runtime;
   assert(saved !== null);
-  const stop = new LeftoverResourceStopper(rig.config, n1, saved, saved.boot, instant(0));
-  stop.takeAgents(new Map(), instant(0));
-  for (let step = stop.step(instant(0)); !step.isDone; step = stop.step(instant(0))) {
+  const stop = new LeftoverResourceStopper(rig.config, n1, saved, saved.boot, asInstant(0));
+  stop.takeAgents(new Map(), asInstant(0));
+  for (let step = stop.step(asInstant(0)); !step.isDone; step = stop.step(asInstant(0))) {
     for (const effect of step.effects) {
       if (effect.kind !== "runAgent") continue;
       const outcome = host.perform(effect.operation, rig.now);
-      stop.finished({ operation: effect.operation.id, outcome, wall: 0, took: 1 }, instant(0));
+      stop.finished({ operation: effect.operation.id, outcome, wall: 0, took: 1 }, asInstant(0));
     }
   }
   assertEquals(rig.runsOn(n1), ["fs", "db"]);
 });
 
-const maintenance = (node: NodeName, on: boolean): Request => ({ kind: "maintenance", on, node });
+const maintenance = (node: NodeName, on: boolean): AdminOrAgentRequest => ({
+  kind: "maintenance",
+  on,
+  node,
+});
 
 /** Puts the nodes in maintenance, and then moves db manually from n1 to n3. */
 function movedManually(inMaintenance: readonly NodeName[]): Rig {

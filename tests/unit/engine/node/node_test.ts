@@ -2,10 +2,10 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import {
+  asInstant,
   asNodeName,
   asResourceId,
   asUnitName,
-  instant,
   type NodeName,
 } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
@@ -60,7 +60,7 @@ Deno.test("a node is deterministic: the same inputs produce the same effects", (
       boot: "boot 0",
       agents: new Map(),
       random: randomForGeneration(self, 1),
-      now: instant(1000),
+      now: asInstant(1000),
       wall: 1000,
     });
     const mine = rig.steps.filter(({ name }) => name === self);

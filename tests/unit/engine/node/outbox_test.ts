@@ -7,17 +7,17 @@ import { assert, assertEquals } from "@std/assert";
 import type { Executor } from "../../../../src/engine/executor/mod.ts";
 import type { Membership } from "../../../../src/engine/membership/mod.ts";
 import {
+  asInstant,
   asNodeName,
   asResourceId,
   asUnitName,
   EMPTY_FENCING_REPORT,
-  instant,
   instantAfter,
 } from "../../../../src/model/mod.ts";
 import type {
   AddressedMessage,
+  DecodedPeerMessage,
   DispatchedAction,
-  Message,
   MessageCodec,
 } from "../../../../src/engine/wire/mod.ts";
 import { Outbox } from "../../../../src/engine/node/messaging/outbox.ts";
@@ -28,7 +28,7 @@ import { Rig, WEB } from "./rig.ts";
 
 const N1 = asNodeName("n1");
 const N2 = asNodeName("n2");
-const NOW = instant(0);
+const NOW = asInstant(0);
 const LONG = {
   action: "monitor",
   interval: 0,
@@ -45,7 +45,7 @@ const LONG = {
  * sends.
  */
 function limitedOutbox(maxLength: number, delay = 0) {
-  const said: Message[] = [];
+  const said: DecodedPeerMessage[] = [];
   const write = ({ message }: AddressedMessage) => {
     if (JSON.stringify(message).length > maxLength) return null;
     said.push(message);
@@ -86,7 +86,7 @@ const OWN_STATE = {
   },
 } as unknown as PublishedNodeState;
 
-const ordersOf = (message: Message): readonly number[] =>
+const ordersOf = (message: DecodedPeerMessage): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
 
 Deno.test("if the DC's actions for a node do not fit in one message, it sends several messages in sequence", () => {
@@ -136,7 +136,7 @@ Deno.test("if twenty nodes start simultaneously, a node sends fewer than 80 mess
 Deno.test("a node requests a peer's missing report only after waiting long enough for a report in transit to arrive", () => {
   const { said, made } = limitedOutbox(500, 600);
   const asked = (at: number): number => {
-    made.noteMissingReport(N2, 200, instant(at));
+    made.noteMissingReport(N2, 200, asInstant(at));
     return said.length;
   };
   assertEquals([asked(0), asked(200), asked(599), asked(600), asked(800)], [0, 0, 0, 1, 1]);

@@ -5,13 +5,19 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
-import { asNodeName, asUnitName, instant, instantAfter, NEVER } from "../../../../src/model/mod.ts";
+import {
+  asInstant,
+  asNodeName,
+  asUnitName,
+  instantAfter,
+  NEVER,
+} from "../../../../src/model/mod.ts";
 import type { Node } from "../../../../src/engine/node/mod.ts";
 import { computePlan, type TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
 import { parseScheduleScenario } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const NOW = instant(1000);
+const NOW = asInstant(1000);
 const LONG_AFTER = instantAfter(NOW, 1000);
 const SMALL = parseScheduleScenario(["resource vip prefer n1", "n1:", "n2:"]);
 const MEDIUM = parseScheduleScenario([

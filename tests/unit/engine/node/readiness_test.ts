@@ -7,7 +7,7 @@ import {
   carrierLossAttributeName,
   type NodeName,
 } from "../../../../src/model/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import {
   alertForEvent,
@@ -47,7 +47,7 @@ function cluster(shape: Partial<ClusterShape>, ...broken: readonly NodeName[]): 
   return verify(rig);
 }
 
-function command(rig: Rig, request: Request, node: NodeName = n1): string {
+function command(rig: Rig, request: AdminOrAgentRequest, node: NodeName = n1): string {
   rig.steps.length = 0;
   rig.sendInput(node, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
   rig.run(5000);

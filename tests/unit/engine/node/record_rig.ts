@@ -4,7 +4,11 @@
  */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import { asNodeName } from "../../../../src/model/mod.ts";
-import type { ClusterStatusSnapshot, Effect, Request } from "../../../../src/engine/node/mod.ts";
+import type {
+  AdminOrAgentRequest,
+  ClusterStatusSnapshot,
+  Effect,
+} from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { LossyRig } from "./lossy_rig.ts";
 
@@ -50,7 +54,7 @@ export class RecordRig extends LossyRig {
   }
 
   /** Submits a command as the control socket does, and returns the reply. */
-  command(name: NodeName, request: Request): Effect & { kind: "reply" } {
+  command(name: NodeName, request: AdminOrAgentRequest): Effect & { kind: "reply" } {
     const id = this.steps.length;
     const reply = () => this.effects(name, "reply").find((effect) => effect.id === id);
     this.sendInput(name, { kind: "request", id, request, confirm: true, wall: this.now });

@@ -4,8 +4,8 @@
  */
 import { Random } from "../../../../src/base/mod.ts";
 import type { ClusterConfig, Event, Instant, NodeName } from "../../../../src/model/mod.ts";
-import type { Effect, EngineInput, Request } from "../../../../src/engine/node/mod.ts";
-import type { Message } from "../../../../src/engine/wire/mod.ts";
+import type { AdminOrAgentRequest, Effect, EngineInput } from "../../../../src/engine/node/mod.ts";
+import type { DecodedPeerMessage } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { SimulatedCluster, type SimulatedDaemon, TEST_KEYS } from "../../../sim/cluster/cluster.ts";
 import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
@@ -65,7 +65,7 @@ export class Rig extends SimulatedCluster {
   }
 
   /** Submits a request. Returns null if it is accepted, or else the reason for the refusal. */
-  sendRequest(name: NodeName, request: Request, by?: string): string | null {
+  sendRequest(name: NodeName, request: AdminOrAgentRequest, by?: string): string | null {
     const who = by === undefined ? {} : { by };
     this.sendInput(name, { kind: "request", id: 1, request, ...who, wall: this.now });
     const reply = this.steps.at(-1)?.effects.find(({ kind }) => kind === "reply");
@@ -91,7 +91,7 @@ export class Rig extends SimulatedCluster {
   }
 
   /** Returns the messages that a node has sent, decoded from its datagrams. */
-  messagesSentBy(name: NodeName, keys = TEST_KEYS): readonly Message[] {
+  messagesSentBy(name: NodeName, keys = TEST_KEYS): readonly DecodedPeerMessage[] {
     const stranger = new MessageSniffer(keys);
     return this.effects(name, "send").flatMap(({ datagram }) =>
       stranger.read(datagram)?.message ?? []

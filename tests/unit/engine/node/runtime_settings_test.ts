@@ -5,8 +5,8 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { asNodeName, asUnitName, type NodeName } from "../../../../src/model/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
-import { type Message, MessageCodec } from "../../../../src/engine/wire/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
+import { type DecodedPeerMessage, MessageCodec } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 import { CURRENT_RELEASE, TEST_KEYS, TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -25,11 +25,11 @@ const CLONES = [
 
 const settled = () => Rig.settled({ nodes: 2, ...WEB, alone: ["ping", "db", "app"], more: CLONES });
 
-const stop = (name: string): Request => ({ kind: "target", name, role: "stopped" });
-const start = (name: string): Request => ({ kind: "target", name, role: "started" });
-const manage = (name: string, on: boolean): Request => ({ kind: "manage", name, on });
-const restart = (name: string): Request => ({ kind: "restart", name });
-const maintenance = (on: boolean, node: string | null = null): Request => ({
+const stop = (name: string): AdminOrAgentRequest => ({ kind: "target", name, role: "stopped" });
+const start = (name: string): AdminOrAgentRequest => ({ kind: "target", name, role: "started" });
+const manage = (name: string, on: boolean): AdminOrAgentRequest => ({ kind: "manage", name, on });
+const restart = (name: string): AdminOrAgentRequest => ({ kind: "restart", name });
+const maintenance = (on: boolean, node: string | null = null): AdminOrAgentRequest => ({
   kind: "maintenance",
   on,
   node: node === null ? null : asNodeName(node),
@@ -324,7 +324,7 @@ Deno.test("if a peer's signed report contains oversized runtime settings, the no
     CURRENT_RELEASE,
   );
   // Advance the sequence number beyond any that n2 has used.
-  const addressed = (message: Message) => ({ to: null, at: rig.now, message });
+  const addressed = (message: DecodedPeerMessage) => ({ to: null, at: rig.now, message });
   while (codec.lastSeq < 5000) codec.write(addressed({ kind: "want", lost: [] }));
   const settings = Object.fromEntries(
     Array.from({ length: 1100 }, (_, at) => [

@@ -4,10 +4,10 @@ import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../../../src/engine/executor/mod.ts";
 import { ConfigDigests } from "../../../../src/config/mod.ts";
 import {
+  asInstant,
   asNodeName,
   asResourceId,
   carrierLossAttributeName,
-  instant,
   MAX_TRANSIENT_ATTRIBUTES,
   type NodeName,
 } from "../../../../src/model/mod.ts";
@@ -105,8 +105,8 @@ Deno.test("a discarded datagram does not make the engine iterate over its resour
 
 Deno.test("before the first probe, an incremental report omits the resources that have not changed since the previous report", () => {
   const { executor } = new ExecutorRig([dummyResource("a")]);
-  assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
-  assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
+  assertEquals(Object.keys(executor.changesSince(0, asInstant(0)).resources), ["a"]);
+  assertEquals(executor.changesSince(executor.version, asInstant(0)).resources, {});
 });
 
 Deno.test("relaying a message fragment does not make the engine iterate over its resources", () => {

@@ -1,7 +1,10 @@
 /** A simulated cluster in which a test decides the results of the agents and the health checks. */
-import type { Operation, RawAgentRunResult } from "../../../../src/engine/executor/mod.ts";
+import type {
+  RawAgentRunResult,
+  ResourceAgentOperation,
+} from "../../../../src/engine/executor/mod.ts";
 import { asNodeName, type HealthCheckResult, type NodeName } from "../../../../src/model/mod.ts";
-import { type EngineInput, FailoverTracker } from "../../../../src/engine/node/mod.ts";
+import { type EngineInput, FailoverPredictionTracker } from "../../../../src/engine/node/mod.ts";
 import { nagiosResultOf, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import type { SimulatedDaemon } from "../../../sim/cluster/cluster.ts";
@@ -15,7 +18,8 @@ export class ServiceRig extends Rig {
   /** Returns a result that replaces a passing health check on this node, or null to let it pass. */
   check: (node: NodeName) => HealthCheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
-  agent: (node: NodeName, operation: Operation) => RawAgentRunResult | null = () => null;
+  agent: (node: NodeName, operation: ResourceAgentOperation) => RawAgentRunResult | null = () =>
+    null;
   /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
   readonly actions: string[] = [];
 
@@ -69,7 +73,7 @@ export class ServiceRig extends Rig {
 
   status(node = n1): StatusDocument {
     const engine = this.daemons.get(node)!.node;
-    const tracker = new FailoverTracker();
+    const tracker = new FailoverPredictionTracker();
     while (tracker.advance(engine.failoverInput(this.now), this.now));
     return statusDocumentOf(engine.snapshot(this.now), { failover: tracker.view });
   }

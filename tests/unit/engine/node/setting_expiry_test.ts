@@ -5,13 +5,13 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import {
+  asInstant,
   asNodeName,
-  instant,
   type NodeName,
   type RuntimeSettingsByKey,
 } from "../../../../src/model/mod.ts";
 import { RuntimeSettingExpirer } from "../../../../src/engine/node/requests/setting_expiry.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import {
   setNodeStandby,
   setRuntimeOverride,
@@ -24,7 +24,7 @@ import { Rig, WEB } from "./rig.ts";
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
 const MINUTE = 60_000;
 
-const standby = (node: NodeName, lasts?: number): Request => ({
+const standby = (node: NodeName, lasts?: number): AdminOrAgentRequest => ({
   kind: "standby",
   node,
   on: true,
@@ -87,7 +87,7 @@ Deno.test("a timed standby expires on time after all daemons restart", () => {
 
 Deno.test("repeating a standby or maintenance command replaces or removes the time limit of the earlier command", () => {
   const rig = settled();
-  const maintenance = (lasts?: number): Request => ({
+  const maintenance = (lasts?: number): AdminOrAgentRequest => ({
     kind: "maintenance",
     node: null,
     on: true,
@@ -127,9 +127,9 @@ Deno.test("clock skew affects when a timed standby expires only if the node that
   );
   const endOf = (ahead: number, members: readonly NodeName[]) => {
     const expiry = follower(settings, ahead, members);
-    expiry.view(instant(0));
+    expiry.view(asInstant(0));
     for (let now = 0; now <= 2 * MINUTE; now += 1000) {
-      if (expiry.end(instant(now)) !== settings) return now;
+      if (expiry.end(asInstant(now)) !== settings) return now;
     }
     return null;
   };
@@ -149,12 +149,12 @@ Deno.test("if an older hb version overwrites a runtime setting that has a time l
     1000,
   );
   const rewritten = setNodeStandby(setNodeStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
-  assertEquals(follower(rewritten, 0, [N2]).view(instant(0)), []);
+  assertEquals(follower(rewritten, 0, [N2]).view(asInstant(0)), []);
   const other = setRuntimeOverride(
     timed,
     { kind: "nodeMaintenance", node: asNodeName("n3"), value: true },
     N1,
     0,
   );
-  assertEquals(follower(other, 0, [N2]).view(instant(0)).length, 1);
+  assertEquals(follower(other, 0, [N2]).view(asInstant(0)).length, 1);
 });

@@ -5,7 +5,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { asResourceId, type NodeName } from "../../../../src/model/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
@@ -18,7 +18,7 @@ const LONG = 12_000;
 
 const maintenance = (on: boolean, node: NodeName | null = null) =>
   ({ kind: "maintenance", on, node }) as const;
-const manage = (on: boolean): Request => ({ kind: "manage", name: "data", on });
+const manage = (on: boolean): AdminOrAgentRequest => ({ kind: "manage", name: "data", on });
 const hostsOf = (rig: Rig, id = "db") => rig.names.filter((name) => rig.runsOn(name).includes(id));
 const snapshot = (rig: Rig, name: NodeName) => rig.daemons.get(name)!.node.snapshot(rig.now);
 
@@ -29,7 +29,7 @@ function cluster(shape: Partial<ClusterShape> = {}) {
   return rig;
 }
 
-function command(rig: Rig, name: NodeName, request: Request, wait = 100) {
+function command(rig: Rig, name: NodeName, request: AdminOrAgentRequest, wait = 100) {
   assertEquals(rig.sendRequest(name, request), null);
   rig.run(wait);
 }

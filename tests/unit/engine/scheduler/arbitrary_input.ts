@@ -12,8 +12,8 @@ import {
   type Unit,
 } from "../../../../src/model/mod.ts";
 import {
-  activeNodesOf,
   isWronglyActiveOnSeveralNodes,
+  nodesWithActiveUnitMember,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
@@ -173,7 +173,7 @@ export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInpu
             ...more,
             config: placed,
           });
-          const holders = isSeveral ? activeNodesOf(unit, more.nodes) : [];
+          const holders = isSeveral ? nodesWithActiveUnitMember(unit, more.nodes) : [];
           return holders.length === 0
             ? []
             : [[unit.name, holders[keeps % holders.length]!] as const];

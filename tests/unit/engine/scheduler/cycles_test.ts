@@ -5,10 +5,10 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
-import { formatReasonClause, instant, instantAfter, NEVER } from "../../../../src/model/mod.ts";
+import { asInstant, formatReasonClause, instantAfter, NEVER } from "../../../../src/model/mod.ts";
 import {
-  isPausedBySchedulingCycle,
-  nextScheduleInput,
+  isPausedByPlanLoop,
+  plannerInputForNextPlan,
   type ScheduleInput,
   type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
@@ -33,9 +33,11 @@ const HALF = stateOf("n1: vip", "n2:");
 const planThrough = (
   states: readonly ScheduleInput[],
   planner = new Planner(),
-  now = instant(0),
+  now = asInstant(0),
 ): TransitionPlan =>
-  states.map((state) => planner.plan([state], () => nextScheduleInput(planner.last, state), now))
+  states.map((state) =>
+    planner.plan([state], () => plannerInputForNextPlan(planner.last, state), now)
+  )
     .at(-1) as TransitionPlan;
 
 Deno.test("if the plans form a loop, the planner pauses when the most resources are running, and suggests hb cleanup", () => {
@@ -50,7 +52,7 @@ Deno.test("if the plans form a loop, the planner pauses when the most resources 
 });
 
 Deno.test("a loop of repeating plans is detected even if a node's report is briefly missing", () => {
-  assert(isPausedBySchedulingCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
+  assert(isPausedByPlanLoop(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
 Deno.test("if a node loss, a failure or an unplanned stop brings back an earlier cluster state, the planner reports no scheduling loop", () => {
@@ -65,12 +67,12 @@ Deno.test("if a node loss, a failure or an unplanned stop brings back an earlier
 
 Deno.test("if the plans keep forming a loop, the planner's pause doubles with each retry, and resets when a node goes offline", () => {
   const planner = new Planner();
-  let now = instant(0);
+  let now = asInstant(0);
   planThrough([WHOLE], planner);
   for (const pause of [30_000, 60_000, 120_000]) {
-    assert(isPausedBySchedulingCycle(planThrough([HALF, WHOLE], planner, now)));
+    assert(isPausedByPlanLoop(planThrough([HALF, WHOLE], planner, now)));
     assert(
-      isPausedBySchedulingCycle(
+      isPausedByPlanLoop(
         planThrough([{ ...WHOLE }, WHOLE], planner, instantAfter(now, pause - 1)),
       ),
     );
@@ -85,7 +87,7 @@ Deno.test("if the plans keep forming a loop, the planner's pause doubles with ea
 
 Deno.test("Planner.retryNow resumes planning that was paused because the plans kept repeating", () => {
   const planner = new Planner();
-  assert(isPausedBySchedulingCycle(planThrough([WHOLE, HALF, WHOLE], planner)));
-  planner.retryNow(instant(0));
+  assert(isPausedByPlanLoop(planThrough([WHOLE, HALF, WHOLE], planner)));
+  planner.retryNow(asInstant(0));
   assert(planThrough([WHOLE], planner).actions.length > 0);
 });

@@ -1,6 +1,6 @@
 /** Defaults for the fields of a `ScheduleInput` that most tests do not set. */
 import { NO_RUNTIME_RESOURCE_OVERRIDES } from "../../../../src/model/mod.ts";
-import { EMPTY_PLAN_HISTORY } from "../../../../src/engine/scheduler/planner/input/schedule_input.ts";
+import { EMPTY_PLAN_LOOP_DETECTION_STATE } from "../../../../src/engine/scheduler/planner/input/schedule_input.ts";
 
 export const DEFAULT_CLUSTER_STATE = {
   coordinator: null,
@@ -14,7 +14,7 @@ export const DEFAULT_CLUSTER_STATE = {
   announce: [],
   lastHolders: {},
   targets: [],
-  history: EMPTY_PLAN_HISTORY,
+  history: EMPTY_PLAN_LOOP_DETECTION_STATE,
   shortLived: [],
 } as const;
 

@@ -1,6 +1,6 @@
 /** Executes successive plans, as a cluster without failures would. */
 import { assertEquals } from "@std/assert";
-import { LastActiveNodes } from "../../../../src/engine/coordinator/active_nodes.ts";
+import { LastActiveNodeTracker } from "../../../../src/engine/coordinator/active_nodes.ts";
 import type {
   ClusterNodeState,
   DispatchedActionName,
@@ -8,10 +8,10 @@ import type {
 } from "../../../../src/model/mod.ts";
 import {
   computePlan,
-  nextScheduleInput,
   type PlannedAction,
+  plannerInputForNextPlan,
   prerequisitesOf,
-  type PreviousPlan,
+  type PreviousPlanWithInput,
   type ScheduleInput,
   type TransitionPlan,
 } from "../../../../src/engine/scheduler/mod.ts";
@@ -107,12 +107,12 @@ export function executeUntilIdle(
   picks: readonly number[],
   hooks = NO_HOOKS,
 ): ScheduleInput {
-  const lastActive = new LastActiveNodes();
+  const lastActive = new LastActiveNodeTracker();
   let input = first;
-  let last: PreviousPlan | null = null;
+  let last: PreviousPlanWithInput | null = null;
   const planTexts: string[] = [];
   const planNext = (known: ScheduleInput): TransitionPlan => {
-    const given = nextScheduleInput(last, {
+    const given = plannerInputForNextPlan(last, {
       ...hooks.beforePlan(known),
       lastHolders: Object.fromEntries(lastActive.byResource),
     });

@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { asNodeName } from "../../../../src/model/mod.ts";
 import { withholdUnsafeActions } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
-import { liveSchedulerInput } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
+import { schedulerInputForLiveCluster } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
 import {
   computePlan,
   type PlannedAction,
@@ -28,7 +28,7 @@ const MOVING = cluster("n1 standby: vip nginx", "n2:");
  */
 function remaining(actions: readonly PlannedAction[], input: ScheduleInput): readonly string[] {
   const plan = { actions, fences: [], blocked: [], placements: [] };
-  const checked = withholdUnsafeActions(plan, liveSchedulerInput(input), input);
+  const checked = withholdUnsafeActions(plan, schedulerInputForLiveCluster(input), input);
   assertEquals(checked.blocked.map(({ reason }) => reason.kind), ["unsafePlan"]);
   assertEquals(planViolations(checked, input).length, 1);
   return checked.actions.map(({ id }) => id);
@@ -37,7 +37,10 @@ function remaining(actions: readonly PlannedAction[], input: ScheduleInput): rea
 Deno.test("the planner's final safety check returns a safe plan unchanged", () => {
   const plan = computePlan(MOVING);
   assertEquals(plan.actions.length, 4);
-  assertStrictEquals(withholdUnsafeActions(plan, liveSchedulerInput(MOVING), MOVING), plan);
+  assertStrictEquals(
+    withholdUnsafeActions(plan, schedulerInputForLiveCluster(MOVING), MOVING),
+    plan,
+  );
 });
 
 Deno.test("if a start does not wait for the resource's stop on its old node, the planner removes that start and its dependent actions", () => {

@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { assert, assertEquals } from "@std/assert";
 import {
   endImpossibleMoves,
-  updatePendingMoves,
+  updateRequestedMoves,
 } from "../../../../src/engine/coordinator/moves_and_restarts.ts";
 import type {
   ClusterNodeState,
@@ -16,7 +16,7 @@ import type {
   Unit,
 } from "../../../../src/model/mod.ts";
 import type { ScheduleInput, TransitionPlan } from "../../../../src/engine/scheduler/mod.ts";
-import { pendingMoves, requestMove } from "../../../../src/engine/settings/mod.ts";
+import { pendingMoves, setPendingMove } from "../../../../src/engine/settings/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { executeUntilIdle } from "./execute_plans.ts";
 import { randomCluster } from "./random_cluster.ts";
@@ -46,7 +46,7 @@ function afterMove(
 ): NodeName | null {
   const self = idleCluster.nodes[0]?.name as NodeName;
   let { nodes } = idleCluster;
-  let settings: RuntimeSettingsByKey = requestMove({}, unit.name, to, self, 1);
+  let settings: RuntimeSettingsByKey = setPendingMove({}, unit.name, to, self, 1);
   const asked = (input: ScheduleInput): ScheduleInput => {
     nodes = input.nodes;
     settings = endImpossibleMoves(settings, { ...idleCluster, self }, nodes);
@@ -54,7 +54,7 @@ function afterMove(
     return { ...input, moves: Object.fromEntries(moves) };
   };
   const planned = (transition: TransitionPlan) => {
-    settings = updatePendingMoves(settings, transition, { ...idleCluster, self }, nodes);
+    settings = updateRequestedMoves(settings, transition, { ...idleCluster, self }, nodes);
   };
   // Run a second round, because more plans may follow the one that completes the move.
   const arrived = executeUntilIdle(idleCluster, picks, { beforePlan: asked, planned });

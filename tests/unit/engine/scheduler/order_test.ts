@@ -18,7 +18,7 @@ import type {
 } from "../../../../src/engine/scheduler/input.ts";
 import {
   addInternalConstraints,
-  applyOrderings,
+  resolveAndPropagateOrderings,
   selectActionsForPlan,
   unpackOrderConstraints,
 } from "../../../../src/engine/scheduler/order/mod.ts";
@@ -83,7 +83,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
     resource.nextRole = node === null ? "stopped" : "started";
   }
   for (const resource of working.resources) createResourceActions(working, resource);
-  applyOrderings(working);
+  resolveAndPropagateOrderings(working);
   selectActionsForPlan(working);
   return working;
 }

@@ -1,15 +1,15 @@
 /** Builders for small clusters, for tests of a single scheduler stage. */
 import type { OperationOptions, ResourceMetaAttributes } from "../../../../src/model/mod.ts";
 import type {
-  ClusterOptions,
   ResourceStateOnNode,
+  SchedulerClusterProperties,
   SchedulerInput,
   SchedulerNodeInput,
   SchedulerPrimitiveInput,
   SchedulerResourceInput,
 } from "../../../../src/engine/scheduler/input.ts";
 
-export const DEFAULT_CLUSTER_OPTIONS: ClusterOptions = {
+export const DEFAULT_CLUSTER_OPTIONS: SchedulerClusterProperties = {
   clusterName: null,
   noQuorumPolicy: "stop",
   symmetric: true,

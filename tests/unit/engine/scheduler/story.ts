@@ -35,7 +35,7 @@ import {
   type NoQuorumPolicy,
   PACEMAKER_DEFAULT_CLUSTER_OPTIONS,
   parseAgentRef,
-  type PendingMove,
+  type PendingMoveTarget,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
@@ -90,7 +90,7 @@ export function aResourceConfig(
 export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
   const units: Unit[] = [];
   const told: { name: NodeName; words: string[]; runs: string }[] = [];
-  const moves = new Map<UnitName, PendingMove>();
+  const moves = new Map<UnitName, PendingMoveTarget>();
   const kept = new Map<UnitName, NodeName>();
   const announce = new Set<UnitName>();
   const lastHolders = new Map<ResourceId, NodeName>();

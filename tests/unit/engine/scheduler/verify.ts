@@ -20,7 +20,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import {
   isActiveFailedOrChanging,
-  onlyNodeThatMayBeRunning,
+  onlyPossiblyActiveNodeOf,
   resourceStatusOn,
 } from "../../../../src/engine/scheduler/planner/mod.ts";
 import {
@@ -170,7 +170,7 @@ function duplicateStartViolations(
     ) return [];
     const { state, busy } = resourceStatusOn(node, { id: action.resource });
     if (state === "off" && !busy) return [];
-    const elsewhere = (onlyNodeThatMayBeRunning(action.resource, input) ?? node.name) !== node.name;
+    const elsewhere = (onlyPossiblyActiveNodeOf(action.resource, input) ?? node.name) !== node.name;
     if (state === "unknown" && elsewhere) return [];
     return [`${action.id}: it is ${busy ? "busy" : state} on ${node.name}`];
   });
@@ -184,7 +184,7 @@ function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): r
   if (!ACTIVATIONS.has(action.kind) || isUnderWay(action, input)) return [];
   const { requires } = metaIn(action.resource, input);
   if (requires === "quorum" || requires === "nothing") return [];
-  const last = onlyNodeThatMayBeRunning(action.resource, input);
+  const last = onlyPossiblyActiveNodeOf(action.resource, input);
   const held = requires !== "fencing" && unitOf(action.resource, input)?.clone === null;
   return input.nodes.flatMap(({ name, standing }) => {
     if (standing !== "unclean" || (held && last !== undefined && last !== name)) return [];

@@ -9,22 +9,22 @@ import {
   type RuntimeSettingsByKey,
 } from "../../../../src/model/mod.ts";
 import {
+  addFenceRequestToSettings,
   clearPendingMove,
-  describeSetting,
+  describeRuntimeSettingChange,
   isInMaintenance,
   isNodeInStandby,
   nodeToRestartOn,
   pendingCleanupsForNode,
   pendingMoves,
   recordFenceConfirmation,
-  requestCleanup,
-  requestFence,
-  requestMove,
   type RuntimeOverride,
   runtimeOverridesIn,
   setClusterProperty,
   setNodeAttributeOrUtilization,
   setNodeStandby,
+  setPendingCleanup,
+  setPendingMove,
   setRuntimeOverride,
   setSettingTimeLimit,
   standbySettingKey,
@@ -47,48 +47,48 @@ Deno.test("standby can be set and cleared for one node", () => {
 });
 
 Deno.test("a move request stays in the runtime settings until it is cleared", () => {
-  const asked = requestMove({}, WEB, null, N1, 5);
+  const asked = setPendingMove({}, WEB, null, N1, 5);
   assertEquals(pendingMoves(asked), [{ unit: WEB, to: null }]);
-  const chosen = requestMove(asked, WEB, N2, N1, 0);
+  const chosen = setPendingMove(asked, WEB, N2, N1, 0);
   assertEquals(pendingMoves(chosen), [{ unit: WEB, to: N2 }]);
   assertEquals(pendingMoves(clearPendingMove(chosen, WEB, N1, 0)), []);
 });
 
 Deno.test("a cleanup request is carried out only once, and only on the node that it names", () => {
-  const asked = requestCleanup({}, [VIP], N1, N2, 5);
+  const asked = setPendingCleanup({}, [VIP], N1, N2, 5);
   assertEquals(pendingCleanupsForNode(asked, N2, {}), []);
   const [due] = pendingCleanupsForNode(asked, N1, {});
   assertEquals(due?.resource, VIP);
   const done = { [due!.key]: due!.counter };
   assertEquals(pendingCleanupsForNode(asked, N1, done), []);
   assertEquals(
-    pendingCleanupsForNode(requestCleanup(asked, [VIP], N1, N2, 5), N1, done).length,
+    pendingCleanupsForNode(setPendingCleanup(asked, [VIP], N1, N2, 5), N1, done).length,
     1,
     "once more",
   );
 });
 
 Deno.test("a cleanup of all resources on all nodes is stored as a single runtime setting", () => {
-  const asked = requestCleanup({}, null, null, N1, 5);
+  const asked = setPendingCleanup({}, null, null, N1, 5);
   assertEquals(Object.keys(asked).length, 1);
   assertEquals(pendingCleanupsForNode(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
-Deno.test("describeSetting returns a log message for standby, move, cleanup and unknown runtime settings, but none for a finished move", () => {
-  const described = (settings: ReturnType<typeof requestMove>) =>
-    Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
+Deno.test("describeRuntimeSettingChange returns a log message for standby, move, cleanup and unknown runtime settings, but none for a finished move", () => {
+  const described = (settings: ReturnType<typeof setPendingMove>) =>
+    Object.entries(settings).map(([key, { value }]) => describeRuntimeSettingChange(key, value));
   assertEquals(described(setNodeStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
   assertEquals(described(setNodeStandby({}, N2, false, N1, 5)), ["n2 is online"]);
-  assertEquals(described(requestMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
-  assertEquals(described(requestMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
+  assertEquals(described(setPendingMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
+  assertEquals(described(setPendingMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
   assertEquals(described(clearPendingMove({}, WEB, N1, 5)), [null]);
-  assertEquals(described(requestCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
-  assertEquals(described(requestCleanup({}, null, null, N1, 5)), [
+  assertEquals(described(setPendingCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
+  assertEquals(described(setPendingCleanup({}, null, null, N1, 5)), [
     "cleanup of everything on every node",
   ]);
   const later = "pinned/web (a setting of a newer hb version) is";
-  assertEquals(describeSetting("pinned/web", "n1"), `${later} n1`);
-  assertEquals(describeSetting("pinned/web", null), `${later} not set`);
+  assertEquals(describeRuntimeSettingChange("pinned/web", "n1"), `${later} n1`);
+  assertEquals(describeRuntimeSettingChange("pinned/web", null), `${later} not set`);
 });
 
 Deno.test("target role, managed, restart and maintenance settings are read back as written, and writing null removes them", () => {
@@ -148,7 +148,7 @@ Deno.test("if a runtime setting has a value that only a newer hb version knows, 
 Deno.test("the log message describes which target role, managed flag, restart or maintenance setting was set or removed", () => {
   const described = (override: RuntimeOverride) =>
     Object.entries(withOverrides({}, override)).map(([key, { value }]) =>
-      describeSetting(key, value)
+      describeRuntimeSettingChange(key, value)
     );
   assertEquals(described({ kind: "target", name: "web", value: "stopped" }), [
     "web has target role stopped",
@@ -161,7 +161,7 @@ Deno.test("the log message describes which target role, managed flag, restart or
   ]);
   assertEquals(
     ["target/web", "managed/web", "restart/web", "maintenance", "maintenance/n2"]
-      .map((key) => describeSetting(key, null)),
+      .map((key) => describeRuntimeSettingChange(key, null)),
     [
       "web is enabled",
       "web is managed",
@@ -187,16 +187,16 @@ Deno.test("the keys and values of runtime settings keep the stored format that e
   ].map((fact) => fact.ok ? fact.value : {});
   const written = [
     setNodeStandby({}, N2, true, N1, 5),
-    requestMove({}, WEB, null, N1, 5),
-    requestMove({}, WEB, N2, N1, 5),
-    requestCleanup({}, [VIP], N2, N1, 5),
-    requestCleanup({}, null, null, N1, 5),
+    setPendingMove({}, WEB, null, N1, 5),
+    setPendingMove({}, WEB, N2, N1, 5),
+    setPendingCleanup({}, [VIP], N2, N1, 5),
+    setPendingCleanup({}, null, null, N1, 5),
     withOverrides({}, { kind: "target", name: "web", value: "stopped" }),
     withOverrides({}, { kind: "managed", name: "web", value: false }),
     withOverrides({}, { kind: "restart", name: "web", value: "*" }),
     withOverrides({}, { kind: "maintenance", value: true }),
     withOverrides({}, { kind: "nodeMaintenance", node: N2, value: true }),
-    requestFence({}, { node: N2, action: "off" }, n1, 5),
+    addFenceRequestToSettings({}, { node: N2, action: "off" }, n1, 5),
     recordFenceConfirmation({}, { node: N2, generation: 9 }, n1, 5),
     setSettingTimeLimit(setNodeStandby({}, N2, true, N1, 5), standbySettingKey(N2), 60_000, N1, 5),
     ...facts,

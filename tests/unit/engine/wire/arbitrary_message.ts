@@ -1,6 +1,10 @@
 /** Generators of every message kind, for property tests. */
 import fc from "fast-check";
-import type { AddressedMessage, Message, WireMessage } from "../../../../src/engine/wire/mod.ts";
+import type {
+  AddressedMessage,
+  DecodedPeerMessage,
+  WireMessage,
+} from "../../../../src/engine/wire/mod.ts";
 
 /** Names that cluster.toml allows, including some that are hazardous as object keys. */
 const name = fc.oneof(
@@ -190,13 +194,15 @@ const beat = fc.record({
   lent: maybe(millis),
 });
 
-export const messages: Readonly<Record<Message["kind"], fc.Arbitrary<Message>>> = {
-  keepalive: keepalive as unknown as fc.Arbitrary<Message>,
-  report: report as unknown as fc.Arbitrary<Message>,
+export const messages: Readonly<
+  Record<DecodedPeerMessage["kind"], fc.Arbitrary<DecodedPeerMessage>>
+> = {
+  keepalive: keepalive as unknown as fc.Arbitrary<DecodedPeerMessage>,
+  report: report as unknown as fc.Arbitrary<DecodedPeerMessage>,
   want: fc.record({ kind: fc.constant("want"), lost: fc.array(fc.nat(), { maxLength: 100 }) }),
-  instruct: instruct as unknown as fc.Arbitrary<Message>,
-  fence: fence as unknown as fc.Arbitrary<Message>,
-  write: write as unknown as fc.Arbitrary<Message>,
+  instruct: instruct as unknown as fc.Arbitrary<DecodedPeerMessage>,
+  fence: fence as unknown as fc.Arbitrary<DecodedPeerMessage>,
+  write: write as unknown as fc.Arbitrary<DecodedPeerMessage>,
   getEvents: fc.record({
     kind: fc.constant("getEvents"),
     id: whole,
@@ -227,4 +233,4 @@ export const addressedMessageOf = <Kind extends WireMessage>(message: fc.Arbitra
     AddressedMessage<Kind>
   >;
 
-export const anyMessage: fc.Arbitrary<Message> = fc.oneof(...Object.values(messages));
+export const anyMessage: fc.Arbitrary<DecodedPeerMessage> = fc.oneof(...Object.values(messages));

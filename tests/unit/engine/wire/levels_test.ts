@@ -12,7 +12,7 @@ import {
   haveCommonProtocolLevel,
   ProtocolLevelNegotiation,
 } from "../../../../src/engine/wire/levels.ts";
-import { type Message, MessageCodec } from "../../../../src/engine/wire/mod.ts";
+import { type DecodedPeerMessage, MessageCodec } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
 import { messages } from "./arbitrary_message.ts";
 
@@ -87,7 +87,11 @@ class CodecCluster {
   broadcast(from: NodeName, isVerified = true): number {
     const { release } = this.of(from);
     const message = { ...fc.sample(messages.keepalive, { numRuns: 1 })[0], release };
-    const datagrams = this.of(from).write({ to: null, at: 7, message: message as Message });
+    const datagrams = this.of(from).write({
+      to: null,
+      at: 7,
+      message: message as DecodedPeerMessage,
+    });
     return [...this.#codecs].filter(([name]) => name !== from).filter(([, codec]) =>
       (datagrams ?? []).some((datagram) => {
         const read = codec.read(datagram, LINK);

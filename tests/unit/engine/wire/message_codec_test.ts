@@ -8,10 +8,10 @@ import {
   EMPTY_FENCING_REPORT,
 } from "../../../../src/model/mod.ts";
 import {
+  type DecodedPeerMessage,
   encodeAndSignDatagram,
   encodeMessage,
   MAX_DATAGRAM_BYTES,
-  type Message,
   MessageCodec,
   type NodeGeneration,
   PROTOCOL_LEVELS,
@@ -29,7 +29,7 @@ const A = asNodeName("a");
 const B = asNodeName("b");
 const ETH0 = asLinkName("bcast:eth0");
 const ETH1 = asLinkName("ucast:eth1");
-const WANT: Message = { kind: "want", lost: [] };
+const WANT: DecodedPeerMessage = { kind: "want", lost: [] };
 const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 
 const codecOf = (self = A, generation = 1, keys = KEYS, cluster = "web") =>
@@ -46,13 +46,17 @@ const receiverTrustingA = (keys = KEYS): MessageCodec => {
 };
 
 /** Encodes a message, and asserts that it is within the size limit. */
-const written = (sender: MessageCodec, message: Message, to: NodeGeneration | null = null) => {
+const written = (
+  sender: MessageCodec,
+  message: DecodedPeerMessage,
+  to: NodeGeneration | null = null,
+) => {
   const datagrams = sender.write({ to, at: 7, message });
   assert(datagrams !== null);
   return datagrams;
 };
 
-const one = (sender: MessageCodec, message: Message = WANT): Uint8Array => {
+const one = (sender: MessageCodec, message: DecodedPeerMessage = WANT): Uint8Array => {
   const [datagram, ...more] = written(sender, message);
   assertEquals(more, []);
   return datagram as Uint8Array;

@@ -2,9 +2,9 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  type DecodedPeerMessage,
   decodeMessage,
   encodeMessage,
-  type Message,
   PROTOCOL_LEVELS,
 } from "../../../../src/engine/wire/mod.ts";
 import { withUnknownFields } from "../../../support/unknown_fields.ts";
@@ -36,7 +36,7 @@ for (const [kind, arbitrary] of Object.entries(sentMessages)) {
 }
 
 /** The message's JSON on the wire, at protocol level 1. */
-const onWire = (message: Message): Record<string, unknown> =>
+const onWire = (message: DecodedPeerMessage): Record<string, unknown> =>
   JSON.parse(new TextDecoder().decode(encodeMessage({ to: null, at: 5, message }, 1)));
 
 Deno.test("unknown fields are ignored at every depth, so that a newer hb can add some", () => {

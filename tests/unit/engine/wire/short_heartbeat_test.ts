@@ -6,7 +6,11 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { asLinkName, asNodeName, type ClusterKeys } from "../../../../src/model/mod.ts";
-import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../../../src/engine/wire/mod.ts";
+import {
+  type FullHeartbeatMessage,
+  MessageCodec,
+  PROTOCOL_LEVELS,
+} from "../../../../src/engine/wire/mod.ts";
 import { messages } from "./arbitrary_message.ts";
 
 const KEYS: ClusterKeys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
@@ -28,14 +32,14 @@ class Pair {
   constructor() {
     this.b.admit(A, 1, 0);
     this.a.admit(B, 1, 0);
-    const [sample] = fc.sample(keepalives, 1) as [Heartbeat];
+    const [sample] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
     for (const datagram of this.#write(this.b, { ...sample, release: RELEASE })) {
       this.a.read(datagram, LINK);
     }
     assertEquals(this.a.level, PROTOCOL_LEVELS.highest);
   }
 
-  send(message: Heartbeat): readonly Uint8Array[] {
+  send(message: FullHeartbeatMessage): readonly Uint8Array[] {
     return this.#write(this.a, message);
   }
 
@@ -46,7 +50,7 @@ class Pair {
     return read.value;
   }
 
-  #write(codec: MessageCodec, message: Heartbeat): readonly Uint8Array[] {
+  #write(codec: MessageCodec, message: FullHeartbeatMessage): readonly Uint8Array[] {
     const written = codec.write({ to: null, at: this.now, message }, true);
     assert(written !== null);
     return written;
@@ -54,12 +58,12 @@ class Pair {
 }
 
 const keepalives = messages.keepalive.map((message) => ({
-  ...message as Heartbeat,
+  ...message as FullHeartbeatMessage,
   release: RELEASE,
 }));
 
 /** The next heartbeat of an idle node, in which only the counters differ. */
-const next = (message: Heartbeat, by: number): Heartbeat => ({
+const next = (message: FullHeartbeatMessage, by: number): FullHeartbeatMessage => ({
   ...message,
   listening: Math.floor(message.listening) + by,
   lent: message.lent === null ? null : Math.floor(message.lent / 2),
@@ -82,10 +86,10 @@ Deno.test("an unchanged heartbeat is sent in short form and decoded as a full on
 });
 
 Deno.test("a heartbeat includes all fields if its content changed, if the periodic refresh is due, or if the caller requires it", () => {
-  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
+  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
   const pair = new Pair();
   const full = lengthOf(pair.send(message));
-  const isShort = (heartbeat: Heartbeat) => lengthOf(pair.send(heartbeat)) < full / 2;
+  const isShort = (heartbeat: FullHeartbeatMessage) => lengthOf(pair.send(heartbeat)) < full / 2;
   assert(isShort(message));
   assert(!isShort({ ...message, report: message.report + 1 }));
   assert(isShort({ ...message, report: message.report + 1 }));
@@ -111,7 +115,7 @@ Deno.test("if a full heartbeat is lost, the next abbreviated heartbeat makes the
 });
 
 Deno.test("an outdated short heartbeat that arrives after a newer full heartbeat causes no retransmission request", () => {
-  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
+  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
   const pair = new Pair();
   pair.receive(pair.send(message));
   const late = pair.send(message);
@@ -121,7 +125,7 @@ Deno.test("an outdated short heartbeat that arrives after a newer full heartbeat
 });
 
 Deno.test("while a peer's protocol version is unknown, heartbeats do not omit their unchanged fields", () => {
-  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
+  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, asNodeName("c")]), false);
   const [first, second] = [pair.send(message), pair.send(message)];
@@ -129,7 +133,7 @@ Deno.test("while a peer's protocol version is unknown, heartbeats do not omit th
 });
 
 Deno.test("an abbreviated heartbeat is decoded even if the preceding full heartbeat arrived before the sender's generation was trusted", () => {
-  const [message] = fc.sample(keepalives, 1) as [Heartbeat];
+  const [message] = fc.sample(keepalives, 1) as [FullHeartbeatMessage];
   const pair = new Pair();
   pair.b.begin(2);
   const proof = pair.send(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);

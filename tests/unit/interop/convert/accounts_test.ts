@@ -3,9 +3,9 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import {
-  type ConversionResult,
+  type ConfigConversionResult,
   convertConfigFiles,
-  type InputFile,
+  type ConverterInputFile,
 } from "../../../../src/interop/convert/mod.ts";
 import { HA_CF_DIRECTIVES } from "../../../../src/interop/convert/heartbeat/ha_cf.ts";
 import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
@@ -13,7 +13,7 @@ import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 
 /** The Heartbeat input files of each golden test. */
-const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly InputFile[] => {
+const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly ConverterInputFile[] => {
   const [, ...parts] = Deno.readTextFileSync(new URL(name, FOLDER)).split(/^=== (.+)\n/m);
   return parts.flatMap((title, at) =>
     at % 2 === 0 && /^(ha\.cf|haresources|authkeys)$/.test(title)
@@ -22,7 +22,7 @@ const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly InputFile[] 
   );
 });
 
-const converted = (files: readonly InputFile[]): ConversionResult =>
+const converted = (files: readonly ConverterInputFile[]): ConfigConversionResult =>
   convertConfigFiles(files, (count) => new Uint8Array(count).fill(7), null);
 
 /**
@@ -30,8 +30,8 @@ const converted = (files: readonly InputFile[]): ConversionResult =>
  * neither the generated cluster.toml nor a message mentions it. Comment lines are ignored.
  */
 function lost(
-  files: readonly InputFile[],
-  { config, remarks }: ConversionResult,
+  files: readonly ConverterInputFile[],
+  { config, remarks }: ConfigConversionResult,
 ): readonly string[] {
   const cited = new Set([
     ...[...config.matchAll(/\b(ha\.cf|haresources|authkeys):\d+/g)].map(([place]) => place),
@@ -45,7 +45,7 @@ function lost(
   );
 }
 
-const unknown = ({ remarks }: ConversionResult) =>
+const unknown = ({ remarks }: ConfigConversionResult) =>
   remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
 Deno.test("hb convert mentions every line of the sample Heartbeat files, in the generated cluster.toml or in a message", () => {

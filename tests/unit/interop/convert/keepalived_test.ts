@@ -9,7 +9,7 @@ import { parseConfig } from "../../../../src/config/mod.ts";
 import { ConvertedConfigBuilder } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
 import { StatementConversionTracker } from "../../../../src/interop/convert/statement.ts";
-import type { LocalHostFacts } from "../../../../src/interop/convert/task.ts";
+import type { ConverterHostFacts } from "../../../../src/interop/convert/task.ts";
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
 import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
 
@@ -33,7 +33,7 @@ interface Converted {
 /** @param texts the contents of the input files, by file name. */
 function converted(
   texts: Readonly<Record<string, string>>,
-  here: LocalHostFacts | null = null,
+  here: ConverterHostFacts | null = null,
 ): Converted {
   const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
@@ -91,7 +91,7 @@ Deno.test("host names are taken from the part that differs between the paths of 
 });
 
 Deno.test("a keepalived.conf is assigned to the local host only if its source address is a local address", () => {
-  const here = (address: string): LocalHostFacts => ({
+  const here = (address: string): ConverterHostFacts => ({
     hostname: "lb7",
     interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [`${address}/24`] }],
     fileExists: () => false,

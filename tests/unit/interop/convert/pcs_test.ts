@@ -4,7 +4,10 @@
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { type ConversionResult, convertConfigFiles } from "../../../../src/interop/convert/mod.ts";
+import {
+  type ConfigConversionResult,
+  convertConfigFiles,
+} from "../../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
 
 const SETUP = "pcs cluster setup shop --start n2 addr=10.0.0.2 n1 addr=10.0.0.1";
@@ -14,7 +17,7 @@ const AGENTS = new Map([["App", [{ name: "ocf:test:App", metadata: null }]], ["s
   metadata: null,
 }]]]);
 
-const converted = (text: string): ConversionResult =>
+const converted = (text: string): ConfigConversionResult =>
   convertConfigFiles([{ name: "setup.sh", text }], (count) => new Uint8Array(count), null, AGENTS);
 
 function configOf(text: string): ClusterConfig {

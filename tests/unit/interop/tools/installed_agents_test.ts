@@ -6,7 +6,7 @@ import { assert, assertEquals } from "@std/assert";
 import { statOrNull } from "../../../../src/host/file/stat.ts";
 import {
   didToolCallFailWithMessage,
-  TOOL_NAMES_FOR_AGENTS,
+  TOOL_NAMES_ON_AGENT_PATH,
 } from "../../../../src/interop/tools/mod.ts";
 import { callTool } from "./call_tool.ts";
 import { extractToolCalls } from "./extract_calls.ts";
@@ -56,7 +56,7 @@ const covers = (entry: AgentCall, { agent, words }: AgentCall): boolean =>
   entry.words.every((word) => words.some((each) => each.split("=")[0] === word));
 
 async function isRefused({ words }: AgentCall): Promise<boolean> {
-  if (!TOOL_NAMES_FOR_AGENTS.includes(words[0] ?? "")) return true;
+  if (!TOOL_NAMES_ON_AGENT_PATH.includes(words[0] ?? "")) return true;
   const typed = words.map((word) => word.replaceAll(" ", "_")).join(" ");
   const { status, complaints } = await callTool(typed, { env: { OCF_RESOURCE_INSTANCE: "pg" } });
   return status !== null && didToolCallFailWithMessage(status, complaints);

@@ -14,14 +14,14 @@ import {
   buildSimulationResultJson,
   explainPlacement,
   renderSimulationLines,
-  type Simulation,
+  type SimulatedTransition,
 } from "../../../../src/views/simulation/mod.ts";
 import { fuzzRuns } from "../../../support/fuzz.ts";
 import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.ts";
 import { randomCluster } from "../../engine/scheduler/random_cluster.ts";
 import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/story.ts";
 
-const simulated = (input: ScheduleInput): Simulation =>
+const simulated = (input: ScheduleInput): SimulatedTransition =>
   simulatedClusterFromState(input).simulate([], true);
 
 const line = (action: string, earlier: readonly string[]): string =>
@@ -42,7 +42,7 @@ function daemonOrder(input: ScheduleInput): readonly string[] {
  * Lists each simulated action with its predecessors. Monitors are omitted, because the DC does not
  * dispatch them.
  */
-function simulatedOrder(simulation: Simulation): readonly string[] {
+function simulatedOrder(simulation: SimulatedTransition): readonly string[] {
   const earlier = new Map<number, ReadonlySet<number>>();
   const names = new Map<number, string>();
   return buildSimulationResultJson(simulation).actions.flatMap(

@@ -1,8 +1,8 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  extendActivityHistory,
-  type ResourceActivityHistory,
+  type ActiveNodeHistory,
+  extendActiveNodeHistory,
 } from "../../../../src/views/status/mod.ts";
 import {
   FIXTURE_TIME,
@@ -30,12 +30,12 @@ const runsOn = (node: typeof n1 | null) =>
   }).snapshot;
 
 const record = (
-  before: ResourceActivityHistory,
+  before: ActiveNodeHistory,
   snapshot: ReturnType<typeof runsOn>,
   seconds: number,
-) => extendActivityHistory(before, snapshot, FIXTURE_TIME + seconds * 1000, MAX_GAP);
+) => extendActiveNodeHistory(before, snapshot, FIXTURE_TIME + seconds * 1000, MAX_GAP);
 
-const spans = (activity: ResourceActivityHistory) =>
+const spans = (activity: ActiveNodeHistory) =>
   activity[0]?.spans.map((
     { from, to, on },
   ) => [(from - FIXTURE_TIME) / 1000, (to - FIXTURE_TIME) / 1000, on]);

@@ -1,18 +1,18 @@
 import { assertEquals } from "@std/assert";
 import { createControlApp, createStatusHttpApp } from "../../../../src/views/status/mod.ts";
-import type { Request } from "../../../../src/engine/node/mod.ts";
+import type { AdminOrAgentRequest } from "../../../../src/engine/node/mod.ts";
 import { statusDocumentOf } from "./documents.ts";
 
 interface Answer {
   readonly status: number;
   readonly problem: string | null;
-  readonly asked: readonly Request[];
+  readonly asked: readonly AdminOrAgentRequest[];
 }
 
 const INSIDE = { config: () => "", picture: () => null, uid: 7 };
 
 async function post(path: string, body: string, refusal: string | null = null): Promise<Answer> {
-  const asked: Request[] = [];
+  const asked: AdminOrAgentRequest[] = [];
   const app = createControlApp(() => statusDocumentOf(), (request) => {
     asked.push(request);
     return Promise.resolve(refusal);
@@ -46,7 +46,11 @@ Deno.test("each POST route of the control socket turns its JSON body into the ma
   ];
   for (const [path, body, requests] of table) {
     const answer = await post(path, JSON.stringify(body));
-    assertEquals(answer, { status: 200, problem: null, asked: requests as readonly Request[] });
+    assertEquals(answer, {
+      status: 200,
+      problem: null,
+      asked: requests as readonly AdminOrAgentRequest[],
+    });
   }
 });
 

@@ -3,11 +3,11 @@
  * two votes, a witness, fencing, an arbiter, watchdogs and ping nodes.
  */
 import { asPingNodeName } from "../../../../src/model/mod.ts";
-import type { ArbiterView, FencingView, NodeView } from "../../../../src/engine/node/mod.ts";
+import type { ArbiterLeaseStatus, FencingView, NodeView } from "../../../../src/engine/node/mod.ts";
 import { localNodeView, n3, peerView, statusDocumentOf } from "./documents.ts";
 import { FENCING } from "./fencing.ts";
 
-export const ARBITER: ArbiterView = {
+export const ARBITER: ArbiterLeaseStatus = {
   kind: "etcd",
   key: "/hb/shop",
   held: true,

@@ -1,5 +1,8 @@
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { type StatusDisplayFlags, type StatusDocument } from "../../../../src/views/status/mod.ts";
+import {
+  type StatusContentCliFlags,
+  type StatusDocument,
+} from "../../../../src/views/status/mod.ts";
 import {
   eth0,
   eth1,
@@ -25,7 +28,7 @@ import { FENCING } from "./fencing.ts";
 import { STATUS_WITH_FAILING_SAFEGUARDS, STATUS_WITH_HEALTHY_SAFEGUARDS } from "./guarded.ts";
 import { assertGolden } from "./golden.ts";
 
-const ALL: StatusDisplayFlags = { attributes: true, failcounts: true, inactive: true };
+const ALL: StatusContentCliFlags = { attributes: true, failcounts: true, inactive: true };
 
 const silent = peerView({
   standing: "offline",
@@ -51,7 +54,7 @@ const alone = unitViewOf(
 interface Case {
   readonly name: string;
   readonly about: string;
-  readonly flags: StatusDisplayFlags;
+  readonly flags: StatusContentCliFlags;
   readonly document: StatusDocument;
 }
 

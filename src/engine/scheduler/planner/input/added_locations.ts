@@ -6,14 +6,14 @@
 import {
   banAppliesToNode,
   type ClusterNodeState,
-  CONNECTIVITY_LEVELS,
   formatClearBanCommand,
   INFINITY,
   isFailbackAllowed,
   type NodeName,
-  type Role,
+  type ResourceRole,
   type Score,
   type Unit,
+  VIP_CONNECTIVITY_LEVELS,
   virtualIpConnectivityOf,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint } from "../../input.ts";
@@ -34,7 +34,7 @@ interface MoveConditions {
   readonly mayMove: (id: string) => boolean;
 }
 
-export const temporaryLocationConstraints = (
+export const locationConstraintsAddedPerPlan = (
   input: ScheduleInput,
   marked: MoveConditions,
 ): readonly PlannerLocationConstraint[] => [
@@ -157,7 +157,7 @@ function byMove(
   const move = moves[unit.name];
   if (move === undefined) return [];
   // For a promotable clone, a move applies to the promoted role.
-  const role: Role | null = unit.clone?.meta.promotable === true ? "promoted" : null;
+  const role: ResourceRole | null = unit.clone?.meta.promotable === true ? "promoted" : null;
   const toNode = (name: NodeName): PlannerLocationConstraint => ({
     ...locationConstraintForNode("move", unit.name, name, MOVE_SCORE),
     aim: "move",
@@ -204,7 +204,9 @@ function byPingNodes(
   const best = bestIn(nodes);
   const worst = worstIn(nodes, best.reach);
   if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
-  const roles: readonly (Role | null)[] = unit.clone?.meta.promotable ? [null, "promoted"] : [null];
+  const roles: readonly (ResourceRole | null)[] = unit.clone?.meta.promotable
+    ? [null, "promoted"]
+    : [null];
   // A node whose ping results are unknown must neither attract resources nor lose them. So it gets
   // a ping score only if it already runs the unit.
   const isCompared = (node: ClusterNodeState) => node.reach !== null || activeNodes.includes(node);
@@ -265,7 +267,7 @@ export function nodesWithWorseVipConnectivity(
     name,
     rank: Math.max(
       ...members.map(({ id }) =>
-        CONNECTIVITY_LEVELS.indexOf(virtualIpConnectivityOf(id, attributes))
+        VIP_CONNECTIVITY_LEVELS.indexOf(virtualIpConnectivityOf(id, attributes))
       ),
     ),
   }));

@@ -2,7 +2,7 @@
  * Converts cluster.toml, with the runtime settings applied, into the scheduler's resources,
  * constraints and options.
  */
-import { type CloneSettings, resourceInstancesOf } from "../../../executor/mod.ts";
+import { type EffectiveCloneMetaAttributes, resourceInstancesOf } from "../../../executor/mod.ts";
 import {
   type AgentRef,
   applyRuntimeMetaOverrides,
@@ -22,9 +22,9 @@ import {
   type Score,
 } from "../../../../model/mod.ts";
 import type {
-  AgentName,
-  ClusterOptions,
+  AgentClassProviderType,
   PlannerLocationConstraint,
+  SchedulerClusterProperties,
   SchedulerConstraints,
   SchedulerGroupInput,
   SchedulerPrimitiveInput,
@@ -74,7 +74,7 @@ const ONE: ConcurrentNodeLimit = { active: 1, promoted: 0 };
  * @param clone the settings of the resource's clone, or null if it is not cloned.
  * @param able the number of nodes that can run resources.
  */
-const limitIn = (clone: CloneSettings | null, able: number): ConcurrentNodeLimit =>
+const limitIn = (clone: EffectiveCloneMetaAttributes | null, able: number): ConcurrentNodeLimit =>
   clone === null ? ONE : {
     active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
     promoted: clone.promoted?.max ?? 0,
@@ -173,7 +173,7 @@ function primitiveOf(
   };
 }
 
-export const toSchedulerAgentName = (agent: AgentRef): AgentName => ({
+export const toSchedulerAgentName = (agent: AgentRef): AgentClassProviderType => ({
   class: agent.class,
   provider: agent.class === "ocf" ? agent.provider : null,
   type: agent.type,
@@ -256,7 +256,7 @@ export const locationConstraintForNode = (
 export const clusterOptionsOf = (
   config: ClusterConfig,
   wishes: RuntimeResourceOverrides,
-): ClusterOptions => ({
+): SchedulerClusterProperties => ({
   clusterName: config.name,
   noQuorumPolicy: config.noQuorum,
   symmetric: config.options.symmetric,

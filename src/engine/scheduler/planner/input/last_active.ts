@@ -2,7 +2,7 @@
  * The DC's record of each resource's last active node. An order to start a resource on a node also
  * makes that node the last active one.
  *
- * Only `mayResourceRunOn` relies on the record for safety. All other uses are placement
+ * Only `isResourcePossiblyActiveOn` relies on the record for safety. All other uses are placement
  * preferences. The record is discarded when the DC's epoch ends. A new DC therefore waits for every
  * node whose state is unknown.
  */
@@ -26,17 +26,17 @@ export const lastActiveNodesOfUnit = ({ members }: Unit, memory: Memory): readon
  * the resource's last active node, the resource can only be running there. Losing contact with any
  * other node therefore does not delay a restart or move.
  */
-export const mayResourceRunOn = (
+export const isResourcePossiblyActiveOn = (
   id: ResourceId,
   node: NodeName,
   clusterState: Memory & Pick<ClusterState, "nodes">,
-): boolean => (onlyNodeThatMayBeRunning(id, clusterState) ?? node) === node;
+): boolean => (onlyPossiblyActiveNodeOf(id, clusterState) ?? node) === node;
 
 /**
  * The only node that may be running the resource, or undefined if any node may. After `migrate_to`
  * this is the migration target, even before `migrate_from` is dispatched.
  */
-export function onlyNodeThatMayBeRunning(
+export function onlyPossiblyActiveNodeOf(
   id: ResourceId,
   clusterState: Memory & Pick<ClusterState, "nodes">,
 ): NodeName | undefined {
@@ -51,7 +51,7 @@ export function onlyNodeThatMayBeRunning(
 }
 
 /** The last active nodes after these actions have been dispatched. */
-export function lastActiveNodesAfter(
+export function lastActiveNodesAfterActions(
   actions: readonly PlannedAction[],
   clusterState: Memory & Pick<ClusterState, "config">,
 ): Memory {

@@ -4,7 +4,7 @@
  * keeps the destination that the previous plan chose, until it arrives or an external change
  * occurs.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
@@ -14,14 +14,14 @@ import {
 } from "../../../../model/mod.ts";
 import type { TransitionPlan } from "../../transition_plan.ts";
 import {
-  placementTargetsAtCurrentNodes,
+  currentNodesOfAffectedUnits,
   planChangesNothing,
-  stateAfterActions,
+  predictClusterStateAfterActions,
 } from "../prediction/state_after_plan.ts";
 import {
-  appendToCycleDetectionHistory,
-  isPausedBySchedulingCycle,
-  newCycleDetectionHistory,
+  appendToPlanLoopHistory,
+  isPausedByPlanLoop,
+  newPlanLoopDetectionState,
 } from "../rules/cycles.ts";
 import {
   initialScheduleInput,
@@ -31,7 +31,7 @@ import {
 import { nodeReadinessComparisonKey } from "../rules/unready_nodes.ts";
 
 /** A plan, and the input that it was made from. */
-export interface PreviousPlan {
+export interface PreviousPlanWithInput {
   readonly input: ScheduleInput;
   readonly transition: TransitionPlan;
 }
@@ -40,19 +40,19 @@ export interface PreviousPlan {
  * Returns the planner's input: the cluster state, plus the target nodes and the cycle detection
  * history from the previous plan. `last` is null for the first plan.
  */
-export function nextScheduleInput(
-  last: PreviousPlan | null,
+export function plannerInputForNextPlan(
+  last: PreviousPlanWithInput | null,
   clusterState: ClusterState,
 ): ScheduleInput {
   const next = initialScheduleInput(clusterState);
   if (last === null || hasChangeNotCausedByPlan(last.input, next)) {
-    return { ...next, history: newCycleDetectionHistory(next) };
+    return { ...next, history: newPlanLoopDetectionState(next) };
   }
   const { input, transition } = last;
   const wasIdle = planChangesNothing(transition);
   // Reset the detection of endless planning loops if the previous plan had nothing to do. A new
   // action after such a plan must have an external cause, such as a date rule.
-  const isNewStart = wasIdle && !isPausedBySchedulingCycle(transition) &&
+  const isNewStart = wasIdle && !isPausedByPlanLoop(transition) &&
     input.history.pending.length === 0;
   // Forget the destinations that the previous plan chose if that plan had nothing to do, or if node
   // attributes have changed. After an attribute change, a newly started instance may be the best
@@ -63,8 +63,8 @@ export function nextScheduleInput(
     ...next,
     targets: discardsTargets ? [] : targetsAfter(last),
     history: isNewStart
-      ? newCycleDetectionHistory(next)
-      : appendToCycleDetectionHistory(input.history, transition, next),
+      ? newPlanLoopDetectionState(next)
+      : appendToPlanLoopHistory(input.history, transition, next),
   };
 }
 
@@ -77,10 +77,13 @@ const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | unde
  * run nowhere.
  */
 function targetsAfter(
-  { input, transition: { actions, blocked } }: PreviousPlan,
+  { input, transition: { actions, blocked } }: PreviousPlanWithInput,
 ): readonly UnitTargetNodes[] {
   const waiting = new Set(blocked.flatMap(({ unit, passing }) => passing ? unit : []));
-  const begun = placementTargetsAtCurrentNodes(actions, stateAfterActions(actions, input))
+  const begun = currentNodesOfAffectedUnits(
+    actions,
+    predictClusterStateAfterActions(actions, input),
+  )
     .filter(({ unit, nodes }) => nodes.size > 0 || !waiting.has(unit));
   const renewed = new Set(begun.map(({ unit }) => unit));
   return [...input.targets.filter(({ unit }) => !renewed.has(unit)), ...begun];
@@ -125,7 +128,7 @@ function hasOtherAttributes(before: ClusterNodeState, now: ClusterNodeState): bo
       const [old, report] = [before.resources?.[id], now.resources?.[id]];
       const isSame = old?.state === report?.state && old?.promoted === report?.promoted &&
         !old?.busy && !report?.busy;
-      return isSame ? [] : [`master-${id}`, `master-${baseResourceId(id)}`];
+      return isSame ? [] : [`master-${id}`, `master-${resourceIdWithoutInstanceNumber(id)}`];
     }),
   );
   const others = ({ attributes }: ClusterNodeState) =>

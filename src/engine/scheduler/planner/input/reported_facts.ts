@@ -3,7 +3,7 @@
  * scheduler needs a role for every resource, so this file also decides how to represent a state
  * that is still unknown.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   type AgentAction,
   type ClusterNodeState,
@@ -17,7 +17,7 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
-  type Role,
+  type ResourceRole,
 } from "../../../../model/mod.ts";
 import type {
   LiveMigrationState,
@@ -31,7 +31,7 @@ import {
   type ConfiguredResourceInstance,
   toSchedulerAgentName,
 } from "./configured_input.ts";
-import { type FencingRules, mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
+import { type FencingRequirements, mustFenceNodeAfterQuorumLoss } from "../rules/fencing.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
@@ -70,7 +70,7 @@ const WITHOUT_QUORUM = formatReasonClause({ kind: "quorumLost" });
 export interface ReportConversionContext {
   readonly byId: ReadonlyMap<string, ResourceConfig>;
   readonly limitOf: ConcurrentNodeLimitLookup;
-  readonly fencing: FencingRules;
+  readonly fencing: FencingRequirements;
   /** Whether another member of the resource's group is active on the node. */
   readonly isGroupOn: (id: string, node: ClusterNodeState) => boolean;
 }
@@ -84,7 +84,7 @@ export function reportedResourceStatesOf(
   return Object.entries(node.resources ?? {}).flatMap(
     ([key, report]): readonly ResourceStateOnNode[] => {
       const id = key as ResourceId;
-      const config = byId.get(baseResourceId(id));
+      const config = byId.get(resourceIdWithoutInstanceNumber(id));
       const active = report.state !== "stopped" && report.state !== "unknown";
       const pending = pendingOf(node.ordered[id] ?? null, report);
       const migration = migrationFrom(node, id, report, nodes);
@@ -110,7 +110,7 @@ export function reportedResourceStatesOf(
           ? "unpromoted"
           : null,
         definition: active
-          ? reloadOrRestartNeededFor(baseResourceId(id), report, definitions)
+          ? reloadOrRestartNeededFor(resourceIdWithoutInstanceNumber(id), report, definitions)
           : "same",
         pending,
         ...migration === null ? {} : { migrating: migration.fact },
@@ -139,7 +139,7 @@ function roleOf(
   { state, promoted }: ResourceReport,
   pending: string | null,
   promotable: boolean,
-): Role {
+): ResourceRole {
   const up = promotable ? "unpromoted" : "started";
   if (promoted || pending === "promote") return "promoted";
   if (state !== "stopped" && state !== "unknown") return up;
@@ -278,7 +278,7 @@ function lastRole(
   { resources }: ClusterNodeState,
   id: ResourceId,
   promotable: boolean,
-): Role | null {
+): ResourceRole | null {
   const report = resources?.[id];
   if (report === undefined || report.state === "unknown") return null;
   if (report.promoted) return "promoted";
@@ -288,7 +288,7 @@ function lastRole(
 
 /** The role and migration state of a resource on the source node of a live migration. */
 interface Migration {
-  readonly role: Role;
+  readonly role: ResourceRole;
   readonly fact: LiveMigrationState;
 }
 

@@ -2,7 +2,7 @@
  * A summary of a resource's state on a node, which all planner stages use. It combines the node's
  * report with the actions that were dispatched to the node and are not finished.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { findResourceStopEvidence } from "../../../../model/mod.ts";
 import type {
   AgentAction,
@@ -91,7 +91,7 @@ function instancesOn(node: ClusterNodeState, base: ResourceId): readonly Planner
   if (resources === null) return [];
   let byBase = instances.get(resources);
   if (byBase === undefined) {
-    byBase = Map.groupBy(Object.keys(resources) as ResourceId[], baseResourceId);
+    byBase = Map.groupBy(Object.keys(resources) as ResourceId[], resourceIdWithoutInstanceNumber);
     instances.set(resources, byBase);
   }
   return (byBase.get(base) ?? []).map((id) => resourceStatusOn(node, { id }));
@@ -135,7 +135,7 @@ export function isAwaitingHealthCheck(
 }
 
 /** The nodes on which any member of the unit is active, in configuration order. */
-export const activeNodesOf = (
+export const nodesWithActiveUnitMember = (
   unit: Unit,
   nodes: readonly ClusterNodeState[],
 ): readonly NodeName[] =>

@@ -41,7 +41,7 @@ export interface UnitTargetNodes {
  * A fingerprint of the state of all resources, used to detect that plans have led back to an
  * earlier state.
  */
-export interface ResourceStateFingerprint {
+export interface AllResourceStatesFingerprint {
   /** A hash of the state. Collisions are very unlikely. */
   readonly hash: number;
   /** The number of running resources. A promoted instance counts twice. */
@@ -49,7 +49,7 @@ export interface ResourceStateFingerprint {
 }
 
 export interface NodeStateFingerprint
-  extends ResourceStateFingerprint, Pick<ClusterNodeState, "resources"> {
+  extends AllResourceStatesFingerprint, Pick<ClusterNodeState, "resources"> {
   /**
    * A string for detecting changes in the node's membership, configuration, ping results or
    * unfencing state. It is updated only while the node can receive actions from the DC. Null if the
@@ -67,7 +67,7 @@ export interface PlanLoopDetectionState {
    * Fingerprints of the resource states since the last change that hb did not cause itself. The
    * oldest comes first, and the current state comes last.
    */
-  readonly states: readonly ResourceStateFingerprint[];
+  readonly states: readonly AllResourceStatesFingerprint[];
   /** The last reported state of each node. */
   readonly nodes: ReadonlyMap<NodeName, NodeStateFingerprint>;
   /** Actions that were planned since the last external change and may still be running. */
@@ -76,7 +76,7 @@ export interface PlanLoopDetectionState {
   readonly retries: number;
 }
 
-export const EMPTY_PLAN_HISTORY: PlanLoopDetectionState = {
+export const EMPTY_PLAN_LOOP_DETECTION_STATE: PlanLoopDetectionState = {
   states: [],
   nodes: new Map(),
   pending: [],
@@ -92,6 +92,6 @@ export const initialScheduleInput = (clusterState: ClusterState): ScheduleInput 
   ...clusterState,
   units: unitsOf(clusterState.config),
   targets: [],
-  history: EMPTY_PLAN_HISTORY,
+  history: EMPTY_PLAN_LOOP_DETECTION_STATE,
   shortLived: [],
 });

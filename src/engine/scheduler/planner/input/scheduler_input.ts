@@ -17,9 +17,9 @@ import type {
 } from "../../input.ts";
 import { roleRank } from "../../state/resource.ts";
 import {
+  locationConstraintsAddedPerPlan,
   nodesReachingFewerPingNodes,
   nodesWithWorseVipConnectivity,
-  temporaryLocationConstraints,
 } from "./added_locations.ts";
 import {
   clusterOptionsOf,
@@ -32,10 +32,14 @@ import {
   schedulerResourceInputsOf,
 } from "./configured_input.ts";
 import { mapPrimitives } from "../rules/corrected_input.ts";
-import { effectiveNoQuorumPolicy, type FencingRules, fencingRulesFor } from "../rules/fencing.ts";
+import {
+  effectiveNoQuorumPolicy,
+  type FencingRequirements,
+  fencingRequirementsOf,
+} from "../rules/fencing.ts";
 import { lastActiveNodesOfUnit } from "./last_active.ts";
 import { rankNodesByRecentFailures } from "../rules/last_resorts.ts";
-import { withSplitBrainCopiesHidden } from "../rules/multiple_active.ts";
+import { nodeStatesHidingSplitBrainLosers } from "../rules/multiple_active.ts";
 import { findBlockedStartsAndPromotions } from "../rules/obstacles.ts";
 import {
   reportedResourceStatesOf,
@@ -43,31 +47,35 @@ import {
   toSchedulerFailCounts,
   toSchedulerNodeInput,
 } from "./reported_facts.ts";
-import { activeNodesOf, isActiveFailedOrChanging, resourceStatusOn } from "./resource_status.ts";
+import {
+  isActiveFailedOrChanging,
+  nodesWithActiveUnitMember,
+  resourceStatusOn,
+} from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
-export interface LiveSchedulerInput extends SchedulerInput {
+export interface LiveClusterSchedulerInput extends SchedulerInput {
   readonly limitOf: ConcurrentNodeLimitLookup;
   readonly byId: ReadonlyMap<string, ResourceConfig>;
-  readonly fencing: FencingRules;
+  readonly fencing: FencingRequirements;
 }
 
-export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
+export function schedulerInputForLiveCluster(input: ScheduleInput): LiveClusterSchedulerInput {
   const { config, nodes, wishes } = input;
   const byId = new Map<string, ResourceConfig>(
     config.resources.map((resource) => [resource.id, resource]),
   );
   const instances = configuredInstancesOf(config);
   const limitOf = concurrentNodeLimitLookup(instances);
-  const fencing = fencingRulesFor(input);
+  const fencing = fencingRequirementsOf(input);
   const obstacles = findBlockedStartsAndPromotions(input, instances, fencing);
   const obstructed = new Set(
     obstacles.flatMap(({ resource, node }) => node === null ? resource : []),
   );
   const mayMove = mayMoveIn(input);
-  const locations = temporaryLocationConstraints(input, { obstructed, mayMove });
+  const locations = locationConstraintsAddedPerPlan(input, { obstructed, mayMove });
   const last = lastOnlineNodes(input);
-  const shown = withSplitBrainCopiesHidden(input);
+  const shown = nodeStatesHidingSplitBrainLosers(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
   return {
     now: input.now,
@@ -111,7 +119,7 @@ export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
  * In a running cluster each node schedules its own.
  */
 export function withProbesAndMonitors(
-  live: LiveSchedulerInput,
+  live: LiveClusterSchedulerInput,
   { config }: ScheduleInput,
 ): SchedulerInput {
   return {
@@ -160,7 +168,7 @@ function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
   const fewer = nodesReachingFewerPingNodes(nodes);
   const moving = isFailbackAllowed(input) ? [] : units.filter((unit) => {
-    const activeNodes = activeNodesOf(unit, nodes);
+    const activeNodes = nodesWithActiveUnitMember(unit, nodes);
     const last = lastActiveNodesOfUnit(unit, input);
     const worse = fewer.union(nodesWithWorseVipConnectivity(unit, nodes));
     return activeNodes.length > 1 || [...activeNodes, ...last].some((name) => worse.has(name));
@@ -183,7 +191,9 @@ function runningFirst(
   last: ReadonlyMap<string, string>,
 ): readonly SchedulerResourceInput[] {
   const running = new Set<string>(
-    units.filter((unit) => activeNodesOf(unit, nodes).length > 0).map(({ name }) => name),
+    units.filter((unit) => nodesWithActiveUnitMember(unit, nodes).length > 0).map(({ name }) =>
+      name
+    ),
   );
   const runs = ({ id }: SchedulerResourceInput) => running.has(id) || last.has(id);
   return [...resources.filter(runs), ...resources.filter((one) => !runs(one))];

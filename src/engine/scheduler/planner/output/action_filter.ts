@@ -11,12 +11,12 @@
  * - no stopped resource is promoted;
  * - no unit starts in violation of a mandatory colocation or anti-colocation.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
+  type ClusterDecisionReason,
   type ClusterNodeState,
   INFINITY,
   type NodeName,
-  type Reason,
   type ResourceId,
   type Unit,
   type UnitName,
@@ -30,13 +30,13 @@ import {
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import type { ConcurrentNodeLimit } from "../input/configured_input.ts";
-import { type FencingRules, uncleanNodeBlockReason } from "../rules/fencing.ts";
-import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
-import { pendingOperationBlockReason, unknownStateBlockReason } from "../rules/obstacles.ts";
+import { type FencingRequirements, uncleanNodeBlockReason } from "../rules/fencing.ts";
+import type { LiveClusterSchedulerInput } from "../input/scheduler_input.ts";
+import { blockedByPendingOperation, blockedByUnknownResourceState } from "../rules/obstacles.ts";
 import { actionsAwaitingHealthChecks } from "../rules/pending_checks.ts";
 import { createBlockingProbeLookup } from "../rules/pending_probes.ts";
-import { dependentActionsIn, type ExtractedPlan } from "./read_plan.ts";
-import { mayResourceRunOn } from "../input/last_active.ts";
+import { createDependentActionFinder, type PlanExtractedFromActionGraph } from "./read_plan.ts";
+import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import {
   isActiveFailedOrChanging,
   type PlannerResourceStatus,
@@ -61,7 +61,7 @@ export interface SafeActionsAndBlockedUnits {
 export interface StartBlockedByColocation {
   readonly unit: UnitName;
   readonly from: UnitName;
-  readonly reason: Reason;
+  readonly reason: ClusterDecisionReason;
 }
 
 /**
@@ -69,8 +69,8 @@ export interface StartBlockedByColocation {
  */
 export function removeUnsafePlannedActions(
   actions: readonly PlannedAction[],
-  stalled: ExtractedPlan["stalled"],
-  { limitOf, fencing }: Pick<LiveSchedulerInput, "limitOf" | "fencing">,
+  stalled: PlanExtractedFromActionGraph["stalled"],
+  { limitOf, fencing }: Pick<LiveClusterSchedulerInput, "limitOf" | "fencing">,
   input: ScheduleInput,
 ): SafeActionsAndBlockedUnits {
   const byId = new Map(actions.map((action) => [action.id, action]));
@@ -83,11 +83,16 @@ export function removeUnsafePlannedActions(
     const why = reason
       ? { reason, passing: false }
       : instanceLimitBlock(action, byId, limitOf(action.resource), fencing, input) ??
-        cloneNodeMaxBlock(action, byId, unitOf.get(baseResourceId(action.resource)), input) ??
+        cloneNodeMaxBlock(
+          action,
+          byId,
+          unitOf.get(resourceIdWithoutInstanceNumber(action.resource)),
+          input,
+        ) ??
         laterMemberBlock(action, byId, unitOf.get(action.resource), input) ?? awaitedProbe(action);
     if (why === null) continue;
     refused.push(action.id);
-    const unit = unitOf.get(baseResourceId(action.resource));
+    const unit = unitOf.get(resourceIdWithoutInstanceNumber(action.resource));
     if (unit !== undefined) blocked.push({ unit: unit.name, ...why });
   }
   let { left, separated } = withoutRefused(actions, refused, unitOf, input);
@@ -127,7 +132,7 @@ function withoutRefused(
 } {
   const separated: StartBlockedByColocation[] = [];
   const wrongFor = colocationCheckFor(input, unitOf);
-  const withFollowers = dependentActionsIn(actions);
+  const withFollowers = createDependentActionFinder(actions);
   for (;;) {
     const out = withFollowers(refused);
     const left = actions.filter(({ id }) => !out.has(id));
@@ -138,7 +143,7 @@ function withoutRefused(
     if (wrong.length === 0) return { left, separated };
     for (const { action: { id, resource, node }, from } of wrong) {
       refused.push(id);
-      const unit = unitOf.get(baseResourceId(resource));
+      const unit = unitOf.get(resourceIdWithoutInstanceNumber(resource));
       if (unit === undefined || from === null) continue;
       separated.push({
         unit: unit.name,
@@ -163,7 +168,7 @@ function withoutNeedlessNotifications(
   if (notices.length === 0) return actions;
   const byId = new Map(actions.map((action) => [action.id, action]));
   const awaited = new Set(isLess ? actions.flatMap(({ after }) => after) : []);
-  const withFollowers = dependentActionsIn(actions);
+  const withFollowers = createDependentActionFinder(actions);
   const followers = new Map<string, ReadonlySet<PlannedActionId>>();
   const isAfterAny = ({ id, after }: PlannedAction, operation: string): boolean => {
     if (after.some((before) => byId.get(before)?.kind === operation)) return true;
@@ -248,14 +253,15 @@ function colocationCheckFor(
     if (first === undefined || node === undefined) return false;
     const does = (...kinds: readonly PlannedAction["kind"][]) =>
       plan.some((one) =>
-        one.node === name && kinds.includes(one.kind) && baseResourceId(one.resource) === first.id
+        one.node === name && kinds.includes(one.kind) &&
+        resourceIdWithoutInstanceNumber(one.resource) === first.id
       );
     if (does("start", "migrate_from")) return true;
     return isActiveFailedOrChanging(resourceStatusOn(node, first)) && !does("stop", "migrate_to");
   };
   return ({ kind, resource, node }, plan) => {
     if (kind !== "start") return null;
-    const unit = unitOf.get(baseResourceId(resource));
+    const unit = unitOf.get(resourceIdWithoutInstanceNumber(resource));
     if (unit === undefined) return null;
     for (const { with: name, score } of colocationsOf.get(unit.name) ?? []) {
       const other = byName.get(name);
@@ -275,7 +281,7 @@ function instanceLimitBlock(
   action: PlannedAction,
   byId: ReadonlyMap<PlannedActionId, PlannedAction>,
   limit: ConcurrentNodeLimit,
-  { isAwaited }: FencingRules,
+  { isAwaited }: FencingRequirements,
   input: ScheduleInput,
 ): BlockedActionReason | null {
   const promotes = action.kind === "promote";
@@ -317,11 +323,13 @@ function activeOnNodeReason(
   input: ScheduleInput,
 ): BlockedActionReason | null {
   if (state === "unknown") {
-    return mayResourceRunOn(id, name, input) ? unknownStateBlockReason(id, name) : null;
+    return isResourcePossiblyActiveOn(id, name, input)
+      ? blockedByUnknownResourceState(id, name)
+      : null;
   }
   if (promotes && !promoted) return null;
   if (state === "off" && !changing) return null;
-  if (changing) return pendingOperationBlockReason(id, name);
+  if (changing) return blockedByPendingOperation(id, name);
   const passing = state !== "stopFailed";
   return { reason: { kind: "active", resource: id, node: name }, passing };
 }
@@ -341,13 +349,15 @@ function cloneNodeMaxBlock(
   const node = nodes.find((one) => one.name === name);
   // Only unique clones can have several instances on one node.
   if (
-    kind !== "start" || !unit?.clone || node === undefined || baseResourceId(resource) === resource
+    kind !== "start" || !unit?.clone || node === undefined ||
+    resourceIdWithoutInstanceNumber(resource) === resource
   ) {
     return null;
   }
   const before = prerequisitesOf(action, byId);
   const there = (Object.keys(node.resources ?? {}) as ResourceId[]).filter((id) =>
-    id !== resource && baseResourceId(id) === baseResourceId(resource) &&
+    id !== resource &&
+    resourceIdWithoutInstanceNumber(id) === resourceIdWithoutInstanceNumber(resource) &&
     isActiveFailedOrChanging(resourceStatusOn(node, { id })) &&
     !before.has(formatActionId("stop", id, name))
   );

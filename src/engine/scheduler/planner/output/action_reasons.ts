@@ -4,9 +4,9 @@
 import {
   type ActionReason,
   bansOfUnitOnNode,
+  type ClusterDecisionReason,
   createStoppedDependencyLookup,
   type NodeName,
-  type Reason,
   type ResourceId,
   type ResourceReport,
   type Unit,
@@ -33,7 +33,7 @@ export class ActionReasons {
     this.#unitOf = unitsByResourceId(input);
   }
 
-  of(action: GraphAction): Reason {
+  of(action: GraphAction): ClusterDecisionReason {
     const resource = action.resource as Primitive;
     const node = action.node?.name as NodeName;
     switch (action.task) {
@@ -61,7 +61,7 @@ export class ActionReasons {
     return schedulerReason(action) ?? { kind: "plan" };
   }
 
-  #whyStop(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+  #whyStop(resource: Primitive, node: NodeName, action: GraphAction): ClusterDecisionReason {
     if (resource.orphan) {
       return resource.parent === null
         ? { kind: "removed" }
@@ -84,7 +84,7 @@ export class ActionReasons {
       { kind: "placed", node: target };
   }
 
-  #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+  #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): ClusterDecisionReason {
     // Look for a fault in the resource itself first, then in the other members of its group, whose
     // restart also restarts it.
     const members = this.#unitOf.get(resource.baseId)?.members ?? [];
@@ -112,7 +112,7 @@ export class ActionReasons {
     return definition === "same" ? null : { kind: "redefined", resource: id };
   }
 
-  #whyStart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+  #whyStart(resource: Primitive, node: NodeName, action: GraphAction): ClusterDecisionReason {
     const stop = resource.actions.find((one) => one.task === "stop" && one.inPlan);
     if (stop?.node?.name === node) return this.#whyRestart(resource, node, action);
     if (stop?.node) return this.#whyStop(resource, stop.node.name as NodeName, stop);
@@ -124,7 +124,7 @@ export class ActionReasons {
     return { kind: "runsNowhere", prefers: unit?.prefer.includes(node) ? node : null };
   }
 
-  #whyDemote(resource: Primitive, node: NodeName, action: GraphAction): Reason {
+  #whyDemote(resource: Primitive, node: NodeName, action: GraphAction): ClusterDecisionReason {
     const fault = this.#faultOf(resource.baseId, node);
     if (fault?.kind === "failed") return fault;
     if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
@@ -137,7 +137,7 @@ export class ActionReasons {
    * Returns a reason if an administrator has stopped or restarted the resource, its group or clone,
    * or a resource that it depends on.
    */
-  #operatorReason(resource: Primitive): Reason | null {
+  #operatorReason(resource: Primitive): ClusterDecisionReason | null {
     const { targetRoles, restarting } = this.input.wishes;
     for (let one: Resource | null = resource; one !== null; one = one.parent) {
       const what = one.baseId === resource.baseId ? "it" : one.baseId;
@@ -156,7 +156,7 @@ export class ActionReasons {
     return lack === null ? null : { kind: "needs", what: lack };
   }
 
-  #ban({ baseId }: Primitive, node: NodeName, promoted: boolean): Reason | null {
+  #ban({ baseId }: Primitive, node: NodeName, promoted: boolean): ClusterDecisionReason | null {
     const unit = this.#unitOf.get(baseId);
     const ban = unit &&
       bansOfUnitOnNode(this.input.bans ?? [], unit, node).find((one) => one.promoted === promoted);
@@ -172,7 +172,7 @@ export class ActionReasons {
    * The reason why the resource (or the group or clone that contains it) cannot run on the node, or
    * null.
    */
-  #objection({ baseId }: Primitive, node: string): Reason | null {
+  #objection({ baseId }: Primitive, node: string): ClusterDecisionReason | null {
     const unit = this.#unitOf.get(baseId);
     const placement = this.#placements.get(unit?.name);
     return placement?.candidates.find((one) => one.node === node)?.against ?? null;
@@ -182,7 +182,7 @@ export class ActionReasons {
    * Returns a reason if a health check has failed on the node, for the resource or any other member
    * of its group or clone.
    */
-  #checkFailure({ baseId }: Primitive, node: NodeName): Reason | null {
+  #checkFailure({ baseId }: Primitive, node: NodeName): ClusterDecisionReason | null {
     const members = this.#unitOf.get(baseId)?.members ?? [];
     const failed = members.find(({ id }) => this.#reportOf(id, node)?.retry?.cause === "check");
     return failed === undefined ? null : { kind: "checkFailed", resource: failed.id, node };
@@ -192,17 +192,17 @@ export class ActionReasons {
     return this.input.nodes.find(({ name }) => name === node)?.resources?.[id as ResourceId];
   }
 
-  #moreReach(target: string | null): Reason | null {
+  #moreReach(target: string | null): ClusterDecisionReason | null {
     const than = target === null ? null : nodeReachingFewerPingNodesThan(target, this.input.nodes);
     return target === null || than === null ? null : { kind: "moreReach", node: target, than };
   }
 }
 
-function whyNowhere(resource: Primitive): Reason | null {
+function whyNowhere(resource: Primitive): ClusterDecisionReason | null {
   if (resource.meta.targetRole === "stopped") return { kind: "targetRole" };
   return resource.assignedTo === null ? { kind: "noPlace" } : null;
 }
 
 /** The reason that the scheduler recorded, in Pacemaker's wording. */
-const schedulerReason = ({ reason }: GraphAction): Reason | null =>
+const schedulerReason = ({ reason }: GraphAction): ClusterDecisionReason | null =>
   reason === null ? null : { kind: "told", text: reason };

@@ -1,11 +1,11 @@
 /** Finds the units that the plan cannot bring to their wanted state, with one reason for each. */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { assert, getOwnProperty } from "../../../../base/mod.ts";
 import {
+  type ClusterDecisionReason,
   createStoppedDependencyLookup,
   isNodePending,
   type NoQuorumPolicy,
-  type Reason,
   type ResourceId,
   stripInstanceSuffix,
   type Unit,
@@ -22,7 +22,7 @@ import { enclosingCloneOf, type Primitive, roleRank } from "../../state/resource
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { BlockedUnit, PlacementDecision, PlannedAction } from "../../transition_plan.ts";
 import { uncleanNodeBlockReason } from "../rules/fencing.ts";
-import { unknownStateBlockReason } from "../rules/obstacles.ts";
+import { blockedByUnknownResourceState } from "../rules/obstacles.ts";
 import { unitPrimitivesIn } from "./placements.ts";
 import { resourceIdInReports } from "./read_plan.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
@@ -153,7 +153,8 @@ const leftFailed = (
       if (state !== "stopFailed" && state !== "failed") return [];
       const asksFor = (reaction: ResourceStateOnNode["reaction"]) =>
         facts.some((fact) =>
-          baseResourceId(fact.resource as ResourceId) === id && fact.node === node.name &&
+          resourceIdWithoutInstanceNumber(fact.resource as ResourceId) === id &&
+          fact.node === node.name &&
           fact.reaction === reaction
         );
       if (state === "failed" && !asksFor("block")) return [];
@@ -181,7 +182,7 @@ const notProbed = (
       return [
         node.standing === "unclean"
           ? uncleanNodeBlockReason(node)
-          : unknownStateBlockReason(id, node.name),
+          : blockedByUnknownResourceState(id, node.name),
       ];
     })
   );
@@ -282,7 +283,7 @@ const DONE: Readonly<Record<string, string>> = {
   stop: "stopped",
 };
 
-function awaitedBy({ reason, awaits }: GraphAction): Reason {
+function awaitedBy({ reason, awaits }: GraphAction): ClusterDecisionReason {
   if (awaits?.resource) {
     const role = getOwnProperty(DONE, awaits.task) ?? awaits.task;
     return { kind: "waitsUntil", resource: stripInstanceSuffix(awaits.resource.id), role };

@@ -5,7 +5,7 @@
  * A violation is a bug in an earlier stage, and the tests and the simulator assert that none
  * occurs. In production the check withholds the action and reports the resource as blocked.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type { ClusterNodeState, DispatchedActionName, NodeName } from "../../../../model/mod.ts";
 import {
   type BlockedUnit,
@@ -14,13 +14,13 @@ import {
   type TransitionPlan,
 } from "../../transition_plan.ts";
 import { unitsAllowingMoveOverlap } from "../rules/overlap.ts";
-import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
-import { dependentActionsIn } from "./read_plan.ts";
-import { mayResourceRunOn } from "../input/last_active.ts";
+import type { LiveClusterSchedulerInput } from "../input/scheduler_input.ts";
+import { createDependentActionFinder } from "./read_plan.ts";
+import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
-type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
+type Rules = Pick<LiveClusterSchedulerInput, "limitOf" | "fencing">;
 
 /**
  * Maps each kind of action that activates or promotes a resource to the kinds of action that
@@ -51,11 +51,13 @@ export function withholdUnsafeActions(
 ): TransitionPlan {
   const violations = violationsIn(plan.actions, rules, input);
   if (violations.length === 0) return plan;
-  const withheld = dependentActionsIn(plan.actions)(violations.map(({ action }) => action.id));
+  const withheld = createDependentActionFinder(plan.actions)(
+    violations.map(({ action }) => action.id),
+  );
   const unitOf = unitsByResourceId(input);
   const blocked = new Map(plan.blocked.map((one) => [one.unit, one]));
   for (const { action, node } of violations) {
-    const unit = unitOf.get(baseResourceId(action.resource))?.name;
+    const unit = unitOf.get(resourceIdWithoutInstanceNumber(action.resource))?.name;
     const reason: BlockedUnit["reason"] = { kind: "unsafePlan", action: action.id, node };
     if (unit !== undefined) blocked.set(unit, { unit, reason, passing: false });
   }
@@ -112,6 +114,6 @@ function mayConflict(
 ): boolean {
   if (node.standing === "unclean") return fencing.isAwaited(resource, node);
   const status = resourceStatusOn(node, { id: resource });
-  if (status.state === "unknown") return mayResourceRunOn(resource, node.name, input);
+  if (status.state === "unknown") return isResourcePossiblyActiveOn(resource, node.name, input);
   return kind === "promote" ? status.promoted : isActiveFailedOrChanging(status) && !mayOverlap;
 }

@@ -14,9 +14,9 @@ import {
 import type { Primitive, Resource } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type {
+  NodeScoreContribution,
   PlacementCandidateNode,
   PlacementDecision,
-  PlacementScorePart,
 } from "../../transition_plan.ts";
 import { doesNodeConfigPreventStart } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -108,8 +108,8 @@ function partsOf(
   resource: Resource,
   node: NodeName,
   stickiness: string,
-): readonly PlacementScorePart[] {
-  const sums = new Map<string, PlacementScorePart>();
+): readonly NodeScoreContribution[] {
+  const sums = new Map<string, NodeScoreContribution>();
   for (const { node: where, kind = "other", name: cause, score } of resource.parts ?? []) {
     if (where !== node || score === 0 || kind === "group") continue;
     const name = cause === "stickiness" ? stickiness : configuredName(cause);

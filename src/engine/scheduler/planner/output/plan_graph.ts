@@ -18,9 +18,9 @@ import {
   type TransitionPlan,
 } from "../../transition_plan.ts";
 import {
-  actionIdOf,
-  type AgentGraphAction,
-  isAgentGraphAction,
+  isResourceAgentGraphAction,
+  plannedActionIdOfGraphAction,
+  type ResourceAgentGraphAction,
   resourceIdInReports,
 } from "./read_plan.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
@@ -34,8 +34,10 @@ export function updateGraphToMatchPlan(
 ): void {
   const planned = new Map(plan.actions.map((action) => [action.id, action]));
   const shown = new Map<PlannedActionId, GraphAction>();
-  for (const action of graph.actions.filter(isAgentGraphAction).filter(({ inPlan }) => inPlan)) {
-    const id = actionIdOf(action);
+  for (
+    const action of graph.actions.filter(isResourceAgentGraphAction).filter(({ inPlan }) => inPlan)
+  ) {
+    const id = plannedActionIdOfGraphAction(action);
     if (planned.has(id) && !shown.has(id)) shown.set(id, action);
     else remove(action, plan, input);
   }
@@ -123,7 +125,7 @@ function link(first: GraphAction, { before }: GraphAction): void {
 }
 
 function remove(
-  action: AgentGraphAction,
+  action: ResourceAgentGraphAction,
   { blocked }: TransitionPlan,
   { nodes }: ScheduleInput,
 ): void {
@@ -184,7 +186,9 @@ function reorder(
   const allowed = prerequisitesOf(action, planned);
   const missing = new Set(action.after);
   for (const edge of then.before.filter(({ state }) => state === "inPlan")) {
-    const earlier = backToExecutableActions(edge.action).filter(isAgentGraphAction).map(actionIdOf);
+    const earlier = backToExecutableActions(edge.action).filter(isResourceAgentGraphAction).map(
+      plannedActionIdOfGraphAction,
+    );
     if (earlier.some((id) => !allowed.has(id))) edge.state = "none";
     else earlier.forEach((id) => missing.delete(id));
   }
@@ -198,7 +202,7 @@ function reorder(
 function backToExecutableActions(action: GraphAction): readonly GraphAction[] {
   const found = new Set([action]);
   for (const one of found) {
-    if (isAgentGraphAction(one)) continue;
+    if (isResourceAgentGraphAction(one)) continue;
     for (const edge of one.before) if (edge.state === "inPlan") found.add(edge.action);
   }
   return [...found];

@@ -4,7 +4,12 @@
  * prerequisites.
  */
 import { assert } from "../../../../base/mod.ts";
-import type { DispatchedActionName, NodeName, Reason, ResourceId } from "../../../../model/mod.ts";
+import type {
+  ClusterDecisionReason,
+  DispatchedActionName,
+  NodeName,
+  ResourceId,
+} from "../../../../model/mod.ts";
 import type { GraphAction } from "../../state/action.ts";
 import type { SchedulerNode } from "../../state/node.ts";
 import { ORDERING_FLAGS } from "../../state/ordering.ts";
@@ -35,7 +40,7 @@ export type PendingOperationWaitPredicate = (
   wanted: string | null,
 ) => boolean;
 
-export interface ExtractedPlan {
+export interface PlanExtractedFromActionGraph {
   /** The actions in topological order. */
   readonly actions: readonly PlannedAction[];
   /** The actions that wait for fencing. They and their dependents are not in `actions`. */
@@ -44,7 +49,7 @@ export interface ExtractedPlan {
    * The planned stops and demotions that must not run, each with the reason. Each would have to
    * wait for a dependent resource that cannot be stopped.
    */
-  readonly stalled: ReadonlyMap<PlannedActionId, Reason>;
+  readonly stalled: ReadonlyMap<PlannedActionId, ClusterDecisionReason>;
 }
 
 export interface ActionAwaitingFencing {
@@ -56,14 +61,14 @@ export interface ActionAwaitingFencing {
 export function extractPlanFromActionGraph(
   working: WorkingSet,
   isBusy: PendingOperationWaitPredicate,
-  reasonOf: (action: GraphAction) => Reason,
-): ExtractedPlan {
+  reasonOf: (action: GraphAction) => ClusterDecisionReason,
+): PlanExtractedFromActionGraph {
   const ids = new Map(
-    working.actions.filter(isAgentGraphAction).filter(({ inPlan }) => inPlan)
-      .map((action) => [action, actionIdOf(action)]),
+    working.actions.filter(isResourceAgentGraphAction).filter(({ inPlan }) => inPlan)
+      .map((action) => [action, plannedActionIdOfGraphAction(action)]),
   );
   const postponed: ActionAwaitingFencing[] = [];
-  const stalled = new Map<PlannedActionId, Reason>();
+  const stalled = new Map<PlannedActionId, ClusterDecisionReason>();
   const all = [...ids].map(([action, id]): PlannedAction => {
     const before = new PrerequisiteCollector(ids, isBusy);
     before.collect(action);
@@ -87,21 +92,25 @@ export function extractPlanFromActionGraph(
     }
     return order;
   });
-  const left = dependentActionsIn(all)(postponed.map(({ action }) => action.id));
+  const left = createDependentActionFinder(all)(postponed.map(({ action }) => action.id));
   return { actions: inTopologicalOrder(all.filter(({ id }) => !left.has(id))), postponed, stalled };
 }
 
 /** A graph action that a node executes, as opposed to a pseudo action or fencing. */
-export interface AgentGraphAction extends GraphAction {
+export interface ResourceAgentGraphAction extends GraphAction {
   readonly resource: Primitive;
   readonly node: SchedulerNode;
 }
 
-export const isAgentGraphAction = (action: GraphAction): action is AgentGraphAction =>
+export const isResourceAgentGraphAction = (
+  action: GraphAction,
+): action is ResourceAgentGraphAction =>
   KINDS.has(action.task) && !action.pseudo && action.node !== null &&
   action.resource?.kind === "primitive";
 
-export function actionIdOf({ task, meta, resource, node }: AgentGraphAction): PlannedActionId {
+export function plannedActionIdOfGraphAction(
+  { task, meta, resource, node }: ResourceAgentGraphAction,
+): PlannedActionId {
   const operation = task === "notify"
     ? `notify ${meta.get("notify_type")}-${meta.get("notify_operation")}`
     : KINDS.get(task);
@@ -116,7 +125,7 @@ export function actionIdOf({ task, meta, resource, node }: AgentGraphAction): Pl
  * Returns a function that extends a set of actions with all actions that transitively wait for
  * them.
  */
-export function dependentActionsIn(
+export function createDependentActionFinder(
   actions: readonly PlannedAction[],
 ): (first: readonly PlannedActionId[]) => ReadonlySet<PlannedActionId> {
   let next: ReadonlyMap<PlannedActionId, readonly PlannedActionId[]> | null = null;
@@ -211,7 +220,7 @@ class PrerequisiteCollector {
   readonly #seen = new Map<GraphAction, boolean>();
 
   constructor(
-    private readonly planned: ReadonlyMap<AgentGraphAction, PlannedActionId>,
+    private readonly planned: ReadonlyMap<ResourceAgentGraphAction, PlannedActionId>,
     private readonly isBusy: PendingOperationWaitPredicate,
   ) {}
 
@@ -226,9 +235,9 @@ class PrerequisiteCollector {
       const seen = this.#seen.get(first);
       if (seen === true || seen === follows) continue;
       this.#seen.set(first, follows);
-      if (follows && isPlannedFencing(first)) this.fenced = first.node?.name as NodeName;
+      if (follows && isFencingActionInPlan(first)) this.fenced = first.node?.name as NodeName;
       if (follows) this.unstoppable.push(...blockersOf(first));
-      if (!isAgentGraphAction(first)) this.collect(first, follows && first.inPlan);
+      if (!isResourceAgentGraphAction(first)) this.collect(first, follows && first.inPlan);
       else if (!first.inPlan) {
         this.waits ||= this.isBusy(
           resourceIdInReports(first.resource),
@@ -255,5 +264,5 @@ const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primiti
     : [];
 
 /** Whether this is a fencing action (not unfencing) in the plan. */
-export const isPlannedFencing = ({ task, inPlan, meta }: GraphAction): boolean =>
+export const isFencingActionInPlan = ({ task, inPlan, meta }: GraphAction): boolean =>
   task === "stonith" && inPlan && meta.get("stonith_action") !== "on";

@@ -11,17 +11,17 @@ import { runGeneratorToCompletion, runScheduler } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { PlannedFencing } from "../../transition_plan.ts";
 import { unpackWorkingSet } from "../../unpack/mod.ts";
-import { stateAfterActions } from "./state_after_plan.ts";
+import { predictClusterStateAfterActions } from "./state_after_plan.ts";
 import { configuredInstancesOf } from "../input/configured_input.ts";
 import {
-  type LiveSchedulerInput,
-  liveSchedulerInput,
+  type LiveClusterSchedulerInput,
+  schedulerInputForLiveCluster,
   withProbesAndMonitors,
 } from "../input/scheduler_input.ts";
 import { assumePendingHealthChecksPass } from "../rules/pending_checks.ts";
 import { prependFencingActionsToGraph, updateGraphToMatchPlan } from "../output/plan_graph.ts";
 import { computeSafetyCheckedPlan } from "../schedule.ts";
-import { lacksResourceDefinition, withReportsAdaptedToDcConfig } from "../rules/other_config.ts";
+import { doesNodeConfigLackResource, withReportsAdaptedToDcConfig } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export interface PlanForecast {
@@ -55,7 +55,7 @@ export function forecastPlan(input: ScheduleInput): PlanForecast {
     true,
   );
   updateGraphToMatchPlan(graph, plan, state);
-  const described = currentSchedulerInput(input);
+  const described = schedulerInputOfCurrentState(input);
   // The scheduler numbers clone instances in the order of their state records. Put the records of
   // fenced nodes last, so that the instances on the surviving nodes keep their numbers from the
   // plan.
@@ -66,16 +66,19 @@ export function forecastPlan(input: ScheduleInput): PlanForecast {
   if (fenced.size > 0) {
     prependFencingActionsToGraph(graph, [...fenced.values()], unpackWorkingSet(current));
   }
-  return { current, graph, outcome: stateAfterActions(plan.actions, state) };
+  return { current, graph, outcome: predictClusterStateAfterActions(plan.actions, state) };
 }
 
 /**
  * Returns the cluster's current state as scheduler input. If a split brain has left a resource
  * running on several nodes, all copies are included.
  */
-export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
+export const schedulerInputOfCurrentState = (input: ScheduleInput): SchedulerInput =>
   withProbesAndMonitors(
-    { ...liveSchedulerInput(withReportsAdaptedToDcConfig({ ...input, kept: {} })), obstacles: [] },
+    {
+      ...schedulerInputForLiveCluster(withReportsAdaptedToDcConfig({ ...input, kept: {} })),
+      obstacles: [],
+    },
     input,
   );
 
@@ -88,7 +91,7 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = configuredInstancesOf(input.config).map(({ resource }) => resource.id);
   const isUnprobed = (node: ClusterNodeState): boolean =>
     isMember(node) && node.standing !== "witness" && node.resources !== null &&
-    ids.some((id) => node.resources?.[id] === undefined && !lacksResourceDefinition(node, id));
+    ids.some((id) => node.resources?.[id] === undefined && !doesNodeConfigLackResource(node, id));
   if (!input.nodes.some(isUnprobed)) return input;
   const stopped = Object.fromEntries(ids.map((id) => [id, STOPPED_RESOURCE_REPORT]));
   const nodes = input.nodes.map((node) =>
@@ -101,7 +104,10 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
  * Marks each resource state that no node has reported as `assumed`. The prediction treats such a
  * resource as stopped, but no probe has confirmed that.
  */
-function withProbes(live: LiveSchedulerInput, { nodes }: ScheduleInput): LiveSchedulerInput {
+function withProbes(
+  live: LiveClusterSchedulerInput,
+  { nodes }: ScheduleInput,
+): LiveClusterSchedulerInput {
   const reports = new Map(nodes.map(({ name, resources }) => [name as string, resources ?? {}]));
   const facts = live.facts.map((fact) => ({
     ...fact,

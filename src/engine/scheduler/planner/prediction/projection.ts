@@ -4,12 +4,12 @@
  */
 import type { ClusterState } from "../../../../model/mod.ts";
 import type { TransitionPlan } from "../../transition_plan.ts";
-import { stateAfterActions } from "./state_after_plan.ts";
+import { predictClusterStateAfterActions } from "./state_after_plan.ts";
 import { assumePendingHealthChecksPass } from "../rules/pending_checks.ts";
 import { computePlanInStages } from "../schedule.ts";
 import { initialScheduleInput } from "../input/schedule_input.ts";
 
-export interface ProjectedPlan {
+export interface PredictedPlanAndOutcome {
   readonly transition: TransitionPlan;
   /** The cluster after all actions of the plan have succeeded. */
   readonly outcome: ClusterState;
@@ -21,10 +21,13 @@ export interface ProjectedPlan {
  */
 export function* predictPlanOutcomeInStages(
   clusterState: ClusterState,
-): Generator<void, ProjectedPlan> {
+): Generator<void, PredictedPlanAndOutcome> {
   const first = initialScheduleInput(clusterState);
   const planned = yield* computePlanInStages(first);
   const checked = assumePendingHealthChecksPass(planned.actions, first);
   const transition = checked === null ? planned : yield* computePlanInStages(checked);
-  return { transition, outcome: stateAfterActions(transition.actions, checked ?? first) };
+  return {
+    transition,
+    outcome: predictClusterStateAfterActions(transition.actions, checked ?? first),
+  };
 }

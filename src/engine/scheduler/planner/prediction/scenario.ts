@@ -9,16 +9,19 @@ import {
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
-import { baseResourceId } from "../../../executor/mod.ts";
-import type { SimulatedEvent } from "../../input.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
+import type { SimulatedNodeOrFailureEvent } from "../../input.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const withSimulatedEvents = (
   input: ScheduleInput,
-  changes: readonly SimulatedEvent[],
+  changes: readonly SimulatedNodeOrFailureEvent[],
 ): ScheduleInput => changes.reduce(withSimulatedEvent, input);
 
-function withSimulatedEvent(input: ScheduleInput, change: SimulatedEvent): ScheduleInput {
+function withSimulatedEvent(
+  input: ScheduleInput,
+  change: SimulatedNodeOrFailureEvent,
+): ScheduleInput {
   const nodes = input.nodes.map((node) =>
     node.name === change.node ? changed(node, change, input) : node
   );
@@ -28,7 +31,7 @@ function withSimulatedEvent(input: ScheduleInput, change: SimulatedEvent): Sched
 
 function changed(
   node: ClusterNodeState,
-  change: SimulatedEvent,
+  change: SimulatedNodeOrFailureEvent,
   input: ScheduleInput,
 ): ClusterNodeState {
   if (node.standing === "witness") return node;
@@ -45,7 +48,9 @@ function changed(
       const id = change.resource as ResourceId;
       const report = node.resources?.[id];
       if (report === undefined) return node;
-      const config = input.config.resources.find((one) => one.id === baseResourceId(id));
+      const config = input.config.resources.find((one) =>
+        one.id === resourceIdWithoutInstanceNumber(id)
+      );
       const resources = { ...node.resources, [id]: failed(report, config, input.now) };
       return { ...node, resources };
     }

@@ -1,5 +1,5 @@
 /** Predicts the cluster state after a plan has succeeded, as input for the following plan. */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type {
   AgentAction,
   ClusterNodeState,
@@ -13,7 +13,7 @@ import {
   configuredInstancesOf,
   type ConfiguredResourceInstance,
 } from "../input/configured_input.ts";
-import { lastActiveNodesAfter } from "../input/last_active.ts";
+import { lastActiveNodesAfterActions } from "../input/last_active.ts";
 import {
   isActiveFailedOrChanging,
   type PlannerResourceStatus,
@@ -22,7 +22,7 @@ import {
 import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
 
 /** The cluster state after all pending operations and then these actions have succeeded. */
-export function stateAfterActions(
+export function predictClusterStateAfterActions(
   actions: readonly PlannedAction[],
   input: ScheduleInput,
 ): ScheduleInput {
@@ -32,7 +32,11 @@ export function stateAfterActions(
     const carryOut = (id: ResourceId, kind: AgentAction) => {
       const report = resources[id];
       if (report === undefined) return;
-      resources[id] = reportAfter(kind, report, input.definitions[baseResourceId(id)]);
+      resources[id] = reportAfter(
+        kind,
+        report,
+        input.definitions[resourceIdWithoutInstanceNumber(id)],
+      );
     };
     for (const [id, { busy }] of Object.entries(node.resources) as [ResourceId, ResourceReport][]) {
       const underWay = node.ordered[id] ?? busy;
@@ -45,7 +49,7 @@ export function stateAfterActions(
   });
   return {
     ...input,
-    ...lastActiveNodesAfter(actions, input),
+    ...lastActiveNodesAfterActions(actions, input),
     nodes,
     moves: withDestinations(actions, input),
   };
@@ -65,7 +69,7 @@ function withDestinations(
     if (moves[name]?.to !== null) continue;
     const arrivals = clone === null ? ["start", "migrate_from"] : ["promote"];
     const arrival = actions.find(({ kind, resource }) =>
-      arrivals.includes(kind) && baseResourceId(resource) === members[0]?.id
+      arrivals.includes(kind) && resourceIdWithoutInstanceNumber(resource) === members[0]?.id
     );
     if (arrival !== undefined) result[name] = { to: arrival.node };
   }
@@ -112,18 +116,18 @@ function reportAfter(
  * result is a placement target that names the nodes where it runs in the given cluster state. Each
  * instance of a unique clone gets its own target.
  */
-export function placementTargetsAtCurrentNodes(
+export function currentNodesOfAffectedUnits(
   actions: readonly PlannedAction[],
   { config, units, nodes }: ScheduleInput,
 ): readonly UnitTargetNodes[] {
   const touched = new Set<string>(
     actions.filter((one) => !isNotificationAction(one)).map(({ resource }) =>
-      baseResourceId(resource)
+      resourceIdWithoutInstanceNumber(resource)
     ),
   );
   const instances = Map.groupBy(
     configuredInstancesOf(config).map(({ resource }) => resource.id),
-    baseResourceId,
+    resourceIdWithoutInstanceNumber,
   );
   const nodesWhere = (
     ids: readonly ResourceId[],
@@ -148,8 +152,13 @@ export function placementTargetsAtCurrentNodes(
     ({ name, members }) => {
       const ids = members.map(({ id }) => id);
       const named = ids.flatMap((id) => instances.get(id) ?? []);
-      if (named.every((id) => baseResourceId(id) === id)) return targetOf(name, ids, [name]);
-      const byNumber = Map.groupBy(named, (id) => id.slice(baseResourceId(id).length));
+      if (named.every((id) => resourceIdWithoutInstanceNumber(id) === id)) {
+        return targetOf(name, ids, [name]);
+      }
+      const byNumber = Map.groupBy(
+        named,
+        (id) => id.slice(resourceIdWithoutInstanceNumber(id).length),
+      );
       return [...byNumber.values()].map((instance) => targetOf(name, instance, instance));
     },
   );

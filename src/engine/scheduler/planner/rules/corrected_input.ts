@@ -2,7 +2,7 @@
  * Detects two known flaws in plans that follow Pacemaker's rules. For each, it returns a corrected
  * input with which the scheduler runs again.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { INFINITY, type NodeName } from "../../../../model/mod.ts";
 import type {
   PlannerLocationConstraint,
@@ -114,7 +114,7 @@ function circularMigrationsIn(working: WorkingSet): ReadonlySet<string> {
   const circular = actions.filter((action) =>
     MIGRATES.has(action.kind) && prerequisitesOf(action, byId).has(action.id)
   );
-  return new Set(circular.map(({ resource }) => baseResourceId(resource)));
+  return new Set(circular.map(({ resource }) => resourceIdWithoutInstanceNumber(resource)));
 }
 
 export function mapPrimitives<Input extends SchedulerResourceInput>(

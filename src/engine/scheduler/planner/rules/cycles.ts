@@ -24,10 +24,10 @@ import {
 } from "../input/configured_input.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import {
-  EMPTY_PLAN_HISTORY,
+  type AllResourceStatesFingerprint,
+  EMPTY_PLAN_LOOP_DETECTION_STATE,
   type NodeStateFingerprint,
   type PlanLoopDetectionState,
-  type ResourceStateFingerprint,
   type ScheduleInput,
 } from "../input/schedule_input.ts";
 
@@ -45,14 +45,14 @@ const FIRST_RETRY: Millis = 30_000;
 const MAX_RETRY: Millis = 86_400_000;
 
 /** Returns a new cycle detection history that contains only the current cluster state. */
-export const newCycleDetectionHistory = (input: ScheduleInput): PlanLoopDetectionState =>
-  withState(EMPTY_PLAN_HISTORY, input);
+export const newPlanLoopDetectionState = (input: ScheduleInput): PlanLoopDetectionState =>
+  withState(EMPTY_PLAN_LOOP_DETECTION_STATE, input);
 
 /**
  * Appends the cluster state that followed `plan` to the cycle detection history. Begins a new
  * history if the planned actions do not explain that state.
  */
-export function appendToCycleDetectionHistory(
+export function appendToPlanLoopHistory(
   history: PlanLoopDetectionState,
   plan: TransitionPlan,
   input: ScheduleInput,
@@ -82,7 +82,7 @@ export function appendToCycleDetectionHistory(
   const unreachable = new Set(input.nodes.filter(isNodePending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
   if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) {
-    return newCycleDetectionHistory(input);
+    return newPlanLoopDetectionState(input);
   }
   const nodes = new Map(input.nodes.map((node) => [node.name, node]));
   const pending = [...planned.values()].filter((action) => mayBeRunning(action, nodes));
@@ -122,7 +122,7 @@ function mayBeRunning(
  * Returns true if successive plans have led back to the current cluster state, and it is the best
  * state of that cycle. The best state is one in which the most resources run.
  */
-export function runsMostResourcesInPlanCycle({ history: { states } }: ScheduleInput): boolean {
+export function isAtBestStateOfPlanLoop({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
   if (now === undefined) return false;
   const before = states.findLastIndex(({ hash }, at) =>
@@ -135,22 +135,22 @@ export function runsMostResourcesInPlanCycle({ history: { states } }: ScheduleIn
  * Returns how long the cluster pauses after a scheduling cycle before it tries the plan again. The
  * delay doubles with each retry.
  */
-export const retryDelayAfterPlanCycle = ({ history }: ScheduleInput): Millis =>
+export const retryDelayAfterPlanLoop = ({ history }: ScheduleInput): Millis =>
   Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
 /** Whether the plan withholds actions because of a cycle. */
-export const isPausedBySchedulingCycle = ({ blocked }: TransitionPlan): boolean =>
+export const isPausedByPlanLoop = ({ blocked }: TransitionPlan): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 
 /**
  * Returns the planner's input for retrying a plan that a scheduling cycle has paused. It counts the
  * retry, so that the same cycle causes a longer pause next time.
  */
-export const inputForCycleRetry = (input: ScheduleInput): ScheduleInput =>
-  runsMostResourcesInPlanCycle(input)
+export const inputForRetryAfterPlanLoop = (input: ScheduleInput): ScheduleInput =>
+  isAtBestStateOfPlanLoop(input)
     ? {
       ...input,
-      history: { ...newCycleDetectionHistory(input), retries: input.history.retries + 1 },
+      history: { ...newPlanLoopDetectionState(input), retries: input.history.retries + 1 },
     }
     : input;
 
@@ -167,7 +167,7 @@ function withState(history: PlanLoopDetectionState, input: ScheduleInput): PlanL
     return [node.name, { ...summary, conditions }] as const;
   }));
   const all = [...nodes.values()];
-  const now: ResourceStateFingerprint = {
+  const now: AllResourceStatesFingerprint = {
     hash: hashOf(all.map(({ hash }) => String(hash))),
     services: all.reduce((sum, { services }) => sum + services, 0),
   };

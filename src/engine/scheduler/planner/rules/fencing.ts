@@ -2,8 +2,9 @@
  * Fencing in a running cluster: which failures require it, which starts wait for it, and which
  * nodes a finished plan fences.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
+  type ClusterDecisionReason,
   type ClusterNodeState,
   effectiveMetaAttributes,
   isFencingEnabled,
@@ -11,7 +12,6 @@ import {
   type Millis,
   type NodeName,
   powerFenceDevicesOf,
-  type Reason,
   resourceHierarchyByName,
   type ResourceId,
   type ResourceMetaAttributes,
@@ -19,12 +19,12 @@ import {
 import type { BlockedActionReason, SchedulerInput } from "../../input.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { BlockedUnit, PlannedFencing } from "../../transition_plan.ts";
-import { type ActionAwaitingFencing, isPlannedFencing } from "../output/read_plan.ts";
-import { mayResourceRunOn } from "../input/last_active.ts";
+import { type ActionAwaitingFencing, isFencingActionInPlan } from "../output/read_plan.ts";
+import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
 
-export interface FencingRules {
+export interface FencingRequirements {
   /** Whether a failure of the resource on the node may cause the node to be fenced. */
   readonly mayFenceFor: (id: ResourceId, node: ClusterNodeState) => boolean;
   /** Whether this unclean node must be fenced before any node may start or promote the resource. */
@@ -44,7 +44,7 @@ export interface FencingRules {
  * - By default, it waits for the unclean nodes that may be running the resource. Clone instances
  *   wait for all.
  */
-export function fencingRulesFor(input: ScheduleInput): FencingRules {
+export function fencingRequirementsOf(input: ScheduleInput): FencingRequirements {
   const { config, wishes, nodes } = input;
   const clones = new Set<string>(config.clones.map(({ name }) => name));
   const parts = resourceHierarchyByName(config);
@@ -57,15 +57,16 @@ export function fencingRulesFor(input: ScheduleInput): FencingRules {
   const unclean = nodes.filter(({ standing }) => standing === "unclean");
   const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
   const isAwaited = (id: ResourceId, node: ClusterNodeState): boolean => {
-    const { requires, cloned } = metas.get(baseResourceId(id)) ?? { cloned: false };
+    const { requires, cloned } = metas.get(resourceIdWithoutInstanceNumber(id)) ??
+      { cloned: false };
     if (requires === "nothing" || requires === "quorum") return false;
-    return requires === "fencing" || cloned || mayResourceRunOn(id, node.name, input);
+    return requires === "fencing" || cloned || isResourcePossiblyActiveOn(id, node.name, input);
   };
   return {
     isAwaited,
     mayFenceFor: (id, node) => {
       const { managed = true, maintenance: untouched = maintenance } =
-        metas.get(baseResourceId(id)) ?? {};
+        metas.get(resourceIdWithoutInstanceNumber(id)) ?? {};
       return managed && !untouched && node.standing !== "maintenance" &&
         isFenceable(input, node.name);
     },
@@ -105,19 +106,19 @@ export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
 /** Returns the reason why a resource is blocked if it may be running on an unclean node. */
 export const uncleanNodeBlockReason = (
   { name, unclean, fenceProblem }: ClusterNodeState,
-  because: Reason | null = unclean,
+  because: ClusterDecisionReason | null = unclean,
 ): BlockedActionReason => ({
   reason: { kind: "unclean", node: name, because, problem: fenceProblem },
   passing: fenceProblem === null,
 });
 
 /** The nodes that the plan fences. They are fenced concurrently, except that the DC goes last. */
-export const plannedFencesOf = (
+export const plannedFencingsOf = (
   working: WorkingSet,
   live: SchedulerInput,
   input: ScheduleInput,
 ): readonly PlannedFencing[] =>
-  working.actions.filter(isPlannedFencing).flatMap((action): readonly PlannedFencing[] => {
+  working.actions.filter(isFencingActionInPlan).flatMap((action): readonly PlannedFencing[] => {
     const node = input.nodes.find(({ name }) => name === action.node?.name);
     if (node === undefined) return [];
     return [{
@@ -125,7 +126,9 @@ export const plannedFencesOf = (
       action: input.config.fencing.action,
       because: whyFenced(node, live),
       delay: Number(action.meta.get("priority_fencing_delay") ?? 0) || evenSplitDelay(node, input),
-      waits: action.before.some((edge) => edge.state === "inPlan" && isPlannedFencing(edge.action)),
+      waits: action.before.some((edge) =>
+        edge.state === "inPlan" && isFencingActionInPlan(edge.action)
+      ),
     }];
   });
 
@@ -133,7 +136,10 @@ export const plannedFencesOf = (
  * The reason for fencing a node: it is unclean, has lost quorum, or has a failure that requires
  * fencing.
  */
-function whyFenced({ name, unclean, resources }: ClusterNodeState, live: SchedulerInput): Reason {
+function whyFenced(
+  { name, unclean, resources }: ClusterNodeState,
+  live: SchedulerInput,
+): ClusterDecisionReason {
   if (unclean !== null) return unclean;
   const withoutQuorum = live.nodes.find((node) => node.name === name)?.unclean ?? null;
   if (withoutQuorum !== null) return { kind: "quorumLost" };

@@ -6,7 +6,7 @@
  * on the last one. No rank bans a node, so the resource keeps running even if its check fails
  * everywhere.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import type {
   ClusterNodeState,
   FailedResourceRetryStatus,
@@ -58,7 +58,7 @@ export function rankNodesByRecentFailures(
   };
   for (const node of input.nodes) {
     for (const [id, retry] of resourceRetryStatusesOnNode(node)) {
-      raise(baseResourceId(id), node.name, rankOf(id, retry, node, input));
+      raise(resourceIdWithoutInstanceNumber(id), node.name, rankOf(id, retry, node, input));
     }
   }
   if (ranks.size === 0) return ranks;

@@ -4,7 +4,11 @@
  * there. The extra copies on the other nodes (duplicates) are hidden from the scheduler, and their
  * stops are added to its plan.
  */
-import { baseResourceId, localStopOrder, type StopStep } from "../../../executor/mod.ts";
+import {
+  type LocalStopOrDemoteStep,
+  localStopOrder,
+  resourceIdWithoutInstanceNumber,
+} from "../../../executor/mod.ts";
 import {
   applyRuntimeMetaOverrides,
   type ClusterNodeState,
@@ -23,7 +27,7 @@ import {
   prerequisitesOf,
 } from "../../transition_plan.ts";
 import {
-  activeNodesOf,
+  nodesWithActiveUnitMember,
   type PlannerResourceStatus,
   resourceStatusOn,
 } from "../input/resource_status.ts";
@@ -40,7 +44,7 @@ export function isWronglyActiveOnSeveralNodes(
 ): boolean {
   if (unit.clone !== null) return false;
   const twice = unit.members.filter((member) =>
-    activeNodesOf({ ...unit, members: [member] }, nodes).length > 1
+    nodesWithActiveUnitMember({ ...unit, members: [member] }, nodes).length > 1
   );
   if (twice.length === 0) return false;
   const overlapping = quorum ? membersAllowedToOverlapInMove(unit, config) : [];
@@ -51,14 +55,16 @@ export function isWronglyActiveOnSeveralNodes(
  * Returns the nodes' states, with the extra copies of units after a split brain reported as
  * stopped.
  */
-export const withSplitBrainCopiesHidden = (input: ScheduleInput): readonly ClusterNodeState[] =>
+export const nodeStatesHidingSplitBrainLosers = (
+  input: ScheduleInput,
+): readonly ClusterNodeState[] =>
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
     if (hidden.length === 0 || node.resources === null) return node;
     const resources = { ...node.resources };
     for (const { id } of hidden.flatMap(({ members }) => members)) {
       const report = resources[id];
-      if (report !== undefined) resources[id] = asStoppedReport(report);
+      if (report !== undefined) resources[id] = resourceReportMarkedStopped(report);
     }
     return { ...node, resources };
   });
@@ -67,7 +73,7 @@ export const withSplitBrainCopiesHidden = (input: ScheduleInput): readonly Clust
  * Returns a copy of the resource's report with the state "stopped". A report with the state
  * "unknown" is returned unchanged.
  */
-export const asStoppedReport = (report: ResourceReport): ResourceReport =>
+export const resourceReportMarkedStopped = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /**
@@ -129,7 +135,8 @@ function duplicateStopsOn(
   const byId = new Map(planned.map((action) => [action.id, action]));
   const plannedFor = Map.groupBy(
     planned,
-    ({ kind, resource, node }) => formatActionId(kind, baseResourceId(resource), node),
+    ({ kind, resource, node }) =>
+      formatActionId(kind, resourceIdWithoutInstanceNumber(resource), node),
   );
   // A start may wait for the stop of a surplus copy of its resource. If that stop waited for an
   // action that depends on a start, the plan could deadlock.
@@ -139,7 +146,7 @@ function duplicateStopsOn(
    * For each step in the node's stop order, this records what the following steps must wait for. A
    * step that stops nothing passes on what its own predecessors recorded.
    */
-  const conditions = new Map<StopStep, Conditions>();
+  const conditions = new Map<LocalStopOrDemoteStep, Conditions>();
   for (const step of localStopOrder(input.config)) {
     const { resource, action } = step;
     const earlier = step.after.flatMap((each) => conditions.get(each) ?? []);

@@ -3,7 +3,7 @@
  * a resource does not start while another node may be running it. It waits for pending operations,
  * unfinished probes and unclean nodes.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   isMember,
@@ -14,17 +14,17 @@ import {
 } from "../../../../model/mod.ts";
 import type { BlockedActionReason, BlockedResourceAction } from "../../input.ts";
 import type { ConfiguredResourceInstance } from "../input/configured_input.ts";
-import { type FencingRules, uncleanNodeBlockReason } from "./fencing.ts";
-import { mayResourceRunOn } from "../input/last_active.ts";
-import { lacksResourceDefinition, startsBlockedByOutdatedConfig } from "./other_config.ts";
+import { type FencingRequirements, uncleanNodeBlockReason } from "./fencing.ts";
+import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
+import { doesNodeConfigLackResource, startsBlockedByOutdatedConfig } from "./other_config.ts";
 import { type PlannerResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
-import { tasksBlockedUntilUnfenced } from "./unfencing.ts";
+import { actionsAwaitingUnfencing } from "./unfencing.ts";
 
 export const findBlockedStartsAndPromotions = (
   input: ScheduleInput,
   instances: readonly ConfiguredResourceInstance[],
-  fencing: FencingRules,
+  fencing: FencingRequirements,
 ): readonly BlockedResourceAction[] => {
   const unknown = new Map(input.nodes.map((node) => [node.name, unknownInstancesOn(node)]));
   const own = instances.flatMap((instance) => obstaclesOf(instance, input, fencing, unknown));
@@ -32,7 +32,7 @@ export const findBlockedStartsAndPromotions = (
     ...own,
     ...input.units.flatMap((unit) => groupProbeObstacles(unit, input)),
     ...input.units.flatMap((unit) => notifyCloneObstacles(unit, own)),
-    ...tasksBlockedUntilUnfenced(input, instances),
+    ...actionsAwaitingUnfencing(input, instances),
     ...startsBlockedByOutdatedConfig(input, instances),
     ...input.shortLived,
   ];
@@ -41,7 +41,7 @@ export const findBlockedStartsAndPromotions = (
 function obstaclesOf(
   { resource, limit }: ConfiguredResourceInstance,
   input: ScheduleInput,
-  { isAwaited }: FencingRules,
+  { isAwaited }: FencingRequirements,
   unknownOf: ReadonlyMap<NodeName, UnknownInstances>,
 ): readonly BlockedResourceAction[] {
   const { id } = resource;
@@ -68,16 +68,16 @@ function obstaclesOf(
     }
     // The resource may start on this node only after it has been probed there. For a unique clone
     // all instances must have been probed, or the start could exceed clone-node-max.
-    const other = baseResourceId(id) === id
+    const other = resourceIdWithoutInstanceNumber(id) === id
       ? undefined
-      : unknownOf.get(node.name)?.get(baseResourceId(id));
+      : unknownOf.get(node.name)?.get(resourceIdWithoutInstanceNumber(id));
     const unknown = status.state === "unknown" ? id : other;
     if (unknown === undefined) return found;
     return [...found, {
       resource: id,
       task: "start",
       node: node.name,
-      ...unknownStateBlockReason(unknown, node.name),
+      ...blockedByUnknownResourceState(unknown, node.name),
     }];
   });
 }
@@ -88,7 +88,7 @@ type UnknownInstances = ReadonlyMap<ResourceId, ResourceId>;
 const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances => {
   const ids = Object.keys(resources ?? {}) as ResourceId[];
   const unknown = ids.filter((id) => resources?.[id]?.state === "unknown");
-  return new Map(unknown.toReversed().map((id) => [baseResourceId(id), id]));
+  return new Map(unknown.toReversed().map((id) => [resourceIdWithoutInstanceNumber(id), id]));
 };
 
 /**
@@ -103,12 +103,12 @@ function clusterWideBlock(
   input: ScheduleInput,
 ): BlockedActionReason | null {
   if (state === "unknown") {
-    if (!mayResourceRunOn(id, node.name, input)) return null;
-    return isMember(node) && lacksResourceDefinition(node, id)
+    if (!isResourcePossiblyActiveOn(id, node.name, input)) return null;
+    return isMember(node) && doesNodeConfigLackResource(node, id)
       ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
-      : unknownStateBlockReason(id, node.name);
+      : blockedByUnknownResourceState(id, node.name);
   }
-  return changing ? pendingOperationBlockReason(id, node.name) : null;
+  return changing ? blockedByPendingOperation(id, node.name) : null;
 }
 
 /**
@@ -125,7 +125,10 @@ const groupProbeObstacles = (
       resourceStatusOn(node, member).state === "unknown"
     );
     if (first < 0) return [];
-    const why = unknownStateBlockReason((unit.members[first] as ResourceConfig).id, node.name);
+    const why = blockedByUnknownResourceState(
+      (unit.members[first] as ResourceConfig).id,
+      node.name,
+    );
     const waiting = unit.clone?.meta.notify === true ? 0 : first + 1;
     return unit.members.slice(waiting).map(({ id }) => ({
       resource: id,
@@ -151,7 +154,7 @@ function notifyCloneObstacles(
   return unknown === undefined ? [] : members.map(({ id }) => ({ ...unknown, resource: id }));
 }
 
-export const pendingOperationBlockReason = (
+export const blockedByPendingOperation = (
   id: ResourceId,
   node: NodeName,
 ): BlockedActionReason => ({
@@ -159,7 +162,10 @@ export const pendingOperationBlockReason = (
   passing: true,
 });
 
-export const unknownStateBlockReason = (id: ResourceId, node: NodeName): BlockedActionReason => ({
+export const blockedByUnknownResourceState = (
+  id: ResourceId,
+  node: NodeName,
+): BlockedActionReason => ({
   reason: { kind: "unknown", resource: id, node },
   passing: true,
 });

@@ -9,7 +9,7 @@
  * One exception is a node that has not installed the version that the cluster committed. It starts
  * nothing, because its definitions are known to be outdated. Its running resources keep running.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   digestListsOverlap,
@@ -24,7 +24,7 @@ import { lastActiveNodeOfResource } from "../input/last_active.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const lacksResourceDefinition = (
+export const doesNodeConfigLackResource = (
   { sameConfig, resources }: ClusterNodeState,
   id: ResourceId,
 ): boolean => !sameConfig && resources?.[id] === undefined;
@@ -35,7 +35,7 @@ export const lacksResourceDefinition = (
  * of the file.
  */
 export const doesNodeConfigPreventStart = (node: ClusterNodeState, id: ResourceId): boolean =>
-  lacksResourceDefinition(node, id) ||
+  doesNodeConfigLackResource(node, id) ||
   (node.outdated === "failed" && !isActiveFailedOrChanging(resourceStatusOn(node, { id })));
 
 export const startsBlockedByOutdatedConfig = (
@@ -86,7 +86,7 @@ function translate(
   for (
     const [id, report] of Object.entries(node.resources ?? {}) as [ResourceId, ResourceReport][]
   ) {
-    if (Object.hasOwn(definitions, baseResourceId(id))) {
+    if (Object.hasOwn(definitions, resourceIdWithoutInstanceNumber(id))) {
       // Remove the digest of the resource's definition from the report. Otherwise the DC would see
       // that it differs from its own and restart the resource. That is pointless, because the node
       // would use its own definition again.

@@ -17,12 +17,12 @@ import {
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import { asStoppedReport } from "./multiple_active.ts";
+import { resourceReportMarkedStopped } from "./multiple_active.ts";
 import { reloadOrRestartNeededFor } from "../input/reported_facts.ts";
 import { lastActiveNodesOfUnit } from "../input/last_active.ts";
 import {
-  activeNodesOf,
   isActiveFailedOrChanging,
+  nodesWithActiveUnitMember,
   resourceStatusOn,
 } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
@@ -65,7 +65,7 @@ export const extraInstancesDuringMoves = (
 ): readonly ExtraInstanceDuringMove[] =>
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
-    const primaryNodes = activeNodesOf({ ...unit, members: bound }, input.nodes);
+    const primaryNodes = nodesWithActiveUnitMember({ ...unit, members: bound }, input.nodes);
     // If members without `overlap = true` run on several nodes, this is a split brain and not a
     // move. The DC must first choose the node that keeps the group.
     if (primaryNodes.length > 1) return [];
@@ -102,7 +102,7 @@ function primaryNodeOf(
   input: ScheduleInput,
 ): NodeName | undefined {
   const { nodes, targets } = input;
-  const activeNodes = activeNodesOf(unit, nodes);
+  const activeNodes = nodesWithActiveUnitMember(unit, nodes);
   const target = targets.find((one) => one.unit === unit.name);
   const last = lastActiveNodesOfUnit(unit, input);
   return activeNodes.find((name) => target?.nodes.has(name)) ??
@@ -123,7 +123,7 @@ export function withExtraInstancesAsStopped(
     if (hidden.size === 0 || node.resources === null) return node;
     const resources = Object.entries(node.resources).map((
       [id, report],
-    ) => [id, hidden.has(id as ResourceId) ? asStoppedReport(report) : report]);
+    ) => [id, hidden.has(id as ResourceId) ? resourceReportMarkedStopped(report) : report]);
     const ordered = Object.entries(node.ordered).filter(([id]) => !hidden.has(id as ResourceId));
     return {
       ...node,

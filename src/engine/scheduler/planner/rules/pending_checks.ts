@@ -7,10 +7,10 @@
  * start times out.
  */
 import {
-  attributeNameOfCheckAgent,
-  baseResourceId,
   fileCheckWeightOf,
   isCheckAgent,
+  nodeAttributeForCheckResult,
+  resourceIdWithoutInstanceNumber,
 } from "../../../executor/mod.ts";
 import {
   nodeAttributesUsedBy,
@@ -19,8 +19,8 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import type { BlockedUnit, PlannedAction, PlannedActionId } from "../../transition_plan.ts";
-import { unknownStateBlockReason } from "./obstacles.ts";
-import { onlyNodeThatMayBeRunning } from "../input/last_active.ts";
+import { blockedByUnknownResourceState } from "./obstacles.ts";
+import { onlyPossiblyActiveNodeOf } from "../input/last_active.ts";
 import { isNodeExpectedToProbeResources } from "./other_config.ts";
 import { resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
@@ -52,9 +52,12 @@ export function actionsAwaitingHealthChecks(
     !members.some(({ id }) => id === check.id) &&
     [name, ...members.map(({ id }) => id)].flatMap((one) => locations.get(one) ?? [])
       .some((location) =>
-        nodeAttributesUsedBy(location).includes(attributeNameOfCheckAgent(check))
+        nodeAttributesUsedBy(location).includes(nodeAttributeForCheckResult(check))
       );
-  const byUnit = Map.groupBy(plan, ({ resource }) => unitOf.get(baseResourceId(resource)));
+  const byUnit = Map.groupBy(
+    plan,
+    ({ resource }) => unitOf.get(resourceIdWithoutInstanceNumber(resource)),
+  );
   return [...byUnit].flatMap(([unit, actions]) => {
     if (unit === undefined) return [];
     const used = pending.filter((one) => usesCheck(unit, one));
@@ -69,14 +72,14 @@ export function actionsAwaitingHealthChecks(
           // A resource that has not run anywhere yet waits for the health checks on all nodes.
           // Without this wait, it would start on the node whose check finishes first.
           ? node === action.node ||
-            (isSingle && onlyNodeThatMayBeRunning(action.resource, input) === undefined)
+            (isSingle && onlyPossiblyActiveNodeOf(action.resource, input) === undefined)
           : (node === action.node || mayBeTarget(node)) && interruptsService(action, input)
       );
       if (awaited === undefined) return [];
       return [{
         action,
         start: awaited.start,
-        why: { unit: unit.name, ...unknownStateBlockReason(awaited.check.id, awaited.node) },
+        why: { unit: unit.name, ...blockedByUnknownResourceState(awaited.check.id, awaited.node) },
       }];
     });
   });
@@ -96,7 +99,7 @@ export function assumePendingHealthChecksPass(
     const results = pending.filter((one) => one.node === node.name)
       .map((
         { check },
-      ) => [attributeNameOfCheckAgent(check), fileCheckWeightOf(check.params) === 0 ? "1" : "0"]);
+      ) => [nodeAttributeForCheckResult(check), fileCheckWeightOf(check.params) === 0 ? "1" : "0"]);
     return { ...node, attributes: { ...node.attributes, ...Object.fromEntries(results) } };
   });
   return { ...input, nodes };
@@ -111,13 +114,14 @@ function pendingChecks(
   );
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
-      if (Object.hasOwn(node.attributes, attributeNameOfCheckAgent(check))) return [];
+      if (Object.hasOwn(node.attributes, nodeAttributeForCheckResult(check))) return [];
       // Do not wait for a check whose start has failed, or it could block other resources forever.
       if (node.resources?.[check.id]?.lastFailure?.action === "start") return [];
       const { state, changing } = resourceStatusOn(node, check);
       if (state === "unknown" || changing) return [{ check, node: node.name }];
       return plan.filter((one) =>
-        one.kind === "start" && one.node === node.name && baseResourceId(one.resource) === check.id
+        one.kind === "start" && one.node === node.name &&
+        resourceIdWithoutInstanceNumber(one.resource) === check.id
       ).map(({ id }) => ({ check, node: node.name, start: id }));
     })
   );

@@ -5,12 +5,12 @@
  * the dependent resources. After a daemon restart, however, the probed resource is usually running.
  * The stops of its dependents therefore wait for the probe's result.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
-import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
+import type { ConstraintResourceSet, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { BlockedActionReason } from "../../input.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
-import { unknownStateBlockReason } from "./obstacles.ts";
-import { mayResourceRunOn } from "../input/last_active.ts";
+import { blockedByUnknownResourceState } from "./obstacles.ts";
+import { isResourcePossiblyActiveOn } from "../input/last_active.ts";
 import { isNodeExpectedToProbeResources } from "./other_config.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByResourceId } from "../input/schedule_input.ts";
@@ -39,10 +39,10 @@ export function createBlockingProbeLookup(
       return null;
     }
     probes ??= probesByDependent(input);
-    const probe = probes.get(baseResourceId(resource))?.find((one) =>
+    const probe = probes.get(resourceIdWithoutInstanceNumber(resource))?.find((one) =>
       one.affectsAllNodes || one.node === name
     );
-    return probe === undefined ? null : unknownStateBlockReason(probe.resource, probe.node);
+    return probe === undefined ? null : blockedByUnknownResourceState(probe.resource, probe.node);
   };
 }
 
@@ -73,7 +73,7 @@ function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Prob
         clone?.meta.promotable ? status.promoted : isActiveFailedOrChanging(status)
       );
     const isCandidate = (name: NodeName): boolean =>
-      clone !== null || (!isFound && mayResourceRunOn(id, name, input));
+      clone !== null || (!isFound && isResourcePossiblyActiveOn(id, name, input));
     return input.nodes.filter((node) =>
       isNodeExpectedToProbeResources(node) && resourceStatusOn(node, { id }).state === "unknown" &&
       isCandidate(node.name)
@@ -108,7 +108,7 @@ const isMandatory = ({ kind }: { readonly kind: string }): boolean => kind === "
  * Makes all resources of a set constraint depend on each other, directly or indirectly. It returns
  * pairs in which each resource depends on the previous one, and the first depends on the last.
  */
-function ringOf(sets: readonly ResourceSet[]): readonly (readonly [string, string])[] {
+function ringOf(sets: readonly ConstraintResourceSet[]): readonly (readonly [string, string])[] {
   const names = sets.flatMap(({ resources }) => resources);
   return names.map((name, index) => [names.at(index - 1) ?? name, name]);
 }

@@ -6,16 +6,16 @@
  * back-off has ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node
  * clears the count when it begins the start. Bans, constraints and promotion scores apply as usual.
  */
-import { baseResourceId } from "../../../executor/mod.ts";
+import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
   type CloneConfig,
+  type ClusterDecisionReason,
   type ClusterNodeState,
   type FailedResourceRetryStatus,
   INFINITY,
   isHealthCheckFailing,
   isIpAddressAgent,
-  type Reason,
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
@@ -46,10 +46,10 @@ export function withFailCountsHiddenForRetry(input: ScheduleInput): ScheduleInpu
  * there, if one is planned.
  */
 export function reasonWithNextRetryTime(
-  reason: Reason,
+  reason: ClusterDecisionReason,
   working: WorkingSet,
   input: ScheduleInput,
-): Reason {
+): ClusterDecisionReason {
   if (reason.kind !== "failures" && reason.kind !== "cannotRun") return reason;
   const { resource: id } = reason;
   const node = input.nodes.find(({ name }) => name === reason.node);
@@ -113,8 +113,8 @@ function isDown(
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
-  const tied = colocationClosureOf(config, [baseResourceId(id)]);
-  const isReady = target.readiness?.failed[baseResourceId(id)] === undefined;
+  const tied = colocationClosureOf(config, [resourceIdWithoutInstanceNumber(id)]);
+  const isReady = target.readiness?.failed[resourceIdWithoutInstanceNumber(id)] === undefined;
   return config.resources.some((resource) => {
     if (!tied.has(resource.id) || (isReady && isIpAddressAgent(resource.agent))) return false;
     const clone = enclosingCloneConfigOf(resource.id, input);
@@ -130,6 +130,8 @@ const UNITS = new WeakMap<object, ReturnType<typeof unitsByResourceId>>();
 
 /** The clone that the resource or instance belongs to; null if there is none. */
 export const enclosingCloneConfigOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
-  getOrInsertComputed(UNITS, input.units, () => unitsByResourceId(input)).get(baseResourceId(id))
+  getOrInsertComputed(UNITS, input.units, () => unitsByResourceId(input)).get(
+    resourceIdWithoutInstanceNumber(id),
+  )
     ?.clone ??
     null;

@@ -6,10 +6,10 @@
 import type { BlockedResourceAction } from "../../input.ts";
 import type { PlannedAction, TransitionPlan } from "../../transition_plan.ts";
 import {
-  placementTargetsAtCurrentNodes,
+  currentNodesOfAffectedUnits,
   planChangesNothing,
+  predictClusterStateAfterActions,
   runningResourceCountOn,
-  stateAfterActions,
 } from "../prediction/state_after_plan.ts";
 import { configuredInstancesOf } from "../input/configured_input.ts";
 import { isActiveFailedOrChanging, resourceStatusOn } from "../input/resource_status.ts";
@@ -36,8 +36,8 @@ export function* findPlacementsToStopMoveLoop(
   const moves = plan.actions.filter((action) => isMove(action, input));
   if (moves.length === 0) return [];
   const untargeted = { ...input, targets: [] };
-  const now = stateAfterActions([], untargeted);
-  const then = stateAfterActions(plan.actions, untargeted);
+  const now = predictClusterStateAfterActions([], untargeted);
+  const then = predictClusterStateAfterActions(plan.actions, untargeted);
   if (yield* converges(then, planOf)) return [];
   yield;
   // The plans do not settle. Allow the moves anyway if they let more resources run, and if pinning
@@ -47,12 +47,12 @@ export function* findPlacementsToStopMoveLoop(
   if (
     isMore &&
     planChangesNothing(
-      yield* planOf({ ...then, targets: placementTargetsAtCurrentNodes(plan.actions, then) }),
+      yield* planOf({ ...then, targets: currentNodesOfAffectedUnits(plan.actions, then) }),
     )
   ) {
     return [];
   }
-  return placementTargetsAtCurrentNodes(moves, now);
+  return currentNodesOfAffectedUnits(moves, now);
 }
 
 /**
@@ -68,7 +68,7 @@ export function* findStartsUndoneByLaterPlans(
   const isAfterPromotion = input.config.orders.some(({ firstAction }) => firstAction === "promote");
   const gains = actions.filter(({ kind }) => kind === "start" || kind === "promote");
   if (!isAfterPromotion || gains.length === 0) return [];
-  const then = stateAfterActions(actions, { ...input, targets: [] });
+  const then = predictClusterStateAfterActions(actions, { ...input, targets: [] });
   yield;
   const next = yield* planOf(then);
   const undone = gains.filter(({ kind, resource, node }) =>
@@ -97,7 +97,7 @@ function* converges(first: ScheduleInput, planOf: PlanInStages): Generator<void,
     yield;
     const next = yield* planOf(state);
     if (planChangesNothing(next)) return true;
-    state = stateAfterActions(next.actions, state);
+    state = predictClusterStateAfterActions(next.actions, state);
   }
   return false;
 }

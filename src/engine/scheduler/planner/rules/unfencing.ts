@@ -8,10 +8,10 @@ import {
   type ConfiguredResourceInstance,
   locationConstraintForNode,
 } from "../input/configured_input.ts";
-import { activeNodesOf } from "../input/resource_status.ts";
+import { nodesWithActiveUnitMember } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const tasksBlockedUntilUnfenced = (
+export const actionsAwaitingUnfencing = (
   { nodes }: ScheduleInput,
   instances: readonly ConfiguredResourceInstance[],
 ): readonly BlockedResourceAction[] =>
@@ -42,7 +42,7 @@ export const bansFromNodesAwaitingUnfencing = (
 ): readonly PlannerLocationConstraint[] =>
   nodes.flatMap(({ name, unfencing }) =>
     unfencing === undefined ? [] : units.filter((unit) => {
-      const active = activeNodesOf(unit, nodes);
+      const active = nodesWithActiveUnitMember(unit, nodes);
       return !active.includes(name) && (unfencing === "blocked" || active.length > 0);
     }).map((unit) =>
       locationConstraintForNode(`${name} is not unfenced`, unit.name, name, -INFINITY)

@@ -13,7 +13,7 @@
 import {
   type ClusterNodeState,
   INFINITY,
-  isUnitFullyActive,
+  isUnitFullyActiveOnNode,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { PlannerLocationConstraint } from "../../input.ts";
@@ -25,10 +25,10 @@ import {
   nodesWithWorseVipConnectivity,
 } from "../input/added_locations.ts";
 import { colocationClosureOf, locationConstraintForNode } from "../input/configured_input.ts";
-import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
+import type { LiveClusterSchedulerInput } from "../input/scheduler_input.ts";
 import { unitPrimitivesIn } from "../output/placements.ts";
 import { lastActiveNodeOfResource } from "../input/last_active.ts";
-import { activeNodesOf } from "../input/resource_status.ts";
+import { nodesWithActiveUnitMember } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
@@ -36,9 +36,9 @@ import type { ScheduleInput } from "../input/schedule_input.ts";
  * verification. Returns the input and the result of the chosen run.
  */
 export function* runSchedulerAvoidingUnreadyNodes(
-  live: LiveSchedulerInput,
+  live: LiveClusterSchedulerInput,
   input: ScheduleInput,
-): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
+): Generator<void, readonly [LiveClusterSchedulerInput, WorkingSet]> {
   const plain = yield* runSchedulerInStages(live, true);
   if (input.nodes.every((node) => nodeReadinessComparisonKey(node) === "")) return [live, plain];
   // Skip resources that an administrator has moved to a specific node. hb accepted that move
@@ -82,14 +82,14 @@ function bansFor(
   const wanted = unit.members.filter((_, index) => planned[index]?.assignedTo);
   const [first] = wanted;
   if (first === undefined) return [];
-  const activeNodes = activeNodesOf(unit, nodes);
+  const activeNodes = nodesWithActiveUnitMember(unit, nodes);
   const current = activeNodes.length > 0
     ? activeNodes
     : [lastActiveNodeOfResource(first.id, input)];
   const others = nodes.filter(({ name }) => !current.includes(name));
   const target = others.find(({ name }) => name === planned[0]?.assignedTo?.name);
   const isHealthy = nodes.some(({ resources }) =>
-    isUnitFullyActive(wanted.map(({ id }) => resources?.[id]), false)
+    isUnitFullyActiveOnNode(wanted.map(({ id }) => resources?.[id]), false)
   );
   // A node that has just started has not yet checked whether it can start the resources. Do not
   // move healthy resources there until it reports the result.

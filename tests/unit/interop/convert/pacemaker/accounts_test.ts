@@ -3,7 +3,10 @@ import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../../src/config/mod.ts";
-import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
+import {
+  convertConfigFiles,
+  type ConverterInputFile,
+} from "../../../../../src/interop/convert/mod.ts";
 import { ConvertedConfigBuilder } from "../../../../../src/interop/convert/draft.ts";
 import { convertPacemaker } from "../../../../../src/interop/convert/pacemaker/pacemaker.ts";
 import { StatementConversionTracker } from "../../../../../src/interop/convert/statement.ts";
@@ -55,7 +58,7 @@ Deno.test("unknown CIB attributes are reported as not converted", () => {
 const COROSYNC = "totem {\n  cluster_name: a\n}\nnodelist {\n  node {\n    name: shop1\n" +
   "    ring0_addr: 10.0.0.1\n  }\n}\nquorum {\n  device {\n    model: net\n  }\n}\n";
 
-const FILES: readonly InputFile[] = [
+const FILES: readonly ConverterInputFile[] = [
   { name: "cib.xml", text: read("cibs/groups_and_rules.xml") },
   { name: "cib.xml", text: read("cibs/templates_in_sets.xml") },
   { name: "cib.xml", text: formatXmlTree(randomCib(11)).replace(/<status>.*/s, "</cib>") },

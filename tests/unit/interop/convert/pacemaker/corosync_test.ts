@@ -3,7 +3,7 @@ import "../../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../../src/config/mod.ts";
 import {
-  type ConversionResult,
+  type ConfigConversionResult,
   convertConfigFiles,
 } from "../../../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../../../src/model/mod.ts";
@@ -14,7 +14,7 @@ const section = (name: string, ...lines: readonly string[]): string =>
 const TWO = ["ring0_addr: 10.0.0.1", "ring0_addr: 10.0.0.2"];
 const THREE = [...TWO, "ring0_addr: 10.0.0.3"];
 
-function converted(text: string, nodes = TWO, crm = "primitive a Dummy"): ConversionResult {
+function converted(text: string, nodes = TWO, crm = "primitive a Dummy"): ConfigConversionResult {
   const members = nodes.map((lines, index) => section("node", `name: n${index + 1}`, lines));
   const file = [text, section("totem", "version: 2"), section("nodelist", ...members)].join("\n");
   const files = [{ name: "a.crm", text: crm }, { name: "corosync.conf", text: file }];
@@ -31,7 +31,7 @@ function configOf(text: string, nodes = TWO): ClusterConfig {
  * Returns the conversion's errors and warnings, except the warning that corosync.conf names no
  * network interface.
  */
-const reported = ({ remarks }: ConversionResult): string =>
+const reported = ({ remarks }: ConfigConversionResult): string =>
   remarks.filter(({ fate, text }) => /left|refused/.test(fate) && !text.includes("not specify"))
     .map(({ statement: at, fate, text }) => `${at.line}:${at.column} ${fate} ${at.text}: ${text}`)
     .join("\n");

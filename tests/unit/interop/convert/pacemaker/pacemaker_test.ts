@@ -2,12 +2,15 @@
 import "../../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../../src/config/mod.ts";
-import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
+import {
+  convertConfigFiles,
+  type ConverterInputFile,
+} from "../../../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../../../src/model/mod.ts";
 
 const NODES = "node 1: n1\nnode 2: n2\n";
 
-const made = (...files: readonly InputFile[]) =>
+const made = (...files: readonly ConverterInputFile[]) =>
   convertConfigFiles(files, (count) => new Uint8Array(count), null);
 
 /**
@@ -21,7 +24,7 @@ function linesOf(crm: string): readonly string[] {
   return [...lines.filter((line) => /^no_quorum|^wait/.test(line)), ...rest];
 }
 
-function configOf(...files: readonly InputFile[]): ClusterConfig {
+function configOf(...files: readonly ConverterInputFile[]): ClusterConfig {
   const { config, problems } = parseConfig(made(...files).config, "cluster.toml");
   if (config === null) throw new Error(JSON.stringify(problems));
   return config;
@@ -31,11 +34,11 @@ function configOf(...files: readonly InputFile[]): ClusterConfig {
  * Returns the conversion's remarks as `OUTCOME: TEXT`, except the ever-present one that a CIB does
  * not describe the cluster network.
  */
-const remarksOf = (...files: readonly InputFile[]): readonly string[] =>
+const remarksOf = (...files: readonly ConverterInputFile[]): readonly string[] =>
   made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
     .map(({ fate, text }) => `${fate}: ${text}`);
 
-const cib = (configuration: string): InputFile => ({
+const cib = (configuration: string): ConverterInputFile => ({
   name: "cib.xml",
   text: '<cib validate-with="pacemaker-3.7"><configuration><nodes><node id="1" uname="n1"/>' +
     `<node id="2" uname="n2"/></nodes>${configuration}</configuration></cib>`,

@@ -16,8 +16,8 @@ import type {
 } from "../../../../../src/engine/scheduler/mod.ts";
 import {
   renderSimulationLines,
+  type SimulatedTransition,
   simulatePacemakerCluster,
-  type Simulation,
 } from "../../../../../src/views/simulation/mod.ts";
 import { parseSections } from "../../../../contracts/conformance/sections.ts";
 
@@ -102,7 +102,7 @@ function planOf(input: SchedulerInput): readonly string[] {
 }
 
 /** Returns the actions of a simulation, sorted so that their order does not matter. */
-function linesOf(simulation: Simulation): readonly string[] {
+function linesOf(simulation: SimulatedTransition): readonly string[] {
   const { summary, executed } = parseSections(renderSimulationLines(simulation).join("\n"));
   return [...summary, ...executed]
     // Strip the id from `one-or-more` pseudo-actions, because resource sets have no ids in

@@ -7,17 +7,21 @@ import { Heartbeat3MemberEngine } from "../../../../../src/interop/heartbeat3/me
 import { parseConfig } from "../../../../../src/config/mod.ts";
 import type { ParsedAuthkeysFile } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import {
+  asInstant,
   asNodeName,
   type ClusterConfig,
   type ClusterKey,
   type Event,
   type Instant,
-  instant,
   type Millis,
   type NodeName,
   unitsOf,
 } from "../../../../../src/model/mod.ts";
-import type { Effect, EngineInput, Request } from "../../../../../src/engine/node/mod.ts";
+import type {
+  AdminOrAgentRequest,
+  Effect,
+  EngineInput,
+} from "../../../../../src/engine/node/mod.ts";
 
 export const HEARTBEAT_KEYS: ParsedAuthkeysFile = {
   signs: 1,
@@ -82,7 +86,7 @@ interface ScheduledEvent {
 }
 
 export class HeartbeatPair {
-  now = instant(1000);
+  now = asInstant(1000);
   readonly hosts: Readonly<Record<string, Host>>;
   isCut = false;
   /** Called once for each datagram. Returns true to drop it. */
@@ -94,7 +98,7 @@ export class HeartbeatPair {
    * healthy for twice the deadtime.
    */
   readonly splitBrains: string[] = [];
-  #connectedSince = instant(0);
+  #connectedSince = asInstant(0);
   #due: ScheduledEvent[] = [];
 
   constructor(readonly config: ClusterConfig) {
@@ -152,7 +156,7 @@ export class HeartbeatPair {
   }
 
   /** Submits a request. Returns null if it is accepted, and otherwise the reason. */
-  ask(self: NodeName, request: Request): string | null {
+  ask(self: NodeName, request: AdminOrAgentRequest): string | null {
     const effects = this.host(self).member?.step(
       { kind: "request", id: 1, request, wall: WALL },
       this.now,
@@ -179,11 +183,11 @@ export class HeartbeatPair {
       const [next] = [...this.#due, ...wakes].toSorted((one, other) => one.at - other.at);
       if (next === undefined || next.at > end) break;
       this.#due = this.#due.filter((due) => due !== next);
-      this.now = instant(Math.max(this.now, next.at));
+      this.now = asInstant(Math.max(this.now, next.at));
       next.act();
       this.#checkSplitBrain();
     }
-    this.now = instant(end);
+    this.now = asInstant(end);
   }
 
   /**
@@ -210,7 +214,7 @@ export class HeartbeatPair {
   #carryOut(self: NodeName, member: Heartbeat3MemberEngine, effect: Effect): void {
     const host = this.host(self);
     const after = (length: Millis, act: () => void) =>
-      void this.#due.push({ at: instant(this.now + length), act });
+      void this.#due.push({ at: asInstant(this.now + length), act });
     switch (effect.kind) {
       case "send": {
         if (this.isCut || this.isLost()) return;

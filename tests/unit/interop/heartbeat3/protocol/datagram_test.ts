@@ -4,15 +4,15 @@ import { Buffer } from "node:buffer";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import {
+  decodeHeartbeat3Datagram,
+  encodeHeartbeat3Datagram,
   type Heartbeat3DatagramFormat,
   HEARTBEAT_FIELD_TYPE_CODES,
   type HeartbeatAuthkeysEntry,
   heartbeatMessageFieldValue,
   type ParsedAuthkeysFile,
   parseHexField,
-  readDatagram,
   signWithAuthkeys,
-  writeDatagram,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import { asLinkName, asNodeName } from "../../../../../src/model/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
@@ -49,11 +49,11 @@ Deno.test("every datagram captured from Heartbeat 3.0.6 can be parsed and re-enc
   const forms = new Set<Heartbeat3DatagramFormat>();
   for (const [name, bytes] of CAPTURES) {
     const keys = keysFor(bytes);
-    const read = readDatagram(bytes, keys);
+    const read = decodeHeartbeat3Datagram(bytes, keys);
     assert(read.ok, name);
     const { message, form } = read.value;
     forms.add(form);
-    assertEquals(writeDatagram(message, form, keys), bytes, name);
+    assertEquals(encodeHeartbeat3Datagram(message, form, keys), bytes, name);
     const [type = ""] = name.split(/[.-](?=[a-z_]+)/);
     if (name !== "classic-text") {
       assert(heartbeatMessageFieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
@@ -69,19 +69,19 @@ Deno.test("a message that was changed, or signed with another secret, is refused
     const key = keys.keys.get(1) as HeartbeatAuthkeysEntry;
     if (key.method !== "crc") {
       assertEquals(
-        readDatagram(bytes, keysOf({ ...key, secret: "another" })),
+        decodeHeartbeat3Datagram(bytes, keysOf({ ...key, secret: "another" })),
         { ok: false, problem: "badSignature" },
         name,
       );
     }
     assertEquals(
-      readDatagram(bytes, { signs: 2, keys: new Map([[2, key]]) }),
+      decodeHeartbeat3Datagram(bytes, { signs: 2, keys: new Map([[2, key]]) }),
       { ok: false, problem: "unknownKey" },
       name,
     );
     const at = name === "classic-text" ? 10 : 12;
     const changed = bytes.map((byte, index) => index === at ? byte ^ 1 : byte);
-    assertNotEquals(readDatagram(changed, keys).ok, true, name);
+    assertNotEquals(decodeHeartbeat3Datagram(changed, keys).ok, true, name);
   }
 });
 
@@ -99,7 +99,9 @@ Deno.test("the native codec rejects Heartbeat datagrams, and the Heartbeat codec
   }
   const datagrams = codec.write({ to: null, at: 1, message: { kind: "want", lost: [] } }) ?? [];
   assertEquals(
-    datagrams.map((bytes) => readDatagram(bytes, keysOf(METHODS[0] as HeartbeatAuthkeysEntry))),
+    datagrams.map((bytes) =>
+      decodeHeartbeat3Datagram(bytes, keysOf(METHODS[0] as HeartbeatAuthkeysEntry))
+    ),
     [
       { ok: false, problem: "malformed" },
     ],
@@ -123,7 +125,7 @@ Deno.test("arbitrary bytes in a field survive a round trip in every message form
       fc.constantFrom<Heartbeat3DatagramFormat>("netstring", "classic", "text"),
       (message, method, form) => {
         const keys = keysOf(method);
-        const read = readDatagram(writeDatagram(message, form, keys), keys);
+        const read = decodeHeartbeat3Datagram(encodeHeartbeat3Datagram(message, form, keys), keys);
         assertEquals(read, { ok: true, value: { message, form } });
       },
     ),
@@ -156,7 +158,7 @@ Deno.test("a corrupted or oversized datagram never throws, and is rejected with 
           text,
         );
         for (const bytes of [withValidSignature(changed, keys), Buffer.from(changed, "latin1")]) {
-          const read = readDatagram(bytes, keys);
+          const read = decodeHeartbeat3Datagram(bytes, keys);
           if (!read.ok) {
             assert(["malformed", "unknownKey", "badSignature"].includes(read.problem));
           }
@@ -172,5 +174,5 @@ Deno.test("a corrupted or oversized datagram never throws, and is rejected with 
     ">>>\n" + "=".repeat(60_000),
     ">>>\n" + "(1)a=".repeat(12_000) + "\nauth=1 0\n<<<\n",
   ];
-  for (const text of long) assert(!readDatagram(Buffer.from(text), keys).ok);
+  for (const text of long) assert(!decodeHeartbeat3Datagram(Buffer.from(text), keys).ok);
 });

@@ -6,14 +6,14 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   buildHeartbeatMessage,
+  decodeHeartbeat3Datagram,
   type HeartbeatAuthkeysEntry,
   heartbeatMessageFieldValue,
   HeartbeatReliableChannel,
   parseAuthkeys,
   type ParsedAuthkeysFile,
-  readDatagram,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
-import { asNodeName, instant, type NodeName } from "../../../../../src/model/mod.ts";
+import { asInstant, asNodeName, type NodeName } from "../../../../../src/model/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
 
 const KEYS: ParsedAuthkeysFile = {
@@ -27,7 +27,7 @@ const newExchange = (self: NodeName, generation = 7) =>
   new HeartbeatReliableChannel(self, [self === N1 ? N2 : N1], generation, KEYS);
 
 const typeOf = (bytes: Uint8Array): string => {
-  const read = readDatagram(bytes, KEYS);
+  const read = decodeHeartbeat3Datagram(bytes, KEYS);
   return read.ok ? heartbeatMessageFieldValue(read.value.message, "t") ?? "" : read.problem;
 };
 
@@ -41,7 +41,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
       const [one, other] = [newExchange(N1), newExchange(N2)];
       const heard: string[] = [];
       let late: Uint8Array[] = [];
-      let now = instant(0);
+      let now = asInstant(0);
       const deliver = (bytes: Uint8Array) => {
         const { heard: news, answers, junk } = other.read(bytes, now, WALL);
         assertEquals(junk, null);
@@ -52,7 +52,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
         one.write(buildHeartbeatMessage({ t: "x", number: String(number) }), WALL);
       deliver(send(0));
       list.forEach((fate, index) => {
-        now = instant(now + 50);
+        now = asInstant(now + 50);
         const bytes = send(index + 1);
         const held = late;
         late = [];
@@ -64,7 +64,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
       late.forEach(deliver);
       deliver(send(list.length + 1));
       while (other.deadline() < Infinity) {
-        now = instant(other.deadline());
+        now = asInstant(other.deadline());
         const again = other.wake(now, WALL).flatMap((request) =>
           one.read(request, now, WALL).answers
         );
@@ -79,7 +79,7 @@ Deno.test("every message is delivered exactly once despite loss, duplication and
 
 Deno.test("messages from an earlier generation, an unknown node or the node itself are not delivered", () => {
   const other = newExchange(N2);
-  const now = instant(0);
+  const now = asInstant(0);
   const statusMessage = buildHeartbeatMessage({ t: "status", st: "active" });
   assertEquals(
     other.read(newExchange(N1, 9).write(statusMessage, WALL), now, WALL).heard?.generation,
@@ -99,7 +99,7 @@ Deno.test("messages from an earlier generation, an unknown node or the node itse
 
 Deno.test("in Heartbeat's protocol, a node acknowledges every tenth message, and refuses to retransmit a message that it no longer stores", () => {
   const [one, other] = [newExchange(N1), newExchange(N2)];
-  const now = instant(0);
+  const now = asInstant(0);
   const answers = Array.from(
     { length: 300 },
     () => one.write(buildHeartbeatMessage({ t: "x" }), WALL),
