@@ -2,7 +2,7 @@
 import { describeBug } from "../base/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 /** Prints the error and asks for a bug report. Returns the exit status. */
 export function printInternalError(

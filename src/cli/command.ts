@@ -1,5 +1,5 @@
 /** The definition of an hb command: its help text, options and implementation. */
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 /** The default path of the configuration file. */
 export const DEFAULT_CONFIG_PATH = "/etc/hb/cluster.toml";

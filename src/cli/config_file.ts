@@ -5,7 +5,7 @@ import type { ClusterConfig } from "../model/mod.ts";
 import type { ParsedArgs } from "./command.ts";
 import { type CommandFailure, fetchConfigText } from "./daemon_client.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 /**
  * Reads the text of a cluster.toml. If `file` is a CIB saved by `pcs cluster cib`, returns the

@@ -9,7 +9,7 @@ import {
 } from "../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 const DEFAULT_SOCKET = "/run/hb/hb.sock";
 

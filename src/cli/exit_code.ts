@@ -1,5 +1,5 @@
 import type { CommandOption } from "./command.ts";
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 /** The exit statuses of hb's commands. Those from 64 to 78 follow sysexits(3). */
 export const ExitCode = {

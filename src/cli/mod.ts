@@ -33,8 +33,8 @@ import { printInternalError } from "./bug.ts";
 import type { Command, CommandWithHeading, ParsedArgs } from "./command.ts";
 import { ExitCode, printUsageError } from "./exit_code.ts";
 import { formatCommandHelp, formatHelpOverview } from "./help/help.ts";
-import { productionCliIo } from "./real_world.ts";
-import { type CliIo, type UnescapedCliIo, withControlCharsEscapedInOutput } from "./world.ts";
+import { productionCliIo } from "./production_io.ts";
+import { type CliIo, type UnescapedCliIo, withControlCharsEscapedInOutput } from "./io.ts";
 
 const help: Command = {
   name: "help",

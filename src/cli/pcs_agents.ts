@@ -4,7 +4,7 @@ import type { AgentNameAndMetadata, PcsAgentsByName } from "../interop/convert/m
 import { CHILD_PROCESS_PATH_DIRS } from "../host/mod.ts";
 import { asNodeName, parseAgentRef } from "../model/mod.ts";
 import { installedAgents, resourceConfigForAgentTest } from "./check/agent.ts";
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 const UNIT_LISTING_BYTES = 1024 * 1024;
 

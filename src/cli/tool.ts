@@ -20,7 +20,7 @@ import {
 } from "./daemon_client.ts";
 import { ExitCode, printUsageError } from "./exit_code.ts";
 import { wrapWords } from "./help/help.ts";
-import type { CliIo } from "./world.ts";
+import type { CliIo } from "./io.ts";
 
 export const toolCommand: Command = {
   name: "tool",

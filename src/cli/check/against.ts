@@ -29,7 +29,7 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchActiveConfig, readAndParseConfigFile } from "../config_file.ts";
 import { type CommandFailure, fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const AGAINST_ACTIVE_CONFIG_OPTION_VALUE = "running";
 

@@ -20,7 +20,7 @@ import { parseDurationMillis, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatAlignedTable, wrapWords } from "../help/help.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** Pacemaker's default operation timeout. */
 const DEFAULT_TIMEOUT = "20s";

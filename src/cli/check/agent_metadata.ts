@@ -14,7 +14,7 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** The timeout for querying a fence agent's metadata. */
 const FENCE_METADATA_TIMEOUT: Millis = 10_000;

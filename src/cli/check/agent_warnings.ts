@@ -6,7 +6,7 @@ import {
 } from "../../config/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { queryAgentMetadata } from "./agent_metadata.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /**
  * Returns the warnings about agents and their parameters that the configuration `after` has and

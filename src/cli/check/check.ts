@@ -35,7 +35,7 @@ import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
 import { countWithNoun, describeChangedHostName } from "../../views/status/mod.ts";
 import { findSlowStoppingServices, warningForSlowStoppingService } from "./slow_stop.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const checkCommand: Command = {
   name: "check",

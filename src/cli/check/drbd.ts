@@ -13,7 +13,7 @@ import {
   isTwoNodeCluster,
   type NodeName,
 } from "../../model/mod.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 type Host = Pick<CliIo, "runTool">;
 

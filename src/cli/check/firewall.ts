@@ -2,7 +2,7 @@
 import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";
 import { closedLinkPorts } from "../../host/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export async function findFirewallProblems(
   { config, locate }: ConfigParseResult,

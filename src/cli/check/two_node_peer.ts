@@ -7,7 +7,7 @@ import { isTwoNodeCluster } from "../../model/mod.ts";
 import { outdatedTwoNodePeerWarning } from "../../engine/node/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export async function checkPeerStillOnTwoNodeConfig(
   { config, locate }: ConfigParseResult,

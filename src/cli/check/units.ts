@@ -11,7 +11,7 @@ import {
   startsAtBoot,
 } from "../../model/mod.ts";
 import { describeStrayResource } from "../../views/status/mod.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export async function checkSystemdUnitsEnabledAtBoot(
   { config, locate }: ConfigParseResult,

@@ -8,7 +8,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { ResourceActionsIdleDetector } from "../control/pending_work.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const POLL: Millis = 100;
 

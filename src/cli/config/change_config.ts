@@ -31,7 +31,7 @@ import { fetchConfigText, fetchDaemonStatus, printCommandFailure } from "../daem
 import { DRY_RUN_WITH_EXIT_STATUS_OPTION, ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "./fence_guard.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** The --force option of the commands that can change the health check of a running resource. */
 export const FORCE_HEALTH_CHECKS_OPTION: CommandOption = {

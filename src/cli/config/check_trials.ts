@@ -11,7 +11,7 @@ import {
 } from "../../engine/node/mod.ts";
 import { formatAbbreviatedList, joinWithAnd, type StatusDocument } from "../../views/status/mod.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>, string>> = {
   inconclusive: "the trial was inconclusive",

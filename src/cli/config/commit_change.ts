@@ -17,7 +17,7 @@ import {
 } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
 import { controlSocketPath, daemonErrorMessageOf, fetchDaemonStatus } from "../daemon_client.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const POLL: Millis = 25;
 

@@ -12,7 +12,7 @@ import { SHOW_SECRETS_OPTION } from "./config.ts";
 import { fetchConfigText, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { printConfigDiff } from "./unified_diff.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const CONFLICT = "the active configuration changed while you were editing. Run hb config history " +
   "to see that change, then repeat your edit; applying your file would undo it";

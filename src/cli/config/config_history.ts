@@ -26,7 +26,7 @@ import {
   missingRevisionRanges,
 } from "./revisions.ts";
 import { type ConfigTextWithDiffLabel, printConfigDiff } from "./unified_diff.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const configHistoryCommand: Command = {
   name: "config history",

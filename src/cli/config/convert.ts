@@ -12,7 +12,7 @@ import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { resolvePcsAgents } from "../pcs_agents.ts";
 import { MAX_CIB_MIB } from "../inspect/simulation_source.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const convertCommand: Command = {
   name: "convert",

@@ -9,7 +9,7 @@ import type { ParsedArgs } from "../command.ts";
 import { type CommandFailure, fetchDaemonJson } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { ConfigTextWithDiffLabel } from "./unified_diff.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const MISSING_REVISION_HINT =
   "A node stores only the recent revisions that it loaded; try another node";

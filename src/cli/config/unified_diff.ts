@@ -7,7 +7,7 @@ import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { ParsedArgs } from "../command.ts";
 import { SHOW_SECRETS_OPTION } from "./config.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export interface ConfigTextWithDiffLabel {
   readonly name: string;

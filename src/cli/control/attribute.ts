@@ -13,7 +13,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatAlignedTable } from "../help/help.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 type Kind = "permanent" | "transient" | "utilization";
 

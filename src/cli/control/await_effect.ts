@@ -26,7 +26,7 @@ import { ExitCode } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import type { ResourceActionsIdleDetector } from "./pending_work.ts";
 import { describeFailedStop } from "../target.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const DEFAULT_TIMEOUT = "60s";
 

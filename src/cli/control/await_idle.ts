@@ -4,7 +4,7 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus, fetchPlannerClusterState } from "../daemon_client.ts";
 import { describeFirstPendingOperation } from "./pending_work.ts";
 import { nodesRunningResourceOperand, resolveResourceOperand } from "../target.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const POLL: Millis = 200;
 

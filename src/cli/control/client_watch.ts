@@ -6,7 +6,7 @@ import {
   type ResourceConfig,
   type Unit,
 } from "../../model/mod.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export interface ServiceAddressAndPort {
   readonly address: string;

@@ -31,7 +31,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** The client's polling intervals, for TCP connections and for status queries. */
 const PORT_POLL_INTERVAL: Millis = 20;

@@ -23,7 +23,7 @@ import {
 import { jsonLines } from "../format.ts";
 import { testFenceDevice } from "./fence_trial.ts";
 import { overrideQuorum } from "./override_quorum.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const fenceCommand: Command = {
   name: "fence",

@@ -15,7 +15,7 @@ import { printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { hasCallableFenceAgent } from "./fence_effect.ts";
 import { formatAlignedTable } from "../help/help.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 interface Row {
   readonly step: string;

@@ -17,7 +17,7 @@ import { ExitCode } from "../exit_code.ts";
 import { trackFenceConfirmProgress } from "./fence_effect.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import { hasTargetRoleStopped, startRequestProgressOf } from "./start_stop.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export async function overrideQuorum(
   nodes: readonly NodeName[],

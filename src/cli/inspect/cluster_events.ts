@@ -19,7 +19,7 @@ import {
   readStoredEvents,
   STATE_DIR_OPTION,
 } from "./event_file.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const EVENT_TIMELINE_OPTIONS: readonly CommandOption[] = [
   { name: "local", help: "Use only the events of this node" },

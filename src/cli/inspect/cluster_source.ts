@@ -23,7 +23,7 @@ import { type SimulatedTransition, simulateHbCluster } from "../../views/simulat
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { readAndParseConfigFile } from "../config_file.ts";
 import type { CommandFailure } from "../daemon_client.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 type NodeView = StatusDocument["snapshot"]["nodes"][number];
 

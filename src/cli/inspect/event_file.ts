@@ -7,7 +7,7 @@ import { ok, type Result } from "../../base/mod.ts";
 import { asNodeName, formatLocalTime, type NodeName, type WallTime } from "../../model/mod.ts";
 import { type ParsedHistoryFileEvent, parseEventHistoryLines } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /**
  * The size limit in MiB for reading history.jsonl or history.jsonl.old. It is slightly above the

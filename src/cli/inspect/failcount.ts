@@ -13,7 +13,7 @@ import { CONTROL_SOCKET_OPTION, fetchDaemonStatus, printCommandFailure } from ".
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { formatAlignedTable } from "../help/help.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const failcountCommand: Command = {
   name: "failcount",

@@ -19,7 +19,7 @@ import {
   SIMULATED_EVENT_OPTIONS,
   SIMULATION_SOURCE_OPTIONS,
 } from "./simulation_source.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const simulateCommand: Command = {
   name: "simulate",

@@ -23,7 +23,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { parseSavedStatusJson } from "./state_file.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** The options that select the cluster state to simulate. */
 export const SIMULATION_SOURCE_OPTIONS: readonly CommandOption[] = [

@@ -18,7 +18,7 @@ import {
 } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** The refresh interval of `--watch`, in milliseconds. */
 const REFRESH = 1000;

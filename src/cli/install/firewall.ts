@@ -21,7 +21,7 @@ import {
   type InstallStepErrorOrNull,
   printAndRecordInstallChange,
 } from "./job.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const DEFAULT_PORT = 694;
 

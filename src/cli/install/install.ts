@@ -28,7 +28,7 @@ import {
   RPM_DEB_INSTALL_LAYOUT,
   UNPACKAGED_INSTALL_LAYOUT,
 } from "./installed_files.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const KEYS_FILE = "/etc/hb/keys";
 const GROUP = "haclient";

@@ -1,6 +1,6 @@
 /** The state and the file operations that the steps of `hb install` share. */
 import type { InstallLayout } from "./installed_files.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export interface HbInstallContext {
   readonly world: CliIo;

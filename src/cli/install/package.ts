@@ -14,7 +14,7 @@ import {
   RPM_DEB_INSTALL_LAYOUT,
   UNPACKAGED_INSTALL_LAYOUT,
 } from "./installed_files.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 export const isHbPackageInstalled = async (world: CliIo): Promise<boolean> =>
   await pathExistsOrIsUnreadable(RPM_DEB_INSTALL_LAYOUT.executable, world) &&

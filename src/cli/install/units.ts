@@ -5,7 +5,7 @@
 import { parseConfig } from "../../config/mod.ts";
 import { quoteShellArgument } from "../../base/mod.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /**
  * Prints the systemd units of hb's resources that are disabled at boot. Uninstalling does not

@@ -2,7 +2,7 @@
  * Collects the host information of `hb report` by running system commands and storing their output
  * unchanged.
  */
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** Only the last megabyte of a command's output is kept, which matters for the journal. */
 const MAX_BYTES = 1024 * 1024;

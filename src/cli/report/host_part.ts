@@ -3,7 +3,7 @@ import { redactSecretsInFreeText } from "../../config/mod.ts";
 import * as v from "valibot";
 import { ok, refuse, type Result, toEscapedJson } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /** File contents, keyed by path. */
 type Files = ReadonlyMap<string, string>;

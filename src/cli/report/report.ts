@@ -24,7 +24,7 @@ import { fetchNodeDiagnosticsOverSsh, serializeNodeDiagnostics } from "./host_pa
 import { collectDiagnosticCommandOutputs, collectOsAndSystemdVersions } from "./host_details.ts";
 import { collectConfiguredSecrets, redactConfigErrors } from "./secrets.ts";
 import { createTarGz } from "./tar.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 const README = [
   "hb report collected this data from the cluster nodes. Keys, passwords, tokens, command arguments",

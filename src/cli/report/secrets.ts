@@ -2,7 +2,7 @@
 import { secretsForDiagnosticReport } from "../../config/mod.ts";
 import { type ClusterConfig, findSecretsInParams } from "../../model/mod.ts";
 import type { MetadataByAgent } from "../check/agent_metadata.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 
 /**
  * The values of keys, passwords and other secrets in the configuration and in the files that it

@@ -4,7 +4,7 @@ import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { nagiosResultOf } from "../../views/status/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import {

@@ -6,7 +6,7 @@ import { parseTimeoutOption } from "../control/await_effect.ts";
 import { type Command, DEFAULT_CONFIG_PATH } from "../command.ts";
 import { fetchDaemonStatus, printCommandFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { abortSetup, parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import type { RootShellHost } from "./host.ts";
 import {

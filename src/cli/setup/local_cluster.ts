@@ -11,7 +11,7 @@ import type { ParsedArgs } from "../command.ts";
 import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { describeIntroducedFenceConflicts } from "../config/fence_guard.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { abortSetup, parseConfigOrAbort } from "./failure.ts";
 import type { SetupStep } from "./procedure.ts";
 import type { ClusterConfigAndKeys } from "./provision.ts";

@@ -16,7 +16,7 @@ import {
 import type { ClusterStatusSnapshot } from "../../engine/node/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import {
   abortSetup,
   parseConfigOrAbort,

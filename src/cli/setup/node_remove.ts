@@ -11,7 +11,7 @@ import { waitUntilClusterIsIdle } from "../control/await_idle.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { isNodeKnownStopped } from "../check/against.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import {
   abortSetup,
   parseConfigOrAbort,

@@ -9,7 +9,7 @@ import { DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleConfigFile } from "../install/installed_files.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { abortSetup, runAllAndAggregateSetupErrors, SetupAbortedError } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import { DELETE_HB_STATE_SCRIPT } from "./inventory.ts";

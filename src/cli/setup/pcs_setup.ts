@@ -4,7 +4,7 @@ import type { PcsClusterSetupRequest } from "../../interop/tools/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { splitBrainProtectionLines } from "../check/check.ts";
 import type { ExitCode } from "../exit_code.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { parseConfigOrAbort, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import {

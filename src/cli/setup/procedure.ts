@@ -4,7 +4,7 @@ import { asNodeName, formatMillis, type Millis } from "../../model/mod.ts";
 import { AWAIT_REQUEST_CLI_OPTIONS, parseTimeoutOption } from "../control/await_effect.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode, printUsageError } from "../exit_code.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import {
   abortSetup,
   runAllAndAggregateSetupErrors,

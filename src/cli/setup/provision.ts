@@ -8,7 +8,7 @@ import { ARCHITECTURE } from "../../host/mod.ts";
 import { type ClusterConfig, linkInterfaceOnNode } from "../../model/mod.ts";
 import { BUILD } from "../build_info.ts";
 import { DEFAULT_CONFIG_PATH } from "../command.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { abortSetup, runAllAndAggregateSetupErrors } from "./failure.ts";
 import { type RootShellHost, sh } from "./host.ts";
 import type { HostInspectionResult } from "./inventory.ts";

@@ -4,7 +4,7 @@ import { type ClusterConfig, healthCheckEndpoint, type ResourceConfig } from "..
 import { splitBrainProtectionLines } from "../check/check.ts";
 import { type Command, DEFAULT_CONFIG_PATH, type ParsedArgs } from "../command.ts";
 import { type ExitCode, printUsageError } from "../exit_code.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import { parseConfigOrAbort, runAllAndAggregateSetupErrors, SetupUsageError } from "./failure.ts";
 import { generateInitialConfig, type InitialConfigNode } from "./first_config.ts";
 import { planSetupFromClusterToml } from "./from_file.ts";

@@ -9,7 +9,7 @@ import {
 import type { ClusterStatusSnapshot, NodeView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
-import type { CliIo } from "../world.ts";
+import type { CliIo } from "../io.ts";
 import type { RootShellHost } from "./host.ts";
 import { canPingAddress } from "./network.ts";
 import { canConnectOverTcp, probeHttp } from "./probes.ts";

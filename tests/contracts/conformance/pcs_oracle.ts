@@ -1,8 +1,8 @@
 /** Runs a script of `pcs/` with the real `pcs -f` and with hb, and compares the results. */
 import { assert, assertEquals } from "@std/assert";
 import { resolvePcsAgents } from "../../../src/cli/pcs_agents.ts";
-import { productionCliIo } from "../../../src/cli/real_world.ts";
-import { withControlCharsEscapedInOutput } from "../../../src/cli/world.ts";
+import { productionCliIo } from "../../../src/cli/production_io.ts";
+import { withControlCharsEscapedInOutput } from "../../../src/cli/io.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { agentNamesInPcsScripts, convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { planOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";

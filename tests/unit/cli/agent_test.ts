@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { CliIo } from "../../../src/cli/world.ts";
+import type { CliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { exitedOutcome, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_io.ts";
 
 /**
  * A fake LSB-compliant init script. `broken.stopTwice` is the exit status for stopping an already

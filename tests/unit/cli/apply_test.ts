@@ -5,7 +5,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const BEFORE = `[cluster]

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 /** Fake command I/O whose `readFile` throws, to simulate an internal error. */
 const broken = (environment: FakeWorldSetup["environment"] = {}) =>

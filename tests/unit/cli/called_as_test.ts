@@ -6,7 +6,7 @@ import { refuse } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { TOOL_CONFIG } from "../interop/tools/call_tool.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
-import { type FakeWorld, fakeWorld } from "./fake_world.ts";
+import { type FakeWorld, fakeWorld } from "./fake_io.ts";
 
 async function called(
   as: string,

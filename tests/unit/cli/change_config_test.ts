@@ -7,7 +7,7 @@ import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
 import type { ConfigRolloutStatus } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
 const CONCURRENT = `# Another change.\n${BEFORE}`;

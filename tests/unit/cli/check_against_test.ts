@@ -6,7 +6,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { localNodeView, n2, n3, peerView, statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
 

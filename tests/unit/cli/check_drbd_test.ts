@@ -1,7 +1,7 @@
 /** The DRBD warnings of `hb check`, with the real drbdadm. */
 import { assertEquals } from "@std/assert";
 import { checkDrbd } from "../../../src/cli/check/drbd.ts";
-import { productionCliIo } from "../../../src/cli/real_world.ts";
+import { productionCliIo } from "../../../src/cli/production_io.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { PrivateRunDirectory } from "../../../src/daemon/checks/readiness/private_run.ts";
 import { verifyAgentsAndRunPreflights } from "../../../src/daemon/checks/readiness/verify.ts";

@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const UCAST = 'kind = "ucast"\naddresses = { n1 = "10.0.0.1", n2 = "10.0.0.2" }';
 const BCAST = 'kind = "bcast"';

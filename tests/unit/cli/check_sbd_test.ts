@@ -2,7 +2,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import example from "../../../config/sbd.toml" with { type: "text" };
 import { main } from "../../../src/cli/mod.ts";
 import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 Deno.test("hb check warns if sbd is stopped, hb also uses the watchdog, or fence_sbd has method=onoff", async () => {
   const text = `${example.replace("{ devices", '{ method = "onoff", devices')}[watchdog]\n`;

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { cibXml, dummyPrimitiveXml } from "../interop/cib/small_cib.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 async function complaintsOf(cib: string) {
   const world = fakeWorld({ files: { "/c.xml": cib } });

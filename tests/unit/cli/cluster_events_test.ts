@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const START = 1_599_999_000_000;
 const OFFSET = 60_000;

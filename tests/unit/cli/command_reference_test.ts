@@ -13,7 +13,7 @@ import {
 import { renderCommandManPage } from "../../../src/cli/help/man_page.ts";
 import { allCommands, main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const PAGE = new URL("../../../docs/reference/commands.md", import.meta.url);
 

@@ -8,7 +8,7 @@ import {
 } from "../../../src/host/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
 const AFTER = BEFORE.replace("10s", "20s");

@@ -10,7 +10,7 @@ import {
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_io.ts";
 
 const textOf = (seconds: number): string =>
   `[cluster]\nname = "shop"\ndeadtime = "${seconds}s"\n${TWO_NODES}`;

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const IN_FORCE = `[cluster]

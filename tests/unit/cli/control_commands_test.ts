@@ -15,7 +15,7 @@ import {
   webResourcesOn,
 } from "../views/status/documents.ts";
 import { asResourceId } from "../../../src/model/mod.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 async function order(typed: string, scene: FakeWorldSetup) {
   const world = fakeWorld(scene);

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { parseConfig, parseKeysFile } from "../../../src/config/mod.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 const FILES = {
   "/etc/ha.d/ha.cf": "node n1 n2\nkeepalive 1\ndeadtime 10\nbcast eth0\nauto_failback off\n",

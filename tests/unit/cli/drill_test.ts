@@ -3,7 +3,7 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { UnescapedCliIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
@@ -16,7 +16,7 @@ import {
   unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const CONFIG = `[cluster]

@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { listConfigObjects, parseConfig, readTomlValue } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const EMPTY = `# The shop.\n[cluster]\nname = "shop"\n${TWO_NODES}`;
 const AGENT = "ocf:heartbeat:Dummy";

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
 const withPlugs = (second: number): string =>

@@ -16,7 +16,7 @@ import {
 } from "../views/status/documents.ts";
 import { n1 } from "../views/status/documents.ts";
 import { fenceAttemptOf, FENCING } from "../views/status/fencing.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 async function type(typed: string, scene: FakeWorldSetup) {

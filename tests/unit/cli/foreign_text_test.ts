@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../model/hostile_text.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 async function linesOf(args: readonly string[], scene: FakeWorldSetup): Promise<readonly string[]> {
   const world = fakeWorld(scene);

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../support/fuzz.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const CONFIG = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
 const STATE = statusDocumentOf();

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
 /** The wall-clock time of `fakeWorld`, in milliseconds. */

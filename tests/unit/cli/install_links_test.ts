@@ -2,8 +2,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { createCommandSymlinks, removeCommandSymlinks } from "../../../src/cli/install/links.ts";
 import { UNPACKAGED_INSTALL_LAYOUT } from "../../../src/cli/install/installed_files.ts";
-import { withControlCharsEscapedInOutput } from "../../../src/cli/world.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { withControlCharsEscapedInOutput } from "../../../src/cli/io.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const HB = "/usr/local/bin/hb";
 const EXISTING = { "/usr/local/sbin/cibadmin": HB, "/usr/sbin/crm_node": "/opt/crm_node" };

@@ -20,7 +20,7 @@ import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { n1, statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, type FakeWorld, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { exitedOutcome, type FakeWorld, fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
 

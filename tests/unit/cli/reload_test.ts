@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { CliIo } from "../../../src/cli/world.ts";
+import type { CliIo } from "../../../src/cli/io.ts";
 import {
   n1,
   n2,
@@ -10,7 +10,7 @@ import {
   unitViewOf,
 } from "../views/status/documents.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { exitedOutcome, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_io.ts";
 
 const IN_FORCE = `[cluster]
 name = "shop"

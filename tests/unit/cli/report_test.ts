@@ -4,8 +4,8 @@ import { gunzipSync } from "node:zlib";
 import { main } from "../../../src/cli/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
-import type { CliIo } from "../../../src/cli/world.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import type { CliIo } from "../../../src/cli/io.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const SECRETS = {

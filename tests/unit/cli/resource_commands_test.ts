@@ -20,7 +20,7 @@ import {
   unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 async function order(typed: string, scene: FakeWorldSetup) {
   const world = fakeWorld(scene);

@@ -1,10 +1,10 @@
 /** Tests the host checks and the planned steps of `hb setup --config`. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import type { UnescapedCliIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 const CONFIG = `[cluster]
 name = "web"

@@ -14,7 +14,7 @@ import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/conf
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 /**
  * Runs an hb command against fake hosts. The fake hosts do not support scripts that change a host,

@@ -1,6 +1,6 @@
 /** Runs hb's commands against the real engines of a simulated cluster. */
 import { main } from "../../../src/cli/mod.ts";
-import type { UnescapedCliIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import type { NodeName } from "../../../src/model/mod.ts";
 import {
@@ -15,7 +15,7 @@ import {
 import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_world.ts";
+import { fakeWorld } from "./fake_io.ts";
 
 export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
 

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
 
 async function show(typed: string, scene: FakeWorldSetup = { documents: [statusDocumentOf()] }) {
   const world = fakeWorld(scene);

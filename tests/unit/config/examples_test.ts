@@ -8,7 +8,7 @@ import {
 } from "../../../src/config/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
-import { fakeWorld } from "../cli/fake_world.ts";
+import { fakeWorld } from "../cli/fake_io.ts";
 
 const folder = new URL("../../../config/", import.meta.url);
 const examples = [...Deno.readDirSync(folder)].map(({ name }) => name).filter((name) =>

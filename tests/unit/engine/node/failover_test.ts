@@ -23,7 +23,7 @@ import {
   type StatusDocument,
 } from "../../../../src/views/status/mod.ts";
 import { engineOf } from "../../cli/simulated_cluster.ts";
-import { fakeWorld } from "../../cli/fake_world.ts";
+import { fakeWorld } from "../../cli/fake_io.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { n1, n2, n3, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";

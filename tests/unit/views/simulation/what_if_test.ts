@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
-import { fakeWorld } from "../../cli/fake_world.ts";
+import { fakeWorld } from "../../cli/fake_io.ts";
 import { statusDocumentOf } from "../status/documents.ts";
 import { TWO_NODES } from "../../../support/cluster_config.ts";
 

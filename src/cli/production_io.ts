@@ -36,7 +36,7 @@ import {
 import { ok, refuse } from "../base/mod.ts";
 import { asNodeName } from "../model/mod.ts";
 import { ExitCode } from "./exit_code.ts";
-import type { UnescapedCliIo } from "./world.ts";
+import type { UnescapedCliIo } from "./io.ts";
 
 export const productionCliIo: UnescapedCliIo = {
   print,

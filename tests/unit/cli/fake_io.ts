@@ -6,7 +6,7 @@ import { parseAgentMetadataXml, type RawAgentRunResult } from "../../../src/engi
 import type { FileToWrite } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { asInstant } from "../../../src/model/mod.ts";
-import type { UnescapedCliIo } from "../../../src/cli/world.ts";
+import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
 import { createControlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
 import type { AdminOrAgentRequest as NodeRequest } from "../../../src/engine/node/mod.ts";
