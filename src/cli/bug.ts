@@ -8,17 +8,17 @@ import type { CliIo } from "./io.ts";
 export function printInternalError(
   error: unknown,
   args: readonly string[],
-  world: CliIo,
+  io: CliIo,
 ): ExitCode {
-  world.printError([
+  io.printError([
     `Cannot finish hb ${args.map(quoted).join(" ")}: hb has a bug: ${describeBug(error)}`,
     "Please report it. Include this output, any input file (with secrets removed) " +
-    `and the version: hb ${BUILD.version} (commit ${BUILD.commit}, ${world.runtime})`,
+    `and the version: hb ${BUILD.version} (commit ${BUILD.commit}, ${io.runtime})`,
   ]);
   const stack = error instanceof Error ? error.stack : undefined;
-  if (world.environment("HB_DEBUG") === "1" && stack !== undefined) {
-    world.printError(stack.split("\n"));
-  } else world.printError("Run the command with HB_DEBUG=1 to print a stack trace");
+  if (io.environment("HB_DEBUG") === "1" && stack !== undefined) {
+    io.printError(stack.split("\n"));
+  } else io.printError("Run the command with HB_DEBUG=1 to print a stack trace");
   return ExitCode.bug;
 }
 

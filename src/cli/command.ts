@@ -56,7 +56,7 @@ export interface Command {
    */
   readonly run: (
     given: ParsedArgs,
-    world: CliIo,
+    io: CliIo,
     commands: CommandRegistry,
   ) => number | Promise<number>;
 }
@@ -71,7 +71,7 @@ export interface CommandRegistry {
   /** Loads all commands, in the order in which the help lists them. */
   readonly all: () => Promise<readonly CommandWithHeading[]>;
   /** Runs `args` as if they were typed after `hb`. @returns the exit status. */
-  readonly run: (args: readonly string[], world: CliIo) => Promise<number>;
+  readonly run: (args: readonly string[], io: CliIo) => Promise<number>;
 }
 
 /** The parsed and validated arguments of a command. */

@@ -11,8 +11,8 @@ import type { CliIo } from "./io.ts";
  * Reads the text of a cluster.toml. If `file` is a CIB saved by `pcs cluster cib`, returns the
  * cluster.toml that the CIB represents.
  */
-export async function readConfigText(file: string, world: CliIo): Promise<Result<string, string>> {
-  const content = await world.readFile(file);
+export async function readConfigText(file: string, io: CliIo): Promise<Result<string, string>> {
+  const content = await io.readFile(file);
   if (!content.ok || !content.value.startsWith("<")) return content;
   const batch = (await import("../interop/cib/mod.ts")).parsePcsBatchFile(content.value);
   if (batch === null) return content;
@@ -27,15 +27,15 @@ export async function readConfigText(file: string, world: CliIo): Promise<Result
     stamp,
   });
   if (!applied.ok) return applied;
-  for (const note of applied.value.notes) world.printError(`Note: ${note}`);
+  for (const note of applied.value.notes) io.printError(`Note: ${note}`);
   return ok(applied.value.text);
 }
 
 export async function readAndParseConfigFile(
   file: string,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ClusterConfig, CommandFailure<TextLines>>> {
-  const text = await readConfigText(file, world);
+  const text = await readConfigText(file, io);
   if (!text.ok) return failWithBadConfigExitCode(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
   return config === null
@@ -49,9 +49,9 @@ export async function readAndParseConfigFile(
  */
 export async function fetchActiveConfig(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ClusterConfig | null, CommandFailure>> {
-  const text = await fetchConfigText(given, world);
+  const text = await fetchConfigText(given, io);
   return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;
 }
 

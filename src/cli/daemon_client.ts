@@ -34,17 +34,17 @@ export interface CommandFailure<Text extends TextLines = string> {
 /** Fetches the daemon's full status document. */
 export async function fetchDaemonStatus(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   path = "/api/v1/status",
 ): Promise<Result<StatusDocument, CommandFailure>> {
-  const body = await fetchDaemonText(path, given, world);
+  const body = await fetchDaemonText(path, given, io);
   if (!body.ok) return body;
   const document = parseStatusDocument(body.value);
   return document === null
     ? refuse({
       code: ExitCode.couldNot,
       text: `Cannot read the daemon's status: unexpected response from ${
-        controlSocketPath(given, world)
+        controlSocketPath(given, io)
       }`,
     })
     : ok(document);
@@ -57,17 +57,17 @@ export async function fetchDaemonStatus(
  */
 export async function fetchConfigText(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   which: "inForce" | "loaded" = "inForce",
 ): Promise<Result<string, CommandFailure>> {
-  const body = await fetchDaemonText(CONFIG_URL_PATH, given, world);
+  const body = await fetchDaemonText(CONFIG_URL_PATH, given, io);
   if (!body.ok) return body;
   const texts = (read(body.value) ?? {}) as Readonly<Record<string, unknown>>;
   const text = texts[which] ?? texts.inForce;
   return typeof text === "string" ? ok(text) : refuse({
     code: ExitCode.couldNot,
     text: `Cannot read the active configuration: unexpected response from ${
-      controlSocketPath(given, world)
+      controlSocketPath(given, io)
     }`,
   });
 }
@@ -78,16 +78,16 @@ export async function fetchConfigText(
  */
 export async function fetchPlannerClusterState(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ClusterState | null, CommandFailure>> {
-  const body = await fetchDaemonText(CLUSTER_STATE_URL_PATH, given, world);
+  const body = await fetchDaemonText(CLUSTER_STATE_URL_PATH, given, io);
   if (!body.ok) return body;
   const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterState | null };
   return picture === undefined
     ? refuse({
       code: ExitCode.couldNot,
       text: `Cannot read the cluster state: unexpected response from ${
-        controlSocketPath(given, world)
+        controlSocketPath(given, io)
       }`,
     })
     : ok(picture);
@@ -104,10 +104,10 @@ export function parseStatusDocument(json: string): StatusDocument | null {
 export async function fetchDaemonText(
   path: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<string, CommandFailure>> {
-  const socket = controlSocketPath(given, world);
-  const answer = await world.request(socket, "GET", path);
+  const socket = controlSocketPath(given, io);
+  const answer = await io.request(socket, "GET", path);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status === 200) return ok(answer.value.body);
   const text = `Cannot read ${path}: the daemon returned HTTP status ${answer.value.status}`;
@@ -123,9 +123,9 @@ export async function fetchDaemonJson<Body>(
   what: string,
   path: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<Body, CommandFailure>> {
-  const answer = await world.request(controlSocketPath(given, world), "GET", path);
+  const answer = await io.request(controlSocketPath(given, io), "GET", path);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   const { status } = answer.value;
   const body = read(answer.value.body) as (Body & { readonly problem?: string }) | null | undefined;
@@ -146,10 +146,10 @@ export async function postToDaemon(
   path: string,
   body: unknown,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<null, CommandFailure>> {
-  const socket = controlSocketPath(given, world);
-  const answer = await world.request(socket, "POST", path, body);
+  const socket = controlSocketPath(given, io);
+  const answer = await io.request(socket, "POST", path, body);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status !== 200) {
     return refuse({
@@ -158,7 +158,7 @@ export async function postToDaemon(
     });
   }
   const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
-  if (warning !== undefined) world.printError(`Warning: ${warning}`);
+  if (warning !== undefined) io.printError(`Warning: ${warning}`);
   return ok(null);
 }
 
@@ -172,13 +172,13 @@ const sentence = (what: string, problem: string): string =>
   problem.startsWith("Cannot ") ? problem : `Cannot ${what}: ${problem.replace(/^There/, "there")}`;
 
 /** Prints a failure and returns its exit status. */
-export function printCommandFailure(failure: CommandFailure<TextLines>, world: CliIo): ExitCode {
-  world.printError(failure.text);
+export function printCommandFailure(failure: CommandFailure<TextLines>, io: CliIo): ExitCode {
+  io.printError(failure.text);
   return failure.code;
 }
 
-export const controlSocketPath = (given: ParsedArgs, world: CliIo): string =>
-  given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
+export const controlSocketPath = (given: ParsedArgs, io: CliIo): string =>
+  given.values.get("socket") ?? io.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
 
 /** Converts an error of the control socket connection into a `CommandFailure`. */
 const failureOf = ({ kind, why }: ControlRequestError): CommandFailure => ({

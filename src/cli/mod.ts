@@ -1,7 +1,7 @@
 /**
  * The `hb` commands. Each command parses its arguments, calls other modules and prints the result.
  *
- *     args ─► mod ─► arguments ─► Command ─► World ─► control socket · files · terminal
+ *     args ─► mod ─► arguments ─► Command ─► CliIo ─► control socket · files · terminal
  *                └─► help
  *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `interop/tools`, which may run a Command
  *
@@ -48,22 +48,22 @@ const help: Command = {
     { args: "config deadtime", purpose: "Describe the configuration key deadtime" },
   ],
   options: [],
-  run: async ({ operands: [name, key] }, world) => {
-    if (Object.hasOwn(COMMANDS, `${name} ${key}`)) return await explain(`${name} ${key}`, world);
+  run: async ({ operands: [name, key] }, io) => {
+    if (Object.hasOwn(COMMANDS, `${name} ${key}`)) return await explain(`${name} ${key}`, io);
     if (name !== "config") {
       return key === undefined
-        ? await explain(name, world)
-        : printUsageError("help", `too many arguments: ${JSON.stringify(key)}`, world);
+        ? await explain(name, io)
+        : printUsageError("help", `too many arguments: ${JSON.stringify(key)}`, io);
     }
     const { configKeyHelp, allConfigKeysHelp } = await import("./help/config_help.ts");
     if (key === undefined) {
-      const status = await explain(name, world);
-      world.print(allConfigKeysHelp());
+      const status = await explain(name, io);
+      io.print(allConfigKeysHelp());
       return status;
     }
     const found = configKeyHelp(key);
-    if (found.ok) world.print(found.value);
-    else world.printError([`Cannot explain ${key}: ${found.problem}`, "Try: hb help config"]);
+    if (found.ok) io.print(found.value);
+    else io.printError([`Cannot explain ${key}: ${found.problem}`, "Try: hb help config"]);
     return found.ok ? ExitCode.done : ExitCode.usage;
   },
 };
@@ -168,11 +168,11 @@ export async function main(
   args: readonly string[],
   outside: UnescapedCliIo = productionCliIo,
 ): Promise<number> {
-  const world = withControlCharsEscapedInOutput(outside);
+  const io = withControlCharsEscapedInOutput(outside);
   try {
-    return await runCommand(await withCalledName(args, world), world);
+    return await runCommand(await withCalledName(args, io), io);
   } catch (error) {
-    return printInternalError(error, args, world);
+    return printInternalError(error, args, io);
   }
 }
 
@@ -191,25 +191,25 @@ async function withCalledName(
 }
 
 /** Parses the arguments, runs the named hb command and returns its exit status. */
-async function runCommand(args: readonly string[], world: CliIo): Promise<number> {
+async function runCommand(args: readonly string[], io: CliIo): Promise<number> {
   const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {
-    world.printError(await overview());
+    io.printError(await overview());
     return ExitCode.usage;
   }
   const command = await commandOf(name);
   if (command === undefined) {
     const verbs = subcommandsOf(name).map((each) => each.slice(name.length + 1));
-    if (verbs.length === 0) return refuseName(name, world);
-    if (rest[0] === "--help" || rest[0] === "-h") return await explain(name, world);
-    return printUsageError(name, `expected one of these subcommands: ${verbs.join(", ")}`, world);
+    if (verbs.length === 0) return refuseName(name, io);
+    if (rest[0] === "--help" || rest[0] === "-h") return await explain(name, io);
+    return printUsageError(name, `expected one of these subcommands: ${verbs.join(", ")}`, io);
   }
   const given = isForOthers(command, rest) ? ok(untouched(rest)) : parseArguments(command, rest);
-  if (!given.ok) return printUsageError(name, given.problem, world);
-  if (given.value.flags.has("help")) return await explain(name, world);
+  if (!given.ok) return printUsageError(name, given.problem, io);
+  if (given.value.flags.has("help")) return await explain(name, io);
   // Report uncaught errors as bugs, except for `hb run`, whose daemon installs its own handler.
-  if (name !== "run") world.onStray((error) => printInternalError(error, args, world));
-  return await command.run(given.value, world, { all: allCommands, run: runCommand });
+  if (name !== "run") io.onStray((error) => printInternalError(error, args, io));
+  return await command.run(given.value, io, { all: allCommands, run: runCommand });
 }
 
 /**
@@ -247,23 +247,23 @@ const overview = async (): Promise<readonly string[]> =>
     (await import("../interop/tools/mod.ts")).IMITATED_TOOL_NAMES,
   );
 
-async function explain(name: string | undefined, world: CliIo): Promise<number> {
+async function explain(name: string | undefined, io: CliIo): Promise<number> {
   if (name === undefined) {
-    world.print(await overview());
+    io.print(await overview());
     return ExitCode.done;
   }
   const names = Object.hasOwn(COMMANDS, name) ? [name] : subcommandsOf(name);
-  if (names.length === 0) return refuseName(name, world);
+  if (names.length === 0) return refuseName(name, io);
   const commands = await Promise.all(names.flatMap((each) => commandOf(each) ?? []));
-  world.print(commands.flatMap((command) => ["", ...formatCommandHelp(command)]).slice(1));
+  io.print(commands.flatMap((command) => ["", ...formatCommandHelp(command)]).slice(1));
   return ExitCode.done;
 }
 
-function refuseName(name: string, world: CliIo): number {
+function refuseName(name: string, io: CliIo): number {
   const meant = name === "uninstall"
     ? "install --uninstall"
     : findClosestSpelling(name, Object.keys(COMMANDS));
   const question = meant === null ? "" : `; did you mean "${meant}"?`;
-  world.printError([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
+  io.printError([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
   return ExitCode.usage;
 }

@@ -8,16 +8,16 @@ import type { CliIo } from "./io.ts";
 
 const UNIT_LISTING_BYTES = 1024 * 1024;
 
-export async function listResourceAndFenceAgents(world: CliIo): Promise<readonly string[]> {
-  const directories = await Promise.all(CHILD_PROCESS_PATH_DIRS.map((path) => world.namesIn(path)));
+export async function listResourceAndFenceAgents(io: CliIo): Promise<readonly string[]> {
+  const directories = await Promise.all(CHILD_PROCESS_PATH_DIRS.map((path) => io.namesIn(path)));
   const programs = directories.flatMap((names) => names.ok ? names.value : []);
-  const units = await world.runTool(
+  const units = await io.runTool(
     ["systemctl", "list-unit-files", "--type=service", "--no-legend"],
     UNIT_LISTING_BYTES,
   );
   return [
     "hb:vip",
-    ...await installedAgents(world),
+    ...await installedAgents(io),
     ...units.output.match(/^\S+(?=\.service\s)/gm)?.map((unit) => `systemd:${unit}`) ?? [],
     ...programs.filter((name) => /^fence_(?!ack_manual$|legacy$)/.test(name))
       .map((name) => `stonith:${name}`),
@@ -26,34 +26,34 @@ export async function listResourceAndFenceAgents(world: CliIo): Promise<readonly
 
 export async function resolvePcsAgents(
   names: readonly string[],
-  world: CliIo,
+  io: CliIo,
 ): Promise<PcsAgentsByName> {
   const agents = new Map<string, readonly AgentNameAndMetadata[]>();
   for (const typed of new Set(names)) {
     const matches = typed.includes(":")
       ? [typed]
-      : (await installedAgents(world)).filter((name) =>
+      : (await installedAgents(io)).filter((name) =>
         name.startsWith("ocf:") && name.toLowerCase().endsWith(`:${typed.toLowerCase()}`)
       );
     agents.set(
       typed,
       await Promise.all(
-        matches.map(async (name) => ({ name, metadata: await metadataOf(name, world) })),
+        matches.map(async (name) => ({ name, metadata: await metadataOf(name, io) })),
       ),
     );
   }
   return agents;
 }
 
-async function metadataOf(name: string, world: CliIo): Promise<AgentNameAndMetadata["metadata"]> {
+async function metadataOf(name: string, io: CliIo): Promise<AgentNameAndMetadata["metadata"]> {
   const fenceAgent = /^stonith:(fence_[\w-]+)$/.exec(name)?.[1];
   if (fenceAgent !== undefined) {
-    return await world.queryFenceMetadata(fenceAgent, METADATA_QUERY_TIMEOUT);
+    return await io.queryFenceMetadata(fenceAgent, METADATA_QUERY_TIMEOUT);
   }
   const agent = parseAgentRef(name);
   if (!agent.ok || agent.value.class !== "ocf") return null;
-  const host = world.agentHost(asNodeName(world.hostname()));
-  const outcome = await world.queryAgent(
+  const host = io.agentHost(asNodeName(io.hostname()));
+  const outcome = await io.queryAgent(
     resourceConfigForAgentTest(agent.value, {}),
     "meta-data",
     host,

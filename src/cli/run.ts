@@ -34,13 +34,13 @@ export const runDaemonCommand: Command = {
     },
     { name: "cleanup", value: "handover|local", help: "Stop resources left by a killed daemon" },
   ],
-  run: ({ values }, world) => {
+  run: ({ values }, io) => {
     const [node, state, socket] = ["node", "state", "socket"].map((name) => values.get(name));
     const cleanup = values.get("cleanup");
     if (cleanup !== undefined && cleanup !== "handover" && cleanup !== "local") {
-      return Promise.resolve(printUsageError("run", "--cleanup must be handover or local", world));
+      return Promise.resolve(printUsageError("run", "--cleanup must be handover or local", io));
     }
-    return world.runDaemon({
+    return io.runDaemon({
       config: values.get("config") ?? DEFAULT_CONFIG_PATH,
       version: BUILD.version,
       ...(cleanup === undefined ? {} : { cleanup }),

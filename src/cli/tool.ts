@@ -39,15 +39,15 @@ export const toolCommand: Command = {
   examples: [{ args: "crm_mon -1", purpose: "Print the cluster status as crm_mon does" }],
   options: [{ name: "names", help: "Print the command names, one per line" }],
   verbatim: true,
-  run: async (given, world, commands) => {
+  run: async (given, io, commands) => {
     if (given.flags.has("names")) {
-      world.print(IMITATED_TOOL_NAMES);
+      io.print(IMITATED_TOOL_NAMES);
       return ExitCode.done;
     }
-    const resource = world.environment("OCF_RESOURCE_INSTANCE");
+    const resource = io.environment("OCF_RESOURCE_INSTANCE");
     return resource
-      ? await emulateForAgent(resource, given, world, commands)
-      : await emulate(given, world, commands);
+      ? await emulateForAgent(resource, given, io, commands)
+      : await emulate(given, io, commands);
   },
 };
 
@@ -58,50 +58,50 @@ export const toolCommand: Command = {
 async function emulateForAgent(
   resource: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   commands: CommandRegistry,
 ): Promise<number> {
   const errors: string[] = [];
   const printError: CliIo["printError"] = (lines) => {
     errors.push(...[lines].flat());
-    world.printError(lines);
+    io.printError(lines);
   };
-  const status = await emulate(given, { ...world, printError }, commands);
+  const status = await emulate(given, { ...io, printError }, commands);
   if (status !== DISCONNECTED && didToolCallFailWithMessage(status, errors)) {
     const call = { resource, command: given.operands, status, errors };
-    await postToDaemon("log the refusal", FAILED_TOOL_CALL_URL_PATH, call, given, world);
+    await postToDaemon("log the refusal", FAILED_TOOL_CALL_URL_PATH, call, given, io);
   }
   return status;
 }
 
 async function emulate(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   commands: CommandRegistry,
 ): Promise<number> {
   const [name, ...args] = given.operands;
-  const outcome = await runImitatedTool(name ?? "", args, toolWorld(given, world, commands));
+  const outcome = await runImitatedTool(name ?? "", args, toolIo(given, io, commands));
   if (typeof outcome === "number") return outcome;
-  if (outcome !== null) return await runInstead(outcome, given, world, commands);
+  if (outcome !== null) return await runInstead(outcome, given, io, commands);
   return printUsageError(
     "tool",
     name === undefined ? "missing command name" : `unknown command ${name}`,
-    world,
+    io,
   );
 }
 
 async function runInstead(
   outcome: HbCommandsToRun | ConfigEditToApply,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   { run }: CommandRegistry,
 ): Promise<number> {
   const commands = "hb" in outcome ? outcome.hb : outcome.afterwards ?? [];
-  const steps = commands.map((words) => () => run(words, world));
+  const steps = commands.map((words) => () => run(words, io));
   if ("edit" in outcome) {
     const { editConfigOnAllNodes } = await import("./config/change_config.ts");
     const forceChecks = given.operands.some((word) => word === "--force" || word === "-F");
-    steps.unshift(() => editConfigOnAllNodes({ ...outcome, forceChecks }, given, world));
+    steps.unshift(() => editConfigOnAllNodes({ ...outcome, forceChecks }, given, io));
   }
   for (const step of steps) {
     const status = await step();
@@ -119,55 +119,55 @@ const DISCONNECTED = 102;
  * Builds the I/O of the emulated commands. They find the daemon through $HB_SOCKET, which is set
  * for agents.
  */
-const toolWorld = (
+const toolIo = (
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   commands: CommandRegistry,
 ): ImitatedToolDependencies => ({
-  print: (line) => world.tabulate([line]),
-  printError: world.printError,
-  environment: world.environment,
+  print: (line) => io.tabulate([line]),
+  printError: io.printError,
+  environment: io.environment,
   status: async (ifStopped) => {
-    const answer = await fetchDaemonStatus(given, world);
+    const answer = await fetchDaemonStatus(given, io);
     return ifStopped !== undefined && !answer.ok && answer.problem.isStopped
       ? refuse(ifStopped)
       : reasonOnly(answer);
   },
-  config: async () => reasonOnly(await fetchConfigText(given, world)),
+  config: async () => reasonOnly(await fetchConfigText(given, io)),
   ask: async (path, body) => {
-    const query = world.environment("OCF_RESOURCE_INSTANCE") ? AGENT_CALL_QUERY_STRING : "";
-    const taken = await postToDaemon("apply the change", path + query, body, given, world);
+    const query = io.environment("OCF_RESOURCE_INSTANCE") ? AGENT_CALL_QUERY_STRING : "";
+    const taken = await postToDaemon("apply the change", path + query, body, given, io);
     return taken.ok ? null : taken.problem.text;
   },
   // Let commands such as crm_mon refresh continuously only on a color terminal. Otherwise they
   // print once.
-  watched: world.colour,
-  clock: world,
+  watched: io.colour,
+  clock: io,
   describeAgents: async (config) => {
     const { queryAgentMetadata } = await import("./check/agent_metadata.ts");
     return queryAgentMetadata(
       config,
-      asNodeName(world.hostname()),
-      world.hostFacts(config.keysFile),
-      world,
+      asNodeName(io.hostname()),
+      io.hostFacts(config.keysFile),
+      io,
     );
   },
   host: {
-    readFile: (path) => world.readFile(path, MAX_BATCH),
-    writeFile: (path, text) => world.writeBytes(path, new TextEncoder().encode(text)),
-    findAgents: async (names) => (await import("./pcs_agents.ts")).resolvePcsAgents(names, world),
-    listAgents: async () => (await import("./pcs_agents.ts")).listResourceAndFenceAgents(world),
+    readFile: (path) => io.readFile(path, MAX_BATCH),
+    writeFile: (path, text) => io.writeBytes(path, new TextEncoder().encode(text)),
+    findAgents: async (names) => (await import("./pcs_agents.ts")).resolvePcsAgents(names, io),
+    listAgents: async () => (await import("./pcs_agents.ts")).listResourceAndFenceAgents(io),
     administer: async (request) =>
       request.action === "setup"
-        ? (await import("./setup/pcs_setup.ts")).runPcsClusterSetup(request, world)
-        : (await import("./setup/pcs_nodes.ts")).runPcsAuthOrServiceCommand(request, given, world),
-    run: (request) => runInstead(request, given, world, commands),
+        ? (await import("./setup/pcs_setup.ts")).runPcsClusterSetup(request, io)
+        : (await import("./setup/pcs_nodes.ts")).runPcsAuthOrServiceCommand(request, given, io),
+    run: (request) => runInstead(request, given, io, commands),
     awaitIdle: async (timeout, started) =>
       (await import("./control/await_idle.ts")).waitUntilClusterIsIdle(
         timeout,
         started,
         given,
-        world,
+        io,
       ),
   },
 });

@@ -10,8 +10,8 @@ export const versionCommand: Command = {
   details: "",
   examples: [{ args: "", purpose: "Identify the installed build" }],
   options: [],
-  run: (_given, world) => {
-    world.print(`hb ${BUILD.version} (commit ${BUILD.commit}, ${world.runtime})`);
+  run: (_given, io) => {
+    io.print(`hb ${BUILD.version} (commit ${BUILD.commit}, ${io.runtime})`);
     return ExitCode.done;
   },
 };

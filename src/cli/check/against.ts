@@ -52,11 +52,11 @@ export async function checkConfigChangeSafety(
   config: ClusterConfig,
   against: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   withoutQuorum = false,
 ): Promise<ExitCode> {
-  const other = await readBaseline(against, given, world);
-  if (!other.ok) return printCommandFailure(other.problem, world);
+  const other = await readBaseline(against, given, io);
+  if (!other.ok) return printCommandFailure(other.problem, io);
   const { name, config: before, document } = other.value;
   const difference = diffConfigs(before, config);
   const notStopped = difference.removed.filter((node) => !isStopped(node, document));
@@ -84,7 +84,7 @@ export async function checkConfigChangeSafety(
       document === null
         ? "Resource actions, assuming that all nodes are online and healthy:"
         : "Resource actions, based on the current cluster state:",
-      resourceLines(other.value, config, difference, world.wallClock()),
+      resourceLines(other.value, config, difference, io.wallClock()),
     ],
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
@@ -93,7 +93,7 @@ export async function checkConfigChangeSafety(
     ? "All active settings keep their values; only comments or formatting can differ."
     : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
-  world.print([
+  io.print([
     filled.length === 0 ? same : `Compared with ${name}:`,
     ...filled.flatMap(([title, lines]) => [`  ${title}`, ...lines.map((line) => `    ${line}`)]),
   ]);
@@ -103,15 +103,15 @@ export async function checkConfigChangeSafety(
 async function readBaseline(
   against: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<Baseline, CommandFailure<TextLines>>> {
   if (against !== AGAINST_ACTIVE_CONFIG_OPTION_VALUE) {
-    const config = await readAndParseConfigFile(against, world);
+    const config = await readAndParseConfigFile(against, io);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }
-  const active = await fetchActiveConfig(given, world);
+  const active = await fetchActiveConfig(given, io);
   if (!active.ok) return active;
-  const document = await fetchDaemonStatus(given, world);
+  const document = await fetchDaemonStatus(given, io);
   if (!document.ok) return document;
   const config = active.value;
   if (config === null) {

@@ -53,16 +53,16 @@ export const agentCommand: Command = {
       help: `Timeout for each step (default: ${DEFAULT_TIMEOUT})`,
     },
   ],
-  run: async (given, world) => {
-    if (given.operands[0] === "list") return await list(world);
-    const trial = readTrial(given, world);
-    if (!trial.ok) return printUsageError("agent", trial.problem, world);
-    if (given.operands[0] === "meta") return await showMetadata(trial.value, world);
+  run: async (given, io) => {
+    if (given.operands[0] === "list") return await list(io);
+    const trial = readTrial(given, io);
+    if (!trial.ok) return printUsageError("agent", trial.problem, io);
+    if (given.operands[0] === "meta") return await showMetadata(trial.value, io);
     const rows = given.operands[0] === "validate"
-      ? await validate(trial.value, world)
-      : await testAgent(trial.value, given.flags.has("cycle"), world);
+      ? await validate(trial.value, io)
+      : await testAgent(trial.value, given.flags.has("cycle"), io);
     if (rows.length === 0) {
-      world.printError("Cannot validate the parameters: only OCF agents support validation");
+      io.printError("Cannot validate the parameters: only OCF agents support validation");
       return ExitCode.couldNot;
     }
     const table = rows.map(({ step, status, meaning, took, wrong }) => [
@@ -71,10 +71,10 @@ export const agentCommand: Command = {
       `${Math.round(took)} ms`,
       `${meaning}${wrong === null ? "" : `  ← ${wrong}`}`,
     ]);
-    world.print(formatAlignedTable([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
+    io.print(formatAlignedTable([["STEP", "STATUS", "TIME", "MEANING"], ...table]));
     const wrong = rows.filter((row) => row.wrong !== null).length;
     if (wrong === 0) return ExitCode.done;
-    world.printError(`${wrong} of ${rows.length} steps failed`);
+    io.printError(`${wrong} of ${rows.length} steps failed`);
     return ExitCode.couldNot;
   },
 };
@@ -94,7 +94,7 @@ interface Row {
   readonly wrong: string | null;
 }
 
-function readTrial(given: ParsedArgs, world: CliIo): Result<Trial, string> {
+function readTrial(given: ParsedArgs, io: CliIo): Result<Trial, string> {
   const [verb, name = "", ...params] = given.operands;
   if (verb !== "test" && verb !== "meta" && verb !== "validate") {
     return refuse(`unknown subcommand ${verb}; expected test, validate, meta or list`);
@@ -109,7 +109,7 @@ function readTrial(given: ParsedArgs, world: CliIo): Result<Trial, string> {
     const at = param.indexOf("=");
     return [param.slice(0, at), param.slice(at + 1)];
   }));
-  const host = world.agentHost(asNodeName(world.hostname()));
+  const host = io.agentHost(asNodeName(io.hostname()));
   return ok({ resource: resourceConfigForAgentTest(ref.value, values), host, timeout });
 }
 
@@ -135,16 +135,16 @@ export const resourceConfigForAgentTest = (
   stickiness: 0,
 });
 
-async function list(world: CliIo): Promise<ExitCode> {
-  world.print(["hb:vip", "ocf:hb:check", ...await installedAgents(world)]);
+async function list(io: CliIo): Promise<ExitCode> {
+  io.print(["hb:vip", "ocf:hb:check", ...await installedAgents(io)]);
   return ExitCode.done;
 }
 
 /** Lists the installed OCF, LSB and Heartbeat agents in the notation of cluster.toml. */
-export async function installedAgents(world: CliIo): Promise<readonly string[]> {
-  const { ocfRoot, initDir, heartbeatDir } = world.agentHost(asNodeName(world.hostname()));
+export async function installedAgents(io: CliIo): Promise<readonly string[]> {
+  const { ocfRoot, initDir, heartbeatDir } = io.agentHost(asNodeName(io.hostname()));
   const namesIn = async (directory: string) => {
-    const names = await world.namesIn(directory);
+    const names = await io.namesIn(directory);
     return names.ok ? names.value.filter((name) => /^\w[\w-]*$/.test(name)).toSorted() : [];
   };
   const ocf = `${ocfRoot}/resource.d`;
@@ -158,26 +158,26 @@ export async function installedAgents(world: CliIo): Promise<readonly string[]> 
   return agents;
 }
 
-async function showMetadata({ resource, host, timeout }: Trial, world: CliIo): Promise<ExitCode> {
+async function showMetadata({ resource, host, timeout }: Trial, io: CliIo): Promise<ExitCode> {
   if (isVirtualIp(resource.agent)) {
-    world.print(["hb:vip: manages one or more virtual IP addresses", ""]);
+    io.print(["hb:vip: manages one or more virtual IP addresses", ""]);
     for (const [name, { help }] of Object.entries(VIP_PARAMS)) {
-      world.print([`  ${name}`, ...wrapWords(help.split(" "), "      ")]);
+      io.print([`  ${name}`, ...wrapWords(help.split(" "), "      ")]);
     }
     return ExitCode.done;
   }
   const outcome = resource.agent.class === "ocf"
-    ? await world.queryAgent(resource, "meta-data", host, timeout)
+    ? await io.queryAgent(resource, "meta-data", host, timeout)
     : null;
   if (outcome?.kind === "exited" && outcome.status === 0) {
-    world.print(outcome.output.trimEnd().split("\n"));
+    io.print(outcome.output.trimEnd().split("\n"));
     return ExitCode.done;
   }
   const why = outcome === null
     ? "only hb:vip and OCF agents provide metadata"
     : interpretAgentOutcome(resource.agent, "start", outcome).reason ||
       "the agent returned no metadata";
-  world.printError(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
+  io.printError(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
   return ExitCode.couldNot;
 }
 
@@ -196,9 +196,9 @@ const CYCLE: readonly Step[] = [
   ["monitor", "probe", "stopped"],
 ];
 
-async function testAgent(trial: Trial, cycle: boolean, world: CliIo): Promise<readonly Row[]> {
-  const validated = await validate(trial, world);
-  const { row, verdict, hard } = await runStep(["probe", "probe", "stopped"], trial, world);
+async function testAgent(trial: Trial, cycle: boolean, io: CliIo): Promise<readonly Row[]> {
+  const validated = await validate(trial, io);
+  const { row, verdict, hard } = await runStep(["probe", "probe", "stopped"], trial, io);
   const rows = (wrong: string | null): readonly Row[] => [...validated, { ...row, wrong }];
   if (hard) return rows("the resource cannot run on this host");
   if (!cycle) return rows(verdict === "running" ? null : row.wrong);
@@ -207,40 +207,40 @@ async function testAgent(trial: Trial, cycle: boolean, world: CliIo): Promise<re
   }
   if (row.wrong !== null) return rows(row.wrong);
   const steps: Row[] = [];
-  for (const step of CYCLE) steps.push((await runStep(step, trial, world)).row);
+  for (const step of CYCLE) steps.push((await runStep(step, trial, io)).row);
   return [...rows(null), ...steps];
 }
 
 async function validate(
   { resource, host, timeout }: Trial,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly Row[]> {
-  const start = world.now();
-  const outcome = await world.queryAgent(resource, "validate-all", host, timeout);
+  const start = io.now();
+  const outcome = await io.queryAgent(resource, "validate-all", host, timeout);
   if (outcome === null) return [];
   const { status, text, reason, verdict } = interpretAgentOutcome(resource.agent, "start", outcome);
   // In the OCF resource agent API 1.1, validate-all is optional and status 3 means "unimplemented".
   const isLacking = status === OCF_ERR_UNIMPLEMENTED;
   const wrong = verdict === "done" || isLacking ? null : "parameter validation failed";
   const meaning = reason === "" ? text : `${text} (${reason})`;
-  return [{ step: "validate", status, meaning, took: world.now() - start, wrong }];
+  return [{ step: "validate", status, meaning, took: io.now() - start, wrong }];
 }
 
-async function runStep([step, action, expected]: Step, trial: Trial, world: CliIo) {
+async function runStep([step, action, expected]: Step, trial: Trial, io: CliIo) {
   const { resource, host, timeout } = trial;
   const operation = asked(resource, action, timeout);
-  const start = world.now();
+  const start = io.now();
   const meaning = interpretAgentOutcome(
     resource.agent,
     action,
-    await world.runOperation(operation, host),
+    await io.runOperation(operation, host),
   );
   const { status, text, reason, verdict, severity } = meaning;
   const row: Row = {
     step,
     status,
     meaning: reason === "" ? text : `${text} (${reason})`,
-    took: world.now() - start,
+    took: io.now() - start,
     wrong: verdict === expected ? null : `expected: ${EXPECTED_TEXT[expected]}`,
   };
   return { row, verdict, hard: severity === "hard" || severity === "fatal" };

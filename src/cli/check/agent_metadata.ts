@@ -34,7 +34,7 @@ export async function queryAgentMetadata(
   { nodes, resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
   facts: HostFacts,
-  world: CliIo,
+  io: CliIo,
 ): Promise<MetadataByAgent> {
   const isWitness = nodes.some(({ name, witness }) => name === node && witness);
   const questions = new Map<string, () => Promise<Answer | null>>();
@@ -43,12 +43,12 @@ export async function queryAgentMetadata(
     if (path === null) continue;
     questions.set(
       formatAgentRef(resource.agent),
-      () => queryResourceAgent(resource, path, node, world),
+      () => queryResourceAgent(resource, path, node, io),
     );
   }
   for (const { agent, from } of devices) {
     if (agent.kind !== "fence" || !from.includes(node) || !facts.commandPath(agent.name)) continue;
-    questions.set(agent.name, () => world.queryFenceMetadata(agent.name, FENCE_METADATA_TIMEOUT));
+    questions.set(agent.name, () => io.queryFenceMetadata(agent.name, FENCE_METADATA_TIMEOUT));
   }
   const answers: [string, Answer][] = [];
   for (const [name, question] of questions) {
@@ -62,12 +62,12 @@ async function queryResourceAgent(
   resource: ResourceConfig,
   path: string,
   node: NodeName,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Answer | null> {
-  const host = world.agentHost(node);
-  const outcome = await world.queryAgent(resource, "meta-data", host, METADATA_QUERY_TIMEOUT);
+  const host = io.agentHost(node);
+  const outcome = await io.queryAgent(resource, "meta-data", host, METADATA_QUERY_TIMEOUT);
   if (outcome === null) {
-    const why = isScript(resource.agent) ? await world.whyNotRun(path) : null;
+    const why = isScript(resource.agent) ? await io.whyNotRun(path) : null;
     return why === null ? null : refuse(why);
   }
   // Ignore a failed query: an agent need not implement meta-data, and systemd is not running while

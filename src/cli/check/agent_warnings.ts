@@ -18,16 +18,16 @@ export async function agentWarningsAddedByChange(
   after: ConfigParseResult,
   file: string,
   node: NodeName,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly ConfigProblem[]> {
   const { config } = after;
   if (config === null) return [];
   const resources = changed(config.resources, before.config?.resources);
   const devices = changed(config.fencing.devices, before.config?.fencing.devices);
   if (resources.length + devices.length === 0) return [];
-  const host = world.hostFacts(config.keysFile);
+  const host = io.hostFacts(config.keysFile);
   const subset = { ...config, resources, fencing: { ...config.fencing, devices } };
-  const facts = { ...host, agents: await queryAgentMetadata(subset, node, host, world) };
+  const facts = { ...host, agents: await queryAgentMetadata(subset, node, host, io) };
   const known = new Set(
     checkConfigAgainstHost(before, node, facts, file).map(({ message }) => message),
   );

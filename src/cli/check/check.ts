@@ -73,40 +73,40 @@ export const checkCommand: Command = {
   ],
   run: async (given, outside) => {
     const isPrinted = given.flags.has("print");
-    const world = isPrinted ? { ...outside, print: outside.printError } : outside;
+    const io = isPrinted ? { ...outside, print: outside.printError } : outside;
     const file = given.operands[0] ?? DEFAULT_CONFIG_PATH;
-    const text = await readConfigText(file, world);
+    const text = await readConfigText(file, io);
     if (!text.ok) {
-      world.printError(`Cannot read ${file}: ${text.problem}`);
+      io.printError(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;
     }
     const parsed = parseConfig(text.value, file);
-    const named = nodeOf(given, parsed.config, world);
-    const former = named === null ? await formerName(parsed, file, world) : null;
+    const named = nodeOf(given, parsed.config, io);
+    const former = named === null ? await formerName(parsed, file, io) : null;
     const node = named ?? former?.node ?? null;
     const config = parsed.config &&
       { ...parsed.config, keysFile: given.values.get("keys") ?? parsed.config.keysFile };
     const host = config === null || node === null
       ? { problems: [], agents: new Map() }
-      : await inspectHost({ ...parsed, config }, config, node, world, file);
+      : await inspectHost({ ...parsed, config }, config, node, io, file);
     const running = node === null
       ? []
-      : await checkPeerStillOnTwoNodeConfig(parsed, file, given, world);
+      : await checkPeerStillOnTwoNodeConfig(parsed, file, given, io);
     const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
       problems,
       ({ severity }) => severity,
     );
-    [...errors, ...warnings].forEach((problem) => world.print(formatConfigProblem(problem)));
+    [...errors, ...warnings].forEach((problem) => io.print(formatConfigProblem(problem)));
     if (parsed.config !== null && isPrinted) outside.print(formatConfigLines(parsed.config));
     else if (parsed.config !== null) {
       const promises = guaranteesOf(parsed.config);
-      if (errors.length === 0) world.print(splitBrainProtectionLines(promises));
+      if (errors.length === 0) io.print(splitBrainProtectionLines(promises));
       if (given.flags.has("verbose")) {
-        const time = await timeLines(parsed.config, host.agents, given, world);
-        world.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
+        const time = await timeLines(parsed.config, host.agents, given, io);
+        io.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
       } else if (errors.length === 0) {
-        world.print(
+        io.print(
           "Add --verbose for each guarantee's conditions and reasons, and failover times.",
         );
       }
@@ -114,17 +114,17 @@ export const checkCommand: Command = {
     const against = given.values.get("against");
     const compared = against === undefined || parsed.config === null
       ? ExitCode.done
-      : await checkConfigChangeSafety(parsed.config, against, given, world);
-    world.print(verdict(file, parsed.config, node, problems));
+      : await checkConfigChangeSafety(parsed.config, against, given, io);
+    io.print(verdict(file, parsed.config, node, problems));
     return hasFailed(problems, given) ? ExitCode.badConfig : compared;
   },
 };
 
 /** Returns the node to run the host checks for, or null if this host is not a cluster node. */
-function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: CliIo): NodeName | null {
+function nodeOf(given: ParsedArgs, config: ClusterConfig | null, io: CliIo): NodeName | null {
   const named = given.values.get("node");
   if (named !== undefined) return asNodeName(named);
-  const own = asNodeName(world.hostname());
+  const own = asNodeName(io.hostname());
   return config?.nodes.some(({ name }) => name === own) ? own : null;
 }
 
@@ -135,13 +135,13 @@ function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: CliIo): 
 async function formerName(
   { config, locate }: ConfigParseResult,
   file: string,
-  world: CliIo,
+  io: CliIo,
 ): Promise<{ readonly node: NodeName; readonly problems: readonly ConfigProblem[] } | null> {
-  const kept = await world.readFile(`/run/hb/${NODE_NAME_FILE}`);
+  const kept = await io.readFile(`/run/hb/${NODE_NAME_FILE}`);
   const index = config?.nodes.findIndex(({ name }) => kept.ok && name === kept.value) ?? -1;
   const node = config?.nodes[index]?.name;
   if (node === undefined) return null;
-  const message = describeChangedHostName(node, world.hostname());
+  const message = describeChangedHostName(node, io.hostname());
   const position = locate(["node", index, "name"]);
   return { node, problems: [{ severity: "warning", file, ...position, message }] };
 }
@@ -155,24 +155,24 @@ async function inspectHost(
   parsed: ConfigParseResult,
   config: ClusterConfig,
   node: NodeName,
-  world: CliIo,
+  io: CliIo,
   file: string,
 ): Promise<HostFindings> {
-  const facts = world.hostFacts(config.keysFile);
-  const agents = await queryAgentMetadata(config, node, facts, world);
+  const facts = io.hostFacts(config.keysFile);
+  const agents = await queryAgentMetadata(config, node, facts, io);
   const slow = await findSlowStoppingServices(
     config,
     node,
-    async (argv) => (await world.runTool(argv)).output,
+    async (argv) => (await io.runTool(argv)).output,
   );
   const problems = [
     ...checkConfigAgainstHost(parsed, node, { ...facts, agents }, file),
-    ...await checkDrbd(parsed, node, file, world),
-    ...await checkSystemdUnitsEnabledAtBoot(parsed, node, file, world),
+    ...await checkDrbd(parsed, node, file, io),
+    ...await checkSystemdUnitsEnabledAtBoot(parsed, node, file, io),
     ...slow.map((stop) => warningForSlowStoppingService(stop, parsed, file)),
-    ...await keyProblems(config.keysFile, world),
-    ...await sbdProblems(parsed, config, node, world, file),
-    ...await findFirewallProblems(parsed, node, file, world),
+    ...await keyProblems(config.keysFile, io),
+    ...await sbdProblems(parsed, config, node, io, file),
+    ...await findFirewallProblems(parsed, node, file, io),
   ];
   return { problems, agents };
 }
@@ -181,12 +181,12 @@ async function sbdProblems(
   { locate }: ConfigParseResult,
   { fencing }: ClusterConfig,
   node: NodeName,
-  world: CliIo,
+  io: CliIo,
   file: string,
 ): Promise<readonly ConfigProblem[]> {
   const problems: ConfigProblem[] = [];
   for (const device of sbdFenceDevicesTargeting(fencing, node)) {
-    const checked = await world.checkSbd(device, node);
+    const checked = await io.checkSbd(device, node);
     if (checked.ok) continue;
     const position = locate(["fence", fencing.devices.indexOf(device), "agent"]);
     const message = `SBD not ready: ${device.name} cannot fence ${node}: ${checked.problem}`;
@@ -203,24 +203,24 @@ async function timeLines(
   config: ClusterConfig,
   agents: MetadataByAgent,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly string[]> {
   const traits = new Map(
     [...agents].flatMap(([name, metadata]) =>
       metadata.ok ? [[name, agentTraitsFromMetadata(metadata.value)] as const] : []
     ),
   );
-  const events = await readStoredEvents(given, world);
+  const events = await readStoredEvents(given, io);
   const kept = events.ok ? events.value : [];
-  return formatFailoverTimeline(config, traits, kept, nodeThatRecordedEvents(kept, world));
+  return formatFailoverTimeline(config, traits, kept, nodeThatRecordedEvents(kept, io));
 }
 
 /**
  * Returns the syntax errors in the keys file. An unreadable keys file is left to
  * `checkConfigAgainstHost`, which reports it at the line of cluster.toml that names the file.
  */
-async function keyProblems(keysFile: string, world: CliIo): Promise<readonly ConfigProblem[]> {
-  const text = await world.readFile(keysFile);
+async function keyProblems(keysFile: string, io: CliIo): Promise<readonly ConfigProblem[]> {
+  const text = await io.readFile(keysFile);
   return text.ok ? parseKeysFile(text.value, keysFile).problems : [];
 }
 

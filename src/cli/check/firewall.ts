@@ -8,10 +8,10 @@ export async function findFirewallProblems(
   { config, locate }: ConfigParseResult,
   node: NodeName,
   file: string,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly ConfigProblem[]> {
   if (config === null) return [];
-  return (await closedLinkPorts(config, node, world)).map(({ link, message }) => ({
+  return (await closedLinkPorts(config, node, io)).map(({ link, message }) => ({
     severity: "warning",
     file,
     ...locate(["link", link]),

@@ -13,12 +13,12 @@ export async function checkPeerStillOnTwoNodeConfig(
   { config, locate }: ConfigParseResult,
   file: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly ConfigProblem[]> {
   if (config === null || config.nodes.length < 2 || isTwoNodeCluster(config)) return [];
   // A failed status query is not an error, because `hb check` also runs before the daemon has
   // started.
-  const status = await fetchDaemonStatus(given, world);
+  const status = await fetchDaemonStatus(given, io);
   const peer = status.ok ? status.value.snapshot.revisions?.twoNodePeer : undefined;
   const index = config.nodes.findIndex(({ name }) => name === peer);
   if (peer === undefined || index < 0) return [];

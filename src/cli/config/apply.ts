@@ -35,11 +35,11 @@ export const applyCommand: Command = {
     { name: "without-quorum", help: "Remove a majority of nodes that is lost permanently" },
     ...CONFIG_CHANGE_OPTIONS,
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const file = given.operands[0] ?? "";
-    const text = await readConfigText(file, world);
+    const text = await readConfigText(file, io);
     if (!text.ok) {
-      world.printError(`Cannot read ${file}: ${text.problem}`);
+      io.printError(`Cannot read ${file}: ${text.problem}`);
       return ExitCode.badConfig;
     }
     return await editConfigOnAllNodes(
@@ -51,7 +51,7 @@ export const applyCommand: Command = {
         withoutQuorum: given.flags.has("without-quorum"),
       },
       given,
-      world,
+      io,
     );
   },
 };
@@ -74,14 +74,14 @@ export const setConfigValueCommand: Command = {
     FORCE_HEALTH_CHECKS_OPTION,
     ...CONFIG_CHANGE_OPTIONS,
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [path = "", typed] = given.operands;
     if ((typed === undefined) !== given.flags.has("unset")) {
-      world.printError(`Cannot set ${path}: specify either a value or --unset`);
+      io.printError(`Cannot set ${path}: specify either a value or --unset`);
       return ExitCode.usage;
     }
     const edit: ConfigTextTransform = (text) =>
       setConfigValueByDottedPath(text, path, typed ?? null);
-    return await editConfigOnAllNodes({ what: `set ${path}`, edit }, given, world);
+    return await editConfigOnAllNodes({ what: `set ${path}`, edit }, given, io);
   },
 };

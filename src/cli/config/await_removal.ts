@@ -21,33 +21,33 @@ export async function awaitRemovedResourcesStopped(
   removed: readonly string[],
   deadline: Millis,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
-  const watch = new ResourceActionsIdleDetector(removed, world.now());
-  for (;; await world.pause(POLL)) {
+  const watch = new ResourceActionsIdleDetector(removed, io.now());
+  for (;; await io.pause(POLL)) {
     const [status, state] = [
-      await fetchDaemonStatus(given, world),
-      await fetchPlannerClusterState(given, world),
+      await fetchDaemonStatus(given, io),
+      await fetchPlannerClusterState(given, io),
     ];
-    if (!status.ok) return printCommandFailure(status.problem, world);
-    if (!state.ok) return printCommandFailure(state.problem, world);
+    if (!status.ok) return printCommandFailure(status.problem, io);
+    if (!state.ok) return printCommandFailure(state.problem, io);
     const active = activeIn(state.value, removed);
     if (active.length === 0) return ExitCode.done;
     const places = active.map(({ id, node }) => `${id} on ${node}`).join(", ");
-    const isIdle = active.every(({ busy }) => busy === null) && watch.isDue(world.now()) &&
-      watch.isIdle({ document: status.value, state: state.value }, world.now());
+    const isIdle = active.every(({ busy }) => busy === null) && watch.isDue(io.now()) &&
+      watch.isIdle({ document: status.value, state: state.value }, io.now());
     if (isIdle && active.every(({ state }) => state !== "stopFailed")) {
-      world.printError(
+      io.printError(
         `Warning: removed resources keep running: ${places}. hb does not stop them during ` +
           "maintenance, or on a node where hb is not running",
       );
       return ExitCode.done;
     }
-    if (isIdle || world.now() >= deadline) {
+    if (isIdle || io.now() >= deadline) {
       const text = isIdle
         ? `Cannot stop removed resources: ${places}. Stop them manually, then run: hb cleanup`
         : `Removed resources have not stopped yet: ${places}. Check their progress with hb status`;
-      return printCommandFailure({ code: ExitCode.couldNot, text }, world);
+      return printCommandFailure({ code: ExitCode.couldNot, text }, io);
     }
   }
 }

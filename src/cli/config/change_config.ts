@@ -95,19 +95,19 @@ interface Prepared {
 export async function editConfigOnAllNodes(
   change: ConfigEditRequest,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<number> {
   const { what, force = false, withoutQuorum = false } = change;
-  const timeout = parseTimeoutOption(given, world);
+  const timeout = parseTimeoutOption(given, io);
   if (timeout === null) return ExitCode.usage;
-  const id = hashOfConfigText(world.randomBytes(16).join());
-  const login = world.environment("SUDO_USER") || null;
+  const id = hashOfConfigText(io.randomBytes(16).join());
+  const login = io.environment("SUDO_USER") || null;
   const forceChecks = !force && (change.forceChecks ?? given.flags.has("force"));
   let edited: Prepared & { readonly base: string } | undefined;
   let start: number | undefined;
   for (;;) {
-    const before = await fetchConfigText(given, world, "loaded");
-    if (!before.ok) return printCommandFailure(before.problem, world);
+    const before = await fetchConfigText(given, io, "loaded");
+    if (!before.ok) return printCommandFailure(before.problem, io);
     const base = hashOfConfigText(before.value);
     if (edited?.base !== base) {
       if (edited !== undefined) {
@@ -115,15 +115,15 @@ export async function editConfigOnAllNodes(
         // change.
         if (change.file !== undefined && before.value !== edited.text) {
           const why = "the configuration changed in the meantime; see hb config history";
-          return report(what, { kind: "conflict", why }, 0, world);
+          return report(what, { kind: "conflict", why }, 0, io);
         }
-        world.print("The configuration changed in the meantime; repeating the edit");
+        io.print("The configuration changed in the meantime; repeating the edit");
       }
-      const prepared = await prepare(change, before.value, given, world);
+      const prepared = await prepare(change, before.value, given, io);
       if (typeof prepared === "number") return prepared;
       edited = { ...prepared, base };
     }
-    start ??= world.now();
+    start ??= io.now();
     const { text, checks, removedResources, document, previewStatus } = edited;
     const olderNodes = nodesLackingFeature("checkTrials", document.snapshot.nodes);
     const request: ConfigChangeRequest = {
@@ -133,24 +133,24 @@ export async function editConfigOnAllNodes(
       ...forceChecks && !olderNodes.includes(document.madeBy) && { forceChecks },
       ...previewStatus !== undefined && { dryRun: true },
     };
-    const result = await commitConfigChange(request, start + timeout, given, world);
-    const elapsed = world.now() - start;
+    const result = await commitConfigChange(request, start + timeout, given, io);
+    const elapsed = io.now() - start;
     if (result.kind !== "conflict" || elapsed >= timeout) {
       const { trials = [] } = result;
-      printHealthCheckTestResults(trials, world);
+      printHealthCheckTestResults(trials, io);
       if (["active", "committed", "validated"].includes(result.kind)) {
-        warnOfUntestedHealthChecks(checks, trials, document, world);
+        warnOfUntestedHealthChecks(checks, trials, document, io);
       }
       if (previewStatus !== undefined) {
-        return reportDryRun(what, result, checks, world) ?? previewStatus;
+        return reportDryRun(what, result, checks, io) ?? previewStatus;
       }
-      const status = report(what, result, elapsed, world);
+      const status = report(what, result, elapsed, io);
       if (status !== ExitCode.done || removedResources.length === 0) return status;
       const { awaitRemovedResourcesStopped } = await import("./await_removal.ts");
-      return await awaitRemovedResourcesStopped(removedResources, start + timeout, given, world);
+      return await awaitRemovedResourcesStopped(removedResources, start + timeout, given, io);
     }
     // Retry after a random delay, so that two concurrent commands do not conflict again.
-    await world.pause(50 + (world.randomBytes(1)[0] ?? 0));
+    await io.pause(50 + (io.randomBytes(1)[0] ?? 0));
   }
 }
 
@@ -162,12 +162,12 @@ async function prepare(
   change: ConfigEditRequest,
   before: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Prepared | number> {
   const { what, edit, file = "cluster.toml", approve = () => true, force, withoutQuorum } = change;
   const edited = edit(before);
   if (!edited.ok) {
-    world.printError(`Cannot ${what}: ${edited.problem}`);
+    io.printError(`Cannot ${what}: ${edited.problem}`);
     return ExitCode.couldNot;
   }
   const text = edited.value;
@@ -177,21 +177,21 @@ async function prepare(
     ? []
     : describeIntroducedFenceConflicts(previous.config, config);
   if (conflicts.length > 0) {
-    world.printError([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
+    io.printError([...conflicts.map((one) => `Cannot ${what}: ${one}`), "Nothing was changed"]);
     return ExitCode.badConfig;
   }
   const known = previous.problems.map(({ message }) => message);
   const news = problems.filter(({ message }) => !known.includes(message));
-  if (!change.hasWarned) news.forEach((problem) => world.printError(formatConfigProblem(problem)));
+  if (!change.hasWarned) news.forEach((problem) => io.printError(formatConfigProblem(problem)));
   if (config === null) {
-    world.printError(`Cannot apply ${file}: fix the errors above; nothing was changed`);
+    io.printError(`Cannot apply ${file}: fix the errors above; nothing was changed`);
     return ExitCode.badConfig;
   }
-  const status = await fetchDaemonStatus(given, world);
-  if (!status.ok) return printCommandFailure(status.problem, world);
+  const status = await fetchDaemonStatus(given, io);
+  if (!status.ok) return printCommandFailure(status.problem, io);
   const overwrites = force && !given.flags.has("check");
   if (before === text && !overwrites && isConverged(status.value.snapshot)) {
-    world.print("No changes: this configuration is already active on all online nodes");
+    io.print("No changes: this configuration is already active on all online nodes");
     return ExitCode.done;
   }
   const warnings = await agentWarningsAddedByChange(
@@ -199,14 +199,14 @@ async function prepare(
     parsed,
     file,
     status.value.snapshot.node,
-    world,
+    io,
   );
-  warnings.forEach((problem) => world.printError(formatConfigProblem(problem)));
+  warnings.forEach((problem) => io.printError(formatConfigProblem(problem)));
   const compared = await checkConfigChangeSafety(
     config,
     AGAINST_ACTIVE_CONFIG_OPTION_VALUE,
     given,
-    world,
+    io,
     withoutQuorum,
   );
   const checks = previous.config === null ? [] : changedHealthChecks(previous.config, config);
@@ -232,15 +232,15 @@ function reportDryRun(
   what: string,
   result: ConfigCommitResult,
   checks: readonly ChangedHealthCheck[],
-  world: CliIo,
+  io: CliIo,
 ): ExitCode | null {
   if (result.kind === "validated" || result.kind === "active") return null;
   const { trials = [], why } = result;
   if (trials.some(({ results }) => results.some(isProposedHealthCheckRejected))) {
-    return report(what, result, 0, world);
+    return report(what, result, 0, io);
   }
-  if (trials.length === 0) printUntestedHealthChecksWarning(checks, why, world);
-  else world.printError(`Warning: ${why}`);
+  if (trials.length === 0) printUntestedHealthChecksWarning(checks, why, io);
+  else io.printError(`Warning: ${why}`);
   return null;
 }
 
@@ -251,10 +251,10 @@ function reportDryRun(
 const isConverged = ({ nodes, config, quorum }: ClusterStatusSnapshot): boolean =>
   quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);
 
-function report(what: string, result: ConfigCommitResult, elapsed: number, world: CliIo): ExitCode {
+function report(what: string, result: ConfigCommitResult, elapsed: number, io: CliIo): ExitCode {
   switch (result.kind) {
     case "active":
-      world.print([
+      io.print([
         `The configuration is active on ${joinWithAnd(result.online)} after ${
           formatDurationAsMsOrSeconds(elapsed)
         } ` +
@@ -262,29 +262,29 @@ function report(what: string, result: ConfigCommitResult, elapsed: number, world
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
       ].join("; "));
       if (result.twoNodePeer !== undefined) {
-        world.printError(`Warning: ${outdatedTwoNodePeerWarning(result.twoNodePeer)}`);
+        io.printError(`Warning: ${outdatedTwoNodePeerWarning(result.twoNodePeer)}`);
       }
       if (result.rival !== null) {
-        world.printError(
+        io.printError(
           `Warning: ${result.rival} is unreachable and may still be running. A configuration ` +
             "change made there before the nodes rejoin can supersede this one",
         );
       }
       return ExitCode.done;
     case "committed":
-      world.printError([
+      io.printError([
         `Revision ${result.number} is committed, but is not active on all online nodes: ${result.why}`,
         "Check the nodes with hb status and hb config history",
       ]);
       break;
     case "unknown":
-      world.printError([
+      io.printError([
         `Outcome unknown (${what}): ${result.why}`,
         "The change may still take effect; check with hb config history on a node with quorum",
       ]);
       break;
     default:
-      world.printError([`Cannot ${what}: ${result.why}`, "Nothing was changed"]);
+      io.printError([`Cannot ${what}: ${result.why}`, "Nothing was changed"]);
   }
   return ExitCode.couldNot;
 }

@@ -27,16 +27,16 @@ const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>,
  */
 export function printHealthCheckTestResults(
   trials: readonly NodeHealthCheckTestResults[],
-  world: CliIo,
+  io: CliIo,
 ): void {
   for (const { node, results, omitted } of trials) {
     for (const result of results) {
       const text = `On ${node}, ${describeProposedHealthCheckResult(result)}`;
-      if (result.verdict === "passed") world.print(text);
+      if (result.verdict === "passed") io.print(text);
       if (result.excuse === null) continue;
-      world.printError(`Warning: ${text}. hb accepts it because ${EXCUSES[result.excuse]}`);
+      io.printError(`Warning: ${text}. hb accepts it because ${EXCUSES[result.excuse]}`);
     }
-    if (omitted > 0) world.print(`On ${node}, hb tried ${omitted} more health checks`);
+    if (omitted > 0) io.print(`On ${node}, hb tried ${omitted} more health checks`);
   }
 }
 
@@ -48,7 +48,7 @@ export function warnOfUntestedHealthChecks(
   changed: readonly ChangedHealthCheck[],
   trials: readonly NodeHealthCheckTestResults[],
   document: StatusDocument,
-  world: CliIo,
+  io: CliIo,
 ): void {
   const older = nodesLackingFeature("checkTrials", document.snapshot.nodes);
   const tried = new Set(trials.flatMap(({ results }) => results.map(({ resource }) => resource)));
@@ -62,15 +62,15 @@ export function warnOfUntestedHealthChecks(
     return `the resource is not running${role === undefined ? "" : ` in the ${role} role`}`;
   };
   for (const [reason, checks] of Map.groupBy(changed, reasonFor)) {
-    if (reason !== null) printUntestedHealthChecksWarning(checks, reason, world);
+    if (reason !== null) printUntestedHealthChecksWarning(checks, reason, io);
   }
 }
 
 export function printUntestedHealthChecksWarning(
   checks: readonly ChangedHealthCheck[],
   reason: string,
-  world: CliIo,
+  io: CliIo,
 ): void {
   const names = formatAbbreviatedList(checks.map(({ resource }) => resource));
-  world.printError(`Warning: the new health check of ${names} was not tried: ${reason}`);
+  io.printError(`Warning: the new health check of ${names} was not tried: ${reason}`);
 }

@@ -57,15 +57,15 @@ export async function commitConfigChange(
   request: ConfigChangeRequest,
   deadline: Millis,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ConfigCommitResult> {
   if (jsonByteLength(request) > MAX_HTTP_REQUEST_BODY_BYTES) {
     const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
       "run: systemctl reload hb";
     return { kind: "refused", why };
   }
-  const answer = await world.request(
-    controlSocketPath(given, world),
+  const answer = await io.request(
+    controlSocketPath(given, io),
     "POST",
     CHANGE_CONFIG_URL_PATH,
     request,
@@ -82,7 +82,7 @@ export async function commitConfigChange(
   }
   let committed: number | null = null;
   for (;;) {
-    const document = await fetchDaemonStatus(given, world);
+    const document = await fetchDaemonStatus(given, io);
     if (!document.ok) {
       const why = document.problem.text;
       return committed === null
@@ -93,12 +93,12 @@ export async function commitConfigChange(
     const progress: Progress = committed === null
       ? decisionOn(request.id, snapshot)
       : activationOf(committed, snapshot);
-    if (progress.isFinal || world.now() >= deadline) {
+    if (progress.isFinal || io.now() >= deadline) {
       const trials = snapshot.revisions?.changes.find(({ id }) => id === request.id)?.trials;
       return { ...progress, trials };
     }
     if (progress.kind === "committed") committed = progress.number;
-    await world.pause(POLL);
+    await io.pause(POLL);
   }
 }
 

@@ -26,23 +26,23 @@ export const configCommand: Command = {
     "keys.",
   examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
   options: [SHOW_SECRETS_OPTION, CONTROL_SOCKET_OPTION],
-  run: async (given, world) => {
-    const active = await fetchActiveConfig(given, world);
-    if (!active.ok) return printCommandFailure(active.problem, world);
+  run: async (given, io) => {
+    const active = await fetchActiveConfig(given, io);
+    if (!active.ok) return printCommandFailure(active.problem, io);
     const config = active.value;
     if (config === null) {
       const why = "this version of hb cannot parse it; use the same version as the daemon";
       return printCommandFailure(
         { code: ExitCode.couldNot, text: `Cannot print the active configuration: ${why}` },
-        world,
+        io,
       );
     }
-    const facts = world.hostFacts(config.keysFile);
+    const facts = io.hostFacts(config.keysFile);
     const printed = given.flags.has("secrets") ? config : redactConfig(
       config,
-      await queryAgentMetadata(config, asNodeName(world.hostname()), facts, world),
+      await queryAgentMetadata(config, asNodeName(io.hostname()), facts, io),
     );
-    world.print(formatConfigLines(printed));
+    io.print(formatConfigLines(printed));
     return ExitCode.done;
   },
 };

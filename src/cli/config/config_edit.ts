@@ -34,23 +34,23 @@ export const configEditCommand: Command = {
     FORCE_HEALTH_CHECKS_OPTION,
     ...CONFIG_CHANGE_OPTIONS,
   ],
-  run: async (given, world) => {
-    const active = await fetchConfigText(given, world, "loaded");
-    if (!active.ok) return printCommandFailure(active.problem, world);
-    const created = await world.createDraft("cluster.toml", active.value);
+  run: async (given, io) => {
+    const active = await fetchConfigText(given, io, "loaded");
+    if (!active.ok) return printCommandFailure(active.problem, io);
+    const created = await io.createDraft("cluster.toml", active.value);
     if (!created.ok) {
-      world.printError(`Cannot create a temporary file: ${created.problem}`);
+      io.printError(`Cannot create a temporary file: ${created.problem}`);
       return ExitCode.couldNot;
     }
     const draft = created.value;
-    const code = await editAndApply(draft, active.value, given, world);
+    const code = await editAndApply(draft, active.value, given, io);
     const isApplied = code === ExitCode.done && !given.flags.has("dry-run") &&
       !given.flags.has("check");
-    const saved = await world.readFile(draft.path);
+    const saved = await io.readFile(draft.path);
     if (isApplied || (saved.ok && saved.value === active.value)) {
       const problem = await draft.remove();
-      if (problem !== null) world.printError(`Cannot remove ${draft.path}: ${problem}`);
-    } else world.printError(`Your edited file is kept as ${draft.path}`);
+      if (problem !== null) io.printError(`Cannot remove ${draft.path}: ${problem}`);
+    } else io.printError(`Your edited file is kept as ${draft.path}`);
     return code;
   },
 };
@@ -59,34 +59,34 @@ async function editAndApply(
   draft: EditableTempFile,
   original: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<number> {
-  const editor = world.environment("VISUAL")?.trim() || world.environment("EDITOR")?.trim() || "vi";
+  const editor = io.environment("VISUAL")?.trim() || io.environment("EDITOR")?.trim() || "vi";
   do {
     const status = await draft.edit(editor);
     if (status !== 0) {
-      world.printError(
+      io.printError(
         `Editor failed: ${editor} exited with status ${status}; nothing was changed. ` +
           "To use another editor, set VISUAL or EDITOR",
       );
       return ExitCode.couldNot;
     }
-    const text = await world.readFile(draft.path);
+    const text = await io.readFile(draft.path);
     if (!text.ok) {
-      world.printError(`Cannot read ${draft.path}: ${text.problem}`);
+      io.printError(`Cannot read ${draft.path}: ${text.problem}`);
       continue;
     }
     if (text.value === original) {
-      world.print("No changes: the file was not modified");
+      io.print("No changes: the file was not modified");
       return ExitCode.done;
     }
     const { config, problems } = parseConfig(text.value, draft.path);
-    if (config !== null) return await applyEdit(original, text.value, draft.path, given, world);
-    world.printError(
+    if (config !== null) return await applyEdit(original, text.value, draft.path, given, io);
+    io.printError(
       problems.filter(({ severity }) => severity === "error").map(formatConfigProblem),
     );
-  } while (world.confirm("Edit the file again?"));
-  world.printError("Cannot apply the edit: the file has errors; nothing was changed");
+  } while (io.confirm("Edit the file again?"));
+  io.printError("Cannot apply the edit: the file has errors; nothing was changed");
   return ExitCode.badConfig;
 }
 
@@ -95,13 +95,13 @@ async function applyEdit(
   text: string,
   file: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<number> {
   const shown = await printConfigDiff(
     { name: "active configuration", text: original },
     { name: file, text },
     given,
-    world,
+    io,
   );
   if (shown !== ExitCode.done) return shown;
   return await editConfigOnAllNodes(
@@ -109,9 +109,9 @@ async function applyEdit(
       what: "edit the configuration",
       file,
       edit: (active) => active === original ? ok(text) : refuse(CONFLICT),
-      approve: () => given.flags.has("yes") || (world.confirm("Apply these changes?") ?? true),
+      approve: () => given.flags.has("yes") || (io.confirm("Apply these changes?") ?? true),
     },
     given,
-    world,
+    io,
   );
 }

@@ -37,15 +37,15 @@ export const configHistoryCommand: Command = {
     "the oldest and names the revisions that this node lacks, for example because it was offline.",
   examples: [{ args: "", purpose: "Show who changed the configuration, and when" }],
   options: [{ name: "json", help: "Print the history as JSON" }, CONTROL_SOCKET_OPTION],
-  run: async (given, world) => {
-    const history = await fetchConfigHistory(given, world);
-    if (!history.ok) return printCommandFailure(history.problem, world);
+  run: async (given, io) => {
+    const history = await fetchConfigHistory(given, io);
+    if (!history.ok) return printCommandFailure(history.problem, io);
     const revisions = history.value.entries.map(({ label, superseded, revision }) => ({
       label,
       ...revision,
       superseded,
     }));
-    world.print(
+    io.print(
       given.flags.has("json")
         ? jsonLines({ revisions, missing: missingRevisionRanges(history.value) })
         : historyLines(history.value),
@@ -92,7 +92,7 @@ export const configDiffCommand: Command = {
     { args: "4 5", purpose: "Show the change that revision 5 made" },
   ],
   options: [SHOW_SECRETS_OPTION, CONTROL_SOCKET_OPTION],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const { operands } = given;
     const invalid = operands.find((word) =>
       !isConfigRevisionLabel(word) && word !== "active" && word !== "file"
@@ -101,17 +101,17 @@ export const configDiffCommand: Command = {
       return printUsageError(
         "config diff",
         `expected a revision number, active or file, not "${invalid}"`,
-        world,
+        io,
       );
     }
     const [from = "active", to = operands.length === 0 ? "file" : "active"] = operands;
-    const history = await fetchConfigHistory(given, world);
-    if (!history.ok) return printCommandFailure(history.problem, world);
-    const before = await readOperand(from, history.value, given, world);
-    if (!before.ok) return printCommandFailure(before.problem, world);
-    const after = await readOperand(to, history.value, given, world);
-    if (!after.ok) return printCommandFailure(after.problem, world);
-    return await printConfigDiff(before.value, after.value, given, world);
+    const history = await fetchConfigHistory(given, io);
+    if (!history.ok) return printCommandFailure(history.problem, io);
+    const before = await readOperand(from, history.value, given, io);
+    if (!before.ok) return printCommandFailure(before.problem, io);
+    const after = await readOperand(to, history.value, given, io);
+    if (!after.ok) return printCommandFailure(after.problem, io);
+    return await printConfigDiff(before.value, after.value, given, io);
   },
 };
 
@@ -119,14 +119,14 @@ async function readOperand(
   operand: string,
   history: ConfigHistory,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ConfigTextWithDiffLabel, CommandFailure>> {
   if (operand === "active") {
-    const text = await fetchConfigText(given, world);
+    const text = await fetchConfigText(given, io);
     return text.ok ? ok({ name: "active configuration", text: text.value }) : text;
   }
-  if (operand !== "file") return await fetchConfigRevision(operand, history, given, world);
-  const text = await world.readFile(history.file);
+  if (operand !== "file") return await fetchConfigRevision(operand, history, given, io);
+  const text = await io.readFile(history.file);
   return text.ok
     ? ok({ name: history.file, text: text.value })
     : refuse({ code: ExitCode.couldNot, text: `Cannot read ${history.file}: ${text.problem}` });
@@ -145,30 +145,30 @@ export const configRollbackCommand: Command = {
     { args: "4 --dry-run", purpose: "Preview a return to revision 4" },
   ],
   options: [FORCE_HEALTH_CHECKS_OPTION, ...CONFIG_CHANGE_OPTIONS],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [typed] = given.operands;
     if (typed !== undefined && !isConfigRevisionLabel(typed)) {
       return printUsageError(
         "config rollback",
         `expected a revision number, not "${typed}"`,
-        world,
+        io,
       );
     }
-    const original = await fetchConfigText(given, world, "loaded");
-    if (!original.ok) return printCommandFailure(original.problem, world);
-    const history = await fetchConfigHistory(given, world);
-    if (!history.ok) return printCommandFailure(history.problem, world);
+    const original = await fetchConfigText(given, io, "loaded");
+    if (!original.ok) return printCommandFailure(original.problem, io);
+    const history = await fetchConfigHistory(given, io);
+    if (!history.ok) return printCommandFailure(history.problem, io);
     const label = typed === undefined ? parentLabel(history.value) : ok(typed);
     if (!label.ok) {
       return printCommandFailure(
         { code: ExitCode.couldNot, text: `Cannot roll back: ${label.problem}` },
-        world,
+        io,
       );
     }
-    const target = await fetchConfigRevision(label.value, history.value, given, world);
-    if (!target.ok) return printCommandFailure(target.problem, world);
+    const target = await fetchConfigRevision(label.value, history.value, given, io);
+    if (!target.ok) return printCommandFailure(target.problem, io);
     const { name, text } = target.value;
-    world.print(`Rollback target: ${name}`);
+    io.print(`Rollback target: ${name}`);
     return await editConfigOnAllNodes(
       {
         what: `roll back to ${name}`,
@@ -179,7 +179,7 @@ export const configRollbackCommand: Command = {
             : refuse("the configuration changed in the meantime; see hb config history"),
       },
       given,
-      world,
+      io,
     );
   },
 };

@@ -108,9 +108,9 @@ export const constraintListCommand: Command = {
     "and hb set accept both. Bans are not part of the file; hb status shows them.",
   examples: [{ args: "", purpose: "List the constraints of the active configuration" }],
   options: [{ name: "json", help: "Print JSON" }, CONTROL_SOCKET_OPTION],
-  run: async (given, world) => {
-    const text = await fetchConfigText(given, world);
-    if (!text.ok) return printCommandFailure(text.problem, world);
+  run: async (given, io) => {
+    const text = await fetchConfigText(given, io);
+    if (!text.ok) return printCommandFailure(text.problem, io);
     const constraints = listConfigObjects(text.value).filter(isConstraintObject)
       .map(({ kind, name, table: { name: _, ...settings } }) => ({ name, kind, settings }));
     const rows = constraints.map(({ name, kind, settings }) => [
@@ -118,9 +118,9 @@ export const constraintListCommand: Command = {
       kind,
       Object.entries(settings).map(([key, value]) => `${key}=${formatTomlValue(value)}`).join(" "),
     ]);
-    if (given.flags.has("json")) world.print(jsonLines({ constraints }));
-    else if (rows.length === 0) world.print("No constraints are configured");
-    else {world.print(
+    if (given.flags.has("json")) io.print(jsonLines({ constraints }));
+    else if (rows.length === 0) io.print("No constraints are configured");
+    else {io.print(
         formatAlignedTable([["NAME", "KIND", "SETTINGS"], ...rows]).map((line) => line.trim()),
       );}
     return ExitCode.done;

@@ -35,23 +35,23 @@ export const convertCommand: Command = {
     { name: "output", letter: "o", value: "DIR", help: "Write cluster.toml and keys to DIR" },
     { name: "force", letter: "f", help: "With -o: overwrite existing files" },
   ],
-  run: async (given, world) => {
-    const files = await readAll(given.operands, world);
+  run: async (given, io) => {
+    const files = await readAll(given.operands, io);
     if (!files.ok) {
-      world.printError(files.problem);
+      io.printError(files.problem);
       return ExitCode.couldNot;
     }
-    const agents = await resolvePcsAgents(agentNamesInPcsScripts(files.value), world);
-    const made = convertConfigFiles(files.value, world.randomBytes, world.hostFacts(""), agents);
+    const agents = await resolvePcsAgents(agentNamesInPcsScripts(files.value), io);
+    const made = convertConfigFiles(files.value, io.randomBytes, io.hostFacts(""), agents);
     const directory = given.values.get("output");
     if (made.config === "") {
-      world.printError(made.open);
+      io.printError(made.open);
       return ExitCode.couldNot;
     }
-    if (directory === undefined) world.print(made.config.split("\n"));
+    if (directory === undefined) io.print(made.config.split("\n"));
     const problem = directory === undefined
       ? null
-      : await write(made, directory, given.flags.has("force"), world);
+      : await write(made, directory, given.flags.has("force"), io);
     const remarks = made.remarks.filter(({ fate }) => fate !== "needless");
     const unwritten = directory === undefined ? made.attachments : [];
     const open = [
@@ -59,9 +59,9 @@ export const convertCommand: Command = {
       ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
     ];
     const messages = [...remarks.map(formatRemark), ...open];
-    if (messages.length > 0) world.printError(messages);
+    if (messages.length > 0) io.printError(messages);
     if (problem !== null) {
-      world.printError(problem);
+      io.printError(problem);
       return ExitCode.couldNot;
     }
     if (made.remarks.some(({ fate }) => fate === "refused")) return ExitCode.badConfig;
@@ -78,16 +78,16 @@ async function write(
   { config, keys, attachments }: ConfigConversionResult,
   directory: string,
   replace: boolean,
-  world: CliIo,
+  io: CliIo,
 ): Promise<string | null> {
-  const problem = await world.writeFiles(directory, [
+  const problem = await io.writeFiles(directory, [
     // The file is not world-readable because it may contain the passwords of fence devices.
     { name: "cluster.toml", text: `${config}\n`, mode: 0o640 },
     { name: "keys", text: keys, mode: 0o600 },
     ...attachments.map(({ path, text, mode }) => ({ name: baseName(path), text, mode })),
   ], replace);
   if (problem === null) {
-    world.print([
+    io.print([
       `Wrote ${directory}/cluster.toml and ${directory}/keys. Next steps:`,
       `  hb check ${directory}/cluster.toml`,
       ...attachments.map(({ path }) =>
@@ -113,12 +113,12 @@ function formatRemark({ statement, fate, text }: StatementConversionDiagnostic):
 
 async function readAll(
   paths: readonly string[],
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<readonly ConverterInputFile[], string>> {
   const files: ConverterInputFile[] = [];
   for (const path of paths) {
     const directory = path.replace(/(?<=.)\/+$/, "");
-    const names = await world.namesIn(directory);
+    const names = await io.namesIn(directory);
     const inside = names.ok ? convertibleFileNames(names.value) : [];
     if (names.ok && inside.length === 0) {
       return refuse(
@@ -127,7 +127,7 @@ async function readAll(
       );
     }
     for (const name of names.ok ? inside.map((each) => `${directory}/${each}`) : [path]) {
-      const text = await world.readOldFile(name, MAX_CIB_MIB);
+      const text = await io.readOldFile(name, MAX_CIB_MIB);
       if (!text.ok) return refuse(`Cannot read ${name}: ${text.problem}`);
       files.push({ name, text: text.value });
     }

@@ -31,12 +31,12 @@ export const defineEditCommand = (
   details: `${command.details}\n\n` +
     "This command edits cluster.toml on all nodes, like hb apply, and requires root.",
   options: [...command.options, ...CONFIG_CHANGE_OPTIONS],
-  run: (given, world) => {
+  run: (given, io) => {
     const edit = prepare(given);
-    if (!edit.ok) return printUsageError(command.name, edit.problem, world);
+    if (!edit.ok) return printUsageError(command.name, edit.problem, io);
     const [noun, verb] = command.name.split(" ");
     const what = [verb, noun, ...given.operands.slice(0, publicOperands)].join(" ");
-    return editConfigOnAllNodes({ what, edit: edit.value }, given, world);
+    return editConfigOnAllNodes({ what, edit: edit.value }, given, io);
   },
 });
 

@@ -14,8 +14,8 @@ export const keygenCommand: Command = {
     "during a key rotation.",
   examples: [{ args: "", purpose: "Print a new key" }],
   options: [],
-  run: (_given, world) => {
-    world.print(generateKeysFileText(world.randomBytes).trimEnd().split("\n"));
+  run: (_given, io) => {
+    io.print(generateKeysFileText(io.randomBytes).trimEnd().split("\n"));
     return ExitCode.done;
   },
 };

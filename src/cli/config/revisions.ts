@@ -31,17 +31,17 @@ export interface ConfigHistory extends ConfigRevisionListing {
 /** Fetches the configuration history from the daemon, and warns of unreadable history files. */
 export async function fetchConfigHistory(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ConfigHistory, CommandFailure>> {
   const listing = await fetchDaemonJson<ConfigRevisionListing>(
     "read the configuration history",
     CONFIG_REVISIONS_URL_PATH,
     given,
-    world,
+    io,
   );
   if (!listing.ok) return listing;
   for (const problem of listing.value.problems) {
-    world.printError(`Configuration history is incomplete: ${problem}`);
+    io.printError(`Configuration history is incomplete: ${problem}`);
   }
   return ok({ ...listing.value, entries: labelled(listing.value.entries) });
 }
@@ -80,7 +80,7 @@ export async function fetchConfigRevision(
   label: string,
   { entries }: ConfigHistory,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ConfigTextWithDiffLabel, CommandFailure>> {
   const name = `revision ${label}`;
   const entry = entries.find((candidate) => candidate.label === label);
@@ -95,7 +95,7 @@ export async function fetchConfigRevision(
     `read ${name}`,
     `${CONFIG_REVISIONS_URL_PATH}/${entry.id}`,
     given,
-    world,
+    io,
   );
   return stored.ok ? ok({ name, text: stored.value.text }) : stored;
 }

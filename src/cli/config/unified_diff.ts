@@ -22,19 +22,19 @@ export async function printConfigDiff(
   before: ConfigTextWithDiffLabel,
   after: ConfigTextWithDiffLabel,
   { flags }: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
   if (before.text === after.text) {
-    world.print(`No differences between ${before.name} and ${after.name}`);
+    io.print(`No differences between ${before.name} and ${after.name}`);
     return ExitCode.done;
   }
   const visible: string[][] = [];
   for (const { name, text } of [before, after]) {
     const shown: Result<string, string> = flags.has(SHOW_SECRETS_OPTION.name)
       ? ok(text)
-      : await redacted({ name, text }, world);
+      : await redacted({ name, text }, io);
     if (!shown.ok) {
-      world.printError(
+      io.printError(
         `Cannot redact secrets: ${shown.problem}. hb check explains errors in a file. ` +
           "Use --secrets to print the differences unredacted",
       );
@@ -59,7 +59,7 @@ export async function printConfigDiff(
       }),
     ];
   });
-  world.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
+  io.tabulate([`--- ${before.name}`, `+++ ${after.name}`, ...body]);
   return ExitCode.done;
 }
 
@@ -69,7 +69,7 @@ export async function printConfigDiff(
  */
 async function redacted(
   { name, text }: ConfigTextWithDiffLabel,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<string, string>> {
   const { config, problems } = parseConfig(text, name);
   if (config === null) {
@@ -77,9 +77,9 @@ async function redacted(
     const error = problems.find(({ severity }) => severity === "error");
     return refuse(`${name} has an error at line ${error?.line}, column ${error?.column}`);
   }
-  const facts = world.hostFacts(config.keysFile);
+  const facts = io.hostFacts(config.keysFile);
   return ok(
-    redactToml(text, await queryAgentMetadata(config, asNodeName(world.hostname()), facts, world)),
+    redactToml(text, await queryAgentMetadata(config, asNodeName(io.hostname()), facts, io)),
   );
 }
 

@@ -45,21 +45,21 @@ export const attributeCommand: Command = {
     { name: "delete", letter: "d", help: "Delete the value that was set at runtime" },
     CONTROL_SOCKET_OPTION,
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [node = "", name, value] = given.operands;
-    if (value === undefined && !given.flags.has("delete")) return await show(given, world);
+    if (value === undefined && !given.flags.has("delete")) return await show(given, io);
     if (name === undefined || (value !== undefined && given.flags.has("delete"))) {
-      return printUsageError("attribute", "--delete needs a NAME and no VALUE", world);
+      return printUsageError("attribute", "--delete needs a NAME and no VALUE", io);
     }
     const scope = { permanent: "forever", transient: "reboot", utilization: "utilization" };
     const body = { node, name, value: value ?? null, scope: scope[kindOf(given)] };
     const what = value === undefined ? `delete ${name} of ${node}` : `set ${name} of ${node}`;
     if (kindOf(given) === "transient") {
-      const reachable = await checkReachable(what, node, given, world);
-      if (!reachable.ok) return printCommandFailure(reachable.problem, world);
+      const reachable = await checkReachable(what, node, given, io);
+      if (!reachable.ok) return printCommandFailure(reachable.problem, io);
     }
-    const taken = await postToDaemon(what, "/control/attribute", body, given, world);
-    return taken.ok ? ExitCode.done : printCommandFailure(taken.problem, world);
+    const taken = await postToDaemon(what, "/control/attribute", body, given, io);
+    return taken.ok ? ExitCode.done : printCommandFailure(taken.problem, io);
   },
 };
 
@@ -71,15 +71,15 @@ async function checkReachable(
   what: string,
   node: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<null, CommandFailure>> {
-  const document = await fetchDaemonStatus(given, world);
+  const document = await fetchDaemonStatus(given, io);
   if (!document.ok) return document;
   const { snapshot } = document.value;
   const name = nodeOf(node, document.value)?.name;
   if (name === undefined || name === snapshot.node) return ok(null);
   return upNodeNames(snapshot).has(name)
-    ? await askDaemonToConfirmQuorum({ what }, document.value, given, world)
+    ? await askDaemonToConfirmQuorum({ what }, document.value, given, io)
     : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
 }
 
@@ -88,36 +88,36 @@ function kindOf({ flags }: ParsedArgs): Kind {
   return flags.has("transient") ? "transient" : "permanent";
 }
 
-async function show(given: ParsedArgs, world: CliIo): Promise<number> {
+async function show(given: ParsedArgs, io: CliIo): Promise<number> {
   const [node = "", name] = given.operands;
-  const document = await fetchDaemonStatus(given, world);
-  if (!document.ok) return printCommandFailure(document.problem, world);
+  const document = await fetchDaemonStatus(given, io);
+  if (!document.ok) return printCommandFailure(document.problem, io);
   const view = nodeOf(node, document.value);
   if (view === undefined) {
-    world.printError(`Cannot show the attributes of ${node}: there is no such node`);
+    io.printError(`Cannot show the attributes of ${node}: there is no such node`);
     return ExitCode.couldNot;
   }
-  return name === undefined ? showAll(view, world) : showOne(view, name, kindOf(given), world);
+  return name === undefined ? showAll(view, io) : showOne(view, name, kindOf(given), io);
 }
 
 const nodeOf = (name: string, { snapshot }: StatusDocument): NodeView | undefined =>
   snapshot.nodes.find((node) => (node.name as string) === name);
 
-function showAll({ attributes }: NodeView, world: CliIo): ExitCode {
+function showAll({ attributes }: NodeView, io: CliIo): ExitCode {
   const kinds: readonly Kind[] = ["permanent", "transient", "utilization"];
   const rows = kinds.flatMap((kind) =>
     Object.entries(attributes[kind]).map(([name, value]) => [name, value, kind])
   );
-  for (const line of formatAlignedTable(rows)) world.print(line.trimEnd());
+  for (const line of formatAlignedTable(rows)) io.print(line.trimEnd());
   return ExitCode.done;
 }
 
-function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: CliIo) {
+function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, io: CliIo) {
   const value = getOwnProperty(attributes[kind], name);
   if (value === undefined) {
-    world.printError(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
+    io.printError(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
     return ExitCode.couldNot;
   }
-  world.print(value);
+  io.print(value);
   return ExitCode.done;
 }

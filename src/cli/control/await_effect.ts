@@ -106,11 +106,11 @@ export async function askDaemonToConfirmQuorum(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
   { snapshot }: StatusDocument,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<null, CommandFailure>> {
   const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
     !nodesLackingFeature("confirmedCommands", snapshot.nodes).includes(snapshot.node);
-  return canConfirm ? await postToDaemon(what, path, body, given, world) : ok(null);
+  return canConfirm ? await postToDaemon(what, path, body, given, io) : ok(null);
 }
 
 /**
@@ -121,13 +121,13 @@ export async function printResultIfQuorate(
   conclusion: Conclusion,
   document: StatusDocument,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
   const { code, text } = conclusion;
-  const confirmed = await askDaemonToConfirmQuorum(conclusion, document, given, world);
-  if (!confirmed.ok) return printCommandFailure(confirmed.problem, world);
-  if (code !== ExitCode.done) return printCommandFailure({ code, text }, world);
-  world.print(text);
+  const confirmed = await askDaemonToConfirmQuorum(conclusion, document, given, io);
+  if (!confirmed.ok) return printCommandFailure(confirmed.problem, io);
+  if (code !== ExitCode.done) return printCommandFailure({ code, text }, io);
+  io.print(text);
   return code;
 }
 
@@ -180,25 +180,25 @@ export const commandRunnerFetchingStatusFirst = (
   requestOf: (
     given: ParsedArgs,
     before: StatusDocument,
-    world: CliIo,
+    io: CliIo,
   ) => ControlRequestToAwait | Conclusion | ExitCode,
-): (given: ParsedArgs, world: CliIo) => Promise<number> =>
-async (given, world) => {
-  const before = await fetchDaemonStatus(given, world);
-  if (!before.ok) return printCommandFailure(before.problem, world);
-  const order = requestOf(given, before.value, world);
+): (given: ParsedArgs, io: CliIo) => Promise<number> =>
+async (given, io) => {
+  const before = await fetchDaemonStatus(given, io);
+  if (!before.ok) return printCommandFailure(before.problem, io);
+  const order = requestOf(given, before.value, io);
   if (typeof order === "number") return order;
   return "code" in order
-    ? await printResultIfQuorate(order, before.value, given, world)
-    : await sendControlRequestAndAwaitEffect(order, given, world);
+    ? await printResultIfQuorate(order, before.value, given, io)
+    : await sendControlRequestAndAwaitEffect(order, given, io);
 };
 
 /** Parses --timeout. Prints an error and returns null if the value is invalid. */
-export function parseTimeoutOption(given: ParsedArgs, world: CliIo): Millis | null {
+export function parseTimeoutOption(given: ParsedArgs, io: CliIo): Millis | null {
   const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
   const bound = parseDurationMillis(typed);
   if (bound === null) {
-    world.printError(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
+    io.printError(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
   }
   return bound;
 }
@@ -207,18 +207,18 @@ export function parseTimeoutOption(given: ParsedArgs, world: CliIo): Millis | nu
 export async function sendControlRequestAndAwaitEffect(
   order: ControlRequestToAwait,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
-  const bound = parseTimeoutOption(given, world);
+  const bound = parseTimeoutOption(given, io);
   if (bound === null) return ExitCode.usage;
-  const start = world.now();
-  const taken = await postToDaemon(order.what, order.path, order.body, given, world);
-  if (!taken.ok) return printCommandFailure(taken.problem, world);
+  const start = io.now();
+  const taken = await postToDaemon(order.what, order.path, order.body, given, io);
+  if (!taken.ok) return printCommandFailure(taken.problem, io);
   if (given.flags.has("no-wait")) {
-    world.print(order.asked);
+    io.print(order.asked);
     return ExitCode.done;
   }
-  return await awaitEffect(order, start, bound, given, world);
+  return await awaitEffect(order, start, bound, given, io);
 }
 
 async function awaitEffect(
@@ -226,12 +226,12 @@ async function awaitEffect(
   start: Millis,
   bound: Millis,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
   let watch: ResourceActionsIdleDetector | undefined;
   for (;;) {
-    const document = await fetchDaemonStatus(given, world);
-    if (!document.ok) return printCommandFailure(document.problem, world);
+    const document = await fetchDaemonStatus(given, io);
+    if (!document.ok) return printCommandFailure(document.problem, io);
     const { affects = [], needsChecks = false } = order;
     const effect = progressOf(order, document.value);
     const pendingCheck = effect.kind === "done" && needsChecks
@@ -240,20 +240,20 @@ async function awaitEffect(
     const progress: ControlRequestProgress = pendingCheck === null
       ? effect
       : { kind: "waiting", what: pendingCheck };
-    const passed = world.now() - start;
+    const passed = io.now() - start;
     if (progress.kind === "done") {
       const text = `${progress.text} after ${formatDurationAsMsOrSeconds(passed)}`;
-      world.print([text, ...progress.more ?? []].join("; "));
+      io.print([text, ...progress.more ?? []].join("; "));
       const failing = describeFirstHealthCheckInState("failing", affects, document.value);
-      if (failing !== null) world.printError(`Warning: ${failing}`);
+      if (failing !== null) io.printError(`Warning: ${failing}`);
       return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
     }
     if (progress.kind === "failed") {
-      world.printError(`Cannot ${order.what}: ${progress.text}`);
+      io.printError(`Cannot ${order.what}: ${progress.text}`);
       return ExitCode.couldNot;
     }
     if (passed >= bound) {
-      world.printError([
+      io.printError([
         `Cannot ${order.what} within ${formatDurationAsMsOrSeconds(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",
       ]);
@@ -262,14 +262,14 @@ async function awaitEffect(
     if (affects.length > 0 && pendingCheck === null && passed >= FAST_PATH) {
       watch ??= new (await import("./pending_work.ts")).ResourceActionsIdleDetector(
         affects,
-        world.now(),
+        io.now(),
       );
-      if (await isIdle(watch, document.value, given, world)) {
-        world.printError(explainIdle(order, progress.what, document.value));
+      if (await isIdle(watch, document.value, given, io)) {
+        io.printError(explainIdle(order, progress.what, document.value));
         return ExitCode.couldNot;
       }
     }
-    await world.pause(POLL);
+    await io.pause(POLL);
   }
 }
 
@@ -277,16 +277,16 @@ async function isIdle(
   watch: ResourceActionsIdleDetector,
   document: StatusDocument,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<boolean> {
-  if (!watch.isDue(world.now())) return false;
-  const answer = await fetchPlannerClusterState(given, world);
+  if (!watch.isDue(io.now())) return false;
+  const answer = await fetchPlannerClusterState(given, io);
   // Treat the cluster state as unknown if this node has no quorum, because it is then stale. Do the
   // same if the fetch failed. The next status query will report an unreachable daemon.
   const picture = answer.ok && describeMissingQuorum(document.snapshot) === null
     ? answer.value
     : null;
-  return watch.isIdle({ document, state: picture }, world.now());
+  return watch.isIdle({ document, state: picture }, io.now());
 }
 
 /**

@@ -16,12 +16,12 @@ export async function waitUntilClusterIsIdle(
   timeout: Millis,
   started: string | undefined,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<string | null> {
-  for (const end = world.now() + timeout;; await world.pause(POLL)) {
-    const picture = await fetchPlannerClusterState(given, world);
+  for (const end = io.now() + timeout;; await io.pause(POLL)) {
+    const picture = await fetchPlannerClusterState(given, io);
     if (!picture.ok) return picture.problem.text;
-    const status = await fetchDaemonStatus(given, world);
+    const status = await fetchDaemonStatus(given, io);
     if (!status.ok) return status.problem.text;
     const document = status.value;
     const pending = describeFirstPendingOperation({ document, state: picture.value });
@@ -32,7 +32,7 @@ export async function waitUntilClusterIsIdle(
         [target.unit, ...target.resources].every(({ targetRole }) => targetRole !== "stopped");
       return isDown ? `${started} is not running on any node; see hb explain ${started}` : null;
     }
-    if (world.now() >= end) {
+    if (io.now() >= end) {
       return `the cluster is still waiting for ${pending} after ${formatMillis(timeout)}`;
     }
   }

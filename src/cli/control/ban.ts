@@ -61,13 +61,13 @@ export const banCommand: Command = {
     FORCE_MOVE_OPTION,
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: commandRunnerFetchingStatusFirst((given, before, world) => {
+  run: commandRunnerFetchingStatusFirst((given, before, io) => {
     const [typed = "", named] = given.operands;
     const name = stripInstanceSuffix(typed);
     const lasts = parseSettingLifetimeOption(given);
-    if (!lasts.ok) return printUsageError("ban", lasts.problem, world);
+    if (!lasts.ok) return printUsageError("ban", lasts.problem, io);
     const cannot = (why: string): ExitCode =>
-      printCommandFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
+      printCommandFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, io);
     // Check that the local daemon supports bans, because an older daemon would reject the request
     // without an explanation. The peers are not checked, because an older daemon does not report
     // their features.
@@ -114,12 +114,12 @@ export const clearBansCommand: Command = {
     { name: "id", value: "ID", help: "Lift the ban that a program created with this ID" },
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [name = "", node = null] = given.operands;
     const id = given.values.get("id") ?? null;
     const promoted = given.flags.has("promoted");
     if (id !== null && (node !== null || promoted)) {
-      return printUsageError("clear", "--id cannot be combined with NODE or --promoted", world);
+      return printUsageError("clear", "--id cannot be combined with NODE or --promoted", io);
     }
     const what = `${name}${node === null ? "" : ` on ${node}`}`;
     const order = {
@@ -134,7 +134,7 @@ export const clearBansCommand: Command = {
         return { kind: "done", text: `cleared ${what}`, more };
       },
     };
-    return await sendControlRequestAndAwaitEffect(order, given, world);
+    return await sendControlRequestAndAwaitEffect(order, given, io);
   },
 };
 

@@ -70,16 +70,16 @@ export class LongestServiceOutageMeter {
   constructor(
     private readonly isServed: () => Promise<boolean>,
     private readonly interval: Millis,
-    private readonly world: CliIo,
+    private readonly io: CliIo,
   ) {
-    this.#last = world.now();
+    this.#last = io.now();
     this.#polling = this.#poll();
   }
 
   /** Stops polling and returns the longest time without a response. */
   async end(): Promise<Millis> {
     this.#ended = true;
-    const longest = Math.max(this.#maxGap, this.world.now() - this.#last);
+    const longest = Math.max(this.#maxGap, this.io.now() - this.#last);
     await this.#polling;
     return longest;
   }
@@ -91,9 +91,9 @@ export class LongestServiceOutageMeter {
 
   async #poll(): Promise<void> {
     while (!this.#ended) {
-      const sentAt = this.world.now();
+      const sentAt = this.io.now();
       void this.isServed().then((served) => served && this.#note(sentAt), () => {});
-      await this.world.pause(this.interval);
+      await this.io.pause(this.interval);
     }
   }
 

@@ -56,32 +56,32 @@ export const drillCommand: Command = {
     { name: "port", value: "PORT", help: "TCP port of the service" },
     ...AWAIT_REQUEST_CLI_OPTIONS.filter(({ name }) => name !== "no-wait"),
   ],
-  run: async (given, world, commands) => {
+  run: async (given, io, commands) => {
     const port = given.values.get("port");
     if (port !== undefined && (!/^[1-9]\d*$/.test(port) || Number(port) > 65535)) {
-      return printUsageError("drill", `${port} is not a valid port`, world);
+      return printUsageError("drill", `${port} is not a valid port`, io);
     }
-    const status = await verifiedStatus(given, world);
-    if (!status.ok) return printCommandFailure(status.problem, world);
+    const status = await verifiedStatus(given, io);
+    if (!status.ok) return printCommandFailure(status.problem, io);
     const chosen = choose(given.operands[0], status.value);
-    if (typeof chosen === "string") return refused(chosen, world);
+    if (typeof chosen === "string") return refused(chosen, io);
     const home = firstActiveNodeOf(chosen, status.value.snapshot);
     const danger = whyUnsafe(chosen, home, status.value);
     if (danger !== null || home === null) {
-      return refused(danger ?? "the resource is not running", world);
+      return refused(danger ?? "the resource is not running", io);
     }
     const question = `Move ${chosen.name} from ${home} to another node and back? Clients will ` +
       "see a brief outage";
-    const agreed = given.flags.has("yes") || world.confirm(question);
-    if (agreed === null) return refused("confirmation requires a terminal; use --yes", world);
-    if (!agreed) return refused("canceled at the prompt", world);
+    const agreed = given.flags.has("yes") || io.confirm(question);
+    if (agreed === null) return refused("confirmation requires a terminal; use --yes", io);
+    if (!agreed) return refused("canceled at the prompt", io);
     const service = await findService(
       chosen,
       port === undefined ? null : Number(port),
       given,
-      world,
+      io,
     );
-    return await rehearse({ unit: chosen, home, service }, given, world, commands);
+    return await rehearse({ unit: chosen, home, service }, given, io, commands);
   },
 };
 
@@ -91,24 +91,24 @@ export const drillCommand: Command = {
  */
 async function verifiedStatus(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<StatusDocument, CommandFailure>> {
-  const status = await fetchDaemonStatus(given, world);
+  const status = await fetchDaemonStatus(given, io);
   if (!status.ok || !daemonCanCheckStandbyReadiness(status.value.snapshot)) return status;
   const verified = await postToDaemon(
     "verify readiness",
     "/control/verify-readiness",
     {},
     given,
-    world,
+    io,
   );
   return verified.ok
-    ? await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH)
+    ? await fetchDaemonStatus(given, io, RECHECK_FAILOVER_STATUS_URL_PATH)
     : verified;
 }
 
-function refused(why: string, world: CliIo): ExitCode {
-  world.printError(`Cannot complete the failover drill: ${why}`);
+function refused(why: string, io: CliIo): ExitCode {
+  io.printError(`Cannot complete the failover drill: ${why}`);
   return ExitCode.couldNot;
 }
 
@@ -160,13 +160,13 @@ async function findService(
   unit: UnitView,
   port: number | null,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ServiceAddressAndPort | null> {
-  const active = await fetchActiveConfig(given, world);
+  const active = await fetchActiveConfig(given, io);
   const config = active.ok ? active.value : null;
   const service = config &&
     serviceEndpointOf(findResourceUnitByName(unitsOf(config), unit.name), port);
-  return service !== null && await world.answersOn(service.address, service.port) ? service : null;
+  return service !== null && await io.answersOn(service.address, service.port) ? service : null;
 }
 
 interface Rehearsal {
@@ -178,16 +178,16 @@ interface Rehearsal {
 async function rehearse(
   { unit: { name }, home, service }: Rehearsal,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   { run }: CommandRegistry,
 ): Promise<ExitCode> {
   const where = service === null
     ? "polling the cluster status (no service port is reachable from this host; see --port)"
     : `connecting to ${service.address} port ${service.port}`;
-  world.print(`Measuring downtime by ${where}`);
+  io.print(`Measuring downtime by ${where}`);
   const isServed = async (): Promise<boolean> => {
-    if (service !== null) return await world.answersOn(service.address, service.port);
-    const status = await fetchDaemonStatus(given, world);
+    if (service !== null) return await io.answersOn(service.address, service.port);
+    const status = await fetchDaemonStatus(given, io);
     if (!status.ok) return false;
     const { snapshot } = status.value;
     const unit = snapshot.units.find((one) => one.name === name);
@@ -196,8 +196,8 @@ async function rehearse(
   const options = formatForwardedOptions(given, "timeout", "socket");
   const interrupted = Promise.withResolvers<null>();
   let isInterrupted = false;
-  const forget = world.onInterrupt(() => {
-    if (!isInterrupted) world.printError(`Moving ${name} back to ${home} before exiting`);
+  const forget = io.onInterrupt(() => {
+    if (!isInterrupted) io.printError(`Moving ${name} back to ${home} before exiting`);
     isInterrupted = true;
     interrupted.resolve(null);
   });
@@ -207,20 +207,20 @@ async function rehearse(
    * resource back.
    */
   const interruptible: CliIo = {
-    ...world,
-    pause: (length) => isInterrupted ? new Promise(() => {}) : world.pause(length),
+    ...io,
+    pause: (length) => isInterrupted ? new Promise(() => {}) : io.pause(length),
   };
   const measured = async (move: () => Promise<number | null>) => {
     const watch = new LongestServiceOutageMeter(
       isServed,
       service === null ? STATUS_POLL_INTERVAL : PORT_POLL_INTERVAL,
-      world,
+      io,
     );
     const code = await move();
-    const moved = world.now();
+    const moved = io.now();
     const patience = code === ExitCode.couldNot ? 0 : RESPONSE_TIMEOUT;
-    while (!watch.isServedSince(moved) && world.now() - moved < patience) {
-      await world.pause(PORT_POLL_INTERVAL);
+    while (!watch.isServedSince(moved) && io.now() - moved < patience) {
+      await io.pause(PORT_POLL_INTERVAL);
     }
     const isAnswered = watch.isServedSince(moved);
     return { code, missed: await watch.end(), isAnswered };
@@ -230,23 +230,23 @@ async function rehearse(
       Promise.race([run(["move", name, ...options], interruptible), interrupted.promise])
     );
     if (away.code !== null && away.code !== ExitCode.done) {
-      return refused(`${name} did not move to another node; check hb status`, world);
+      return refused(`${name} did not move to another node; check hb status`, io);
     }
-    const back = await measured(() => run(["move", name, home, ...options], world));
+    const back = await measured(() => run(["move", name, home, ...options], io));
     if (back.code !== ExitCode.done) {
-      return refused(`${name} did not move back to ${home}; check hb status`, world);
+      return refused(`${name} did not move back to ${home}; check hb status`, io);
     }
-    if (isInterrupted) return refused(`interrupted; ${name} is on ${home} again`, world);
+    if (isInterrupted) return refused(`interrupted; ${name} is on ${home} again`, io);
     const silent = [away, back].find(({ isAnswered }) => !isAnswered);
     if (silent !== undefined) {
       return refused(
         `${name} started but did not respond to the client for ${
           formatDurationAsMsOrSeconds(silent.missed)
         }`,
-        world,
+        io,
       );
     }
-    world.print(
+    io.print(
       `Drill passed: ${name} ran on another node and is back on ${home}. Downtime: ` +
         `${formatDurationAsMsOrSeconds(away.missed)} during failover, ${
           formatDurationAsMsOrSeconds(back.missed)

@@ -63,42 +63,42 @@ export const fenceCommand: Command = {
     },
     ...AWAIT_REQUEST_CLI_OPTIONS,
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [first = "", ...names] = given.operands;
     const [second, ...extra] = names;
     if (first !== "confirm" && extra.length > 0) {
       const words = extra.map((word) => JSON.stringify(word)).join(" ");
-      return printUsageError("fence", `too many arguments: ${words}`, world);
+      return printUsageError("fence", `too many arguments: ${words}`, io);
     }
     if (first !== "confirm" && given.flags.has("override-quorum")) {
-      return printUsageError("fence", "--override-quorum applies only to hb fence confirm", world);
+      return printUsageError("fence", "--override-quorum applies only to hb fence confirm", io);
     }
     switch (first) {
       case "list":
-        return await list(second ?? null, given, world);
+        return await list(second ?? null, given, io);
       case "confirm":
         return second === undefined
-          ? printUsageError("fence", "confirm needs the node's name", world)
-          : await confirm([...new Set(names)] as NodeName[], given, world);
+          ? printUsageError("fence", "confirm needs the node's name", io)
+          : await confirm([...new Set(names)] as NodeName[], given, io);
       case "test":
         return second === undefined
-          ? printUsageError("fence", "test needs the device's name", world)
-          : await testFenceDevice(second, given.values.get("config") ?? DEFAULT_CONFIG_PATH, world);
+          ? printUsageError("fence", "test needs the device's name", io)
+          : await testFenceDevice(second, given.values.get("config") ?? DEFAULT_CONFIG_PATH, io);
     }
-    return second === undefined ? await order(first as NodeName, given, world) : printUsageError(
+    return second === undefined ? await order(first as NodeName, given, io) : printUsageError(
       "fence",
       `unknown subcommand ${first}; expected add, confirm, list, remove or test`,
-      world,
+      io,
     );
   },
 };
 
-async function list(node: string | null, given: ParsedArgs, world: CliIo): Promise<ExitCode> {
-  const document = await fetchDaemonStatus(given, world);
-  if (!document.ok) return printCommandFailure(document.problem, world);
+async function list(node: string | null, given: ParsedArgs, io: CliIo): Promise<ExitCode> {
+  const document = await fetchDaemonStatus(given, io);
+  if (!document.ok) return printCommandFailure(document.problem, io);
   const { nodes } = document.value.snapshot;
   if (node !== null && !nodes.some(({ name }) => name as string === node)) {
-    world.printError(
+    io.printError(
       `Cannot show fencing for ${node}: there is no such node; the nodes are ${
         nodes.map(({ name }) => name).join(", ")
       }`,
@@ -106,27 +106,27 @@ async function list(node: string | null, given: ParsedArgs, world: CliIo): Promi
     return ExitCode.couldNot;
   }
   if (given.flags.has("json")) {
-    world.print(
+    io.print(
       jsonLines(filterFencingByNode(node as NodeName | null, document.value.snapshot.fencing)),
     );
     return ExitCode.done;
   }
-  world.draw(
-    renderFencingStatusSections(document.value, node as NodeName | null, { colour: world.colour }),
+  io.draw(
+    renderFencingStatusSections(document.value, node as NodeName | null, { colour: io.colour }),
   );
   return ExitCode.done;
 }
 
-async function order(node: NodeName, given: ParsedArgs, world: CliIo): Promise<number> {
+async function order(node: NodeName, given: ParsedArgs, io: CliIo): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION_SCHEMA, action)) {
-    return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
+    return printUsageError("fence", `--action must be reboot, off or on, not ${action}`, io);
   }
   return await commandRunnerFetchingStatusFirst((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
     if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
-      world.printError([
+      io.printError([
         `Cannot fence ${node}: none of its fence devices can be triggered on demand (${kinds})`,
         `Power off the node manually, then run: hb fence confirm ${node}`,
       ]);
@@ -140,22 +140,22 @@ async function order(node: NodeName, given: ParsedArgs, world: CliIo): Promise<n
       isLocal: true,
       judge: trackFenceRequestProgress(node, action, before),
     };
-  })(given, world);
+  })(given, io);
 }
 
 async function confirm(
   nodes: readonly NodeName[],
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<number> {
-  if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
-  const before = await fetchDaemonStatus(given, world);
-  if (!before.ok) return printCommandFailure(before.problem, world);
+  if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, io);
+  const before = await fetchDaemonStatus(given, io);
+  if (!before.ok) return printCommandFailure(before.problem, io);
   if (!given.flags.has("yes")) {
-    world.printError(nodes.flatMap((node) => formatFenceConfirmWarning(node, before.value)));
+    io.printError(nodes.flatMap((node) => formatFenceConfirmWarning(node, before.value)));
     return ExitCode.usage;
   }
-  if (parseTimeoutOption(given, world) === null) return ExitCode.usage;
+  if (parseTimeoutOption(given, io) === null) return ExitCode.usage;
   const requestFor = (node: NodeName) => ({
     what: `confirm that ${node} is off`,
     path: "/control/fence-confirm",
@@ -164,8 +164,8 @@ async function confirm(
   // Submit all confirmations before waiting for the result, because recovery may be blocked until
   // every one of these nodes is confirmed off.
   for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
-    const taken = await postToDaemon(what, path, body, given, world);
-    if (!taken.ok) return printCommandFailure(taken.problem, world);
+    const taken = await postToDaemon(what, path, body, given, io);
+    if (!taken.ok) return printCommandFailure(taken.problem, io);
   }
   const order = {
     ...requestFor(nodes.at(-1) as NodeName),
@@ -175,5 +175,5 @@ async function confirm(
     isLocal: true,
     judge: trackFenceConfirmProgress(nodes),
   };
-  return await sendControlRequestAndAwaitEffect(order, given, world);
+  return await sendControlRequestAndAwaitEffect(order, given, io);
 }

@@ -24,33 +24,33 @@ interface Row {
   readonly wrong: boolean;
 }
 
-export async function testFenceDevice(name: string, file: string, world: CliIo): Promise<ExitCode> {
-  const config = await readAndParseConfigFile(file, world);
-  if (!config.ok) return printCommandFailure(config.problem, world);
+export async function testFenceDevice(name: string, file: string, io: CliIo): Promise<ExitCode> {
+  const config = await readAndParseConfigFile(file, io);
+  if (!config.ok) return printCommandFailure(config.problem, io);
   const { devices } = config.value.fencing;
   const device = devices.find((each) => each.name as string === name);
   if (device === undefined) {
     const names = devices.map((each) => each.name).join(", ") || "none";
-    world.printError(
+    io.printError(
       `Cannot test ${name}: ${file} has no such [[fence]] device; configured devices: ${names}`,
     );
     return ExitCode.couldNot;
   }
   if (!hasCallableFenceAgent(device)) {
-    world.printError(
+    io.printError(
       `Cannot test ${name}: a ${device.agent.kind} device has no fence agent to call`,
     );
     return ExitCode.couldNot;
   }
-  const rows: Row[] = [...await checkMetadata(device, world)];
+  const rows: Row[] = [...await checkMetadata(device, io)];
   for (const operation of operationsOf(device)) {
-    rows.push(await runStep(operation, config.value, world));
+    rows.push(await runStep(operation, config.value, io));
   }
   const table = rows.map(({ step, took, output }) => [step, `${Math.round(took)} ms`, output]);
-  world.print(formatAlignedTable([["STEP", "TIME", "RESULT"], ...table]));
+  io.print(formatAlignedTable([["STEP", "TIME", "RESULT"], ...table]));
   const wrong = rows.filter((row) => row.wrong).length;
   if (wrong === 0) return ExitCode.done;
-  world.printError(`${wrong} of ${rows.length} steps failed`);
+  io.printError(`${wrong} of ${rows.length} steps failed`);
   return ExitCode.couldNot;
 }
 
@@ -60,14 +60,14 @@ export async function testFenceDevice(name: string, file: string, world: CliIo):
  */
 async function checkMetadata(
   { agent, timeout }: FenceDeviceConfig,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly Row[]> {
   if (agent.kind !== "fence") return [];
-  const start = world.now();
-  const metadata = await world.queryFenceMetadata(agent.name, timeout);
+  const start = io.now();
+  const metadata = await io.queryFenceMetadata(agent.name, timeout);
   if (metadata.ok) return [];
   const said = `${metadata.problem}; assuming the standard fence agent interface`;
-  return [{ step: "metadata", took: world.now() - start, output: said, wrong: false }];
+  return [{ step: "metadata", took: io.now() - start, output: said, wrong: false }];
 }
 
 /**
@@ -93,19 +93,19 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceAgentOperation[]
 async function runStep(
   operation: FenceAgentOperation,
   config: ClusterConfig,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Row> {
-  const start = world.now();
+  const start = io.now();
   const { action, device, target } = operation;
   const refusal = target === null
     ? null
     : reasonToRefuseFencing(config.fencing, device.name, target);
   const outcome: FenceAgentResult = refusal === null
-    ? await world.runFence(operation, config.name)
+    ? await io.runFence(operation, config.name)
     : { kind: "failed", why: refusal };
   return {
     step: target === null ? action : `${action} of ${target}`,
-    took: world.now() - start,
+    took: io.now() - start,
     output: describeOutcome(operation, outcome),
     wrong: outcome.kind === "failed",
   };

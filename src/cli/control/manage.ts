@@ -35,14 +35,14 @@ export const unmanageCommand: Command = {
     "consider hb maintenance, which also pauses the monitors.",
   examples: [{ args: "nginx", purpose: "Prevent the cluster from starting or stopping nginx" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: (given, world) => {
+  run: (given, io) => {
     const name = given.operands[0] ?? "";
     const asked = `unmanaged mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, false, document);
     return sendControlRequestAndAwaitEffect(
       { ...buildResourceControlRequest(name, "unmanage"), asked, judge },
       given,
-      world,
+      io,
     );
   },
 };
@@ -55,14 +55,14 @@ export const manageCommand: Command = {
     "setting managed = false in cluster.toml.",
   examples: [{ args: "nginx", purpose: "Return nginx to cluster control" }],
   options: AWAIT_REQUEST_CLI_OPTIONS,
-  run: (given, world) => {
+  run: (given, io) => {
     const name = given.operands[0] ?? "";
     const asked = `managed mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, true, document);
     return sendControlRequestAndAwaitEffect(
       { ...buildResourceControlRequest(name, "manage"), asked, judge },
       given,
-      world,
+      io,
     );
   },
 };
@@ -82,16 +82,16 @@ export const maintenanceCommand: Command = {
     { args: "off node1", purpose: "End maintenance mode on node1" },
   ],
   options: [SETTING_LIFETIME_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [how, node = null] = given.operands;
     if (how !== "on" && how !== "off") {
-      return printUsageError("maintenance", `expected on or off, not ${how}`, world);
+      return printUsageError("maintenance", `expected on or off, not ${how}`, io);
     }
     const on = how === "on";
     const lasts = parseSettingLifetimeOption(given);
-    if (!lasts.ok) return printUsageError("maintenance", lasts.problem, world);
+    if (!lasts.ok) return printUsageError("maintenance", lasts.problem, io);
     if (!on && lasts.value !== null) {
-      return printUsageError("maintenance", "--for is valid only with hb maintenance on", world);
+      return printUsageError("maintenance", "--for is valid only with hb maintenance on", io);
     }
     const what = node ?? "the cluster";
     return await sendControlRequestAndAwaitEffect(
@@ -104,7 +104,7 @@ export const maintenanceCommand: Command = {
           withSettingExpiryMessage(judgeMaintenance(node, on, document), lasts.value),
       },
       given,
-      world,
+      io,
     );
   },
 };

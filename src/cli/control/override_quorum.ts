@@ -22,14 +22,14 @@ import type { CliIo } from "../io.ts";
 export async function overrideQuorum(
   nodes: readonly NodeName[],
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
-  if (parseTimeoutOption(given, world) === null) return ExitCode.usage;
-  const before = await fetchDaemonStatus(given, world);
-  if (!before.ok) return printCommandFailure(before.problem, world);
+  if (parseTimeoutOption(given, io) === null) return ExitCode.usage;
+  const before = await fetchDaemonStatus(given, io);
+  if (!before.ok) return printCommandFailure(before.problem, io);
   const { node: self, quorum: { overrideDelay }, units } = before.value.snapshot;
   if (!given.flags.has("yes")) {
-    world.printError([
+    io.printError([
       "Cannot override quorum: --yes is required",
       "The resources start in this partition. If one of the named nodes still runs them, two nodes",
       "will write to the same disks and use the same virtual IPs (split brain).",
@@ -40,12 +40,12 @@ export async function overrideQuorum(
     return ExitCode.usage;
   }
   if (overrideDelay !== undefined) {
-    world.print(
+    io.print(
       `hb has just started; listening for heartbeats for ${
         formatDurationAsMsOrSeconds(overrideDelay)
       }`,
     );
-    await world.pause(overrideDelay);
+    await io.pause(overrideDelay);
   }
   const order = {
     what: "override quorum",
@@ -56,11 +56,11 @@ export async function overrideQuorum(
     affects: units.map(({ name }) => name),
     judge: (document: StatusDocument) => judgeOverride(nodes, document),
   };
-  const code = await sendControlRequestAndAwaitEffect(order, given, world);
-  const after = await fetchDaemonStatus(given, world);
+  const code = await sendControlRequestAndAwaitEffect(order, given, io);
+  const after = await fetchDaemonStatus(given, io);
   const override = after.ok ? after.value.snapshot.quorum.override : undefined;
   if (override !== undefined) {
-    world.printError([
+    io.printError([
       `Warning: quorum is overridden until a majority is online, or until ${override.proxy} reboots.`,
       ...risks(override.proxy),
     ]);

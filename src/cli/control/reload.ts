@@ -25,16 +25,16 @@ export const reloadCommand: Command = {
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
   examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }],
   options: [CONTROL_SOCKET_OPTION],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [name = ""] = given.operands;
     const cannot = (why: string) => {
-      world.printError(`Cannot reload ${name}: ${why}`);
+      io.printError(`Cannot reload ${name}: ${why}`);
       return ExitCode.couldNot;
     };
-    const active = await fetchActiveConfig(given, world);
-    if (!active.ok) return printCommandFailure(active.problem, world);
-    const status = await fetchDaemonStatus(given, world);
-    if (!status.ok) return printCommandFailure(status.problem, world);
+    const active = await fetchActiveConfig(given, io);
+    if (!active.ok) return printCommandFailure(active.problem, io);
+    const status = await fetchDaemonStatus(given, io);
+    if (!status.ok) return printCommandFailure(status.problem, io);
     const resources = active.value?.resources ?? [];
     const resource = resources.find(({ id }) => id as string === name);
     const target = resolveResourceOperand(name, status.value);
@@ -56,13 +56,13 @@ export const reloadCommand: Command = {
           : `it runs on ${joinWithAnd(others)}; run hb reload there`,
       );
     }
-    const start = world.now();
+    const start = io.now();
     const operation = createOneOffOperation(
       resource,
       "reload",
       actionTimeoutOf(resource, "reload", new Map()),
     );
-    const outcome = await world.runOperation(operation, world.agentHost(madeBy));
+    const outcome = await io.runOperation(operation, io.agentHost(madeBy));
     const { verdict, text: meaning, reason } = interpretAgentOutcome(
       resource.agent,
       "reload",
@@ -71,11 +71,11 @@ export const reloadCommand: Command = {
     if (verdict !== "done") {
       return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
     }
-    world.print(
-      `${name} was reloaded on ${madeBy} after ${formatDurationAsMsOrSeconds(world.now() - start)}`,
+    io.print(
+      `${name} was reloaded on ${madeBy} after ${formatDurationAsMsOrSeconds(io.now() - start)}`,
     );
     if (others.length > 0) {
-      world.print(`It runs on ${joinWithAnd(others)} too; run hb reload there`);
+      io.print(`It runs on ${joinWithAnd(others)} too; run hb reload there`);
     }
     return ExitCode.done;
   },

@@ -42,10 +42,10 @@ export const standbyCommand: Command = {
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
   options: [SETTING_LIFETIME_OPTION, FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: commandRunnerFetchingStatusFirst((given, before, world) => {
+  run: commandRunnerFetchingStatusFirst((given, before, io) => {
     const node = nodeOf(given, before);
     const lasts = parseSettingLifetimeOption(given);
-    if (!lasts.ok) return printUsageError("standby", lasts.problem, world);
+    if (!lasts.ok) return printUsageError("standby", lasts.problem, io);
     const moving = before.snapshot.units.filter((unit) => isToMove(unit, node, before));
     const names = new Set(moving.map(({ name }) => name));
     return {

@@ -13,9 +13,9 @@ export const takeoverCommand: Command = {
   details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
   examples: [{ args: "web", purpose: "Move the group web to this node" }],
   options: [FORCE_MOVE_OPTION, ...AWAIT_REQUEST_CLI_OPTIONS],
-  run: async (given, world, { run }) => {
-    const status = await fetchDaemonStatus(given, world);
-    if (!status.ok) return printCommandFailure(status.problem, world);
+  run: async (given, io, { run }) => {
+    const status = await fetchDaemonStatus(given, io);
+    if (!status.ok) return printCommandFailure(status.problem, io);
     const { madeBy, snapshot } = status.value;
     const elsewhere = snapshot.units.filter((unit) => {
       const holder = firstActiveNodeOf(unit, snapshot);
@@ -25,7 +25,7 @@ export const takeoverCommand: Command = {
     if (names.length === 0) {
       const text = `No resources on other nodes can move to ${madeBy}`;
       const result = { what: "take over resources", code: ExitCode.done, text };
-      return await printResultIfQuorate(result, status.value, given, world);
+      return await printResultIfQuorate(result, status.value, given, io);
     }
     const options = [
       ...[...given.flags].map((flag) => `--${flag}`),
@@ -33,7 +33,7 @@ export const takeoverCommand: Command = {
     ];
     let worst: number = ExitCode.done;
     for (const name of names) {
-      worst = Math.max(worst, await run(["move", name, madeBy, ...options], world));
+      worst = Math.max(worst, await run(["move", name, madeBy, ...options], io));
     }
     return worst;
   },

@@ -23,37 +23,37 @@ export const completionCommand: Command = {
     "  . <(hb completion bash)",
   examples: [{ args: "resources", purpose: "List the resource names" }],
   options: [CONTROL_SOCKET_OPTION],
-  run: async (given, world, commands) => {
+  run: async (given, io, commands) => {
     const [what = ""] = given.operands;
     if (what === "bash") {
-      world.print(bashCompletion(await commands.all()).trimEnd().split("\n"));
+      io.print(bashCompletion(await commands.all()).trimEnd().split("\n"));
       return ExitCode.done;
     }
     if (what === "constraints" || what === "devices") {
-      const text = await fetchConfigText(given, world);
-      if (!text.ok) return printCommandFailure(text.problem, world);
+      const text = await fetchConfigText(given, io);
+      if (!text.ok) return printCommandFailure(text.problem, io);
       const objects = listConfigObjects(text.value).filter((each) =>
         what === "devices" ? each.kind === "fence" : isConstraintObject(each)
       );
-      world.print(objects.map(({ name }) => name).filter((name) => HARMLESS.test(name)));
+      io.print(objects.map(({ name }) => name).filter((name) => HARMLESS.test(name)));
       return ExitCode.done;
     }
     if (what !== "nodes" && what !== "resources") {
       return printUsageError(
         "completion",
         `expected bash, nodes, resources, constraints or devices, not ${what}`,
-        world,
+        io,
       );
     }
-    const status = await fetchDaemonStatus(given, world);
+    const status = await fetchDaemonStatus(given, io);
     if (!status.ok) {
-      world.printError(status.problem.text);
+      io.printError(status.problem.text);
       return status.problem.code;
     }
     const { nodes, units } = status.value.snapshot;
     const resources = units.flatMap(({ name, resources }) => [name, ...resources.map(idOf)]);
     const names = what === "nodes" ? nodes.map(({ name }) => name) : resources;
-    world.print([...new Set<string>(names)].filter((name) => HARMLESS.test(name)));
+    io.print([...new Set<string>(names)].filter((name) => HARMLESS.test(name)));
     return ExitCode.done;
   },
 };

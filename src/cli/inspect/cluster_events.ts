@@ -42,24 +42,24 @@ const NOTABLE_OFFSET: Millis = 500;
  */
 export async function readClusterEventTimeline(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<ClusterEventTimeline, string>> {
   const own = given.values.has("state") ? null : await fetchDaemonJson<LocalEventHistory>(
     "query the daemon's events",
     EVENT_HISTORY_URL_PATH,
     given,
-    world,
+    io,
   );
   const stored = await readStoredEvents(
     given,
-    world,
+    io,
     own?.ok ? own.value.stateDirectory : undefined,
   );
   if (!own?.ok) {
-    if (own !== null) world.printError(own.problem.text);
+    if (own !== null) io.printError(own.problem.text);
     if (!stored.ok) return stored;
-    const self = nodeThatRecordedEvents(stored.value, world);
-    if (own !== null) world.printError(`Using only the events in the history file of ${self}`);
+    const self = nodeThatRecordedEvents(stored.value, io);
+    if (own !== null) io.printError(`Using only the events in the history file of ${self}`);
     const sources = [{ node: self, completeSince: -Infinity, clockOffset: 0 }];
     return ok({ self, events: stored.value, sources, missing: [] });
   }
@@ -83,7 +83,7 @@ export async function readClusterEventTimeline(
           what,
           `${EVENT_HISTORY_URL_PATH}/${node}`,
           given,
-          world,
+          io,
         );
         return peer.ok ? peer : refuse(peer.problem.text);
       },
@@ -98,12 +98,12 @@ export async function readClusterEventTimeline(
 export function warnOfTimelineGaps(
   { sources, missing }: ClusterEventTimeline,
   since: WallTime,
-  world: CliIo,
+  io: CliIo,
 ): void {
-  for (const { problem } of missing) world.printError(problem);
+  for (const { problem } of missing) io.printError(problem);
   for (const source of sources) {
-    if (since <= source.completeSince) world.printError(describeTruncation(source));
-    if (Math.abs(source.clockOffset) >= NOTABLE_OFFSET) world.printError(describeOffset(source));
+    if (since <= source.completeSince) io.printError(describeTruncation(source));
+    if (Math.abs(source.clockOffset) >= NOTABLE_OFFSET) io.printError(describeOffset(source));
   }
 }
 

@@ -52,12 +52,12 @@ export function simulatedClusterFromState(picture: ClusterState): SimulatedClust
 export async function readSimulatedCluster(
   file: string,
   document: StatusDocument | null,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
-  const config = await readAndParseConfigFile(file, world);
+  const config = await readAndParseConfigFile(file, io);
   return config.ok
     ? ok(
-      simulatedClusterFromState(clusterStateFromStatus(config.value, document, world.wallClock())),
+      simulatedClusterFromState(clusterStateFromStatus(config.value, document, io.wallClock())),
     )
     : config;
 }

@@ -27,20 +27,20 @@ export const STATE_DIR_OPTION: CommandOption = {
  */
 export async function readStoredEvents(
   { values }: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   daemonState?: string,
 ): Promise<Result<readonly ParsedHistoryFileEvent[], string>> {
   // $STATE_DIRECTORY may list several directories, separated by colons. Use the first one, as the
   // daemon does.
-  const [ofUnit] = world.environment("STATE_DIRECTORY")?.split(":") ?? [];
+  const [ofUnit] = io.environment("STATE_DIRECTORY")?.split(":") ?? [];
   const state = values.get("state") ?? daemonState ?? (ofUnit || "/var/lib/hb");
   const path = `${state}/history.jsonl`;
-  const last = await world.readFile(path, MAX_FILE_MIB);
+  const last = await io.readFile(path, MAX_FILE_MIB);
   if (!last.ok) {
     const hint = values.has("state") ? "" : "; use --state DIR to read another directory";
     return { ok: false, problem: `Cannot read ${path}: ${last.problem}${hint}` };
   }
-  const before = await world.readFile(`${path}.old`, MAX_FILE_MIB);
+  const before = await io.readFile(`${path}.old`, MAX_FILE_MIB);
   const lines = [...before.ok ? before.value.split("\n") : [], ...last.value.split("\n")];
   return ok(parseEventHistoryLines(lines));
 }
@@ -48,8 +48,8 @@ export async function readStoredEvents(
 /** Returns the node that recorded the events. Its name can differ from the host name. */
 export const nodeThatRecordedEvents = (
   events: readonly ParsedHistoryFileEvent[],
-  world: CliIo,
-): NodeName => events.at(-1)?.node ?? asNodeName(world.hostname());
+  io: CliIo,
+): NodeName => events.at(-1)?.node ?? asNodeName(io.hostname());
 
 /**
  * Parses a time argument: `2h` (two hours ago), `03:10` (within the last 24 hours) or a date.

@@ -42,24 +42,24 @@ export const explainCommand: Command = {
     ...SIMULATED_EVENT_OPTIONS,
     { name: "json", help: "Print the explanation as JSON" },
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [resource = "", node] = given.operands;
     const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
-    const source = await prepareSimulation(given, world, { file, running: true });
-    if (!source.ok) return printCommandFailure(source.problem, world);
+    const source = await prepareSimulation(given, io, { file, running: true });
+    if (!source.ok) return printCommandFailure(source.problem, io);
     const { plan } = source.value.simulate(true);
     const stranger = node === undefined ? null : unknownNodeError(plan.input, node);
     const found = explainResource(plan, resource);
     const problem = found.length === 0 ? unknownResourceError(plan, resource) : stranger;
     if (problem !== null) {
-      world.printError(`Cannot explain ${resource}: ${problem}`);
+      io.printError(`Cannot explain ${resource}: ${problem}`);
       return ExitCode.usage;
     }
     const asked = found.map((one) => ({
       ...one,
       places: one.places.filter((place) => node === undefined || place.node === node),
     }));
-    world.print(
+    io.print(
       given.flags.has("json")
         ? jsonLines(asked)
         : asked.flatMap((one, index) => [...index === 0 ? [] : [""], ...linesOf(one)]),

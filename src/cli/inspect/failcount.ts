@@ -31,22 +31,22 @@ export const failcountCommand: Command = {
     { name: "json", help: "Print JSON, with times in milliseconds since the Unix epoch" },
     CONTROL_SOCKET_OPTION,
   ],
-  run: async (given, world) => {
-    const document = await fetchDaemonStatus(given, world);
+  run: async (given, io) => {
+    const document = await fetchDaemonStatus(given, io);
     return document.ok
-      ? show(document.value, given, world)
-      : printCommandFailure(document.problem, world);
+      ? show(document.value, given, io)
+      : printCommandFailure(document.problem, io);
   },
 };
 
-function show(document: StatusDocument, given: ParsedArgs, world: CliIo): number {
+function show(document: StatusDocument, given: ParsedArgs, io: CliIo): number {
   const { snapshot } = document;
   const [name = null] = given.operands;
   const node = given.values.get("node") ?? null;
   const problem = unknown(name, resourceGroupAndCloneNames(snapshot), "resource, group or clone") ??
     unknown(node, snapshot.nodes.map((one) => one.name), "node");
   if (problem !== null) {
-    world.printError(`Cannot show fail counts: ${problem}`);
+    io.printError(`Cannot show fail counts: ${problem}`);
     return ExitCode.couldNot;
   }
   const found = allReportedResources(snapshot).flatMap(({ unit, resource, here }) => {
@@ -65,7 +65,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: CliIo): number
     }));
   });
   if (given.flags.has("json")) {
-    world.print(jsonLines(found));
+    io.print(jsonLines(found));
     return ExitCode.done;
   }
   const rows = found.map(({ resource, node, action, interval, role, count, limit, ...times }) => [
@@ -78,11 +78,11 @@ function show(document: StatusDocument, given: ParsedArgs, world: CliIo): number
     times.forgottenAt === null ? "never" : formatWallTime(times.forgottenAt),
   ]);
   if (rows.length === 0) {
-    world.print("there are no failures");
+    io.print("there are no failures");
     return ExitCode.done;
   }
   const titles = ["RESOURCE", "NODE", "OPERATION", "COUNT", "LIMIT", "LAST", "EXPIRES"];
-  for (const line of formatAlignedTable([titles, ...rows])) world.print(line.trim());
+  for (const line of formatAlignedTable([titles, ...rows])) io.print(line.trim());
   return ExitCode.done;
 }
 

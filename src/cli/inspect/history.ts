@@ -29,20 +29,20 @@ export const historyCommand: Command = {
     { name: "json", help: "Print each event as a line of JSON, with all its fields" },
     ...EVENT_TIMELINE_OPTIONS,
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const typed = given.values.get("since");
     const since = typed === undefined
       ? 0
-      : parseTimestampOrAgeArgument(typed, world.wallClock() * 1000);
-    if (since === null) return printUsageError("history", `${typed} is not a valid time`, world);
-    const timeline = await readClusterEventTimeline(given, world);
+      : parseTimestampOrAgeArgument(typed, io.wallClock() * 1000);
+    if (since === null) return printUsageError("history", `${typed} is not a valid time`, io);
+    const timeline = await readClusterEventTimeline(given, io);
     if (!timeline.ok) {
-      world.printError(timeline.problem);
+      io.printError(timeline.problem);
       return ExitCode.couldNot;
     }
     const lines = linesOf(timeline.value, since, given.flags.has("json"));
-    if (lines.length > 0) world.print(lines);
-    warnOfTimelineGaps(timeline.value, since, world);
+    if (lines.length > 0) io.print(lines);
+    warnOfTimelineGaps(timeline.value, since, io);
     return ExitCode.done;
   },
 };

@@ -30,14 +30,14 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
   operands: "",
   examples: [{ args: "", purpose: `List the ${noun}s of the running cluster` }],
   options: [{ name: "json", help: "Print JSON" }, CONTROL_SOCKET_OPTION],
-  run: async (given, world) => {
-    const status = await fetchDaemonStatus(given, world);
-    if (!status.ok) return printCommandFailure(status.problem, world);
+  run: async (given, io) => {
+    const status = await fetchDaemonStatus(given, io);
+    if (!status.ok) return printCommandFailure(status.problem, io);
     const rows = rowsOf(status.value.snapshot);
     const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
-    if (given.flags.has("json")) world.print(jsonOf(rows));
-    else if (rows.length === 0) world.print(`No ${noun}s are configured`);
-    else {world.print(
+    if (given.flags.has("json")) io.print(jsonOf(rows));
+    else if (rows.length === 0) io.print(`No ${noun}s are configured`);
+    else {io.print(
         formatAlignedTable([Object.values(columns), ...cells]).map((line) => line.trim()),
       );}
     return ExitCode.done;

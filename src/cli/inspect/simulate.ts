@@ -41,40 +41,40 @@ export const simulateCommand: Command = {
     { name: "scores", help: "Show each resource's score on each node" },
     { name: "json", help: "Print JSON, including action reasons and score components" },
   ],
-  run: async (given, world) => {
+  run: async (given, io) => {
     const [file] = given.operands;
     const cluster = file === undefined
       ? null
       : { file, running: file === AGAINST_ACTIVE_CONFIG_OPTION_VALUE };
-    const source = await prepareSimulation(given, withRunning(given, world), cluster);
-    if (!source.ok) return printCommandFailure(source.problem, world);
+    const source = await prepareSimulation(given, withRunning(given, io), cluster);
+    if (!source.ok) return printCommandFailure(source.problem, io);
     if (given.flags.has("verify")) return ExitCode.done;
     const detailed = given.flags.has("json") || given.flags.has("scores");
     const simulation = source.value.simulate(detailed);
     if (given.flags.has("json")) {
-      world.print(jsonLines(buildSimulationResultJson(simulation)));
+      io.print(jsonLines(buildSimulationResultJson(simulation)));
     } else {
       const scores = given.flags.has("scores")
         ? { scores: allocationScoreLinesOf(simulation.plan) }
         : {};
-      world.tabulate(renderSimulationLines(simulation, { date: source.value.date, ...scores }));
+      io.tabulate(renderSimulationLines(simulation, { date: source.value.date, ...scores }));
     }
     const stuck = describeOrderingCycle(simulation);
     if (stuck === null) return ExitCode.done;
-    world.printError(stuck);
+    io.printError(stuck);
     return ExitCode.couldNot;
   },
 };
 
 /**
- * Returns a copy of `world`, the CLI's I/O interface, with a changed `readFile`. Reading the file
+ * Returns a copy of `io`, the CLI's I/O interface, with a changed `readFile`. Reading the file
  * name "running" returns the daemon's active configuration.
  */
-const withRunning = (given: ParsedArgs, world: CliIo): CliIo => ({
-  ...world,
+const withRunning = (given: ParsedArgs, io: CliIo): CliIo => ({
+  ...io,
   readFile: async (path, largest) => {
-    if (path !== AGAINST_ACTIVE_CONFIG_OPTION_VALUE) return await world.readFile(path, largest);
-    const text = await fetchConfigText(given, world);
+    if (path !== AGAINST_ACTIVE_CONFIG_OPTION_VALUE) return await io.readFile(path, largest);
+    const text = await fetchConfigText(given, io);
     return text.ok ? ok(text.value) : refuse(text.problem.text);
   },
 });

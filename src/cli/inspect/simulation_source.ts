@@ -82,7 +82,7 @@ export interface PreparedSimulation {
  */
 export async function prepareSimulation(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
   cluster: SimulationConfigSource | null,
 ): Promise<Result<PreparedSimulation, CommandFailure<TextLines>>> {
   const at = given.values.get("at");
@@ -94,14 +94,14 @@ export async function prepareSimulation(
   if (file === undefined) {
     return cluster === null
       ? wrong("Cannot simulate: specify a cluster.toml, or a Pacemaker CIB with --cib FILE")
-      : await readOwn(cluster, given, world);
+      : await readOwn(cluster, given, io);
   }
-  const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB_MIB);
+  const text = await io.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB_MIB);
   if (!text.ok) return failWithBadConfigExitCode(`Cannot read ${file}: ${text.problem}`);
-  const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
+  const read = readCib(text.value, moment === null ? { now: io.wallClock() } : { at: moment });
   if (!read.ok) return failWithBadConfigExitCode(problemLines(file, read.problem));
   const { supposing, warnings, ...input } = read.value;
-  if (warnings.length > 0) world.printError(problemLines(file, warnings));
+  if (warnings.length > 0) io.printError(problemLines(file, warnings));
   const supposed = suppose({
     input,
     simulate: (changes, explain) =>
@@ -120,11 +120,11 @@ export interface SimulationConfigSource {
 async function readOwn(
   { file, running }: SimulationConfigSource,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<PreparedSimulation, CommandFailure<TextLines>>> {
   const cluster = running && !given.values.has("state")
-    ? await fetchCluster(file, given, world)
-    : await readSavedCluster(file, given, world);
+    ? await fetchCluster(file, given, io)
+    : await readSavedCluster(file, given, io);
   if (!cluster.ok) return cluster;
   const supposed = suppose(cluster.value, given);
   return supposed.ok ? ok({ simulate: supposed.value, date: null }) : supposed;
@@ -138,14 +138,14 @@ async function readOwn(
 async function fetchCluster(
   file: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
-  const picture = await fetchPlannerClusterState(given, world);
+  const picture = await fetchPlannerClusterState(given, io);
   if (!picture.ok) return picture;
   if (picture.value !== null) return ok(simulatedClusterFromState(picture.value));
-  const document = await fetchDaemonStatus(given, world);
+  const document = await fetchDaemonStatus(given, io);
   if (!document.ok) return document;
-  return await readSimulatedCluster(file, document.value, world);
+  return await readSimulatedCluster(file, document.value, io);
 }
 
 /**
@@ -155,12 +155,12 @@ async function fetchCluster(
 async function readSavedCluster(
   file: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<SimulatedCluster, CommandFailure<TextLines>>> {
   const state = given.values.get("state");
   const text = state === undefined
     ? null
-    : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB_MIB);
+    : await io.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB_MIB);
   if (text?.ok === false) return failWithBadConfigExitCode(`Cannot read ${state}: ${text.problem}`);
   const document = text === null ? null : parseSavedStatusJson(text.value);
   if (text !== null && document === null) {
@@ -168,7 +168,7 @@ async function readSavedCluster(
       `Cannot use ${state} as the cluster state: expected the output of hb status --json`,
     );
   }
-  return await readSimulatedCluster(file, document, world);
+  return await readSimulatedCluster(file, document, io);
 }
 
 const wrong = (text: string) => refuse({ text, code: ExitCode.usage });

@@ -50,25 +50,25 @@ export const statusCommand: Command = {
     { name: "watch", help: "Refresh every second until interrupted" },
     CONTROL_SOCKET_OPTION,
   ],
-  run: async (given, world) => {
-    if (given.flags.has("nagios")) return await showNagios(given, world);
+  run: async (given, io) => {
+    if (given.flags.has("nagios")) return await showNagios(given, io);
     const show = given.flags.has("json") ? showJson : showScreen;
-    if (!given.flags.has("watch")) return await show(given, world);
+    if (!given.flags.has("watch")) return await show(given, io);
     for (;;) {
-      if (world.colour) world.clear();
-      await show(given, world);
-      await world.pause(REFRESH);
+      if (io.colour) io.clear();
+      await show(given, io);
+      await io.pause(REFRESH);
     }
   },
 };
 
-async function showScreen(given: ParsedArgs, world: CliIo): Promise<ExitCode> {
-  const document = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
+async function showScreen(given: ParsedArgs, io: CliIo): Promise<ExitCode> {
+  const document = await fetchDaemonStatus(given, io, RECHECK_FAILOVER_STATUS_URL_PATH);
   if (!document.ok) {
-    if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
-    return printCommandFailure(document.problem, world);
+    if (document.problem.code === ExitCode.noDaemon) await showLast(given, io);
+    return printCommandFailure(document.problem, io);
   }
-  world.draw(renderStatusText(document.value, flagsOf(given), { colour: world.colour }));
+  io.draw(renderStatusText(document.value, flagsOf(given), { colour: io.colour }));
   return ExitCode.done;
 }
 
@@ -76,24 +76,24 @@ async function showScreen(given: ParsedArgs, world: CliIo): Promise<ExitCode> {
  * Shows the last status that the daemon saved, if the daemon is not running. A notice with the age
  * of that status comes first, because the cluster may have changed since.
  */
-async function showLast(given: ParsedArgs, world: CliIo): Promise<void> {
-  const text = await world.readFile(
-    controlSocketPath(given, world).replace(/[^/]*$/, "status.json"),
+async function showLast(given: ParsedArgs, io: CliIo): Promise<void> {
+  const text = await io.readFile(
+    controlSocketPath(given, io).replace(/[^/]*$/, "status.json"),
   );
   const last = text.ok ? parseStatusDocument(text.value) : null;
   if (last === null) return;
-  const age = formatElapsedTime(world.wallClock() * 1000 - last.madeAt);
-  world.print([
+  const age = formatElapsedTime(io.wallClock() * 1000 - last.madeAt);
+  io.print([
     `hb is not running on this node. This status was saved ${age} ago and may be out of date:`,
     "",
   ]);
-  world.draw(renderStatusText(last, flagsOf(given), { colour: world.colour }));
+  io.draw(renderStatusText(last, flagsOf(given), { colour: io.colour }));
 }
 
-async function showJson(given: ParsedArgs, world: CliIo): Promise<ExitCode> {
-  const body = await fetchDaemonText(RECHECK_FAILOVER_STATUS_URL_PATH, given, world);
-  if (!body.ok) return printCommandFailure(body.problem, world);
-  world.print(jsonLines(JSON.parse(body.value)));
+async function showJson(given: ParsedArgs, io: CliIo): Promise<ExitCode> {
+  const body = await fetchDaemonText(RECHECK_FAILOVER_STATUS_URL_PATH, given, io);
+  if (!body.ok) return printCommandFailure(body.problem, io);
+  io.print(jsonLines(JSON.parse(body.value)));
   return ExitCode.done;
 }
 
@@ -101,12 +101,12 @@ async function showJson(given: ParsedArgs, world: CliIo): Promise<ExitCode> {
  * Prints exactly one Nagios line, even on an error, because a monitoring system accepts no other
  * output.
  */
-async function showNagios(given: ParsedArgs, world: CliIo): Promise<number> {
-  const document = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
+async function showNagios(given: ParsedArgs, io: CliIo): Promise<number> {
+  const document = await fetchDaemonStatus(given, io, RECHECK_FAILOVER_STATUS_URL_PATH);
   const { code, line } = document.ok
     ? nagiosResultOf(document.value)
     : nagiosResultForMissingStatus(document.problem.text);
-  world.print(line);
+  io.print(line);
   return code;
 }
 

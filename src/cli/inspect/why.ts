@@ -37,28 +37,28 @@ export const whyCommand: Command = {
     { args: "03:12", purpose: "Show the incident closest to 03:12" },
   ],
   options: [{ name: "json", help: "Print the timeline as JSON" }, ...EVENT_TIMELINE_OPTIONS],
-  run: async (given, world) => {
-    const timeline = await readClusterEventTimeline(given, world);
+  run: async (given, io) => {
+    const timeline = await readClusterEventTimeline(given, io);
     if (!timeline.ok) {
-      world.printError(timeline.problem);
+      io.printError(timeline.problem);
       return ExitCode.couldNot;
     }
     const { self, sources, events } = timeline.value;
     const nodes = sources.map(({ node }) => node).sort();
     const stories = narrateIncidents(events, self);
     const [typed] = given.operands;
-    const story = choose(stories, typed, world.wallClock() * 1000);
+    const story = choose(stories, typed, io.wallClock() * 1000);
     const outage = given.flags.has("json") ? null : startWithoutQuorum(timeline.value);
-    if (outage !== null) world.print(outage);
+    if (outage !== null) io.print(outage);
     if (story === undefined) {
       const isGroup = typed !== undefined && stories.length > 0;
-      world.printError(
+      io.printError(
         `No failure or move${isGroup ? ` of ${typed}` : ""} is recorded on ${joinWithAnd(nodes)}`,
       );
-    } else {world.print(
+    } else {io.print(
         given.flags.has("json") ? jsonLines(story) : storyLines(story, nodes),
       );}
-    warnOfTimelineGaps(timeline.value, story?.from ?? 0, world);
+    warnOfTimelineGaps(timeline.value, story?.from ?? 0, io);
     return story === undefined ? ExitCode.couldNot : ExitCode.done;
   },
 };

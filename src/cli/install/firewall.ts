@@ -36,16 +36,16 @@ const describe = ({ zone, port }: FirewallZonePort): string => `${port}/udp in z
 export async function openHeartbeatPortsInFirewall(
   job: HbInstallContext,
 ): Promise<InstallStepErrorOrNull> {
-  const firewall = await readFirewalldRulesLazily(job.world, "udp");
+  const firewall = await readFirewalldRulesLazily(job.io, "udp");
   if (firewall === null) return null;
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
   const ports = await neededPorts(firewall.value, job);
   for (const [name, needed] of new Map(ports.map((port) => [describe(port), port]))) {
     const closed = firewallRuleSetsBlockingPort(firewall.value, needed);
     const problem = await change(job, closed, firewallCmdPortArguments("add", needed)) ??
-      (closed.includes("permanent") && !job.isTrial ? await record(needed, job.world) : null);
+      (closed.includes("permanent") && !job.isTrial ? await record(needed, job.io) : null);
     if (problem !== null) return problem;
-    if (closed.length === 0) job.world.print(`already open: firewalld: ${name}`);
+    if (closed.length === 0) job.io.print(`already open: firewalld: ${name}`);
     else printAndRecordInstallChange(job, "opened", `firewalld: ${name}`);
   }
   return null;
@@ -57,28 +57,28 @@ export async function openHeartbeatPortsInFirewall(
  */
 async function neededPorts(
   firewall: FirewalldRules,
-  { world, changed }: HbInstallContext,
+  { io, changed }: HbInstallContext,
 ): Promise<readonly FirewallZonePort[]> {
   const text = changed.includes(DEFAULT_CONFIG_PATH)
     ? null
-    : await world.readFile(DEFAULT_CONFIG_PATH);
+    : await io.readFile(DEFAULT_CONFIG_PATH);
   const config = text?.ok ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config : null;
-  const node = asNodeName(world.hostname());
+  const node = asNodeName(io.hostname());
   return config?.nodes.some(({ name }) => name === node)
-    ? heartbeatFirewallPorts(firewall, config, node, world.hostFacts(config.keysFile))
+    ? heartbeatFirewallPorts(firewall, config, node, io.hostFacts(config.keysFile))
     : [{ zone: firewall.defaultZone, port: DEFAULT_PORT }];
 }
 
 export async function closeHeartbeatPortsInFirewall(
   job: HbInstallContext,
 ): Promise<InstallStepErrorOrNull> {
-  const { world, isTrial } = job;
+  const { io, isTrial } = job;
   const [firewall, opened] = [
-    await readFirewalldRulesLazily(world, "udp"),
-    await recordedPorts(world),
+    await readFirewalldRulesLazily(io, "udp"),
+    await recordedPorts(io),
   ];
   if (firewall === null) {
-    for (const port of opened) world.print(`kept (firewalld is not running): ${describe(port)}`);
+    for (const port of opened) io.print(`kept (firewalld is not running): ${describe(port)}`);
     return null;
   }
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
@@ -100,31 +100,31 @@ export async function closeHeartbeatPortsInFirewall(
       }
     }
   }
-  const problem = isTrial || opened.length === 0 ? null : await world.removeFile(RECORD);
+  const problem = isTrial || opened.length === 0 ? null : await io.removeFile(RECORD);
   return problem === null ? null : `Cannot remove ${RECORD}: ${problem}`;
 }
 
 async function change(
-  { world, isTrial }: HbInstallContext,
+  { io, isTrial }: HbInstallContext,
   scopes: readonly FirewalldRuleSetName[],
   options: readonly string[],
 ): Promise<InstallStepErrorOrNull> {
   for (const scope of isTrial ? [] : scopes) {
-    const changed = await runFirewallCmdLazily(world, scope, ...options);
+    const changed = await runFirewallCmdLazily(io, scope, ...options);
     if (!changed.ok) return `Cannot change the firewall: ${changed.problem}`;
   }
   return null;
 }
 
-async function recordedPorts(world: CliIo): Promise<readonly FirewallZonePort[]> {
-  const text = await world.readFile(RECORD);
+async function recordedPorts(io: CliIo): Promise<readonly FirewallZonePort[]> {
+  const text = await io.readFile(RECORD);
   const lines = text.ok ? [...text.value.matchAll(/^([^#\s]+) (\d+)$/gm)] : [];
   return lines.map(([, zone = "", port]) => ({ zone, port: Number(port) }));
 }
 
-async function record(added: FirewallZonePort, world: CliIo): Promise<InstallStepErrorOrNull> {
-  const lines = [...await recordedPorts(world), added].map(({ zone, port }) => `${zone} ${port}\n`);
+async function record(added: FirewallZonePort, io: CliIo): Promise<InstallStepErrorOrNull> {
+  const lines = [...await recordedPorts(io), added].map(({ zone, port }) => `${zone} ${port}\n`);
   const text = ["# hb install --uninstall closes these UDP ports.\n", ...new Set(lines)].join("");
-  const problem = await world.putInPlace({ path: RECORD, mode: 0o644, text });
+  const problem = await io.putInPlace({ path: RECORD, mode: 0o644, text });
   return problem === null ? null : `Cannot write ${RECORD}: ${problem}`;
 }

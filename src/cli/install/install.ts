@@ -61,21 +61,21 @@ export const installCommand: Command = {
     { name: "uninstall", help: "Remove hb, but keep the configuration and state" },
     { name: "from-package", help: "Run only the steps that the package's scripts need" },
   ],
-  run: async (given, world, commands) => {
+  run: async (given, io, commands) => {
     if (BUILD.commit === "source") {
-      world.printError("Cannot install hb from source: run deno task build, then dist/hb install");
+      io.printError("Cannot install hb from source: run deno task build, then dist/hb install");
       return ExitCode.couldNot;
     }
-    const layout = await isHbPackageInstalled(world)
+    const layout = await isHbPackageInstalled(io)
       ? RPM_DEB_INSTALL_LAYOUT
       : UNPACKAGED_INSTALL_LAYOUT;
     const isCheck = given.flags.has("check");
     const isTrial = isCheck || given.flags.has("dry-run");
-    const job: HbInstallContext = { world, layout, isTrial, changed: [], hasChanges: false };
+    const job: HbInstallContext = { io, layout, isTrial, changed: [], hasChanges: false };
     const run = given.flags.has("from-package") ? runForPackage : runForAdministrator;
     const problem = await run(job, commands, given.flags.has("uninstall"));
     if (problem === null) return isCheck && job.hasChanges ? ExitCode.wouldChange : ExitCode.done;
-    world.printError(problem);
+    io.printError(problem);
     return ExitCode.couldNot;
   },
 };
@@ -86,7 +86,7 @@ async function runForAdministrator(
   isRemoval: boolean,
 ): Promise<InstallStepErrorOrNull> {
   const conflict = job.layout === RPM_DEB_INSTALL_LAYOUT
-    ? await describePackageConflict(job.world, isRemoval)
+    ? await describePackageConflict(job.io, isRemoval)
     : null;
   return conflict ?? await (isRemoval ? uninstallAll : installAll)(job, commands);
 }
@@ -109,12 +109,12 @@ async function runForPackage(
     const problem = await refuseIfRunning(job) ?? await removeCommandSymlinks(job) ??
       await removeToolClients(job) ?? await removeSymlinkToPackagedHb(job) ??
       await closeHeartbeatPortsInFirewall(job);
-    if (problem === null) await printServicesDisabledAtBoot(job.world);
+    if (problem === null) await printServicesDisabledAtBoot(job.io);
     return problem;
   }
   const problem = await prepareHost(job, commands);
   if (problem === null && job.changed.includes(DEFAULT_CONFIG_PATH)) {
-    job.world.print("To open the firewall and list the next steps, run: hb install");
+    job.io.print("To open the firewall and list the next steps, run: hb install");
   }
   return problem;
 }
@@ -124,7 +124,7 @@ async function prepareHost(
   commands: CommandRegistry,
 ): Promise<InstallStepErrorOrNull> {
   const files = await filesOf(job, commands);
-  const example = await pathExistsOrIsUnreadable(DEFAULT_CONFIG_PATH, job.world)
+  const example = await pathExistsOrIsUnreadable(DEFAULT_CONFIG_PATH, job.io)
     ? []
     : [exampleConfigFile(DEFAULT_CONFIG_PATH)];
   const placed = job.layout === RPM_DEB_INSTALL_LAYOUT
@@ -137,7 +137,7 @@ async function prepareHost(
 }
 
 async function refuseIfRunning(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
-  const running = await job.world.runTool(["systemctl", "is-active", "hb", "hb@*"]);
+  const running = await job.io.runTool(["systemctl", "is-active", "hb", "hb@*"]);
   // Check the output too, because in a chroot systemctl ignores the command and exits with status
   // 0.
   if (running.status === 0 && /^(active|reloading|refreshing)$/m.test(running.output)) {
@@ -150,15 +150,15 @@ async function installAll(
   job: HbInstallContext,
   commands: CommandRegistry,
 ): Promise<InstallStepErrorOrNull> {
-  const { world, isTrial } = job;
+  const { io, isTrial } = job;
   const problem = await prepareHost(job, commands) ?? await reloadSystemd(job);
   if (problem !== null) return problem;
   const blocked = await openHeartbeatPortsInFirewall(job);
   if (blocked !== null || isTrial) return blocked;
-  const config = await world.whatIsInPlace(exampleConfigFile(DEFAULT_CONFIG_PATH));
-  world.print([
+  const config = await io.whatIsInPlace(exampleConfigFile(DEFAULT_CONFIG_PATH));
+  io.print([
     "",
-    ...job.layout === RPM_DEB_INSTALL_LAYOUT ? [] : await fapolicydAdvice(world),
+    ...job.layout === RPM_DEB_INSTALL_LAYOUT ? [] : await fapolicydAdvice(io),
     ...await nextSteps(job, config.ok && config.value === "same"),
   ]);
   return null;
@@ -168,7 +168,7 @@ async function uninstallAll(
   job: HbInstallContext,
   commands: CommandRegistry,
 ): Promise<InstallStepErrorOrNull> {
-  const { world } = job;
+  const { io } = job;
   // Remove the firewall rules before the files, because firewalld rejects a zone that refers to a
   // service whose definition file is missing.
   const closed = await refuseIfRunning(job) ?? await closeHeartbeatPortsInFirewall(job) ??
@@ -176,11 +176,11 @@ async function uninstallAll(
     await removeToolClients(job);
   if (closed !== null) return closed;
   for (const file of [...await filesOf(job, commands), INSTALLED_EXECUTABLE]) {
-    const found = await world.whatIsInPlace(file);
+    const found = await io.whatIsInPlace(file);
     if (!found.ok) return `Cannot read ${file.path}: ${found.problem}`;
     if (found.value === "absent") continue;
     if (found.value === "other" && file !== INSTALLED_EXECUTABLE) {
-      world.print(`kept (locally modified): ${file.path}`);
+      io.print(`kept (locally modified): ${file.path}`);
       continue;
     }
     const problem = await removeInstalledFile(job, file.path);
@@ -188,38 +188,38 @@ async function uninstallAll(
   }
   const problem = await reloadSystemd(job);
   if (problem !== null) return problem;
-  world.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
-  await printServicesDisabledAtBoot(world);
+  io.print(`Kept: /etc/hb, /var/lib/hb and the group ${GROUP}`);
+  await printServicesDisabledAtBoot(io);
   return null;
 }
 
 const filesOf = async (
-  { world }: HbInstallContext,
+  { io }: HbInstallContext,
   { all }: CommandRegistry,
 ): Promise<readonly FileToInstall[]> =>
   buildAuxiliaryInstallFiles(
     UNPACKAGED_INSTALL_LAYOUT,
     await all(),
     BUILD.version,
-    async (directory) => (await world.namesIn(directory)).ok,
+    async (directory) => (await io.namesIn(directory)).ok,
   );
 
 async function putFiles(
   job: HbInstallContext,
   files: readonly FileToInstall[],
 ): Promise<InstallStepErrorOrNull> {
-  const { world, isTrial, changed } = job;
+  const { io, isTrial, changed } = job;
   for (const file of files) {
     const { path, text } = file;
-    const found = await world.whatIsInPlace(file);
+    const found = await io.whatIsInPlace(file);
     if (!found.ok) return `Cannot read ${path}: ${found.problem}`;
     if (found.value === "same") {
-      world.print(`unchanged: ${path}`);
+      io.print(`unchanged: ${path}`);
       continue;
     }
     const isKept = found.value === "other" && text !== null;
-    const problem = isTrial ? null : await (isKept ? backUpFile(path, world) : null) ??
-      await world.putInPlace(file);
+    const problem = isTrial ? null : await (isKept ? backUpFile(path, io) : null) ??
+      await io.putInPlace(file);
     if (problem !== null) return `Cannot write ${path}: ${problem}`;
     changed.push(path);
     printAndRecordInstallChange(job, "written", isKept ? `${path} (backup: ${path}.old)` : path);
@@ -229,15 +229,15 @@ async function putFiles(
 
 /** Creates the group haclient, whose members can control hb without being root. */
 async function makeGroup(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
-  const { world, isTrial } = job;
-  const groupExists = (await world.runTool(["getent", "group", GROUP])).status === 0;
+  const { io, isTrial } = job;
+  const groupExists = (await io.runTool(["getent", "group", GROUP])).status === 0;
   if (!groupExists && !isTrial) {
-    const isFree = (await world.runTool(["getent", "group", GROUP_ID])).status !== 0;
+    const isFree = (await io.runTool(["getent", "group", GROUP_ID])).status !== 0;
     const id = isFree ? ["--gid", GROUP_ID] : [];
-    const made = await world.runTool(["groupadd", "--system", ...id, GROUP]);
+    const made = await io.runTool(["groupadd", "--system", ...id, GROUP]);
     if (made.status !== 0) return `Cannot create the group ${GROUP}: ${made.output}`;
   }
-  if (groupExists) world.print(`unchanged: group ${GROUP}`);
+  if (groupExists) io.print(`unchanged: group ${GROUP}`);
   else printAndRecordInstallChange(job, "created", `group ${GROUP}`);
   return null;
 }
@@ -247,9 +247,9 @@ async function makeGroup(job: HbInstallContext): Promise<InstallStepErrorOrNull>
  * hb-sbd.service instead. Installing the new unit file does not remove that symlink from /etc.
  */
 async function detachSbd(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
-  if (await job.world.readLink(SBD_REQUIREMENT) === null) return null;
+  if (await job.io.readLink(SBD_REQUIREMENT) === null) return null;
   if (!job.isTrial) {
-    const { status, output } = await job.world.runTool([
+    const { status, output } = await job.io.runTool([
       "systemctl",
       "--no-reload",
       "enable",
@@ -261,10 +261,10 @@ async function detachSbd(job: HbInstallContext): Promise<InstallStepErrorOrNull>
 }
 
 async function reloadSystemd(
-  { world, isTrial, changed }: HbInstallContext,
+  { io, isTrial, changed }: HbInstallContext,
 ): Promise<InstallStepErrorOrNull> {
   if (isTrial || !changed.some((path) => path.startsWith("/etc/systemd/"))) return null;
-  const { status, output } = await world.runTool(["systemctl", "daemon-reload"]);
+  const { status, output } = await io.runTool(["systemctl", "daemon-reload"]);
   return status === 0 ? null : `Cannot reload the systemd units: ${output}`;
 }
 
@@ -273,7 +273,7 @@ async function reloadSystemd(
  * writes them to this directory if /run is mounted `noexec`.
  */
 async function removeToolClients(job: HbInstallContext): Promise<InstallStepErrorOrNull> {
-  const names = await job.world.namesIn(CRM_COMMANDS_FALLBACK_DIRECTORY);
+  const names = await job.io.namesIn(CRM_COMMANDS_FALLBACK_DIRECTORY);
   for (const name of names.ok ? names.value.filter((name) => name.startsWith("client-")) : []) {
     const path = `${CRM_COMMANDS_FALLBACK_DIRECTORY}/${name}`;
     const problem = await removeInstalledFile(job, path);
@@ -286,8 +286,8 @@ async function removeToolClients(job: HbInstallContext): Promise<InstallStepErro
  * If fapolicyd is running, returns instructions for marking hb as trusted. They apply to every
  * upgrade, because fapolicyd identifies a file by its size and hash.
  */
-async function fapolicydAdvice(world: CliIo): Promise<readonly string[]> {
-  if ((await world.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
+async function fapolicydAdvice(io: CliIo): Promise<readonly string[]> {
+  if ((await io.runTool(["systemctl", "is-active", "fapolicyd"])).status !== 0) return [];
   const { path } = INSTALLED_EXECUTABLE;
   return [
     "fapolicyd is running. Mark this executable as trusted before you start or reload hb:",
@@ -298,16 +298,16 @@ async function fapolicydAdvice(world: CliIo): Promise<readonly string[]> {
 
 /** Lists the administrator's remaining steps in order. */
 async function nextSteps(
-  { world, changed }: HbInstallContext,
+  { io, changed }: HbInstallContext,
   isNew: boolean,
 ): Promise<readonly string[]> {
-  const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;
+  const isRunning = (await io.runTool(["systemctl", "is-active", "hb"])).status === 0;
   if (isRunning) {
     return changed.includes(INSTALLED_EXECUTABLE.path)
       ? ["The daemon is still running the previous executable. To switch, run: systemctl reload hb"]
       : ["hb is running."];
   }
-  const hasKeys = world.hostFacts(KEYS_FILE).keysFile.exists;
+  const hasKeys = io.hostFacts(KEYS_FILE).keysFile.exists;
   return [
     "Next steps:",
     ...(isNew

@@ -3,7 +3,7 @@ import type { InstallLayout } from "./installed_files.ts";
 import type { CliIo } from "../io.ts";
 
 export interface HbInstallContext {
-  readonly world: CliIo;
+  readonly io: CliIo;
   readonly layout: InstallLayout;
   /** True for --dry-run and --check. */
   readonly isTrial: boolean;
@@ -29,12 +29,12 @@ export function printAndRecordInstallChange(
   what: string,
 ): void {
   job.hasChanges = true;
-  job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
+  job.io.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
 /** True if the path exists or cannot be read. */
-export async function pathExistsOrIsUnreadable(path: string, world: CliIo): Promise<boolean> {
-  const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
+export async function pathExistsOrIsUnreadable(path: string, io: CliIo): Promise<boolean> {
+  const found = await io.whatIsInPlace({ path, mode: 0, text: "" });
   return !found.ok || found.value !== "absent";
 }
 
@@ -42,7 +42,7 @@ export async function removeInstalledFile(
   job: HbInstallContext,
   path: string,
 ): Promise<InstallStepErrorOrNull> {
-  const problem = job.isTrial ? null : await job.world.removeFile(path);
+  const problem = job.isTrial ? null : await job.io.removeFile(path);
   if (problem !== null) return `Cannot remove ${path}: ${problem}`;
   job.changed.push(path);
   printAndRecordInstallChange(job, "removed", path);
@@ -50,9 +50,9 @@ export async function removeInstalledFile(
 }
 
 /** Backs up a file that an administrator may have changed. */
-export async function backUpFile(path: string, world: CliIo): Promise<InstallStepErrorOrNull> {
-  const old = await world.readFile(path);
+export async function backUpFile(path: string, io: CliIo): Promise<InstallStepErrorOrNull> {
+  const old = await io.readFile(path);
   return old.ok
-    ? await world.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })
+    ? await io.putInPlace({ path: `${path}.old`, mode: 0o644, text: old.value })
     : old.problem;
 }

@@ -31,7 +31,7 @@ const NAMES: readonly string[] = [
  * warning, because /usr may be read-only and the daemon does not need the symlinks.
  */
 export async function createCommandSymlinks(job: HbInstallContext): Promise<void> {
-  const { world, isTrial, layout: { executable } } = job;
+  const { io, isTrial, layout: { executable } } = job;
   const linked: string[] = [];
   const taken: string[] = [];
   for (const name of NAMES) {
@@ -42,14 +42,14 @@ export async function createCommandSymlinks(job: HbInstallContext): Promise<void
       taken.push(name);
       continue;
     }
-    const problem = isTrial ? null : await world.createLink(executable, path);
+    const problem = isTrial ? null : await io.createLink(executable, path);
     if (problem === null) linked.push(name);
-    else world.printError(`warning: Cannot link ${path} to ${executable}: ${problem}`);
+    else io.printError(`warning: Cannot link ${path} to ${executable}: ${problem}`);
   }
   if (linked.length > 0) {
     printAndRecordInstallChange(job, `linked in ${DIRECTORY}`, linked.join(", "));
   }
-  if (taken.length > 0) world.print(`not linked (another program exists): ${taken.join(", ")}`);
+  if (taken.length > 0) io.print(`not linked (another program exists): ${taken.join(", ")}`);
 }
 
 export async function removeCommandSymlinks(
@@ -65,8 +65,8 @@ export async function removeCommandSymlinks(
 
 const isHb = async (
   path: string,
-  { world, layout: { executable } }: HbInstallContext,
-): Promise<boolean> => path === executable || await world.readLink(path) === executable;
+  { io, layout: { executable } }: HbInstallContext,
+): Promise<boolean> => path === executable || await io.readLink(path) === executable;
 
 /**
  * True if a program other than hb has this name anywhere on the PATH, so that a symlink in
@@ -75,7 +75,7 @@ const isHb = async (
 async function hasOtherProgram(name: string, job: HbInstallContext): Promise<boolean> {
   for (const directory of CHILD_PROCESS_PATH_DIRS) {
     const path = `${directory}/${name}`;
-    if (await pathExistsOrIsUnreadable(path, job.world) && !await isHb(path, job)) return true;
+    if (await pathExistsOrIsUnreadable(path, job.io) && !await isHb(path, job)) return true;
   }
   return false;
 }

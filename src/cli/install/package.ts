@@ -16,9 +16,9 @@ import {
 } from "./installed_files.ts";
 import type { CliIo } from "../io.ts";
 
-export const isHbPackageInstalled = async (world: CliIo): Promise<boolean> =>
-  await pathExistsOrIsUnreadable(RPM_DEB_INSTALL_LAYOUT.executable, world) &&
-  await pathExistsOrIsUnreadable(resourcesTargetUnitPath(RPM_DEB_INSTALL_LAYOUT), world);
+export const isHbPackageInstalled = async (io: CliIo): Promise<boolean> =>
+  await pathExistsOrIsUnreadable(RPM_DEB_INSTALL_LAYOUT.executable, io) &&
+  await pathExistsOrIsUnreadable(resourcesTargetUnitPath(RPM_DEB_INSTALL_LAYOUT), io);
 
 /**
  * Checks `hb install` on a host where hb comes from an RPM or deb, which only the package manager
@@ -26,14 +26,14 @@ export const isHbPackageInstalled = async (world: CliIo): Promise<boolean> =>
  * the packaged one.
  */
 export async function describePackageConflict(
-  world: CliIo,
+  io: CliIo,
   isRemoval: boolean,
 ): Promise<InstallStepErrorOrNull> {
   const path = RPM_DEB_INSTALL_LAYOUT.executable;
   if (isRemoval) {
     return `Cannot uninstall hb: ${path} belongs to a package; run dnf remove hb or apt remove hb`;
   }
-  const found = await world.whatIsInPlace({ ...INSTALLED_EXECUTABLE, path });
+  const found = await io.whatIsInPlace({ ...INSTALLED_EXECUTABLE, path });
   if (!found.ok) return `Cannot read ${path}: ${found.problem}`;
   if (found.value === "same") return null;
   return `Cannot install this executable: it would hide ${path}, which belongs to a package; ` +
@@ -51,14 +51,14 @@ export async function replaceStandaloneInstall(
   job: HbInstallContext,
   files: readonly FileToInstall[],
 ): Promise<InstallStepErrorOrNull> {
-  const { world } = job;
+  const { io } = job;
   const [old, target] = [
     UNPACKAGED_INSTALL_LAYOUT.executable,
     resourcesTargetUnitPath(UNPACKAGED_INSTALL_LAYOUT),
   ];
-  if (!await pathExistsOrIsUnreadable(old, world) || await isRedirected(world)) return null;
-  if (!await pathExistsOrIsUnreadable(target, world)) {
-    world.printError(
+  if (!await pathExistsOrIsUnreadable(old, io) || await isRedirected(io)) return null;
+  if (!await pathExistsOrIsUnreadable(target, io)) {
+    io.printError(
       `warning: ${old} hides ${RPM_DEB_INSTALL_LAYOUT.executable}; remove or rename it`,
     );
     return null;
@@ -78,12 +78,12 @@ export async function replaceStandaloneInstall(
 export const removeSymlinkToPackagedHb = async (
   job: HbInstallContext,
 ): Promise<InstallStepErrorOrNull> =>
-  await isRedirected(job.world)
+  await isRedirected(job.io)
     ? await removeInstalledFile(job, UNPACKAGED_INSTALL_LAYOUT.executable)
     : null;
 
-const isRedirected = async (world: CliIo): Promise<boolean> =>
-  await world.readLink(UNPACKAGED_INSTALL_LAYOUT.executable) === RPM_DEB_INSTALL_LAYOUT.executable;
+const isRedirected = async (io: CliIo): Promise<boolean> =>
+  await io.readLink(UNPACKAGED_INSTALL_LAYOUT.executable) === RPM_DEB_INSTALL_LAYOUT.executable;
 
 const isUnit = (path: string): boolean => path.startsWith(UNPACKAGED_INSTALL_LAYOUT.units);
 
@@ -95,7 +95,7 @@ async function removeFiles(
     const { path } = file;
     // Skip missing files and symlinks. A masked systemd unit is a symlink, and must stay masked.
     if (
-      !await pathExistsOrIsUnreadable(path, job.world) || await job.world.readLink(path) !== null
+      !await pathExistsOrIsUnreadable(path, job.io) || await job.io.readLink(path) !== null
     ) {
       continue;
     }
@@ -115,9 +115,9 @@ async function preserveUnit(
   file: FileToInstall,
 ): Promise<InstallStepErrorOrNull> {
   const { path } = file;
-  const found = await job.world.whatIsInPlace(file);
+  const found = await job.io.whatIsInPlace(file);
   if (!found.ok || found.value !== "same") {
-    const problem = job.isTrial ? null : await backUpFile(path, job.world);
+    const problem = job.isTrial ? null : await backUpFile(path, job.io);
     if (problem !== null) return `Cannot back up ${path}: ${problem}`;
     printAndRecordInstallChange(job, "saved", `${path}.old`);
   }
@@ -133,7 +133,7 @@ async function redirectLinks(
   to: string,
 ): Promise<InstallStepErrorOrNull> {
   if (job.isTrial) return null;
-  const { status, output } = await job.world.runTool(
+  const { status, output } = await job.io.runTool(
     ["find", `${directory}/`, "-lname", from, "-exec", "sh", "-ec", RELINK, to, "{}", "+"],
   );
   return status === 0 ? null : `Cannot update the links to ${from}: ${output}`;
@@ -145,7 +145,7 @@ async function redirect(
   to: string,
 ): Promise<InstallStepErrorOrNull> {
   if (!job.isTrial) {
-    const { status, output } = await job.world.runTool(["sh", "-ec", RELINK, to, path]);
+    const { status, output } = await job.io.runTool(["sh", "-ec", RELINK, to, path]);
     if (status !== 0) return `Cannot link ${path} to ${to}: ${output}`;
   }
   job.changed.push(path);

@@ -11,8 +11,8 @@ import type { CliIo } from "../io.ts";
  * Prints the systemd units of hb's resources that are disabled at boot. Uninstalling does not
  * enable them, because another node may still run them.
  */
-export async function printServicesDisabledAtBoot(world: CliIo): Promise<void> {
-  const text = await world.readFile(DEFAULT_CONFIG_PATH);
+export async function printServicesDisabledAtBoot(io: CliIo): Promise<void> {
+  const text = await io.readFile(DEFAULT_CONFIG_PATH);
   const resources = text.ok
     ? parseConfig(text.value, DEFAULT_CONFIG_PATH).config?.resources ?? []
     : [];
@@ -21,11 +21,11 @@ export async function printServicesDisabledAtBoot(world: CliIo): Promise<void> {
     if (agent.class !== "systemd" && agent.class !== "lsb") continue;
     // Match any line of the output, because for an init script systemctl first prints a line about
     // systemd-sysv-install.
-    const { output } = await world.runTool(["systemctl", "is-enabled", agent.type]);
+    const { output } = await io.runTool(["systemctl", "is-enabled", agent.type]);
     if (/^disabled$/m.test(output)) disabled.push(agent.type);
   }
   if (disabled.length === 0) return;
-  world.print([
+  io.print([
     `Managed units stay disabled: nothing starts ${disabled.join(", ")} on this host now.`,
     "To run them without hb, make sure that no other node runs them, then run:",
     `  systemctl enable --now ${disabled.map(quoteShellArgument).join(" ")}`,

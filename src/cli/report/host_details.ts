@@ -43,23 +43,21 @@ const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
 };
 
 export const collectDiagnosticCommandOutputs = (
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly (readonly [string, string])[]> =>
   Promise.all(
-    Object.entries(FILES).map(async ([name, lines]) =>
-      [name, await outputsOf(lines, world)] as const
-    ),
+    Object.entries(FILES).map(async ([name, lines]) => [name, await outputsOf(lines, io)] as const),
   );
 
-export async function collectOsAndSystemdVersions(world: CliIo): Promise<string> {
-  const release = await world.readFile("/etc/os-release");
-  const kernel = await outputsOf([["uname", "-a"], ["systemctl", "--version"]], world);
+export async function collectOsAndSystemdVersions(io: CliIo): Promise<string> {
+  const release = await io.readFile("/etc/os-release");
+  const kernel = await outputsOf([["uname", "-a"], ["systemctl", "--version"]], io);
   return `\n${kernel}\n${release.ok ? release.value : `/etc/os-release: ${release.problem}`}`;
 }
 
-async function outputsOf(lines: readonly CommandLine[], world: CliIo): Promise<string> {
+async function outputsOf(lines: readonly CommandLine[], io: CliIo): Promise<string> {
   const texts = await Promise.all(lines.map(async (line) => {
-    const { status, output } = await world.runTool(line, MAX_BYTES);
+    const { status, output } = await io.runTool(line, MAX_BYTES);
     return `$ ${line.join(" ")}\n${output}\n${status === 0 ? "" : `(exit status ${status})\n`}`;
   }));
   return texts.join("\n");

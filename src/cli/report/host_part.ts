@@ -26,9 +26,9 @@ export const serializeNodeDiagnostics = (files: Files, secrets: readonly string[
  */
 export async function fetchNodeDiagnosticsOverSsh(
   node: NodeName,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<Files, string>> {
-  const { status, output } = await world.runTool([
+  const { status, output } = await io.runTool([
     "ssh",
     "-o",
     "BatchMode=yes",

@@ -65,22 +65,22 @@ export const diagnosticReportCommand: Command = {
     STATE_DIR_OPTION,
     CONTROL_SOCKET_OPTION,
   ],
-  run: async (given, world, commands) => {
-    const self = asNodeName(world.hostname());
+  run: async (given, io, commands) => {
+    const self = asNodeName(io.hostname());
     const file = given.values.get("config") ?? DEFAULT_CONFIG_PATH;
-    const text = await world.readFile(file);
+    const text = await io.readFile(file);
     const config = text.ok ? parseConfig(text.value, file).config : null;
-    const loaded = await fetchActiveConfig(given, world);
+    const loaded = await fetchActiveConfig(given, io);
     const active = loaded.ok ? loaded.value : null;
     const socket = formatForwardedOptions(given, "socket");
-    const output = (args: readonly string[]) => captureOutput(args, world, commands);
+    const output = (args: readonly string[]) => captureOutput(args, io, commands);
     const files = new Map([
       ["README.txt", README.join("\n")],
       ["why.txt", await output(["why", ...formatForwardedOptions(given, "state"), ...socket])],
       ["config/check.txt", await output(["check", file, "--verbose", ...socket])],
       [
         "host/versions.txt",
-        `${await output(["version"])}${await collectOsAndSystemdVersions(world)}`,
+        `${await output(["version"])}${await collectOsAndSystemdVersions(io)}`,
       ],
     ]);
     // If the active configuration is unavailable, store the output of `hb config`, which gives the
@@ -89,18 +89,18 @@ export const diagnosticReportCommand: Command = {
     const secrets: string[] = [];
     for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
       if (each === null) continue;
-      const agents = await queryAgentMetadata(each, self, world.hostFacts(each.keysFile), world);
-      secrets.push(...await collectConfiguredSecrets(each, agents, world));
+      const agents = await queryAgentMetadata(each, self, io.hostFacts(each.keysFile), io);
+      secrets.push(...await collectConfiguredSecrets(each, agents, io));
       files.set(
         `config/${name}.toml`,
         formatConfigLines(redactForDiagnosticReport(each, agents)).join("\n"),
       );
     }
-    for (const [name, facts] of await collectDiagnosticCommandOutputs(world)) {
+    for (const [name, facts] of await collectDiagnosticCommandOutputs(io)) {
       files.set(`host/${name}`, facts);
     }
     const isAll = !given.flags.has("here");
-    const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, world);
+    const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, io);
     for (const [path, content] of files) {
       // Redact configuration error messages, because they may quote secrets. The output of `hb
       // check` is exempt if cluster.toml parses. In that case its secrets are known, and a later
@@ -108,9 +108,9 @@ export const diagnosticReportCommand: Command = {
       const isSafe = path === "config/check.txt" && config !== null;
       if (!isSafe) files.set(path, redactConfigErrors(path, content));
     }
-    if (isAll) return await write(files, secrets, nodes, given, world);
+    if (isAll) return await write(files, secrets, nodes, given, io);
     if (nodes.missing.length > 0) files.set("missing.txt", nodes.missing.join("\n"));
-    world.print(serializeNodeDiagnostics(files, secrets));
+    io.print(serializeNodeDiagnostics(files, secrets));
     return ExitCode.done;
   },
 };
@@ -118,12 +118,12 @@ export const diagnosticReportCommand: Command = {
 /** Runs an hb command and returns its standard output and standard error, interleaved. */
 async function captureOutput(
   args: readonly string[],
-  world: CliIo,
+  io: CliIo,
   { run }: CommandRegistry,
 ): Promise<string> {
   const output: string[] = [];
   const capture = (lines: TextLines) => void output.push(...[lines].flat());
-  await run(args, { ...world, print: capture, printError: capture });
+  await run(args, { ...io, print: capture, printError: capture });
   return `${output.join("\n")}\n`;
 }
 
@@ -138,23 +138,23 @@ async function addNodes(
   self: NodeName,
   config: ClusterConfig | null,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Collected> {
   const found: NodeName[] = [];
   const missing: string[] = [];
   const others = config?.nodes.map(({ name }) => name).filter((name) => name !== self) ?? [];
   const ownText: GetText = async (path) => {
-    const own = await fetchDaemonText(path, given, world);
+    const own = await fetchDaemonText(path, given, io);
     return own.ok ? own : refuse(own.problem.text);
   };
   await Promise.all([self, ...others].map(async (node) => {
     const why = node === self
       ? await addStatus(files, node, ownText)
-      : await addOther(files, node, config, world);
+      : await addOther(files, node, config, io);
     if (why === null) found.push(node);
     else missing.push(`${node}: ${why}`);
   }));
-  const kept = await readStoredEvents(given, world);
+  const kept = await readStoredEvents(given, io);
   if (kept.ok) files.set(`${self}/history.jsonl`, kept.value.map(({ line }) => line).join("\n"));
   else missing.push(`${self}: ${kept.problem}`);
   return { found, missing };
@@ -171,11 +171,11 @@ async function addOther(
   files: Map<string, string>,
   node: NodeName,
   config: ClusterConfig | null,
-  world: CliIo,
+  io: CliIo,
 ): Promise<string | null> {
-  const part = await fetchNodeDiagnosticsOverSsh(node, world);
+  const part = await fetchNodeDiagnosticsOverSsh(node, io);
   if (!part.ok) {
-    const why = await addStatus(files, node, (path) => getFrom(node, path, config, world));
+    const why = await addStatus(files, node, (path) => getFrom(node, path, config, io));
     return why === null ? null : `${part.problem}: ${why}`;
   }
   part.value.forEach((text, path) => files.set(path, text));
@@ -210,7 +210,7 @@ async function getFrom(
   node: NodeName,
   path: string,
   config: ClusterConfig | null,
-  world: CliIo,
+  io: CliIo,
 ): Promise<Result<string, string>> {
   const listen = config?.status.listen;
   if (listen === undefined) return refuse("its status port is disabled (see listen in [status])");
@@ -223,7 +223,7 @@ async function getFrom(
     config?.links.flatMap((link) => link.kind === "ucast" ? link.addresses[node] ?? [] : []) ?? [];
   let last: Result<string, string> = refuse("the node has no address");
   for (const host of [...addresses, node]) {
-    last = await world.getText(`http://${host}:${listen.port}${path}`);
+    last = await io.getText(`http://${host}:${listen.port}${path}`);
     if (last.ok) return last;
   }
   return last;
@@ -234,26 +234,26 @@ async function write(
   secrets: readonly string[],
   { found, missing }: Collected,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
-  const now = world.wallClock();
+  const now = io.wallClock();
   const stamp = formatEventTime(now * 1000).slice(0, 19).replace(" ", "T").replaceAll(/[-:]/g, "");
-  const name = `hb-report-${world.hostname()}-${stamp}`;
+  const name = `hb-report-${io.hostname()}-${stamp}`;
   const path = given.values.get("output") ?? `${name}.tar.gz`;
   if (missing.length > 0) files.set("missing.txt", missing.join("\n"));
   const clean = new Map(
     [...files].map(([file, text]) => [`${name}/${file}`, redactSecretsInFreeText(text, secrets)]),
   );
-  const problem = await world.writeBytes(path, createTarGz(clean, now));
+  const problem = await io.writeBytes(path, createTarGz(clean, now));
   if (problem !== null) {
-    world.printError(`Cannot write ${path}: ${problem}`);
+    io.printError(`Cannot write ${path}: ${problem}`);
     return ExitCode.couldNot;
   }
-  missing.forEach((one) => world.printError(`Not collected: ${one}`));
+  missing.forEach((one) => io.printError(`Not collected: ${one}`));
   const whose = found.length === 0
     ? "without the status of any node"
     : `with the status of ${found.toSorted().join(", ")}`;
-  world.print(
+  io.print(
     `${path}: ${
       countWithNoun(clean.size, "file")
     }, ${whose}; known secrets are redacted, but review the archive before you share it`,

@@ -11,11 +11,11 @@ import type { CliIo } from "../io.ts";
 export async function collectConfiguredSecrets(
   config: ClusterConfig,
   agents: MetadataByAgent,
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly string[]> {
   const { keysFile, arbiter, heartbeat } = config;
   const files = [keysFile, arbiter?.passwordFile ?? [], heartbeat?.authkeys ?? []].flat();
-  const texts = await Promise.all(files.map((path) => world.readFile(path)));
+  const texts = await Promise.all(files.map((path) => io.readFile(path)));
   // The secret is the last field of a line in a keys file, and the whole line in a password file.
   const words = texts.flatMap((text) => text.ok ? text.value.split("\n") : [])
     .map((line) => line.trim()).filter((line) => !line.startsWith("#"))

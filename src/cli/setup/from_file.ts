@@ -41,10 +41,10 @@ export async function planSetupFromClusterToml(
   file: string,
   starts: boolean,
   connect: () => Promise<readonly RootShellHost[]>,
-  world: CliIo,
+  io: CliIo,
 ): Promise<SetupPlan> {
-  const { text, config } = await readConfigFile(file, world);
-  const supplied = await readKeysBeside(file, config, world);
+  const { text, config } = await readConfigFile(file, io);
+  const supplied = await readKeysBeside(file, config, io);
   const hosts = await connect();
   requireAllNodes(hosts, config, file);
   const all = await runAllAndAggregateSetupErrors(
@@ -54,7 +54,7 @@ export async function planSetupFromClusterToml(
   const copies =
     (await runAllAndAggregateSetupErrors(all, (one) => planReplacement(one, all, text, config)))
       .flat();
-  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world, supplied);
+  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io, supplied);
   const files = { text, config, keys };
   if (!starts) {
     const stopped = all.filter(({ isRunning }) => !isRunning);
@@ -65,7 +65,7 @@ export async function planSetupFromClusterToml(
           .flat(),
       ],
       finish: () =>
-        world.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
+        io.print("The hosts are prepared. To start hb, repeat the command without --no-start."),
     };
   }
   const nodes = all.filter(({ host }) => !isWitnessHost(host, config));
@@ -74,23 +74,23 @@ export async function planSetupFromClusterToml(
     all,
     (one) => planHostProvisioning(one, files),
   );
-  await warnOfClosedPorts(nodes, config, world);
+  await warnOfClosedPorts(nodes, config, io);
   return {
     phases: [copies, ...groupStepsIntoPhases(provisions)],
-    finish: (timeout) => verify(nodes, config, timeout, world),
+    finish: (timeout) => verify(nodes, config, timeout, io),
   };
 }
 
 async function readConfigFile(
   file: string,
-  world: CliIo,
+  io: CliIo,
 ): Promise<{ readonly text: string; readonly config: ClusterConfig }> {
-  const text = await world.readFile(file);
+  const text = await io.readFile(file);
   if (!text.ok) abortSetup(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
   const lines = problems.map((problem) => formatConfigProblem(problem));
   if (config === null) abortSetup(lines.join("\n"));
-  lines.forEach((line) => world.printError(line));
+  lines.forEach((line) => io.printError(line));
   return { text: text.value, config };
 }
 
@@ -101,22 +101,22 @@ async function readConfigFile(
 async function readKeysBeside(
   file: string,
   { keysFile }: ClusterConfig,
-  world: CliIo,
+  io: CliIo,
 ): Promise<string | null> {
   const directory = file.slice(0, file.lastIndexOf("/") + 1) || "./";
   const name = keysFile.slice(keysFile.lastIndexOf("/") + 1);
   const path = `${directory}${name}`;
-  const names = await world.namesIn(directory);
+  const names = await io.namesIn(directory);
   if (!names.ok) abortSetup(`Cannot read ${directory}: ${names.problem}`);
   if (!names.value.includes(name)) {
-    world.print(`There is no ${path}; using the hosts' key, or a new key if they have none`);
+    io.print(`There is no ${path}; using the hosts' key, or a new key if they have none`);
     return null;
   }
-  const text = await world.readFile(path);
+  const text = await io.readFile(path);
   if (!text.ok) abortSetup(`Cannot read ${path}: ${text.problem}`);
   const { keys, problems } = parseKeysFile(text.value, path);
   if (keys === null) abortSetup(problems.map((problem) => formatConfigProblem(problem)).join("\n"));
-  world.print(`Using the keys in ${path}`);
+  io.print(`Using the keys in ${path}`);
   return text.value;
 }
 
@@ -190,7 +190,7 @@ async function requireFreeAddresses(
 async function warnOfClosedPorts(
   nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   const vips = configuredVirtualIps(config);
   const unknown = config.resources.filter((resource) =>
@@ -202,7 +202,7 @@ async function warnOfClosedPorts(
     ({ host }) => host.unit("firewalld"),
   );
   if (!firewalls.some(({ isActive }) => isActive)) return;
-  world.printError(
+  io.printError(
     `Warning: you must open the ports of ${unknown.map(({ id }) => id).join(", ")} in firewalld, ` +
       "because no health check names a port on a virtual IP",
   );
@@ -212,7 +212,7 @@ async function verify(
   nodes: readonly HostInspectionResult[],
   config: ClusterConfig,
   timeout: Millis,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   const hosts = nodes.map(({ host }) => host);
   const [observer] = hosts as [RootShellHost];
@@ -220,16 +220,16 @@ async function verify(
     config.nodes.map(({ name }) => name),
     () => fetchClusterSnapshotViaHost(observer),
     timeout,
-    world,
+    io,
   );
-  world.print("Waiting for the cluster to become healthy");
+  io.print("Waiting for the cluster to become healthy");
   await pollUntilNoProblem(
     async () => {
       const { code, line } = nagiosResultOf(await fetchClusterStatusViaHost(observer));
       return code < 2 ? null : `${line.split(" | ")[0]}. On ${observer.name}, see hb status`;
     },
     timeout,
-    world,
+    io,
   );
   const started = (await fetchClusterSnapshotViaHost(observer)).units.flatMap(({ resources }) =>
     resources
@@ -239,10 +239,10 @@ async function verify(
   for (const resource of config.resources.filter(({ id }) => started.includes(id))) {
     const endpoint = healthCheckEndpointOnVirtualIp(resource, vips);
     if (endpoint !== null) {
-      await awaitServiceRespondingOnVip(endpoint.host, [resource], hosts, timeout, world);
+      await awaitServiceRespondingOnVip(endpoint.host, [resource], hosts, timeout, io);
     }
   }
-  world.print([
+  io.print([
     `The cluster ${config.name} is running.`,
     "",
     ...splitBrainProtectionLines(guaranteesOf(config)),

@@ -39,17 +39,17 @@ export const keyRotateCommand: Command = {
     { args: "admin@node1 admin@node2", purpose: "Rotate the key from a workstation, using sudo" },
   ],
   options: SETUP_PROCEDURE_OPTIONS,
-  run: async (given, world) => {
-    const timeout = parseTimeoutOption(given, world);
+  run: async (given, io) => {
+    const timeout = parseTimeoutOption(given, io);
     if (timeout === null) return ExitCode.usage;
-    const local = given.operands.length === 0 ? await fetchDaemonStatus(given, world) : null;
-    if (local?.ok === false) return printCommandFailure(local.problem, world);
+    const local = given.operands.length === 0 ? await fetchDaemonStatus(given, io) : null;
+    if (local?.ok === false) return printCommandFailure(local.problem, io);
     return await runSetupProcedure(
       "key rotate",
       local?.value.snapshot.nodes.map(({ name }) => name) ?? given.operands,
-      async (connect) => await planRotation(await connect(), timeout, world),
+      async (connect) => await planRotation(await connect(), timeout, io),
       given,
-      world,
+      io,
     );
   },
 };
@@ -71,12 +71,12 @@ const ROUNDS: readonly string[] = [
 async function planRotation(
   hosts: readonly RootShellHost[],
   timeout: Millis,
-  world: CliIo,
+  io: CliIo,
 ): Promise<SetupPlan> {
   const files = await runAllAndAggregateSetupErrors(hosts, (host) => readKeysFile(host, hosts));
   const [marked] = files.flatMap(({ text }) => newKeyOfUnfinishedRotation(text) ?? []);
-  const newKey = marked ?? generateClusterKey(world.randomBytes);
-  world.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
+  const newKey = marked ?? generateClusterKey(io.randomBytes);
+  io.print(`${marked ? "Resuming the rotation to" : "The new key is"} ${newKey.id}`);
   const first = keyRotationRoundToResume(
     files.map(({ keys }) => keyRotationRoundOfKeysFile(keys, newKey)),
   );
@@ -91,7 +91,7 @@ async function planRotation(
         await file.host.run("systemctl reload hb");
       },
     }));
-    const run = () => verifyRound(round, files, newKey, timeout, world);
+    const run = () => verifyRound(round, files, newKey, timeout, io);
     return [steps, [{
       where: "cluster",
       what: `verify round ${round} of ${FINAL_KEY_ROTATION_ROUND}`,
@@ -102,7 +102,7 @@ async function planRotation(
   return {
     phases,
     finish: () =>
-      world.print(
+      io.print(
         `All nodes sign with ${newKey.id}, and stop accepting the old key after ` +
           `${formatMillis(deadtime)}. Update your backups and any other copy of the keys file.`,
       ),
@@ -162,7 +162,7 @@ async function verifyRound(
   files: readonly KeysFile[],
   newKey: ClusterKey,
   timeout: Millis,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   await runAllAndAggregateSetupErrors(files, async (file) => {
     const { host, path } = file;
@@ -175,7 +175,7 @@ async function verifyRound(
           : `${host.name}: ${keyless} does not accept the new key yet`;
       },
       timeout,
-      world,
+      io,
     );
     if (await host.read(path) !== textAfter(round, file, newKey)) {
       host.fail(`another program or another hb key rotate has changed ${path}`);

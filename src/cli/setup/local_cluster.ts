@@ -22,9 +22,9 @@ export interface ClusterStatusConfigAndKeys extends ClusterConfigAndKeys {
 
 export async function fetchStatusFromLocalDaemon(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<StatusDocument> {
-  const status = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
+  const status = await fetchDaemonStatus(given, io, RECHECK_FAILOVER_STATUS_URL_PATH);
   return status.ok
     ? status.value
     : abortSetup(`${status.problem.text}\nRun this command as root on a running cluster node`);
@@ -32,8 +32,8 @@ export async function fetchStatusFromLocalDaemon(
 
 export const fetchSnapshotFromLocalDaemon = async (
   given: ParsedArgs,
-  world: CliIo,
-): Promise<ClusterStatusSnapshot> => (await fetchStatusFromLocalDaemon(given, world)).snapshot;
+  io: CliIo,
+): Promise<ClusterStatusSnapshot> => (await fetchStatusFromLocalDaemon(given, io)).snapshot;
 
 /**
  * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
@@ -41,9 +41,9 @@ export const fetchSnapshotFromLocalDaemon = async (
  */
 export async function fetchClusterStatusConfigAndKeys(
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ClusterStatusConfigAndKeys> {
-  const snapshot = await fetchSnapshotFromLocalDaemon(given, world);
+  const snapshot = await fetchSnapshotFromLocalDaemon(given, io);
   if (!snapshot.quorum.held) {
     abortSetup(
       "This node has no quorum. Use a node that has quorum, or start the offline nodes\n" +
@@ -57,10 +57,10 @@ export async function fetchClusterStatusConfigAndKeys(
   if (snapshot.config.next !== null) {
     abortSetup("Another configuration change is pending; see hb status");
   }
-  const text = await fetchConfigText(given, world, "loaded");
+  const text = await fetchConfigText(given, io, "loaded");
   if (!text.ok) abortSetup(text.problem.text);
   const config = parseConfigOrAbort(text.value);
-  const keys = await world.readFile(config.keysFile);
+  const keys = await io.readFile(config.keysFile);
   if (!keys.ok) abortSetup(`Cannot read ${config.keysFile}: ${keys.problem}`);
   return { snapshot, text: text.value, config, keys: keys.value };
 }
@@ -74,7 +74,7 @@ export function prepareConfigCommitStep(
   cluster: ClusterStatusConfigAndKeys,
   text: string,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): SetupStep {
   const config = parseConfigOrAbort(text);
   const { problem, together, atOnce } = diffConfigs(cluster.config, config);
@@ -83,12 +83,12 @@ export function prepareConfigCommitStep(
   if (conflicts.length > 0) abortSetup(conflicts.join("\n"));
   const warningsOf = (one: string): ReadonlySet<string> =>
     new Set(parseConfig(one, "").problems.map(({ message }) => message));
-  world.print([
+  io.print([
     "Configuration changes:",
     ...[what, ...together, ...atOnce].map((line) => `  ${line}`),
   ]);
   warningsOf(text).difference(warningsOf(cluster.text)).forEach((one) =>
-    world.printError(`Warning: ${one}`)
+    io.printError(`Warning: ${one}`)
   );
   return {
     where: "cluster",
@@ -104,7 +104,7 @@ export function prepareConfigCommitStep(
               : refuse("the configuration changed in the meantime"),
         },
         given,
-        world,
+        io,
       );
       if (status !== ExitCode.done) abortSetup("The configuration change did not complete");
     },

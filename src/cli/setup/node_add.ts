@@ -66,17 +66,17 @@ export const nodeAddCommand: Command = {
     { args: "admin@node3 --witness", purpose: "Add a third vote, using sudo" },
   ],
   options: [{ name: "witness", help: "Add a node that only votes" }, ...SETUP_PROCEDURE_OPTIONS],
-  run: (given, world) =>
+  run: (given, io) =>
     runSetupProcedure(
       "node add",
       given.operands,
       async (connect) => {
-        const cluster = await fetchClusterStatusConfigAndKeys(given, world);
+        const cluster = await fetchClusterStatusConfigAndKeys(given, io);
         const [host] = await connect() as readonly [RootShellHost];
-        return await planAddition(cluster, await inspectSetupHost(host), given, world);
+        return await planAddition(cluster, await inspectSetupHost(host), given, io);
       },
       given,
-      world,
+      io,
     ),
 };
 
@@ -84,7 +84,7 @@ async function planAddition(
   cluster: ClusterStatusConfigAndKeys,
   inventory: HostInspectionResult,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<SetupPlan> {
   const { host } = inventory;
   const witness = given.flags.has("witness");
@@ -107,9 +107,9 @@ async function planAddition(
   }
   const ends = await runAllAndAggregateSetupErrors(
     listed ? [] : cluster.config.links,
-    (link) => findEnd(link, inventory, cluster, world),
+    (link) => findEnd(link, inventory, cluster, io),
   );
-  dynamicAddressWarnings(host.name, ends).forEach((line) => world.printError(line));
+  dynamicAddressWarnings(host.name, ends).forEach((line) => io.printError(line));
   const fenceDevice = listed || witness || !isFencingEnabled(cluster.config.fencing)
     ? null
     : nameOfNeededManualFenceDevice(host.name, cluster.text);
@@ -128,10 +128,10 @@ async function planAddition(
   });
   const places = ends.flatMap((end) => end ? [`${end.address} on ${end.interface}`] : []);
   const what = `add ${witness ? "witness" : "node"} ${host.name} (${places.join(", ")})`;
-  const commit = listed ? [] : [prepareConfigCommitStep(what, cluster, text, given, world)];
+  const commit = listed ? [] : [prepareConfigCommitStep(what, cluster, text, given, io)];
   const warnOfManualFencing = (): void => {
     if (fenceDevice === null) return;
-    world.printError(
+    io.printError(
       `Warning: manual fencing for ${host.name}: no other device targets it, so a failover from ` +
         "it waits for hb fence confirm. After it has joined, add its device with hb fence add, " +
         `then run: hb fence remove ${fenceDevice}`,
@@ -144,17 +144,17 @@ async function planAddition(
     finish: async (timeout) => {
       await awaitNodesJoined(
         [host.name],
-        () => fetchSnapshotFromLocalDaemon(given, world),
+        () => fetchSnapshotFromLocalDaemon(given, io),
         timeout,
-        world,
+        io,
       );
-      world.print([
+      io.print([
         `${host.name} is a member of the cluster ${config.name}.`,
         "",
         ...splitBrainProtectionLines(guaranteesOf(config)),
       ]);
       warnOfManualFencing();
-      warnOfRestrictions(host.name, await fetchSnapshotFromLocalDaemon(given, world), world);
+      warnOfRestrictions(host.name, await fetchSnapshotFromLocalDaemon(given, io), io);
     },
   };
 }
@@ -180,11 +180,11 @@ function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): b
  * Warns if the added node is in standby or maintenance mode. These settings are stored by node
  * name, so a replacement host inherits them.
  */
-function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, world: CliIo): void {
+function warnOfRestrictions(name: string, { nodes }: ClusterStatusSnapshot, io: CliIo): void {
   const node = nodes.find((one) => one.name === name);
-  if (node?.standby) world.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);
+  if (node?.standby) io.printError(`Warning: ${name} is in standby. Run: hb online ${name}`);
   if (node?.maintenance) {
-    world.printError(`Warning: ${name} is in maintenance mode. Run: hb maintenance off ${name}`);
+    io.printError(`Warning: ${name} is in maintenance mode. Run: hb maintenance off ${name}`);
   }
 }
 
@@ -192,20 +192,20 @@ async function findEnd(
   link: LinkConfig,
   inventory: HostInspectionResult,
   { config, snapshot: { node } }: ClusterStatusConfigAndKeys,
-  world: CliIo,
+  io: CliIo,
 ): Promise<InspectedHostAddress | null> {
   if (link.kind === "serial") return null;
   if (link.kind === "ucast") {
     const peer = link.addresses[node] ?? "";
     if (findHostAddressInSameSubnet(inventory, peer) === undefined) {
-      world.printError(
+      io.printError(
         `Warning: ${inventory.host.name} is not in the subnet of the link ${link.name}, ` +
           "so that link needs a route in both directions",
       );
     }
     return await sourceAddressForPeer(inventory, peer);
   }
-  const local = world.hostFacts(config.keysFile).interfaces.find(({ name }) =>
+  const local = io.hostFacts(config.keysFile).interfaces.find(({ name }) =>
     name === linkInterfaceOnNode(link, node)
   );
   const address = local?.addresses[0] ??

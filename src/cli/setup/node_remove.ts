@@ -58,15 +58,15 @@ export const nodeRemoveCommand: Command = {
     },
     ...SETUP_PROCEDURE_OPTIONS,
   ],
-  run: (given, world) => {
+  run: (given, io) => {
     const [name = ""] = given.operands;
     const destinations = given.flags.has("no-ssh") ? [] : [given.values.get("host") ?? name];
     return runSetupProcedure(
       "node remove",
       destinations,
-      (connect) => planRemoval(name, connect, given, world),
+      (connect) => planRemoval(name, connect, given, io),
       given,
-      world,
+      io,
     );
   },
 };
@@ -75,10 +75,10 @@ async function planRemoval(
   name: string,
   connect: () => Promise<readonly RootShellHost[]>,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<SetupPlan> {
-  const cluster = await fetchClusterStatusConfigAndKeys(given, world);
-  const node = requireRemovable(name, await fetchStatusFromLocalDaemon(given, world));
+  const cluster = await fetchClusterStatusConfigAndKeys(given, io);
+  const node = requireRemovable(name, await fetchStatusFromLocalDaemon(given, io));
   const text = unwrapOrAbortSetup(removeNodeFromConfig(name)(cluster.text));
   const [host] = await connect().catch((error: unknown) => {
     if (!(error instanceof SetupAbortedError && isNodeKnownStopped(node))) throw error;
@@ -87,25 +87,25 @@ async function planRemoval(
   if (host !== undefined) await requireIdentity(host, node, cluster);
   else if (!isNodeKnownStopped(node)) abortSetup(`${name} is still running hb; omit --no-ssh`);
   else {
-    world.printError(
+    io.printError(
       `Warning: Split brain possible: ${name} keeps its configuration and key, and may start the ` +
         "resources when it boots. Reinstall it, or keep it off the network until you have run " +
         "there: systemctl disable --now hb",
     );
   }
-  const commit = prepareConfigCommitStep(`remove node ${name}`, cluster, text, given, world);
+  const commit = prepareConfigCommitStep(`remove node ${name}`, cluster, text, given, io);
   const moving = cluster.snapshot.units.filter(({ clone, holders }) =>
     clone === null && holders.includes(node.name)
   );
   return {
-    phases: [host === undefined ? [] : retire(host, cluster, given, world), [commit]],
+    phases: [host === undefined ? [] : retire(host, cluster, given, io), [commit]],
     finish: async (timeout) => {
       for (const unit of moving) {
-        const problem = await waitUntilClusterIsIdle(timeout, unit.name, given, world);
+        const problem = await waitUntilClusterIsIdle(timeout, unit.name, given, io);
         if (problem !== null) abortSetup(`${name} was removed, but ${problem}`);
       }
       const config = parseConfigOrAbort(text);
-      world.print([
+      io.print([
         `${name} was removed from the cluster.`,
         "",
         ...config.nodes.filter(({ witness }) => !witness).length > 1
@@ -208,10 +208,10 @@ function retire(
   host: RootShellHost,
   { config }: ClusterStatusConfigAndKeys,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): readonly SetupStep[] {
   const hasNotLeft = async (): Promise<string | null> => {
-    const node = (await fetchSnapshotFromLocalDaemon(given, world)).nodes.find(({ name }) =>
+    const node = (await fetchSnapshotFromLocalDaemon(given, io)).nodes.find(({ name }) =>
       name === host.name
     );
     return node !== undefined && isSafelyStopped(node)
@@ -224,9 +224,9 @@ function retire(
     run: async () => {
       // Check again that the node can be removed, because the cluster may have changed while the
       // confirmation prompt was open.
-      requireRemovable(host.name, await fetchStatusFromLocalDaemon(given, world));
+      requireRemovable(host.name, await fetchStatusFromLocalDaemon(given, io));
       await host.run("systemctl disable hb; systemctl stop hb hb-cleanup");
-      await pollUntilNoProblem(hasNotLeft, 2 * config.deadtime, world);
+      await pollUntilNoProblem(hasNotLeft, 2 * config.deadtime, io);
     },
   }, {
     where: host.name,

@@ -31,7 +31,7 @@ const SERVICE = {
 export async function runPcsAuthOrServiceCommand(
   request: PcsNodeActionRequest,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
   const shells: RootShell[] = [];
   const problems: string[] = [];
@@ -41,23 +41,23 @@ export async function runPcsAuthOrServiceCommand(
     return [];
   };
   try {
-    const status = await fetchDaemonStatus(given, world, RECHECK_FAILOVER_STATUS_URL_PATH);
+    const status = await fetchDaemonStatus(given, io, RECHECK_FAILOVER_STATUS_URL_PATH);
     const snapshot = status.ok ? status.value.snapshot : null;
     const members = snapshot?.nodes.map(({ name }) => name) ??
-      (await localConfig(world))?.nodes.map(({ name }) => name) ?? [];
-    const names = selectNodes(request, members, snapshot?.node ?? world.hostname());
+      (await localConfig(io))?.nodes.map(({ name }) => name) ?? [];
+    const names = selectNodes(request, members, snapshot?.node ?? io.hostname());
     if (request.action === "stop" && !request.force) requireQuorumWithout(names, snapshot);
     const hosts: RootShellHost[] = [];
     // As in pcs, an unreachable node is reported, and the command continues with the other nodes.
     for (const name of names) {
       if (request.action === "start" && isOnline(name, snapshot)) {
-        world.print(`${name}: ${SERVICE.start}`);
-      } else hosts.push(...await reach(name, request, shells, world).catch(record));
+        io.print(`${name}: ${SERVICE.start}`);
+      } else hosts.push(...await reach(name, request, shells, io).catch(record));
     }
-    await perform(request, hosts, world);
+    await perform(request, hosts, io);
     const [observer] = hosts;
     if (request.action === "start" && observer !== undefined && problems.length === 0) {
-      await awaitStart(request, names, observer, world);
+      await awaitStart(request, names, observer, io);
     }
   } catch (error) {
     record(error);
@@ -65,7 +65,7 @@ export async function runPcsAuthOrServiceCommand(
     await Promise.all(shells.map((shell) => shell.close()));
   }
   if (problems.length === 0) return ExitCode.done;
-  world.printError(problems.map((problem) => `pcs: ${problem}`));
+  io.printError(problems.map((problem) => `pcs: ${problem}`));
   return ExitCode.couldNot;
 }
 
@@ -74,8 +74,8 @@ const configIn = (text: string | null): ClusterConfig | null =>
     ? null
     : parseConfig(text, DEFAULT_CONFIG_PATH).config;
 
-async function localConfig(world: CliIo): Promise<ClusterConfig | null> {
-  const text = await world.readFile(DEFAULT_CONFIG_PATH);
+async function localConfig(io: CliIo): Promise<ClusterConfig | null> {
+  const text = await io.readFile(DEFAULT_CONFIG_PATH);
   return configIn(text.ok ? text.value : null);
 }
 
@@ -115,26 +115,26 @@ async function reach(
   name: string,
   { action }: PcsNodeActionRequest,
   shells: RootShell[],
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly RootShellHost[]> {
-  const hosts = await openRootShellsOnHosts([name], shells, { ...world, print: () => {} });
+  const hosts = await openRootShellsOnHosts([name], shells, { ...io, print: () => {} });
   // Verify the host name, so that a wrong DNS or SSH entry cannot make the command stop the wrong
   // host.
   if (action !== "auth") hosts.forEach((host) => requireNodeNameIsHostName(host, name));
-  else world.print(`${name}: Authorized`);
+  else io.print(`${name}: Authorized`);
   return hosts;
 }
 
 async function perform(
   { action }: PcsNodeActionRequest,
   hosts: readonly RootShellHost[],
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   if (action === "auth") return;
-  if (action === "destroy") return await destroy(hosts, world);
+  if (action === "destroy") return await destroy(hosts, io);
   await runAllAndAggregateSetupErrors(hosts, async (host) => {
     await host.run(sh`systemctl ${action} hb`);
-    world.print(`${host.name}: ${SERVICE[action]}`);
+    io.print(`${host.name}: ${SERVICE[action]}`);
   });
 }
 
@@ -142,7 +142,7 @@ async function perform(
  * Implements `pcs cluster destroy`. It stops hb on all hosts before it removes any file, and keeps
  * cluster.toml as a backup.
  */
-async function destroy(hosts: readonly RootShellHost[], world: CliIo): Promise<void> {
+async function destroy(hosts: readonly RootShellHost[], io: CliIo): Promise<void> {
   await runAllAndAggregateSetupErrors(
     hosts,
     async (host) =>
@@ -157,7 +157,7 @@ async function destroy(hosts: readonly RootShellHost[], world: CliIo): Promise<v
     await host.run(
       sh`rm -f ${configIn(text)?.keysFile ?? "/etc/hb/keys"}; ` + DELETE_HB_STATE_SCRIPT,
     );
-    world.print(`${host.name}: Successfully destroyed cluster`);
+    io.print(`${host.name}: Successfully destroyed cluster`);
   });
 }
 
@@ -171,14 +171,14 @@ async function awaitStart(
   { nodes, timeout }: PcsNodeActionRequest,
   names: readonly string[],
   observer: RootShellHost,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   if (nodes === "all") {
     return await awaitNodesJoined(
       names,
       () => fetchClusterSnapshotViaHost(observer),
       timeout ?? JOIN_TIMEOUT,
-      world,
+      io,
     );
   }
   if (timeout === null) return;
@@ -191,6 +191,6 @@ async function awaitStart(
       return missing.length === 0 ? null : `${missing.join(", ")} did not join; see hb status`;
     },
     timeout,
-    world,
+    io,
   );
 }

@@ -19,14 +19,14 @@ import { awaitNodesJoined, fetchClusterSnapshotViaHost } from "./verify.ts";
 
 export const runPcsClusterSetup = (
   request: PcsClusterSetupRequest,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> =>
   runSetupProcedure(
     "tool pcs cluster setup",
     request.nodes.map(({ name }) => name),
-    async (connect) => await planCluster(request, await connect(), world),
+    async (connect) => await planCluster(request, await connect(), io),
     { operands: [], flags: new Set(["yes"]), values: new Map(), lists: new Map() },
-    world,
+    io,
   );
 
 /**
@@ -44,7 +44,7 @@ export function requireNodeNameIsHostName(host: RootShellHost, name: string): vo
 async function planCluster(
   request: PcsClusterSetupRequest,
   hosts: readonly RootShellHost[],
-  world: CliIo,
+  io: CliIo,
 ): Promise<SetupPlan> {
   const all = await runAllAndAggregateSetupErrors(
     [...request.nodes.entries()],
@@ -56,7 +56,7 @@ async function planCluster(
         addresses.length > 0 ? addresses : [name],
         (address) => resolve(address, inventory, hosts),
       );
-      dynamicAddressWarnings(name, ends).forEach((line) => world.printError(line));
+      dynamicAddressWarnings(name, ends).forEach((line) => io.printError(line));
       return { ...inventory, ends };
     },
   );
@@ -69,7 +69,7 @@ async function planCluster(
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");
     }
   });
-  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world);
+  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
   const provisions = await runAllAndAggregateSetupErrors(
     all,
     (one) => planHostProvisioning(one, { text, config, keys }),
@@ -89,10 +89,10 @@ async function planCluster(
           hosts.map(({ name }) => name),
           observe,
           request.timeout ?? timeout,
-          world,
+          io,
         );
       }
-      world.print([
+      io.print([
         ...splitBrainProtectionLines(guaranteesOf(config)),
         "",
         "Cluster has been successfully set up.",

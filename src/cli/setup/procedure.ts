@@ -53,17 +53,17 @@ export async function runSetupProcedure(
   destinations: readonly string[],
   makePlan: (connect: () => Promise<readonly RootShellHost[]>) => Promise<SetupPlan>,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): Promise<ExitCode> {
   const invalid = destinations.find((one) => !DESTINATION.test(one));
   if (invalid !== undefined) {
     return printUsageError(
       command,
       `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`,
-      world,
+      io,
     );
   }
-  const timeout = parseTimeoutOption(given, world);
+  const timeout = parseTimeoutOption(given, io);
   if (timeout === null) return ExitCode.usage;
   const shells: RootShell[] = [];
   const interrupt = new AbortController();
@@ -71,13 +71,13 @@ export async function runSetupProcedure(
   let outcome = "Nothing was changed";
   try {
     const { phases, finish } = await makePlan(() =>
-      openRootShellsOnHosts(destinations, shells, world)
+      openRootShellsOnHosts(destinations, shells, io)
     );
     const steps = phases.flat().map(({ where, what }) => `  ${where}: ${what}`);
-    world.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);
+    io.print(steps.length === 0 ? "No changes are needed" : ["Plan:", ...steps]);
     if (given.flags.has("dry-run")) return ExitCode.done;
     if (steps.length > 0) {
-      const approved = given.flags.has("yes") || world.confirm("Continue?");
+      const approved = given.flags.has("yes") || io.confirm("Continue?");
       if (!approved) {
         abortSetup(
           approved === null ? "There is no terminal to confirm on; add --yes" : "Cancelled",
@@ -88,21 +88,21 @@ export async function runSetupProcedure(
     }
     // Install the Ctrl-C handler only after the confirmation prompt, because the handler would keep
     // Ctrl-C from ending the prompt.
-    restoreSignal = world.onInterrupt(() => interrupt.abort());
+    restoreSignal = io.onInterrupt(() => interrupt.abort());
     await Promise.race([
-      execute(phases, interrupt.signal, world).then(() => finish(timeout)),
+      execute(phases, interrupt.signal, io).then(() => finish(timeout)),
       new Promise((resolve) => interrupt.signal.addEventListener("abort", resolve)),
     ]);
     if (interrupt.signal.aborted) abortSetup(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
-    if (error instanceof SetupUsageError) return printUsageError(command, error.message, world);
+    if (error instanceof SetupUsageError) return printUsageError(command, error.message, io);
     if (!(error instanceof SetupAbortedError)) throw error;
     // After Ctrl-C, report only the interruption. Ctrl-C also kills ssh, whose error message would
     // be misleading.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;
     const lines = message.split(/\r?\n/).map((line) => `  ${line}`);
-    world.printError([`Cannot complete hb ${command}:`, ...lines, outcome]);
+    io.printError([`Cannot complete hb ${command}:`, ...lines, outcome]);
     return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.couldNot;
   } finally {
     restoreSignal();
@@ -114,14 +114,14 @@ export async function runSetupProcedure(
 export async function openRootShellsOnHosts(
   destinations: readonly string[],
   opened: RootShell[],
-  world: CliIo,
+  io: CliIo,
 ): Promise<readonly RootShellHost[]> {
   const hosts: RootShellHost[] = [];
-  const ownNames = [world.hostname(), world.hostname().split(".")[0]];
+  const ownNames = [io.hostname(), io.hostname().split(".")[0]];
   for (const destination of destinations) {
     const isLocal = ownNames.includes(destination);
-    world.print(`Checking ${destination}${isLocal ? " (this host)" : ""}`);
-    const shell = await world.openRootShell(isLocal ? null : destination);
+    io.print(`Checking ${destination}${isLocal ? " (this host)" : ""}`);
+    const shell = await io.openRootShell(isLocal ? null : destination);
     if (!shell.ok) abortSetup(`${destination}: ${shell.problem}`);
     opened.push(shell.value);
     const name = (await new RootShellHost(asNodeName(destination), shell.value).run("uname -n"))
@@ -140,7 +140,7 @@ export async function openRootShellsOnHosts(
 async function execute(
   phases: SetupPlan["phases"],
   signal: AbortSignal,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   let started = 0;
   for (const phase of phases) {
@@ -149,7 +149,7 @@ async function execute(
       async (steps) => {
         for (const { where, what, run } of steps) {
           if (signal.aborted) abortSetup(INTERRUPTED);
-          world.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
+          io.print(`[${++started}/${phases.flat().length}] ${where}: ${what}`);
           await run();
         }
       },
@@ -164,11 +164,11 @@ async function execute(
 export async function pollUntilNoProblem(
   obstacle: () => Promise<string | null>,
   timeout: Millis,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
-  for (const end = world.now() + timeout;; await world.pause(500)) {
+  for (const end = io.now() + timeout;; await io.pause(500)) {
     const problem = await obstacle();
     if (problem === null) return;
-    if (world.now() >= end) abortSetup(`Timed out after ${formatMillis(timeout)}: ${problem}`);
+    if (io.now() >= end) abortSetup(`Timed out after ${formatMillis(timeout)}: ${problem}`);
   }
 }

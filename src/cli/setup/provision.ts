@@ -170,7 +170,7 @@ async function needsExecutable(host: RootShellHost): Promise<boolean> {
 export async function reuseOrGenerateKeysFile(
   hosts: readonly RootShellHost[],
   path: string,
-  world: CliIo,
+  io: CliIo,
   supplied: string | null = null,
 ): Promise<string> {
   const found = await runAllAndAggregateSetupErrors(hosts, async (host) => {
@@ -188,5 +188,5 @@ export async function reuseOrGenerateKeysFile(
   if (different !== undefined) {
     abortSetup(`${path} differs between the hosts; remove the obsolete file`);
   }
-  return supplied ?? keys ?? generateKeysFileText(world.randomBytes);
+  return supplied ?? keys ?? generateKeysFileText(io.randomBytes);
 }

@@ -99,27 +99,27 @@ export const setupCommand: Command = {
     { name: "no-start", help: "With --config: prepare the hosts, but stop and start nothing" },
     ...SETUP_PROCEDURE_OPTIONS,
   ],
-  run: (given, world) => {
+  run: (given, io) => {
     const file = given.values.get("config");
-    if (file !== undefined) return deployFile(file, given, world);
+    if (file !== undefined) return deployFile(file, given, io);
     if (given.flags.has("no-start")) {
-      return printUsageError("setup", "--no-start requires --config", world);
+      return printUsageError("setup", "--no-start requires --config", io);
     }
     if (given.operands.length < 2) {
-      return printUsageError("setup", "specify at least two hosts", world);
+      return printUsageError("setup", "specify at least two hosts", io);
     }
     const request = parseSetupRequest(given);
-    if (!request.ok) return rejectRequest(request.problem, given, world);
+    if (!request.ok) return rejectRequest(request.problem, given, io);
     const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
     return runSetupProcedure(
       "setup",
       destinations,
       async (connect) => {
         const hosts = await connect();
-        return await planSetup(request.value, hosts, hosts[given.operands.length], world);
+        return await planSetup(request.value, hosts, hosts[given.operands.length], io);
       },
       given,
-      world,
+      io,
     );
   },
 };
@@ -127,9 +127,9 @@ export const setupCommand: Command = {
 function rejectRequest(
   problem: string | MissingPortOptionError,
   given: ParsedArgs,
-  world: CliIo,
+  io: CliIo,
 ): ExitCode | Promise<ExitCode> {
-  if (typeof problem === "string") return printUsageError("setup", problem, world);
+  if (typeof problem === "string") return printUsageError("setup", problem, io);
   const { service } = problem;
   const checkUnit = async (connect: () => Promise<readonly RootShellHost[]>): Promise<never> => {
     await runAllAndAggregateSetupErrors(
@@ -140,10 +140,10 @@ function rejectRequest(
       `specify the TCP port of ${service} with --port, or use --check none`,
     );
   };
-  return runSetupProcedure("setup", given.operands, checkUnit, given, world);
+  return runSetupProcedure("setup", given.operands, checkUnit, given, io);
 }
 
-function deployFile(file: string, given: ParsedArgs, world: CliIo): ExitCode | Promise<ExitCode> {
+function deployFile(file: string, given: ParsedArgs, io: CliIo): ExitCode | Promise<ExitCode> {
   const conflict = ["vip", "service", "port", "check", "witness", "name"].find((name) =>
     given.values.has(name)
   );
@@ -151,15 +151,15 @@ function deployFile(file: string, given: ParsedArgs, world: CliIo): ExitCode | P
     return printUsageError(
       "setup",
       `--${conflict} cannot be used with --config; edit the file`,
-      world,
+      io,
     );
   }
   return runSetupProcedure(
     "setup",
     given.operands,
-    (connect) => planSetupFromClusterToml(file, !given.flags.has("no-start"), connect, world),
+    (connect) => planSetupFromClusterToml(file, !given.flags.has("no-start"), connect, io),
     given,
-    world,
+    io,
   );
 }
 
@@ -167,13 +167,13 @@ async function planSetup(
   request: SetupCommandOptions,
   hosts: readonly RootShellHost[],
   witness: RootShellHost | undefined,
-  world: CliIo,
+  io: CliIo,
 ): Promise<SetupPlan> {
   const all = await runAllAndAggregateSetupErrors(hosts, inspectSetupHost);
   const existing = await existingConfig(request, all, witness);
-  const text = existing ?? await discoverConfig(request, all, witness, world);
+  const text = existing ?? await discoverConfig(request, all, witness, io);
   const config = parseConfigOrAbort(text);
-  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, world);
+  const keys = await reuseOrGenerateKeysFile(hosts, config.keysFile, io);
   const provisions = await runAllAndAggregateSetupErrors(all, async (inventory) => {
     if (inventory === all[0] && !all.some(({ isRunning }) => isRunning)) {
       await abortIfVirtualIpsInUse([request.vip], inventory.host);
@@ -182,7 +182,7 @@ async function planSetup(
   });
   // Print cluster.toml only if it was just generated, because an existing file may contain
   // passwords.
-  world.print(
+  io.print(
     existing === null
       ? ["", `${DEFAULT_CONFIG_PATH}:`, ...text.split("\n").map((line) => `  ${line}`.trimEnd())]
       : `Keeping the existing ${DEFAULT_CONFIG_PATH}`,
@@ -194,19 +194,19 @@ async function planSetup(
         hosts.map(({ name }) => name),
         () => fetchClusterSnapshotViaHost(hosts[0] as RootShellHost),
         timeout,
-        world,
+        io,
       );
       await awaitServiceRespondingOnVip(
         request.vip,
         requestedResources(request, config) ?? [],
         hosts,
         timeout,
-        world,
+        io,
       );
       const promises = guaranteesOf(config);
       const needsVote = hosts.length === 2 &&
         promises.some(({ fault, atMostOne }) => fault === "cut" && !atMostOne);
-      world.print([
+      io.print([
         `The cluster ${config.name} is running.`,
         "",
         ...splitBrainProtectionLines(promises),
@@ -276,7 +276,7 @@ async function discoverConfig(
   request: SetupCommandOptions,
   all: readonly HostInspectionResult[],
   witness: RootShellHost | undefined,
-  world: CliIo,
+  io: CliIo,
 ): Promise<string> {
   const { vip } = request;
   const members = await runAllAndAggregateSetupErrors(
@@ -289,16 +289,16 @@ async function discoverConfig(
       const end = host === witness
         ? await sourceAddressForPeer(inventory, vip)
         : requireAddressInSubnet(inventory, vip);
-      dynamicAddressWarnings(host.name, [end]).forEach((line) => world.printError(line));
+      dynamicAddressWarnings(host.name, [end]).forEach((line) => io.printError(line));
       return { ...end, name: host.name, witness: host === witness };
     },
   );
   const pingNode = await findGatewayToUseAsPingNode(all[0] as HostInspectionResult, all, vip);
   if (!pingNode.ok) {
-    world.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
+    io.printError(`Warning: no ping node is configured, because ${pingNode.problem}`);
   }
   if (request.service !== null && request.check === null) {
-    world.printError(
+    io.printError(
       `Warning: ${request.service} has no health check, and you must open its ports`,
     );
   }

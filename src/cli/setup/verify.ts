@@ -34,9 +34,9 @@ export async function awaitNodesJoined(
   names: readonly string[],
   observe: () => Promise<ClusterStatusSnapshot>,
   timeout: Millis,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
-  world.print(`Waiting for ${names.join(", ")} to join`);
+  io.print(`Waiting for ${names.join(", ")} to join`);
   await pollUntilNoProblem(
     async () => {
       const { nodes: all, node: observer, quorum } = await observe();
@@ -52,13 +52,13 @@ export async function awaitNodesJoined(
       }
       for (const { name, readiness } of nodes) {
         for (const { resource, reason } of readiness?.failed ?? []) {
-          world.printError(`Warning: ${name} would fail to start ${resource}: ${reason}`);
+          io.printError(`Warning: ${name} would fail to start ${resource}: ${reason}`);
         }
       }
       return null;
     },
     timeout,
-    world,
+    io,
   );
 }
 
@@ -72,10 +72,10 @@ export async function awaitServiceRespondingOnVip(
   resources: readonly ResourceConfig[],
   hosts: readonly RootShellHost[],
   timeout: Millis,
-  world: CliIo,
+  io: CliIo,
 ): Promise<void> {
   const [observer] = hosts as readonly [RootShellHost];
-  world.print("Waiting for the resources to start");
+  io.print("Waiting for the resources to start");
   await pollUntilNoProblem(
     async () => {
       const views = (await fetchClusterSnapshotViaHost(observer)).units.flatMap((unit) =>
@@ -100,7 +100,7 @@ export async function awaitServiceRespondingOnVip(
       const client = hosts.find(({ name }) => name !== places[0]) ?? observer;
       const result = await probe(client, vip, resources);
       if (!result.ok) return `${client.name} ${result.problem}. Check the firewall on ${places[0]}`;
-      world.print(
+      io.print(
         `${resources.map(({ id }) => id).join(", ")} started on ${
           places[0]
         }; ${result.value} from ${client.name}`,
@@ -108,7 +108,7 @@ export async function awaitServiceRespondingOnVip(
       return null;
     },
     timeout,
-    world,
+    io,
   );
 }
 

@@ -163,9 +163,9 @@ export class Driver {
 
   constructor(
     private readonly engine: ClusterEngine,
-    private readonly world: EngineEffectHandlers,
+    private readonly handlers: EngineEffectHandlers,
   ) {
-    this.#turnedAt = world.now();
+    this.#turnedAt = handlers.now();
   }
 
   /** Wakes the engine for the first time, then passes it the queued inputs. */
@@ -197,7 +197,7 @@ export class Driver {
   };
 
   wakeIfDue(): void {
-    if (this.world.now() >= this.engine.deadline()) this.turn(this.#wake());
+    if (this.handlers.now() >= this.engine.deadline()) this.turn(this.#wake());
   }
 
   /**
@@ -210,12 +210,19 @@ export class Driver {
     return new Promise((resolve) => {
       this.#waiting.set(id, resolve);
       const who = by === null ? {} : { by };
-      this.turn({ kind: "request", id, request, ...who, confirm: true, wall: this.world.wall() });
+      this.turn({
+        kind: "request",
+        id,
+        request,
+        ...who,
+        confirm: true,
+        wall: this.handlers.wall(),
+      });
     });
   }
 
   clusterState(): ClusterState | null {
-    return this.engine.clusterState(this.world.now());
+    return this.engine.clusterState(this.handlers.now());
   }
 
   /**
@@ -226,11 +233,11 @@ export class Driver {
   mayClaimAddress(id: ResourceId): boolean {
     if (this.#isTurning || this.#isOver) return false;
     this.wakeIfDue();
-    return !this.#isOver && this.engine.mayClaimAddress(id, this.world.now());
+    return !this.#isOver && this.engine.mayClaimAddress(id, this.handlers.now());
   }
 
   snapshot(): ClusterStatusSnapshot {
-    return this.engine.snapshot(this.world.now());
+    return this.engine.snapshot(this.handlers.now());
   }
 
   /**
@@ -243,7 +250,7 @@ export class Driver {
 
   /** How long ago the engine was last stepped. */
   turnedAgo(): Millis {
-    return millisBetween(this.#turnedAt, this.world.now());
+    return millisBetween(this.#turnedAt, this.handlers.now());
   }
 
   /** Stops passing inputs to the engine, and fails all pending requests. */
@@ -266,26 +273,26 @@ export class Driver {
       this.#arm();
     } catch (error) {
       this.stop();
-      this.world.crash(error);
+      this.handlers.crash(error);
     } finally {
       this.#isTurning = false;
     }
   }
 
   #wakeIfLate(next: EngineInput): void {
-    if (next.kind !== "wake" && this.world.now() >= this.engine.deadline()) {
+    if (next.kind !== "wake" && this.handlers.now() >= this.engine.deadline()) {
       this.#step(this.#wake());
     }
   }
 
   #wake(): EngineInput {
-    const isLate = millisBetween(this.engine.deadline(), this.world.now()) > MAX_TIMER_DELAY;
-    return isLate ? { kind: "wake", queued: this.world.waiting() } : { kind: "wake" };
+    const isLate = millisBetween(this.engine.deadline(), this.handlers.now()) > MAX_TIMER_DELAY;
+    return isLate ? { kind: "wake", queued: this.handlers.waiting() } : { kind: "wake" };
   }
 
   #step(input: EngineInput): void {
     if (this.#isOver) return;
-    this.#turnedAt = this.world.now();
+    this.#turnedAt = this.handlers.now();
     this.#snapshot = null;
     let effects = [...this.engine.step(input, this.#turnedAt)];
     while (effects.length > 0) {
@@ -298,46 +305,46 @@ export class Driver {
   #execute(effect: Effect): void {
     switch (effect.kind) {
       case "send":
-        return this.world.send(effect.datagram, effect.to, effect.messageKind);
+        return this.handlers.send(effect.datagram, effect.to, effect.messageKind);
       case "runAgent":
-        return this.world.runAgent(effect.operation);
+        return this.handlers.runAgent(effect.operation);
       case "cancelAgent":
-        return this.world.cancelAgent(effect.operation);
+        return this.handlers.cancelAgent(effect.operation);
       case "runFence":
-        return this.world.runFence(effect.operation);
+        return this.handlers.runFence(effect.operation);
       case "askArbiter":
-        return this.world.askArbiter(effect.request);
+        return this.handlers.askArbiter(effect.request);
       case "feedWatchdog":
-        return this.world.feedWatchdog();
+        return this.handlers.feedWatchdog();
       case "ping":
-        return this.world.ping();
+        return this.handlers.ping();
       case "pingVirtualIps":
-        return this.world.pingVirtualIps(effect.resources);
+        return this.handlers.pingVirtualIps(effect.resources);
       case "verifyReadiness":
-        return this.world.verifyReadiness(effect.resources);
+        return this.handlers.verifyReadiness(effect.resources);
       case "transferReceived":
-        return this.world.transferReceived(effect.from, effect.message);
+        return this.handlers.transferReceived(effect.from, effect.message);
       case "panic":
-        return this.world.panic(effect.why);
+        return this.handlers.panic(effect.why);
       case "persist":
-        this.world.persist(effect.state)
+        this.handlers.persist(effect.state)
           .then((problem) =>
-            this.post({ kind: "persisted", problem, keepsEntries: this.world.keepsEntries() })
+            this.post({ kind: "persisted", problem, keepsEntries: this.handlers.keepsEntries() })
           );
         return;
       case "config":
-        this.world.config(effect)
+        this.handlers.config(effect)
           .then((problem) => this.turn({ kind: "configKept", serial: effect.serial, problem }));
         return;
       case "file":
-        this.world.file(effect).then((result) => this.turn({ kind: "fileAnswered", ...result }));
+        this.handlers.file(effect).then((result) => this.turn({ kind: "fileAnswered", ...result }));
         return;
       case "revision":
-        return this.world.revision(effect.revision, effect.text);
+        return this.handlers.revision(effect.revision, effect.text);
       case "lease":
-        return this.world.lease(effect.left);
+        return this.handlers.lease(effect.left);
       case "report":
-        return this.world.report(effect.event);
+        return this.handlers.report(effect.event);
       case "reply": {
         const { problem, warning } = effect;
         this.#waiting.get(effect.id)?.(warning === undefined ? problem : { warning });
@@ -346,7 +353,7 @@ export class Driver {
       }
       case "exit":
         this.stop();
-        return this.world.exit(effect.code);
+        return this.handlers.exit(effect.code);
     }
   }
 
@@ -360,7 +367,7 @@ export class Driver {
     if (effects.some(({ kind }) => kind === "exit")) {
       return effects.filter(({ kind }) => kind !== "send");
     }
-    this.#turnedAt = this.world.now();
+    this.#turnedAt = this.handlers.now();
     this.#snapshot = null;
     const instead = this.engine.step(this.#wake(), this.#turnedAt);
     const cancelled = new Set(
@@ -390,12 +397,12 @@ export class Driver {
 
   #notBegun({ id }: ResourceAgentOperation): EngineInput {
     const outcome = { kind: "notSpawned", why: STALLED, transient: true } as const;
-    return { kind: "agentFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
+    return { kind: "agentFinished", operation: id, outcome, wall: this.handlers.wall(), took: 0 };
   }
 
   #notFenced({ id }: FenceAgentOperation): EngineInput {
     const outcome = { kind: "failed", why: STALLED } as const;
-    return { kind: "fenceFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
+    return { kind: "fenceFinished", operation: id, outcome, wall: this.handlers.wall(), took: 0 };
   }
 
   /**
@@ -403,14 +410,14 @@ export class Driver {
    * again before any more of its effects are executed.
    */
   #isStale(): boolean {
-    const now = this.world.now();
+    const now = this.handlers.now();
     return millisBetween(this.#turnedAt, now) > STALE_AFTER && now >= this.engine.deadline();
   }
 
   /** Sets the timer, unless it already fires early enough. */
   #arm(): void {
     if (this.#isOver) return;
-    const now = this.world.now();
+    const now = this.handlers.now();
     const due = earliestInstant(this.engine.deadline(), instantAfter(now, MAX_TIMER));
     if (this.#timerDueAt !== null && this.#timerDueAt <= instantAfter(due, 1)) return;
     clearTimeout(this.#timer);
@@ -420,7 +427,7 @@ export class Driver {
 
   #onTimer(): void {
     this.#timerDueAt = null;
-    if (this.world.now() >= this.engine.deadline()) this.turn(this.#wake());
+    if (this.handlers.now() >= this.engine.deadline()) this.turn(this.#wake());
     else this.#arm();
   }
 }

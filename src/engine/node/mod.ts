@@ -12,9 +12,9 @@
  *     while (true) {
  *       for (const effect of node.step(input, clock.now())) {
  *         if (effect.kind === "exit") return effect.code;
- *         world.carryOut(effect); // A result, such as `agentFinished`, returns as an input.
+ *         daemon.carryOut(effect); // A result, such as `agentFinished`, returns as an input.
  *       }
- *       const next = await world.nextInput({ until: node.deadline() }); // Null at the deadline.
+ *       const next = await daemon.nextInput({ until: node.deadline() }); // Null at the deadline.
  *       input = next ?? { kind: "wake" };
  *     }
  *

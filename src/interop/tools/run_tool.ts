@@ -61,13 +61,13 @@ export const IMITATED_TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
 export async function runImitatedTool(
   name: string,
   args: readonly string[],
-  world: ImitatedToolDependencies,
+  io: ImitatedToolDependencies,
 ): Promise<ImitatedToolOutcome | null> {
   const tool = getOwnProperty(TOOLS, name);
   if (tool === undefined) return null;
-  const { print, printError } = world;
+  const { print, printError } = io;
   const call: ImitatedToolInvocation = {
-    ...world,
+    ...io,
     name,
     args,
     print: (lines) => escapeUnprintableLines(lines).forEach((line) => print(line)),

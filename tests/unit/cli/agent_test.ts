@@ -2,7 +2,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { CliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { exitedOutcome, fakeWorld } from "./fake_io.ts";
+import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
 /**
  * A fake LSB-compliant init script. `broken.stopTwice` is the exit status for stopping an already
@@ -27,9 +27,9 @@ function service(broken: { readonly stopTwice?: number; readonly running?: boole
 }
 
 async function tryOut(typed: string, changes: Partial<CliIo>) {
-  const world = fakeWorld({ changes });
-  const code = await main(["agent", "test", ...typed.split(" ")], world);
-  return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+  const io = fakeIo({ changes });
+  const code = await main(["agent", "test", ...typed.split(" ")], io);
+  return { code, text: io.printed.join("\n"), complaints: io.complaints.join("\n") };
 }
 
 Deno.test("hb agent test only probes unless --cycle is given", async () => {
@@ -54,9 +54,9 @@ Deno.test("hb agent test marks a failed step and exits with 1", async () => {
 });
 
 Deno.test("hb agent meta lists the parameters of hb:vip within 80 columns", async () => {
-  const world = fakeWorld({});
-  assertEquals(await main(["agent", "meta", "hb:vip"], world), 0);
-  const lines = world.printed.join("\n").split("\n");
+  const io = fakeIo({});
+  assertEquals(await main(["agent", "meta", "hb:vip"], io), 0);
+  const lines = io.printed.join("\n").split("\n");
   assertEquals(lines.filter((line) => /^ {2}\w/.test(line)).map((line) => line.trim()), [
     "address",
     "interface",
@@ -126,9 +126,9 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
     );
     return Promise.resolve(ok(inside.map((path) => path.slice(directory.length + 1))));
   };
-  const world = fakeWorld({ changes: { namesIn } });
-  assertEquals(await main(["agent", "list"], world), 0);
-  assertEquals(world.printed.join("\n").split("\n"), [
+  const io = fakeIo({ changes: { namesIn } });
+  assertEquals(await main(["agent", "list"], io), 0);
+  assertEquals(io.printed.join("\n").split("\n"), [
     "hb:vip",
     "ocf:hb:check",
     "ocf:heartbeat:IPaddr2",
@@ -140,12 +140,12 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
 Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB agent", async () => {
   const queryAgent: CliIo["queryAgent"] = ({ agent }, inquiry) =>
     Promise.resolve(agent.class === "ocf" ? exitedOutcome(0, `<${inquiry}/>\n`) : null);
-  const world = fakeWorld({ changes: { queryAgent } });
-  assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], world), 0);
-  assertEquals(world.printed, ["<meta-data/>"]);
-  assertEquals(await main(["agent", "meta", "lsb:nginx"], world), 1);
+  const io = fakeIo({ changes: { queryAgent } });
+  assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], io), 0);
+  assertEquals(io.printed, ["<meta-data/>"]);
+  assertEquals(await main(["agent", "meta", "lsb:nginx"], io), 1);
   assertMatch(
-    world.complaints.join(),
+    io.complaints.join(),
     /metadata of lsb:nginx: only hb:vip and OCF agents provide metadata/,
   );
 });
@@ -157,10 +157,10 @@ Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing
       Promise.resolve(
         status === null ? null : exitedOutcome(status, "ocf-exit-reason:no such file"),
       );
-    const world = fakeWorld({ changes: { queryAgent, runOperation } });
+    const io = fakeIo({ changes: { queryAgent, runOperation } });
     return [
-      await main(["agent", "validate", agent], world),
-      [...world.printed, ...world.complaints].join(),
+      await main(["agent", "validate", agent], io),
+      [...io.printed, ...io.complaints].join(),
     ];
   };
   assertEquals((await validate("ocf:heartbeat:nginx", 0))[0], 0);

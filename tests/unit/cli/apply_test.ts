@@ -5,7 +5,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const BEFORE = `[cluster]
@@ -14,10 +14,10 @@ name = "shop"
 deadtime = "10s"
 ${TWO_NODES}`;
 
-async function hb(args: readonly string[], scene: FakeWorldSetup = {}) {
-  const world = fakeWorld({ documents: [statusDocumentOf()], inForce: BEFORE, ...scene });
-  const code = await main(args, world);
-  const { complaints, printed, requests } = world;
+async function hb(args: readonly string[], scene: FakeIoSetup = {}) {
+  const io = fakeIo({ documents: [statusDocumentOf()], inForce: BEFORE, ...scene });
+  const code = await main(args, io);
+  const { complaints, printed, requests } = io;
   return { code, said: [...printed, ...complaints].join("\n"), requests };
 }
 

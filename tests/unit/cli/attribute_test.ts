@@ -1,7 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const DOCUMENT = statusDocumentOf({
   nodes: [
@@ -17,9 +17,9 @@ const DOCUMENT = statusDocumentOf({
 });
 
 async function typed(words: string) {
-  const world = fakeWorld({ documents: [DOCUMENT] });
-  const code = await main(words.split(" "), world);
-  return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
+  const io = fakeIo({ documents: [DOCUMENT] });
+  const code = await main(words.split(" "), io);
+  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 Deno.test("hb attribute prints one attribute, or all attributes with their kinds", async () => {

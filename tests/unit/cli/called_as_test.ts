@@ -6,16 +6,16 @@ import { refuse } from "../../../src/base/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { TOOL_CONFIG } from "../interop/tools/call_tool.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
-import { type FakeWorld, fakeWorld } from "./fake_io.ts";
+import { type FakeIo, fakeIo } from "./fake_io.ts";
 
 async function called(
   as: string,
   args: string,
   documents: readonly StatusDocument[] = [statusDocumentOf()],
-): Promise<FakeWorld & { readonly status: number }> {
-  const world = fakeWorld({ documents, inForce: TOOL_CONFIG, changes: { calledAs: as } });
-  const status = await main(args === "" ? [] : args.split(" "), world);
-  return { ...world, status };
+): Promise<FakeIo & { readonly status: number }> {
+  const io = fakeIo({ documents, inForce: TOOL_CONFIG, changes: { calledAs: as } });
+  const status = await main(args === "" ? [] : args.split(" "), io);
+  return { ...io, status };
 }
 
 Deno.test("hb acts as crm_mon or cl_status if it is invoked by that name", async () => {
@@ -47,8 +47,8 @@ Deno.test("crm_mon prints Pacemaker's connection error if hb is stopped, and the
   assertEquals(stopped.complaints[0], "error: Could not connect to launcher: Connection refused");
   for (const kind of ["refused", "broken"] as const) {
     const request = () => Promise.resolve(refuse({ kind, why: "the cause" }));
-    const world = fakeWorld({ changes: { calledAs: "crm_mon", request } });
-    assertEquals([await main(["-1"], world), world.complaints[0]], [102, "error: the cause"]);
+    const io = fakeIo({ changes: { calledAs: "crm_mon", request } });
+    assertEquals([await main(["-1"], io), io.complaints[0]], [102, "error: the cause"]);
   }
 });
 

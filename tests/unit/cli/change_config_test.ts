@@ -7,7 +7,7 @@ import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
 import type { ConfigRolloutStatus } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
 const CONCURRENT = `# Another change.\n${BEFORE}`;
@@ -26,9 +26,9 @@ async function run(
 ) {
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };
   const scene = { documents: [document], inForce: BEFORE, files };
-  const world = fakeWorld(scene);
+  const io = fakeIo(scene);
   const sent: ConfigChangeRequest[] = [];
-  const request: typeof world.request = (socket, method, path, body) => {
+  const request: typeof io.request = (socket, method, path, body) => {
     if (method === "POST") {
       const change = body as ConfigChangeRequest;
       const result = { number: 2, why: "the reason" };
@@ -46,10 +46,10 @@ async function run(
       scene.inForce = CONCURRENT;
       sent.push(change);
     }
-    return world.request(socket, method, path, body);
+    return io.request(socket, method, path, body);
   };
-  const code = await main(args, { ...world, request });
-  return { code, sent, errors: world.complaints.join("\n") };
+  const code = await main(args, { ...io, request });
+  return { code, sent, errors: io.complaints.join("\n") };
 }
 
 Deno.test("if another change is committed first, hb set applies its edit again to the new configuration", async () => {
@@ -95,14 +95,14 @@ Deno.test("hb set fails if a node loads a different cluster.toml instead of the 
 Deno.test("hb apply --dry-run --without-quorum accepts removing lost nodes, but not renaming the cluster", async () => {
   const preview = async (text: string, ...flags: readonly string[]): Promise<[number, boolean]> => {
     const inForce = `${BEFORE}[[node]]\nname = "n3"\n[[node]]\nname = "n4"\n`;
-    const world = fakeWorld({
+    const io = fakeIo({
       documents: [statusDocumentOf()],
       inForce,
       files: { "/new.toml": text },
     });
-    const code = await main(["apply", "/new.toml", "--dry-run", ...flags], world);
-    assertMatch(world.printed.join(), /n3 is removed/);
-    return [code, world.printed.join().includes("NOT safe")];
+    const code = await main(["apply", "/new.toml", "--dry-run", ...flags], io);
+    assertMatch(io.printed.join(), /n3 is removed/);
+    return [code, io.printed.join().includes("NOT safe")];
   };
   const unsafe = [ExitCode.otherOrder, true];
   assertEquals(await preview(BEFORE, "--without-quorum"), [0, false]);
@@ -118,10 +118,10 @@ Deno.test("hb set and hb check warn of split brain if a peer still uses the old 
   const warning = /arning: Split brain possible: n2 still has the two-node configuration/;
   const files = { "/c.toml": `${BEFORE}[[node]]\nname = "n3"\n` };
   for (const status of [plain, document]) {
-    const world = fakeWorld({ documents: [status], files });
-    await main(["check", "/c.toml", "--node=n1"], world);
+    const io = fakeIo({ documents: [status], files });
+    await main(["check", "/c.toml", "--node=n1"], io);
     const { code, errors } = await run(SET, ["committed"], "installed", status);
-    const warnings = [world.printed.join(), errors].map((text) => warning.test(text));
+    const warnings = [io.printed.join(), errors].map((text) => warning.test(text));
     assertEquals([code, ...warnings], [0, status === document, status === document]);
   }
 });

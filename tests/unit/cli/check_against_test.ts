@@ -6,7 +6,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { localNodeView, n2, n3, peerView, statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
 
@@ -53,21 +53,21 @@ ${draft.more ?? ""}
 `;
 };
 
-async function check(before: string, after: string, scene: FakeWorldSetup = {}) {
+async function check(before: string, after: string, scene: FakeIoSetup = {}) {
   const running = scene.documents !== undefined;
-  const world = fakeWorld({
+  const io = fakeIo({
     files: { "/new.toml": after, "/old.toml": before, "/keys": KEYS },
     inForce: before,
     ...scene,
   });
   const against = running ? "running" : "/old.toml";
-  const code = await main(["check", "/new.toml", "--against", against], world);
-  const text = world.printed.join("\n");
+  const code = await main(["check", "/new.toml", "--against", against], io);
+  const text = io.printed.join("\n");
   const [, compared = ""] = /^((?:Compared|No difference)[^]*?)\n\S*: good/m.exec(text) ?? [];
-  return { code, compared, text, complaints: world.complaints.join("\n") };
+  return { code, compared, text, complaints: io.complaints.join("\n") };
 }
 
-const running = (...documents: readonly StatusDocument[]): FakeWorldSetup => ({ documents });
+const running = (...documents: readonly StatusDocument[]): FakeIoSetup => ({ documents });
 
 Deno.test("hb check --against reports no difference for an identical file", async () => {
   const { code, compared } = await check(toml(), toml());

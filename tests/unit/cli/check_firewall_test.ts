@@ -4,7 +4,7 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const UCAST = 'kind = "ucast"\naddresses = { n1 = "10.0.0.1", n2 = "10.0.0.2" }';
 const BCAST = 'kind = "bcast"';
@@ -14,7 +14,7 @@ const zone = (name: string, ...fields: readonly string[]): string =>
   `${name} (active)\n${fields.map((field) => `  ${field}\n`).join("")}\n`;
 
 async function warnings(runtime: string, link = UCAST, permanent = runtime, status = 0) {
-  const world = fakeWorld({
+  const io = fakeIo({
     files: {
       "c.toml": `[cluster]\nname = "c"\n[[node]]\nname = "n1"\n[[node]]\nname = "n2"
 [[link]]\ninterface = "eth0"\n${link}\n`,
@@ -28,8 +28,8 @@ async function warnings(runtime: string, link = UCAST, permanent = runtime, stat
       },
     },
   });
-  assertEquals(await main(["check", "c.toml"], world), 0);
-  return world.printed.filter((line) => /firewall/.test(line)).join("\n");
+  assertEquals(await main(["check", "c.toml"], io), 0);
+  return io.printed.filter((line) => /firewall/.test(line)).join("\n");
 }
 
 Deno.test("hb check does not warn if a firewalld port, service, protocol, target or rich rule allows heartbeats", async () => {

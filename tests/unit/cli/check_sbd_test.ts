@@ -2,13 +2,13 @@ import { assertEquals, assertMatch } from "@std/assert";
 import example from "../../../config/sbd.toml" with { type: "text" };
 import { main } from "../../../src/cli/mod.ts";
 import { guaranteesOf, parseConfig } from "../../../src/config/mod.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 Deno.test("hb check warns if sbd is stopped, hb also uses the watchdog, or fence_sbd has method=onoff", async () => {
   const text = `${example.replace("{ devices", '{ method = "onoff", devices')}[watchdog]\n`;
-  const world = fakeWorld({ files: { "/c.toml": text } });
-  await main(["check", "/c.toml", "--node", "node1"], world);
-  const output = world.printed.join("\n");
+  const io = fakeIo({ files: { "/c.toml": text } });
+  await main(["check", "/c.toml", "--node", "node1"], io);
+  const output = io.printed.join("\n");
   assertMatch(output, /:\d+:9: warning: SBD not ready: sbd cannot fence node1: sbd is not running/);
   assertMatch(output, /warning: Watchdog conflict/);
   assertMatch(output, /warning: Unsafe SBD method/);

@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { exitedOutcome, fakeWorld } from "./fake_io.ts";
+import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
 
@@ -19,9 +19,9 @@ params = { address = "10.0.0.9/24", interface = "eth0" }
 ${more}`;
 
 async function check(text: string, ...more: readonly string[]) {
-  const world = fakeWorld({ files: { "/c.toml": text, "/keys": KEYS } });
-  const code = await main(["check", "/c.toml", ...more], world);
-  return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+  const io = fakeIo({ files: { "/c.toml": text, "/keys": KEYS } });
+  const code = await main(["check", "/c.toml", ...more], io);
+  return { code, text: io.printed.join("\n"), complaints: io.complaints.join("\n") };
 }
 
 Deno.test("hb check reports a valid file as good and counts its nodes, links and resources", async () => {
@@ -32,10 +32,10 @@ Deno.test("hb check reports a valid file as good and counts its nodes, links and
 
 Deno.test("--keys checks the given keys file instead of the configured one", async () => {
   const text = toml(["n1", "n2"]).replace("/keys", "/not-installed");
-  const world = fakeWorld({ files: { "/c.toml": text, "/keys": KEYS, "/bad": "key-1 07\n" } });
-  assertEquals(await main(["check", "/c.toml", "--keys", "/keys"], world), 0);
-  assertEquals(await main(["check", "/c.toml", "--keys", "/bad"], world), 78);
-  assertMatch(world.printed.join("\n"), /^\/bad:1:\d+: error: /m);
+  const io = fakeIo({ files: { "/c.toml": text, "/keys": KEYS, "/bad": "key-1 07\n" } });
+  assertEquals(await main(["check", "/c.toml", "--keys", "/keys"], io), 0);
+  assertEquals(await main(["check", "/c.toml", "--keys", "/bad"], io), 78);
+  assertMatch(io.printed.join("\n"), /^\/bad:1:\d+: error: /m);
 });
 
 Deno.test("hb check prints a short summary of split-brain protection after the warnings", async () => {
@@ -84,10 +84,10 @@ Deno.test("hb check --verbose shows the worst-case time of each failover step be
     "/keys": KEYS,
     "/var/lib/hb/history.jsonl": kept.join("\n"),
   };
-  const world = fakeWorld({ files });
-  assertEquals(await main(["check", "/c.toml", "--verbose"], world), 0);
-  const [, told = ""] =
-    /after a node crash, .*:\n([^]*?)\nMessages/.exec(world.printed.join("\n")) ?? [];
+  const io = fakeIo({ files });
+  assertEquals(await main(["check", "/c.toml", "--verbose"], io), 0);
+  const [, told = ""] = /after a node crash, .*:\n([^]*?)\nMessages/.exec(io.printed.join("\n")) ??
+    [];
   assertEquals(told.split("\n"), [
     "  failure detection           11 s at most, last measured: 10 s (deadtime + keepalive)",
     "  scheduling                  10 s at most, last measured: 20 ms (the DC waits for joining nodes)",
@@ -123,16 +123,16 @@ Deno.test("hb check --node NAME runs the host checks as if this host had that na
 });
 
 Deno.test("hb check reports why a file cannot be read", async () => {
-  const world = fakeWorld();
-  assertEquals(await main(["check"], world), 78);
-  assertEquals(world.complaints, ["Cannot read /etc/hb/cluster.toml: there is no such file"]);
+  const io = fakeIo();
+  assertEquals(await main(["check"], io), 78);
+  assertEquals(io.complaints, ["Cannot read /etc/hb/cluster.toml: there is no such file"]);
 });
 
 Deno.test("hb check accepts the keys that hb keygen prints", async () => {
-  const world = fakeWorld();
-  assertEquals(await main(["keygen"], world), 0);
-  const files = { "/c.toml": toml(["n1", "n2"]), "/keys": world.printed.join("\n") };
-  const checked = fakeWorld({ files });
+  const io = fakeIo();
+  assertEquals(await main(["keygen"], io), 0);
+  const files = { "/c.toml": toml(["n1", "n2"]), "/keys": io.printed.join("\n") };
+  const checked = fakeIo({ files });
   assertEquals(await main(["check", "/c.toml"], checked), 0);
 });
 
@@ -143,7 +143,7 @@ Deno.test("hb check warns if the agent of a promotable clone has no promote acti
       '[[resource]]\nname = "db"\nagent = "ocf:heartbeat:Dummy"\n',
   );
   const asked: string[] = [];
-  const world = fakeWorld({
+  const io = fakeIo({
     files: { "/c.toml": text, "/keys": KEYS },
     changes: {
       queryAgent: ({ id }, inquiry) => {
@@ -156,9 +156,9 @@ Deno.test("hb check warns if the agent of a promotable clone has no promote acti
       },
     },
   });
-  assertEquals(await main(["check", "/c.toml"], world), 0);
+  assertEquals(await main(["check", "/c.toml"], io), 0);
   assertEquals(asked, ["meta-data of db"]);
-  assertMatch(world.printed.join("\n"), /warning: db can never be promoted: .* only start, stop/);
+  assertMatch(io.printed.join("\n"), /warning: db can never be promoted: .* only start, stop/);
 });
 
 Deno.test("hb check --print writes the configuration with defaults to stdout and the check result to stderr", async () => {

@@ -2,12 +2,12 @@
 import { assertEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { cibXml, dummyPrimitiveXml } from "../interop/cib/small_cib.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 async function complaintsOf(cib: string) {
-  const world = fakeWorld({ files: { "/c.xml": cib } });
-  const code = await main(["simulate", "--cib", "/c.xml"], world);
-  return { code, lines: world.complaints.join("\n").split("\n") };
+  const io = fakeIo({ files: { "/c.xml": cib } });
+  const code = await main(["simulate", "--cib", "/c.xml"], io);
+  return { code, lines: io.complaints.join("\n").split("\n") };
 }
 
 Deno.test("hb simulate --cib warns about ignored elements and groups similar warnings", async () => {

@@ -2,7 +2,7 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const START = 1_599_999_000_000;
 const OFFSET = 60_000;
@@ -53,7 +53,7 @@ async function hb(args: readonly string[], files: Record<string, string> = {}) {
     },
     "/control/events/n2": { lines: PEER, truncated: false, clockOffset: OFFSET },
   };
-  const world = fakeWorld({
+  const io = fakeIo({
     files,
     changes: {
       request: (_socket, _method, path) =>
@@ -63,8 +63,8 @@ async function hb(args: readonly string[], files: Record<string, string> = {}) {
         })),
     },
   });
-  assertEquals(await main(args, world), 0, world.complaints.join());
-  return { lines: world.printed.join("\n").split("\n"), complaints: world.complaints.join("\n") };
+  assertEquals(await main(args, io), 0, io.complaints.join());
+  return { lines: io.printed.join("\n").split("\n"), complaints: io.complaints.join("\n") };
 }
 
 Deno.test("hb why merges the nodes' events, corrected for clock offset, without reading files", async () => {
@@ -97,8 +97,8 @@ Deno.test("hb history as root merges older events from the file with recent ones
 });
 
 Deno.test("hb history falls back to the local file, with a notice, if the daemon is stopped", async () => {
-  const world = fakeWorld({ files: { "/var/lib/hb/history.jsonl": OWN.join("\n") } });
-  assertEquals(await main(["history", "--json"], world), 0);
-  assertEquals(world.printed, [OWN.join("\n")]);
-  assertMatch(world.complaints.join(), /only the events in the history file of n1/);
+  const io = fakeIo({ files: { "/var/lib/hb/history.jsonl": OWN.join("\n") } });
+  assertEquals(await main(["history", "--json"], io), 0);
+  assertEquals(io.printed, [OWN.join("\n")]);
+  assertMatch(io.complaints.join(), /only the events in the history file of n1/);
 });

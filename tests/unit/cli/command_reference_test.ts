@@ -13,7 +13,7 @@ import {
 import { renderCommandManPage } from "../../../src/cli/help/man_page.ts";
 import { allCommands, main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const PAGE = new URL("../../../docs/reference/commands.md", import.meta.url);
 
@@ -57,9 +57,9 @@ Deno.test("docs/reference/commands.md matches hb help", async () => {
 });
 
 Deno.test("the help and the man page list each command under its heading", async () => {
-  const world = fakeWorld();
-  await main(["help"], world);
-  const blocks = world.printed.join("\n").split("\n\n");
+  const io = fakeIo();
+  await main(["help"], io);
+  const blocks = io.printed.join("\n").split("\n\n");
   const commands = await allCommands();
   const sections = renderCommandManPage(commands, "1").split("\n.SS ");
   for (const { name, heading } of commands) {
@@ -78,7 +78,7 @@ Deno.test("every example in the help is a valid command line", async () => {
       if (command.verbatim) {
         // The emulated tool parses these arguments itself.
         assertEquals(
-          await main(line, fakeWorld({ documents: [statusDocumentOf()] })),
+          await main(line, fakeIo({ documents: [statusDocumentOf()] })),
           0,
           line.join(" "),
         );

@@ -8,7 +8,7 @@ import {
 } from "../../../src/host/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
 const AFTER = BEFORE.replace("10s", "20s");
@@ -30,10 +30,10 @@ async function edit(
     environment,
     refusal: "no quorum",
   };
-  const world = fakeWorld(scene);
+  const io = fakeIo(scene);
   const drafts: EditableTempFile[] = [];
   const code = await main(["config", "edit"], {
-    ...world,
+    ...io,
     readFile: readTextOrBzip2,
     confirm: () => answers.shift() ?? null,
     createDraft: async (name, text) => {
@@ -46,9 +46,9 @@ async function edit(
   const { path, remove } = drafts[0]!;
   const kept = await Deno.readTextFile(path).catch(() => null);
   await remove();
-  const output = [...world.printed, ...world.complaints].join("\n");
+  const output = [...io.printed, ...io.complaints].join("\n");
   assertEquals(output.includes(`kept as ${path}`), kept !== null);
-  const sent = world.requests.flatMap((request) => "text" in request ? [request.text] : []);
+  const sent = io.requests.flatMap((request) => "text" in request ? [request.text] : []);
   return { result: { code, kept, sent }, output };
 }
 

@@ -10,7 +10,7 @@ import {
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, fakeWorld } from "./fake_io.ts";
+import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
 const textOf = (seconds: number): string =>
   `[cluster]\nname = "shop"\ndeadtime = "${seconds}s"\n${TWO_NODES}`;
@@ -29,23 +29,23 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   await history.idle();
   const app = createStatusHttpApp(() => statusDocumentOf());
   addConfigRevisionRoutes(app, history, 0);
-  const world = fakeWorld({
+  const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce: revisions.at(-1)?.[1],
     files: { "/c.toml": file },
   });
   const code = await main(["config", ...line.split(" ")], {
-    ...world,
+    ...io,
     queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)),
     request: async (socket, method, path, body) => {
       if (!path.startsWith(CONFIG_REVISIONS_URL_PATH)) {
-        return await world.request(socket, method, path, body);
+        return await io.request(socket, method, path, body);
       }
       const response = await app.request(path, {}, { by: null, uid });
       return ok({ status: response.status, body: await response.text() });
     },
   });
-  return { code, output: [...world.printed, ...world.complaints].join("\n") };
+  return { code, output: [...io.printed, ...io.complaints].join("\n") };
 }
 
 Deno.test("hb config history lists the stored revisions, and the numbers of the revisions that this node lacks", async () => {

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, fakeWorld } from "./fake_io.ts";
+import { exitedOutcome, fakeIo } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const IN_FORCE = `[cluster]
@@ -39,13 +39,13 @@ const METADATA = `<resource-agent name="Dummy"><parameters>
 </parameters></resource-agent>`;
 
 async function config(...more: readonly string[]) {
-  const world = fakeWorld({
+  const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce: IN_FORCE,
     changes: { queryAgent: () => Promise.resolve(exitedOutcome(0, METADATA)) },
   });
-  const code = await main(["config", ...more], world);
-  return { code, text: world.printed.join("\n"), complaints: world.complaints };
+  const code = await main(["config", ...more], io);
+  return { code, text: io.printed.join("\n"), complaints: io.complaints };
 }
 
 Deno.test("hb config prints the active configuration with defaults and redacts secrets", async () => {
@@ -68,20 +68,20 @@ Deno.test("hb config prints the active configuration with defaults and redacts s
 Deno.test("hb config --secrets prints a file that is equivalent to the active configuration", async () => {
   const { text } = await config("--secrets");
   assertStringIncludes(text, 'password = "x", pin = "4711", url = "http://u:sesame@h/"');
-  const world = fakeWorld({ files: { "/c.toml": text } });
-  assertEquals(await main(["check", "/c.toml", "--print", "--node", "n1"], world), 0);
-  assertEquals(world.printed.join("\n"), text);
+  const io = fakeIo({ files: { "/c.toml": text } });
+  assertEquals(await main(["check", "/c.toml", "--print", "--node", "n1"], io), 0);
+  assertEquals(io.printed.join("\n"), text);
 });
 
 Deno.test("hb config prints nothing if the active configuration has an unknown key", async () => {
-  const world = fakeWorld({
+  const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce: `${IN_FORCE}tomorrow = 1\n`,
   });
-  assertEquals(await main(["config"], world), 1);
-  assertEquals(world.printed, []);
+  assertEquals(await main(["config"], io), 1);
+  assertEquals(io.printed, []);
   assertStringIncludes(
-    world.complaints.join(),
+    io.complaints.join(),
     "Cannot print the active configuration: this version of hb cannot",
   );
 });

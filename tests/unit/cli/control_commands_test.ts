@@ -15,12 +15,12 @@ import {
   webResourcesOn,
 } from "../views/status/documents.ts";
 import { asResourceId } from "../../../src/model/mod.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
-async function order(typed: string, scene: FakeWorldSetup) {
-  const world = fakeWorld(scene);
-  const code = await main(typed.split(" "), world);
-  return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
+async function order(typed: string, scene: FakeIoSetup) {
+  const io = fakeIo(scene);
+  const code = await main(typed.split(" "), io);
+  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 const set: Partial<NodeView> = { standing: "standby", standby: true };
@@ -189,14 +189,14 @@ Deno.test("hb cleanup waits until the failures are cleared, then prints the reso
 });
 
 Deno.test("if the daemon stops while hb move waits for the result, the command exits with 69", async () => {
-  const world = fakeWorld({ documents: [onN1] });
+  const io = fakeIo({ documents: [onN1] });
   let asked = 0;
-  const request: typeof world.request = (...args) =>
+  const request: typeof io.request = (...args) =>
     ++asked < 3
-      ? world.request(...args)
+      ? io.request(...args)
       : Promise.resolve({ ok: false, problem: { kind: "noDaemon", why: "Cannot talk to it" } });
-  assertEquals(await main(["move", "web"], { ...world, request }), 69);
-  assertMatch(world.complaints.join(), /Cannot talk to it/);
+  assertEquals(await main(["move", "web"], { ...io, request }), 69);
+  assertMatch(io.complaints.join(), /Cannot talk to it/);
 });
 
 Deno.test("without a resource name, hb takeover moves all resources from other nodes to the local node", async () => {

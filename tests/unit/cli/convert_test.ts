@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { parseConfig, parseKeysFile } from "../../../src/config/mod.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
 const FILES = {
   "/etc/ha.d/ha.cf": "node n1 n2\nkeepalive 1\ndeadtime 10\nbcast eth0\nauto_failback off\n",
@@ -13,24 +13,24 @@ const FILES = {
 async function run(
   typed: string,
   files: Readonly<Record<string, string>>,
-  more: FakeWorldSetup = {},
+  more: FakeIoSetup = {},
 ) {
-  const world = fakeWorld({ files, ...more });
-  return { world, status: await main(`convert ${typed}`.split(" "), world) };
+  const io = fakeIo({ files, ...more });
+  return { io, status: await main(`convert ${typed}`.split(" "), io) };
 }
 
 Deno.test("hb convert prints only the cluster.toml for a Heartbeat directory", async () => {
-  const { world, status } = await run("/etc/ha.d/", FILES);
-  assertEquals([status, world.complaints.join("")], [0, ""]);
-  const { config } = parseConfig(world.printed.join("\n"), "cluster.toml");
+  const { io, status } = await run("/etc/ha.d/", FILES);
+  assertEquals([status, io.complaints.join("")], [0, ""]);
+  const { config } = parseConfig(io.printed.join("\n"), "cluster.toml");
   assertEquals(config?.nodes.map(({ name }) => `${name}`), ["n1", "n2"]);
   assertEquals(config?.groups.map(({ members }) => members.length), [2]);
 });
 
 Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwrites only with --force", async () => {
-  const { world, status } = await run("/etc/ha.d -o /new", FILES);
-  assertEquals([status, world.complaints.join("")], [0, ""]);
-  const [toml, keys] = ["/new/cluster.toml", "/new/keys"].map((path) => world.written.get(path));
+  const { io, status } = await run("/etc/ha.d -o /new", FILES);
+  assertEquals([status, io.complaints.join("")], [0, ""]);
+  const [toml, keys] = ["/new/cluster.toml", "/new/keys"].map((path) => io.written.get(path));
   assertEquals([toml?.mode, keys?.mode], [0o640, 0o600]);
   // The Heartbeat secret is kept only as a comment in the keys file, so hb does not accept it as a
   // key.
@@ -39,9 +39,9 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
 
   const there = { ...FILES, "/new/keys": "old" };
   const again = await run("/etc/ha.d -o /new", there);
-  assertEquals([again.status, again.world.written.size], [1, 0]);
-  assertMatch(again.world.complaints.join(), /Cannot write .* to \/new: .* add --force/);
-  assertEquals((await run("/etc/ha.d --force -o /new", there)).world.written.size, 2);
+  assertEquals([again.status, again.io.written.size], [1, 0]);
+  assertMatch(again.io.complaints.join(), /Cannot write .* to \/new: .* add --force/);
+  assertEquals((await run("/etc/ha.d --force -o /new", there)).io.written.size, 2);
 });
 
 Deno.test("hb convert prints each conversion problem with its file position, and exits with a status that matches its severity", async () => {
@@ -52,10 +52,10 @@ Deno.test("hb convert prints each conversion problem with its file position, and
   ];
   for (const [line, expected, told] of table) {
     const files = { ...FILES, "/etc/ha.d/ha.cf": `${FILES["/etc/ha.d/ha.cf"]}${line}\n` };
-    const { world, status } = await run("/etc/ha.d", files);
+    const { io, status } = await run("/etc/ha.d", files);
     assertEquals(status, expected, line);
-    assertStringIncludes(world.complaints.join("\n"), told);
-    assertStringIncludes(world.printed.join("\n"), "[cluster]");
+    assertStringIncludes(io.complaints.join("\n"), told);
+    assertStringIncludes(io.printed.join("\n"), "[cluster]");
   }
 });
 
@@ -66,21 +66,21 @@ Deno.test("if an input is unreadable or has nothing to convert, hb convert fails
     ["/var/notes", /Cannot convert \/var\/notes: unknown file type/],
   ];
   for (const [typed, told] of table) {
-    const { world, status } = await run(typed, { "/var/notes": "buy milk" });
-    assertEquals([status, world.printed], [1, []]);
-    assertMatch(world.complaints.join("\n"), told);
+    const { io, status } = await run(typed, { "/var/notes": "buy milk" });
+    assertEquals([status, io.printed], [1, []]);
+    assertMatch(io.complaints.join("\n"), told);
   }
 });
 
 Deno.test("hb convert infers both ucast addresses if it runs on one of the two nodes", async () => {
   const files = { ...FILES, "/etc/ha.d/ha.cf": "node n1 n2\nucast eth0 10.0.0.2\n" };
   const links = async (lines: string, resources: string) => {
-    const { world, status } = await run("/etc/ha.d", {
+    const { io, status } = await run("/etc/ha.d", {
       ...files,
       "/etc/ha.d/ha.cf": lines,
       "/etc/ha.d/haresources": resources,
     });
-    const text = world.printed.join("\n");
+    const text = io.printed.join("\n");
     return [status, /kind = "(\w+)"/.exec(text)?.[1], /^addresses = (.*)/m.exec(text)?.[1]];
   };
   const [away, here] = ["n1 192.168.9.9/24/eth5 nginx\n", "n1 10.0.0.100/24/eth0 nginx\n"];
@@ -93,8 +93,8 @@ Deno.test("hb convert infers both ucast addresses if it runs on one of the two n
   // Here hb convert runs on a host outside the cluster. It chooses a broadcast link, because the
   // virtual IP is on the same network as the ucast address.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
-  const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
-  assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);
+  const { io } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
+  assertMatch(io.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);
   // If the virtual IP is on another network, the ucast addresses are left for the administrator to
   // fill in.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", away), [78, "ucast", undefined]);
@@ -115,12 +115,12 @@ for (const [agent, unfencing] of [["fence_scsi", true], ["fence_sbd", false]] as
         </primitive>
         <primitive id="app" class="ocf" provider="heartbeat" type="Dummy"/>
       </resources><constraints/></configuration><status/></cib>`;
-    const text = (await run("/cib.xml", { "/cib.xml": cib })).world.printed.join("\n");
+    const text = (await run("/cib.xml", { "/cib.xml": cib })).io.printed.join("\n");
     const devices = parseConfig(text, "c.toml").config?.fencing.devices;
     assertEquals<unknown>(devices?.map((each) => [each.unfencing, each.params, each.targets]), [
       [unfencing, { devices: "/dev/sdb" }, { n1: "n1", n2: "n2" }],
     ]);
-    const world = fakeWorld({ files: { "/c.toml": text } });
-    assertEquals(await main(["check", "/c.toml"], world), 0, world.printed.join("\n"));
+    const io = fakeIo({ files: { "/c.toml": text } });
+    assertEquals(await main(["check", "/c.toml"], io), 0, io.printed.join("\n"));
   });
 }

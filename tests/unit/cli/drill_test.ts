@@ -16,7 +16,7 @@ import {
   unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const CONFIG = `[cluster]
@@ -59,9 +59,9 @@ const NOWHERE = statusDocumentOf({
  */
 function rehearsal(changes: Partial<UnescapedCliIo> = {}, first: StatusDocument = ON_N1) {
   const moves: string[] = [];
-  const clock = fakeWorld();
+  const clock = fakeIo();
   const state = { there: first, next: first, at: 0 };
-  const world = fakeWorld({
+  const io = fakeIo({
     changes: {
       confirm: () => true,
       // hb drill's downtime measurement runs concurrently with the moves, so yield to the event
@@ -77,7 +77,7 @@ function rehearsal(changes: Partial<UnescapedCliIo> = {}, first: StatusDocument 
           const { node } = body as { readonly node: string | null };
           moves.push(`${path} ${node}`);
           Object.assign(state, { there: NOWHERE, next: node === null ? ON_N2 : ON_N1 });
-          state.at = world.now() + 200;
+          state.at = io.now() + 200;
           return Promise.resolve(ok({ status: 200, body: "{}" }));
         }
         const answer = path === "/control/config" ? { inForce: CONFIG } : place();
@@ -86,31 +86,31 @@ function rehearsal(changes: Partial<UnescapedCliIo> = {}, first: StatusDocument 
       ...changes,
     },
   });
-  const place = () => world.now() < state.at ? state.there : state.next;
-  return { world, moves };
+  const place = () => io.now() < state.at ? state.there : state.next;
+  return { io, moves };
 }
 
 Deno.test("hb drill moves the group away and back, and measures the downtime of both moves", async () => {
-  const { world, moves } = rehearsal();
-  assertEquals(await main(["drill"], world), 0, world.complaints.join("\n"));
+  const { io, moves } = rehearsal();
+  assertEquals(await main(["drill"], io), 0, io.complaints.join("\n"));
   assertEquals(moves, ["/control/move null", "/control/move n1"]);
-  assertEquals(world.printed[0], "Measuring downtime by connecting to 10.0.0.9 port 80");
+  assertEquals(io.printed[0], "Measuring downtime by connecting to 10.0.0.9 port 80");
   assertMatch(
-    world.printed.at(-1) ?? "",
+    io.printed.at(-1) ?? "",
     /^Drill passed: web ran on another node and is back on n1\. Downtime: 0\.[23] s during failover, 0\.[23] s/,
   );
 });
 
 Deno.test("if no service port accepts connections, hb drill measures the downtime by polling the cluster status", async () => {
-  const { world } = rehearsal({ answersOn: () => Promise.resolve(false) });
-  assertEquals(await main(["drill", "web"], world), 0, world.complaints.join("\n"));
-  assertMatch(world.printed[0] ?? "", /^Measuring downtime by polling the cluster status/);
-  assertMatch(world.printed.at(-1) ?? "", /^Drill passed: .* Downtime: 0\.\d s during failover/);
+  const { io } = rehearsal({ answersOn: () => Promise.resolve(false) });
+  assertEquals(await main(["drill", "web"], io), 0, io.complaints.join("\n"));
+  assertMatch(io.printed[0] ?? "", /^Measuring downtime by polling the cluster status/);
+  assertMatch(io.printed.at(-1) ?? "", /^Drill passed: .* Downtime: 0\.\d s during failover/);
 });
 
 Deno.test("hb drill moves the group back before it exits on Ctrl-C", async () => {
   let interrupt = () => {};
-  const { world, moves } = rehearsal({
+  const { io, moves } = rehearsal({
     onInterrupt: (act) => {
       interrupt = act;
       return () => {};
@@ -120,9 +120,9 @@ Deno.test("hb drill moves the group back before it exits on Ctrl-C", async () =>
       return Promise.resolve(true);
     },
   });
-  assertEquals(await main(["drill", "--yes"], world), 1);
+  assertEquals(await main(["drill", "--yes"], io), 1);
   assertEquals(moves, ["/control/move null", "/control/move n1"]);
-  assertEquals(world.complaints, [
+  assertEquals(io.complaints, [
     "Moving web back to n1 before exiting",
     "Cannot complete the failover drill: interrupted; web is on n1 again",
   ]);
@@ -142,18 +142,18 @@ Deno.test("hb drill refuses an unsafe drill with the reason, and moves nothing",
     [NOWHERE, /the cluster is not healthy: web is not fully running on any node/],
   ];
   for (const [document, reason] of cases) {
-    const { world, moves } = rehearsal({}, document);
-    assertEquals(await main(["drill"], world), 1);
-    assertMatch(world.complaints.join(), reason);
+    const { io, moves } = rehearsal({}, document);
+    assertEquals(await main(["drill"], io), 1);
+    assertMatch(io.complaints.join(), reason);
     assertEquals(moves, []);
   }
-  const { world } = rehearsal({ confirm: () => null });
-  assertEquals(await main(["drill"], world), 1);
-  assertMatch(world.complaints.join(), /use --yes/);
+  const { io } = rehearsal({ confirm: () => null });
+  assertEquals(await main(["drill"], io), 1);
+  assertMatch(io.complaints.join(), /use --yes/);
 });
 
 Deno.test("hb drill refuses a port above 65535, and moves nothing", async () => {
-  const { world, moves } = rehearsal();
-  assertEquals(await main(["drill", "--port", "65536"], world), 64);
+  const { io, moves } = rehearsal();
+  assertEquals(await main(["drill", "--port", "65536"], io), 64);
   assertEquals(moves, []);
 });

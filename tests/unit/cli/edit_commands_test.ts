@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { listConfigObjects, parseConfig, readTomlValue } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const EMPTY = `# The shop.\n[cluster]\nname = "shop"\n${TWO_NODES}`;
 const AGENT = "ocf:heartbeat:Dummy";
@@ -18,10 +18,10 @@ interface Outcome {
 }
 
 async function hb(inForce: string, args: readonly string[]): Promise<Outcome> {
-  const world = fakeWorld({ documents: [statusDocumentOf()], inForce });
-  const code = await main(args, world);
-  const [sent] = world.requests.flatMap((request) => "text" in request ? String(request.text) : []);
-  return { code, output: [...world.printed, ...world.complaints].join("\n"), sent };
+  const io = fakeIo({ documents: [statusDocumentOf()], inForce });
+  const code = await main(args, io);
+  const [sent] = io.requests.flatMap((request) => "text" in request ? String(request.text) : []);
+  return { code, output: [...io.printed, ...io.complaints].join("\n"), sent };
 }
 
 async function after(
@@ -226,9 +226,9 @@ Deno.test("a new parameter that the agent does not know causes a warning", async
 Deno.test("if a resource becomes a clone, hb check --against shows the node on which a new instance would start", async () => {
   const before = `${EMPTY}${resource("a")}prefer = ["n2"]\n`;
   const files = { "/old.toml": before, "/new.toml": await after(before, "clone add a") };
-  const world = fakeWorld({ files });
-  await main(["check", "/new.toml", "--against", "/old.toml"], world);
-  assertMatch(world.printed.join("\n"), /a:\d: start n1/);
+  const io = fakeIo({ files });
+  await main(["check", "/new.toml", "--against", "/old.toml"], io);
+  assertMatch(io.printed.join("\n"), /a:\d: start n1/);
 });
 
 Deno.test("hb clone remove also deletes the resource's operations that apply only to a promoted instance", async () => {

@@ -11,7 +11,7 @@ import type { ClusterState } from "../../../src/model/state/cluster_state.ts";
 import { createControlApp, type StatusDocument } from "../../../src/views/status/mod.ts";
 import type { AdminOrAgentRequest as NodeRequest } from "../../../src/engine/node/mod.ts";
 
-export interface FakeWorld extends UnescapedCliIo {
+export interface FakeIo extends UnescapedCliIo {
   readonly printed: string[];
   readonly complaints: string[];
   /** The requests that the fake daemon received. */
@@ -24,7 +24,7 @@ export interface FakeWorld extends UnescapedCliIo {
   readonly sockets: Set<string>;
 }
 
-export interface FakeWorldSetup {
+export interface FakeIoSetup {
   /**
    * The status documents for successive queries; the last one repeats. If there are none, no daemon
    * is running.
@@ -43,7 +43,7 @@ export interface FakeWorldSetup {
   readonly changes?: Partial<UnescapedCliIo>;
 }
 
-export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
+export function fakeIo(scene: FakeIoSetup = {}): FakeIo {
   const documents = [...scene.documents ?? []];
   const [printed, complaints, requests]: [string[], string[], NodeRequest[]] = [[], [], []];
   const sockets = new Set<string>();

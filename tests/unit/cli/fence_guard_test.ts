@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
 const withPlugs = (second: number): string =>
@@ -11,14 +11,14 @@ const withPlugs = (second: number): string =>
 const ADD = "fence add pdu fence_apc --set nodes.n1=7 --set nodes.n2=7";
 
 async function hb(inForce: string, command: string) {
-  const world = fakeWorld({
+  const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce,
     files: { shared: withPlugs(7) },
   });
-  const code = await main(command.split(" "), world);
-  const sent = world.requests.filter((request) => "text" in request);
-  return { code, sent, output: [...world.printed, ...world.complaints].join("\n") };
+  const code = await main(command.split(" "), io);
+  const sent = io.requests.filter((request) => "text" in request);
+  return { code, sent, output: [...io.printed, ...io.complaints].join("\n") };
 }
 
 Deno.test("hb refuses a configuration change that would give two nodes the same fence plug or management controller", async () => {

@@ -16,13 +16,13 @@ import {
 } from "../views/status/documents.ts";
 import { n1 } from "../views/status/documents.ts";
 import { fenceAttemptOf, FENCING } from "../views/status/fencing.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
-async function type(typed: string, scene: FakeWorldSetup) {
-  const world = fakeWorld(scene);
-  const code = await main(typed.split(" "), world);
-  return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
+async function type(typed: string, scene: FakeIoSetup) {
+  const io = fakeIo(scene);
+  const code = await main(typed.split(" "), io);
+  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 const PENDING = FENCING.pending.map((one) => ({ ...one, problem: null }));

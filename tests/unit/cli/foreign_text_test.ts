@@ -7,12 +7,12 @@ import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
 import { CONTROL_CHARACTERS, hostileText } from "../model/hostile_text.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { exitedOutcome, fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
-async function linesOf(args: readonly string[], scene: FakeWorldSetup): Promise<readonly string[]> {
-  const world = fakeWorld(scene);
-  await main(args, world);
-  return [...world.printed, ...world.complaints].join("\n").split("\n");
+async function linesOf(args: readonly string[], scene: FakeIoSetup): Promise<readonly string[]> {
+  const io = fakeIo(scene);
+  await main(args, io);
+  return [...io.printed, ...io.complaints].join("\n").split("\n");
 }
 
 function assertPlain(lines: readonly string[]): void {
@@ -57,9 +57,9 @@ Deno.test("an attribute value is printed on one line with its control characters
 Deno.test("hb prints its own colours on a terminal, but escapes the sequences in attribute values", async () => {
   const attributes = { transient: { x: "\x1b[31mred\x1b[2J" }, permanent: {}, utilization: {} };
   const nodes = [localNodeView({ attributes }), peerView()];
-  const world = fakeWorld({ documents: [statusDocumentOf({ nodes })], changes: { colour: true } });
-  await main(["status", "-A"], world);
-  const screen = world.printed.join("\n");
+  const io = fakeIo({ documents: [statusDocumentOf({ nodes })], changes: { colour: true } });
+  await main(["status", "-A"], io);
+  const screen = io.printed.join("\n");
   assert(screen.includes("\x1b[1mNode Attributes:\x1b[0m"));
   assert(screen.includes("x                               : \\u001b[31mred\\u001b[2J"));
 });

@@ -4,15 +4,15 @@ import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
 import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../support/fuzz.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const CONFIG = Deno.readTextFileSync(new URL("../../../config/minimal.toml", import.meta.url));
 const STATE = statusDocumentOf();
 
 async function run(args: readonly string[], files: Readonly<Record<string, string>>) {
-  const world = fakeWorld({ files });
-  const status = await main(args, world);
-  assertNotEquals(status, 70, world.complaints.join("\n"));
+  const io = fakeIo({ files });
+  const status = await main(args, io);
+  assertNotEquals(status, 70, io.complaints.join("\n"));
   return status;
 }
 

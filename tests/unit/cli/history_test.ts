@@ -1,9 +1,9 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
-/** The wall-clock time of `fakeWorld`, in milliseconds. */
+/** The wall-clock time of `fakeIo`, in milliseconds. */
 const NOW = 1_600_000_000_000;
 
 const line = (minutesAgo: number, text: string, level = "info"): string =>
@@ -15,9 +15,9 @@ const FILES = {
 };
 
 async function historyLines(...args: readonly string[]): Promise<readonly string[]> {
-  const world = fakeWorld({ files: FILES });
-  assertEquals(await main(["history", ...args], world), 0, world.complaints.join());
-  return world.printed.join("\n").split("\n").map((one) => one.replace(/^\S+ \S+ {2}/, ""));
+  const io = fakeIo({ files: FILES });
+  assertEquals(await main(["history", ...args], io), 0, io.complaints.join());
+  return io.printed.join("\n").split("\n").map((one) => one.replace(/^\S+ \S+ {2}/, ""));
 }
 
 Deno.test("hb history prints the rotated and the current history file, oldest first, and skips a truncated last line", async () => {
@@ -39,8 +39,8 @@ Deno.test("hb history --since accepts a duration, a time of day or a date", asyn
     "three",
   ]);
   assertEquals(await historyLines("--since", "1m"), [""]);
-  const world = fakeWorld({ files: FILES });
-  assertEquals(await main(["history", "--since", "soon"], world), 64);
+  const io = fakeIo({ files: FILES });
+  assertEquals(await main(["history", "--since", "soon"], io), 64);
 });
 
 Deno.test("hb history --json prints each event exactly as it is stored", async () => {
@@ -48,14 +48,14 @@ Deno.test("hb history --json prints each event exactly as it is stored", async (
 });
 
 Deno.test("hb history reports the reason if the history file is missing", async () => {
-  const world = fakeWorld();
-  assertEquals(await main(["history"], world), 1);
-  assertMatch(world.complaints.join(), /Cannot read .*history\.jsonl: there is no such file/);
+  const io = fakeIo();
+  assertEquals(await main(["history"], io), 1);
+  assertMatch(io.complaints.join(), /Cannot read .*history\.jsonl: there is no such file/);
 });
 
 Deno.test("hb history prefers --state to $STATE_DIRECTORY for the state directory", async () => {
-  const world = () =>
-    fakeWorld({
+  const io = () =>
+    fakeIo({
       environment: { STATE_DIRECTORY: "/of/unit:/of/others" },
       files: {
         "/of/unit/history.jsonl": line(5, "unit's"),
@@ -63,7 +63,7 @@ Deno.test("hb history prefers --state to $STATE_DIRECTORY for the state director
       },
     });
   for (const [args, text] of [[[], /unit's/], [["--state", "/typed"], /typed/]] as const) {
-    const asked = world();
+    const asked = io();
     assertEquals(await main(["history", ...args], asked), 0, asked.complaints.join());
     assertMatch(asked.printed.join(), text);
   }

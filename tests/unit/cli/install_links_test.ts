@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { createCommandSymlinks, removeCommandSymlinks } from "../../../src/cli/install/links.ts";
 import { UNPACKAGED_INSTALL_LAYOUT } from "../../../src/cli/install/installed_files.ts";
 import { withControlCharsEscapedInOutput } from "../../../src/cli/io.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const HB = "/usr/local/bin/hb";
 const EXISTING = { "/usr/local/sbin/cibadmin": HB, "/usr/sbin/crm_node": "/opt/crm_node" };
@@ -11,7 +11,7 @@ const EXISTING = { "/usr/local/sbin/cibadmin": HB, "/usr/sbin/crm_node": "/opt/c
 function host(failure: string | null = null) {
   const links = new Map(Object.entries(EXISTING));
   const paths = [HB, "/usr/sbin/pcs", "/usr/bin/crm", ...links.keys()];
-  const world = fakeWorld({
+  const io = fakeIo({
     files: Object.fromEntries(paths.map((path) => [path, "program"])),
     changes: {
       readLink: (path) => Promise.resolve(links.get(path) ?? null),
@@ -24,9 +24,9 @@ function host(failure: string | null = null) {
   });
   return {
     links,
-    world,
+    io,
     job: {
-      world: withControlCharsEscapedInOutput(world),
+      io: withControlCharsEscapedInOutput(io),
       layout: UNPACKAGED_INSTALL_LAYOUT,
       isTrial: false,
       changed: [],
@@ -36,24 +36,24 @@ function host(failure: string | null = null) {
 }
 
 Deno.test("hb install creates a tool's symlink only if no other program has that name, and hb uninstall removes only hb's symlinks", async () => {
-  const { links, world, job } = host();
+  const { links, io, job } = host();
   await createCommandSymlinks(job);
   const names = ["hb", "cibadmin", "crmadmin", "pcs", "crm", "crm_node", "hb_standby"];
   assertEquals(names.filter((name) => links.get(`/usr/sbin/${name}`) === HB), names.slice(0, 3));
-  assertEquals(world.printed.at(-1), "not linked (another program exists): crm, crm_node, pcs");
+  assertEquals(io.printed.at(-1), "not linked (another program exists): crm, crm_node, pcs");
   assertEquals(await removeCommandSymlinks(job), null);
   assertEquals(Object.fromEntries(links), EXISTING);
 });
 
 Deno.test("a dry run creates no link", async () => {
-  const { links, world, job } = host();
+  const { links, io, job } = host();
   await createCommandSymlinks({ ...job, isTrial: true });
-  assertMatch(world.printed.join("\n"), /^would be linked in \/usr\/sbin: hb, /);
+  assertMatch(io.printed.join("\n"), /^would be linked in \/usr\/sbin: hb, /);
   assertEquals(Object.fromEntries(links), EXISTING);
 });
 
 Deno.test("hb install warns if it cannot create symlinks because /usr is read-only", async () => {
-  const { world, job } = host("read-only file system");
+  const { io, job } = host("read-only file system");
   await createCommandSymlinks(job);
-  assertMatch(world.complaints.join("\n"), /^warning: Cannot link \/usr\/sbin\/hb .*read-only/);
+  assertMatch(io.complaints.join("\n"), /^warning: Cannot link \/usr\/sbin\/hb .*read-only/);
 });

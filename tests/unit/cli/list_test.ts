@@ -1,12 +1,12 @@
 import { assertEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { localNodeView, peerView, statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 async function hb(line: string, document = statusDocumentOf()): Promise<readonly string[]> {
-  const world = fakeWorld({ documents: [document] });
-  assertEquals(await main(line.split(" "), world), 0);
-  return world.printed.join("\n").split("\n");
+  const io = fakeIo({ documents: [document] });
+  assertEquals(await main(line.split(" "), io), 0);
+  return io.printed.join("\n").split("\n");
 }
 
 Deno.test("hb resource list prints each resource with its agent, group and node", async () => {

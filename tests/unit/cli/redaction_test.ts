@@ -20,7 +20,7 @@ import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { n1, statusDocumentOf } from "../views/status/documents.ts";
-import { exitedOutcome, type FakeWorld, fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { exitedOutcome, type FakeIo, fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
 
@@ -87,8 +87,8 @@ function parsed(text: string): ClusterConfig {
   return config;
 }
 
-async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
-  const world = fakeWorld({
+async function hb(line: string, scene: FakeIoSetup = {}): Promise<string> {
+  const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce: TOML,
     files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
@@ -106,20 +106,20 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   await history.idle();
   const app = createStatusHttpApp(() => statusDocumentOf());
   addConfigRevisionRoutes(app, history, 0);
-  const request: FakeWorld["request"] = async (socket, method, path, body) => {
+  const request: FakeIo["request"] = async (socket, method, path, body) => {
     if (!path.startsWith(CONFIG_REVISIONS_URL_PATH)) {
-      return await world.request(socket, method, path, body);
+      return await io.request(socket, method, path, body);
     }
     const response = await app.request(path, {}, { by: null, uid: 0 });
     return ok({ status: response.status, body: await response.text() });
   };
   assertEquals(
-    await main(line.split(" "), { ...world, request }),
+    await main(line.split(" "), { ...io, request }),
     0,
-    `${line}: ${world.complaints.join("\n")}`,
+    `${line}: ${io.complaints.join("\n")}`,
   );
-  const archives = [...world.archives.values()].map((bytes) => gunzipSync(bytes).toString());
-  return [...world.printed, ...world.complaints, ...archives].join("\n");
+  const archives = [...io.archives.values()].map((bytes) => gunzipSync(bytes).toString());
+  return [...io.printed, ...io.complaints, ...archives].join("\n");
 }
 
 /**
@@ -223,12 +223,12 @@ Deno.test("hb reports an error if the redaction placeholder **** is used as a co
     problems.map(({ message }) => message).join(),
     "Redacted secret: **** occurs in",
   );
-  const world = fakeWorld({ documents: [statusDocumentOf()], inForce: TOML });
+  const io = fakeIo({ documents: [statusDocumentOf()], inForce: TOML });
   for (
     const line of ["pcs resource update db", "crm configure primitive new ocf:heartbeat:Dummy"]
   ) {
-    world.complaints.length = 0;
-    assertEquals(await main(["tool", ...line.split(" "), "options=password=****"], world), 1);
-    assertStringIncludes(world.complaints.join(), "options contains a redacted secret", line);
+    io.complaints.length = 0;
+    assertEquals(await main(["tool", ...line.split(" "), "options=password=****"], io), 1);
+    assertStringIncludes(io.complaints.join(), "options contains a redacted secret", line);
   }
 });

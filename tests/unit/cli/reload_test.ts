@@ -10,7 +10,7 @@ import {
   unitViewOf,
 } from "../views/status/documents.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { exitedOutcome, fakeWorld } from "./fake_io.ts";
+import { exitedOutcome, fakeIo } from "./fake_io.ts";
 
 const IN_FORCE = `[cluster]
 name = "shop"
@@ -34,13 +34,13 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
     resourceViewOf("vip", "hb:vip", places),
     resourceViewOf(`nginx${number}`, "lsb:nginx", places),
   ];
-  const world = fakeWorld({
+  const io = fakeIo({
     documents: [statusDocumentOf({ units: [unitViewOf(resources)] })],
     inForce: IN_FORCE,
     changes: { runOperation },
   });
-  const code = await main(["reload", name], world);
-  return { code, begun, said: [...world.printed, ...world.complaints].join("\n") };
+  const code = await main(["reload", name], io);
+  return { code, begun, said: [...io.printed, ...io.complaints].join("\n") };
 }
 
 Deno.test("hb reload runs the agent's reload action on the local node only, and lists other nodes that run the resource", async () => {

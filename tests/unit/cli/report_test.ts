@@ -5,7 +5,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { n2, statusDocumentOf } from "../views/status/documents.ts";
 import type { CliIo } from "../../../src/cli/io.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const SECRETS = {
@@ -53,8 +53,8 @@ function unpacked(bytes: Uint8Array): ReadonlyMap<string, string> {
   return files;
 }
 
-async function report(scene: FakeWorldSetup = {}) {
-  const world = fakeWorld({
+async function report(scene: FakeIoSetup = {}) {
+  const io = fakeIo({
     documents: [statusDocumentOf()],
     inForce: TOML,
     files: {
@@ -83,15 +83,15 @@ async function report(scene: FakeWorldSetup = {}) {
       ...scene.changes,
     },
   });
-  const code = await main(["report", "-o", "/tmp/r.tar.gz"], world);
-  const bytes = world.archives.get("/tmp/r.tar.gz");
-  return { code, world, files: bytes === undefined ? new Map() : unpacked(bytes) };
+  const code = await main(["report", "-o", "/tmp/r.tar.gz"], io);
+  const bytes = io.archives.get("/tmp/r.tar.gz");
+  return { code, io, files: bytes === undefined ? new Map() : unpacked(bytes) };
 }
 
 Deno.test("hb report collects every node's status, the configuration and the host's logs", async () => {
-  const { code, world, files } = await report();
-  assertEquals(code, 0, world.complaints.join("\n"));
-  assertMatch(world.printed.join(), /^\/tmp\/r\.tar\.gz: \d+ files, with the status of n1, n2;/);
+  const { code, io, files } = await report();
+  assertEquals(code, 0, io.complaints.join("\n"));
+  assertMatch(io.printed.join(), /^\/tmp\/r\.tar\.gz: \d+ files, with the status of n1, n2;/);
   for (const name of ["n1", "n2"]) {
     assertStringIncludes(files.get(`${name}/status.txt`) ?? "", "Cluster Summary:");
     assertEquals(JSON.parse(files.get(`${name}/status.json`) ?? "").snapshot.cluster, "shop");
@@ -163,7 +163,7 @@ Deno.test("hb report fetches another node's data by SSH, even if its daemon is s
     const runTool: CliIo["runTool"] = async ([name, ...args]) => {
       if (name !== "ssh") return { status: 0, output: `${name} on n1` };
       asked.push(args.join(" "));
-      const there = fakeWorld({
+      const there = fakeIo({
         documents,
         files: { "/etc/hb/cluster.toml": TOML, "/keys": `key-1 ${SECRETS.key}\n` },
         changes: {
@@ -175,13 +175,13 @@ Deno.test("hb report fetches another node's data by SSH, even if its daemon is s
       assertEquals(await main(["report", "--here"], there), 0);
       return { status: 0, output: `Welcome to n2!\n${there.printed.join("\n")}` };
     };
-    const { world, files } = await report({ changes: { runTool } });
+    const { io, files } = await report({ changes: { runTool } });
     assertEquals(asked.map((one) => one.includes(" n2 ")), [true]);
     assertStringIncludes(files.get("host/network.txt") ?? "", "ip on n1");
     assertStringIncludes(files.get("n2/host/network.txt") ?? "", "ip on n2\n\u001b[1mé ****");
     const isThere = documents.length > 0;
     assertEquals(files.has("n2/status.txt"), isThere);
-    assertStringIncludes(world.printed.join(), isThere ? "status of n1, n2;" : "status of n1;");
+    assertStringIncludes(io.printed.join(), isThere ? "status of n1, n2;" : "status of n1;");
     if (!isThere) assertMatch(files.get("missing.txt") ?? "", /^n2: .*n2\/missing\.txt$/m);
   }
 });

@@ -20,12 +20,12 @@ import {
   unitViewOf,
   webResourcesOn,
 } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
-async function order(typed: string, scene: FakeWorldSetup) {
-  const world = fakeWorld(scene);
-  const code = await main(typed.split(" "), world);
-  return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
+async function order(typed: string, scene: FakeIoSetup) {
+  const io = fakeIo(scene);
+  const code = await main(typed.split(" "), io);
+  return { code, said: io.printed, complaints: io.complaints, requests: io.requests };
 }
 
 /**

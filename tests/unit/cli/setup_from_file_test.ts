@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/mod.ts";
 import type { UnescapedCliIo } from "../../../src/cli/io.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const CONFIG = `[cluster]
 name = "web"
@@ -38,7 +38,7 @@ async function expect(
   files: Readonly<Record<string, string>> = FILES,
   onInterrupt: UnescapedCliIo["onInterrupt"] = () => () => {},
 ): Promise<string> {
-  const world = fakeWorld({
+  const io = fakeIo({
     files,
     changes: {
       onInterrupt,
@@ -50,8 +50,8 @@ async function expect(
       },
     },
   });
-  const actual = await main(line.split(" "), world);
-  const output = [...world.printed, ...world.complaints].join("\n");
+  const actual = await main(line.split(" "), io);
+  const output = [...io.printed, ...io.complaints].join("\n");
   assertStringIncludes(output, text);
   assertEquals(actual, status, output);
   assert(!output.includes("abab"), "the key was printed");

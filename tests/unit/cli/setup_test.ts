@@ -14,7 +14,7 @@ import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/conf
 import { ok } from "../../../src/base/mod.ts";
 import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 /**
  * Runs an hb command against fake hosts. The fake hosts do not support scripts that change a host,
@@ -24,7 +24,7 @@ async function hb(
   line: string,
   node2: ShellReplies = {},
 ): Promise<{ status: number; output: string }> {
-  const world = fakeWorld({
+  const io = fakeIo({
     changes: {
       confirm: () => null,
       openRootShell: (destination) => {
@@ -33,8 +33,8 @@ async function hb(
       },
     },
   });
-  const status = await main(line.split(" "), world);
-  return { status, output: [...world.printed, ...world.complaints].join("\n") };
+  const status = await main(line.split(" "), io);
+  return { status, output: [...io.printed, ...io.complaints].join("\n") };
 }
 
 async function expect(

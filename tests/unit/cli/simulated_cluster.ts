@@ -15,7 +15,7 @@ import {
 import type { Rig } from "../engine/node/rig.ts";
 import { configTextOf } from "../../sim/cluster/config_distribution.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 export const engineOf = (rig: Rig, name: NodeName): Node => rig.daemons.get(name)!.node;
 
@@ -63,7 +63,7 @@ export async function hb(
       uid: null,
     },
   );
-  const world = fakeWorld({
+  const io = fakeIo({
     changes: {
       now: () => rig.now,
       pause: (length) => Promise.resolve(void rig.run(length)),
@@ -78,8 +78,8 @@ export async function hb(
       ...changes,
     },
   });
-  const code = await main(line.split(" "), world);
-  return `[${code}] ${[...world.printed, ...world.complaints].join("\n")}`;
+  const code = await main(line.split(" "), io);
+  return `[${code}] ${[...io.printed, ...io.complaints].join("\n")}`;
 }
 
 export function isolateNode(rig: Rig, name: NodeName): void {

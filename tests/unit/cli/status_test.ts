@@ -1,12 +1,12 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld, type FakeWorldSetup } from "./fake_io.ts";
+import { fakeIo, type FakeIoSetup } from "./fake_io.ts";
 
-async function show(typed: string, scene: FakeWorldSetup = { documents: [statusDocumentOf()] }) {
-  const world = fakeWorld(scene);
-  const code = await main(["status", ...typed.split(" ").filter((word) => word !== "")], world);
-  return { code, text: world.printed.join("\n"), world };
+async function show(typed: string, scene: FakeIoSetup = { documents: [statusDocumentOf()] }) {
+  const io = fakeIo(scene);
+  const code = await main(["status", ...typed.split(" ").filter((word) => word !== "")], io);
+  return { code, text: io.printed.join("\n"), io };
 }
 
 Deno.test("hb status accepts crm_mon's short options combined in any order", async () => {
@@ -37,11 +37,11 @@ Deno.test("hb status shows the last saved status with its age if the daemon is s
   const last = statusDocumentOf();
   const files = { "/run/hb/status.json": JSON.stringify(last) };
   const wallClock = () => last.madeAt / 1000 + 240;
-  const { code, text, world } = await show("-r", { files, changes: { wallClock } });
+  const { code, text, io } = await show("-r", { files, changes: { wallClock } });
   assertEquals(code, 69);
   assertStringIncludes(text, "hb is not running on this node. This status was saved 4m 0s ago");
   assertStringIncludes(text, "Full List of Resources:");
-  assertStringIncludes(world.complaints.join(), "Cannot talk to the daemon");
+  assertStringIncludes(io.complaints.join(), "Cannot talk to the daemon");
 });
 
 Deno.test("hb status uses colour only on a terminal", async () => {
@@ -57,18 +57,18 @@ Deno.test("hb status uses colour only on a terminal", async () => {
 Deno.test("hb status --watch prints the status repeatedly", async () => {
   let pauses = 0;
   const pause = () => ++pauses < 3 ? Promise.resolve() : Promise.reject(new Error("interrupted"));
-  const world = fakeWorld({ documents: [statusDocumentOf()], changes: { pause } });
-  await main(["status", "--watch"], world).catch(() => {});
-  assertEquals(world.printed.length, 3);
+  const io = fakeIo({ documents: [statusDocumentOf()], changes: { pause } });
+  await main(["status", "--watch"], io).catch(() => {});
+  assertEquals(io.printed.length, 3);
 });
 
 Deno.test("hb status fails if the response is not an hb status document", async () => {
-  const { code, world } = await show("", {
+  const { code, io } = await show("", {
     documents: [statusDocumentOf()],
     changes: {
       request: () => Promise.resolve({ ok: true, value: { status: 200, body: "<html>" } }),
     },
   });
   assertEquals(code, 1);
-  assertMatch(world.complaints.join(), /unexpected response from/);
+  assertMatch(io.complaints.join(), /unexpected response from/);
 });

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { allCommands, main } from "../../../src/cli/mod.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 Deno.test("invalid usage exits with 64 and prints the reason", async () => {
   const table: readonly (readonly [string, string])[] = [
@@ -33,26 +33,26 @@ Deno.test("invalid usage exits with 64 and prints the reason", async () => {
     ["move web --timeout 5", "Invalid timeout 5: specify a number with a unit"],
   ];
   for (const [typed, complaint] of table) {
-    const world = fakeWorld({ documents: [statusDocumentOf()] });
-    assertEquals(await main(typed.split(" "), world), 64, typed);
-    assertStringIncludes(`${world.complaints.join("\n")}\n`, complaint, typed);
-    assertEquals(world.printed, [], typed);
+    const io = fakeIo({ documents: [statusDocumentOf()] });
+    assertEquals(await main(typed.split(" "), io), 64, typed);
+    assertStringIncludes(`${io.complaints.join("\n")}\n`, complaint, typed);
+    assertEquals(io.printed, [], typed);
   }
 });
 
 Deno.test("hb without arguments prints the help on standard error and exits with 64", async () => {
-  const world = fakeWorld();
-  assertEquals(await main([], world), 64);
-  assertMatch(world.complaints.join(), /Usage: hb COMMAND/);
+  const io = fakeIo();
+  assertEquals(await main([], io), 64);
+  assertMatch(io.complaints.join(), /Usage: hb COMMAND/);
 });
 
 Deno.test("hb help names every command, and explains each", async () => {
-  const world = fakeWorld();
-  assertEquals(await main(["help"], world), 0);
+  const io = fakeIo();
+  assertEquals(await main(["help"], io), 0);
   for (const { name, summary } of await allCommands()) {
-    assertStringIncludes(world.printed.join(), summary);
+    assertStringIncludes(io.printed.join(), summary);
     for (const typed of [["help", name], [name, "--help"], [name, "-h"]]) {
-      const asked = fakeWorld();
+      const asked = fakeIo();
       assertEquals(await main(typed, asked), 0, typed.join(" "));
       assertStringIncludes(asked.printed.join(), `Usage: hb ${name}`);
     }
@@ -71,29 +71,29 @@ Deno.test("hb help config explains all keys, the keys of one table, or one key i
     ["node.votes", /^\[\[node\]\]\n {2}votes\n/],
   ];
   for (const [topic, expected] of table) {
-    const world = fakeWorld();
-    assertEquals(await main(["help", "config", ...topic === "" ? [] : [topic]], world), 0);
-    assertMatch(world.printed.join("\n"), expected);
+    const io = fakeIo();
+    assertEquals(await main(["help", "config", ...topic === "" ? [] : [topic]], io), 0);
+    assertMatch(io.printed.join("\n"), expected);
   }
 });
 
 Deno.test("the help fits a terminal of 100 columns", async () => {
   for (const { name } of await allCommands()) {
-    const world = fakeWorld();
-    await main(["help", name], world);
-    await main(["help"], world);
-    for (const line of world.printed.join("\n").split("\n")) {
+    const io = fakeIo();
+    await main(["help", name], io);
+    await main(["help"], io);
+    for (const line of io.printed.join("\n").split("\n")) {
       assertNotMatch(line, /^.{101}/);
     }
   }
 });
 
 Deno.test("--help and --version work like the commands help and version", async () => {
-  const world = fakeWorld();
-  assertEquals(await main(["--version"], world), 0);
-  assertMatch(world.printed.join(), /^hb \d+\.\d+\.\d+ \(commit \w+, deno 1\.2\.3, v8 4\.5\)$/);
-  assertEquals(await main(["--help", "move"], world), 0);
-  assertMatch(world.printed.at(-1) ?? "", /^Usage: hb move/);
+  const io = fakeIo();
+  assertEquals(await main(["--version"], io), 0);
+  assertMatch(io.printed.join(), /^hb \d+\.\d+\.\d+ \(commit \w+, deno 1\.2\.3, v8 4\.5\)$/);
+  assertEquals(await main(["--help", "move"], io), 0);
+  assertMatch(io.printed.at(-1) ?? "", /^Usage: hb move/);
 });
 
 Deno.test("every command that needs the daemon exits with 69 if it is not running", async () => {
@@ -115,9 +115,9 @@ Deno.test("every command that needs the daemon exits with 69 if it is not runnin
       "config",
     ]
   ) {
-    const world = fakeWorld();
-    assertEquals(await main(typed.split(" "), world), 69, typed);
-    assertEquals(world.complaints, ["Cannot talk to the daemon on /run/hb/hb.sock"]);
+    const io = fakeIo();
+    assertEquals(await main(typed.split(" "), io), 69, typed);
+    assertEquals(io.complaints, ["Cannot talk to the daemon on /run/hb/hb.sock"]);
   }
 });
 
@@ -131,8 +131,8 @@ Deno.test("the control socket is chosen by --socket, then $HB_SOCKET, then the d
     [["status", "--socket=/typed"], environment, "/typed"],
   ];
   for (const [typed, environment, socket] of table) {
-    const world = fakeWorld({ documents, environment });
-    assertEquals(await main(typed, world), 0);
-    assertEquals([...world.sockets], [socket]);
+    const io = fakeIo({ documents, environment });
+    assertEquals(await main(typed, io), 0);
+    assertEquals([...io.sockets], [socket]);
   }
 });

@@ -4,11 +4,11 @@
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld } from "./fake_io.ts";
+import { fakeIo } from "./fake_io.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
 const STATE = ["--state", "/var/lib/hb"];
-/** The wall-clock time of `fakeWorld`, in milliseconds. */
+/** The wall-clock time of `fakeIo`, in milliseconds. */
 const NOW = 1_600_000_000_000;
 const MINUTE = 60_000;
 
@@ -36,9 +36,9 @@ const FILES = {
 };
 
 async function why(...args: readonly string[]) {
-  const world = fakeWorld({ files: FILES });
-  const code = await main(["why", ...STATE, ...args], world);
-  return { code, said: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+  const io = fakeIo({ files: FILES });
+  const code = await main(["why", ...STATE, ...args], io);
+  return { code, said: io.printed.join("\n"), complaints: io.complaints.join("\n") };
 }
 
 Deno.test("hb why without an argument prints the timeline of the last failure", async () => {
@@ -71,9 +71,9 @@ Deno.test("hb why finds a group's events in the history file of a node that was 
   const kept = (at: number, action: string, unit: string) =>
     JSON.stringify({ at, node: "web-1", event: { ...operation, action, took: 20 }, units: [unit] });
   const file = [kept(NOW - MINUTE, "start", "web"), kept(NOW - 2000, "stop", "other")];
-  const world = fakeWorld({ files: { [FILE]: file.join("\n") } });
-  assertEquals(await main(["why", "web"], world), 0, world.complaints.join());
-  assertMatch(world.printed.join(), /as recorded on web-1:[^]*nginx started on web-1/);
+  const io = fakeIo({ files: { [FILE]: file.join("\n") } });
+  assertEquals(await main(["why", "web"], io), 0, io.complaints.join());
+  assertMatch(io.printed.join(), /as recorded on web-1:[^]*nginx started on web-1/);
 });
 
 Deno.test("hb why explains an outage of a node that has had no quorum since its start", async () => {
@@ -83,9 +83,9 @@ Deno.test("hb why explains an outage of a node that has had no quorum since its 
   ];
   const quorum = line(NOW, { kind: "quorum", held: true, votes: 2, of: 3 });
   for (const [file, isExplained] of [[events, true], [[...events, quorum], false]] as const) {
-    const world = fakeWorld({ files: { [FILE]: file.join("\n") } });
-    await main(["why"], world);
-    assertEquals(/no quorum since .* n2 and n3.*hb status/.test(world.printed.join()), isExplained);
+    const io = fakeIo({ files: { [FILE]: file.join("\n") } });
+    await main(["why"], io);
+    assertEquals(/no quorum since .* n2 and n3.*hb status/.test(io.printed.join()), isExplained);
   }
 });
 
@@ -104,10 +104,10 @@ Deno.test("hb why --json includes the steps and the downtime of each unit", asyn
 });
 
 Deno.test("hb why fails with a message if no incident is recorded or the history file is missing", async () => {
-  const calm = fakeWorld({ files: { [FILE]: "" } });
+  const calm = fakeIo({ files: { [FILE]: "" } });
   assertEquals(await main(["why", ...STATE], calm), 1);
   assertEquals(calm.complaints, ["No failure or move is recorded on n1"]);
-  const none = fakeWorld();
+  const none = fakeIo();
   assertEquals(await main(["why"], none), 1);
   assertMatch(none.complaints.join(), /Cannot read .*history\.jsonl/);
 });

@@ -8,7 +8,7 @@ import {
 } from "../../../src/config/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
-import { fakeWorld } from "../cli/fake_io.ts";
+import { fakeIo } from "../cli/fake_io.ts";
 
 const folder = new URL("../../../config/", import.meta.url);
 const examples = [...Deno.readDirSync(folder)].map(({ name }) => name).filter((name) =>
@@ -107,10 +107,10 @@ for (const name of examples) {
  * node2]`.
  */
 async function simulatePlacement(text: string, ...supposed: readonly string[]): Promise<string> {
-  const world = fakeWorld({ files: { "/cluster.toml": withAgentAttributes(text) } });
-  const status = await main(["simulate", "/cluster.toml", ...supposed], world);
-  assertEquals([status, world.complaints], [0, []]);
-  const [, after = ""] = world.printed.join("\n").split("Full List of Resources:").slice(-2);
+  const io = fakeIo({ files: { "/cluster.toml": withAgentAttributes(text) } });
+  const status = await main(["simulate", "/cluster.toml", ...supposed], io);
+  assertEquals([status, io.complaints], [0, []]);
+  const [, after = ""] = io.printed.join("\n").split("Full List of Resources:").slice(-2);
   const found = after.matchAll(
     /\* ([\w-]+)\s+\(.*Started (\w+)|Clone Set: ([\w-]+)|(Promoted|Unpromoted|Started): \[ (.*) \]/g,
   );

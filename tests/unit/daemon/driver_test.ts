@@ -46,7 +46,7 @@ class DriverFixture {
       mayClaimAddress: () => true,
       accepted: 0,
     };
-    const world: EngineEffectHandlers = {
+    const handlers: EngineEffectHandlers = {
       config: () => Promise.resolve(null),
       now: (): Instant => asInstant(this.time),
       wall: () => 0,
@@ -74,7 +74,7 @@ class DriverFixture {
       exit: (code) => void this.log.push(`exit ${code}`),
       crash: (error) => void this.log.push(`crash ${(error as Error).message}`),
     };
-    this.driver = new Driver(engine, world);
+    this.driver = new Driver(engine, handlers);
   }
 
   /** Starts the driver, and clears the log so that tests do not see the initial wake input. */

@@ -23,7 +23,7 @@ import {
   type StatusDocument,
 } from "../../../../src/views/status/mod.ts";
 import { engineOf } from "../../cli/simulated_cluster.ts";
-import { fakeWorld } from "../../cli/fake_io.ts";
+import { fakeIo } from "../../cli/fake_io.ts";
 import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { n1, n2, n3, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
@@ -235,9 +235,9 @@ Deno.test("if a resource failed to start on a standby, the status reports that f
   const document = status(rig, n1, tracker);
   assertEquals(states(document), ["web impossible null"]);
   assertMatch(renderMetrics(document), /^hb_node_ready\{node="n2"\} 0$/m);
-  const world = fakeWorld({ documents: [document] });
-  assertEquals(await main(["status", "--nagios"], world), 1);
-  assertEquals(await main(["tool", "crm_mon", "-s"], world), 0);
+  const io = fakeIo({ documents: [document] });
+  assertEquals(await main(["status", "--nagios"], io), 1);
+  assertEquals(await main(["tool", "crm_mon", "-s"], io), 0);
   request(rig, { kind: "cleanup", resource: asResourceId("nginx"), node: n2 });
   assertEquals(nagiosResultOf(status(rig, n1, tracker)).code, 0);
   assertMatch(renderMetrics(status(rig, n1, tracker)), /^hb_node_ready\{node="n2"\} 1$/m);

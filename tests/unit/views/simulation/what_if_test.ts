@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { main } from "../../../../src/cli/mod.ts";
-import { fakeWorld } from "../../cli/fake_io.ts";
+import { fakeIo } from "../../cli/fake_io.ts";
 import { statusDocumentOf } from "../status/documents.ts";
 import { TWO_NODES } from "../../../support/cluster_config.ts";
 
@@ -29,9 +29,9 @@ const CIB = `<cib have-quorum="1" dc-uuid="1" validate-with="pacemaker-3.0"><con
   </status></cib>`;
 
 async function ask(...typed: readonly string[]) {
-  const world = fakeWorld({ files: { "/cib.xml": CIB } });
-  const code = await main(typed, world);
-  return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
+  const io = fakeIo({ files: { "/cib.xml": CIB } });
+  const code = await main(typed, io);
+  return { code, text: io.printed.join("\n"), complaints: io.complaints.join("\n") };
 }
 
 async function summary(...options: readonly string[]): Promise<string> {
@@ -107,11 +107,11 @@ Deno.test("hb explain shows where a resource runs, why another node was not chos
 
 Deno.test("hb explain gives a failed stop, not scores, as the reason why a blocked resource does not move", async () => {
   const failed = operation("web_last_0", "stop", 0, 1).replaceAll("1:1:1:u", "1:1:0:u");
-  const world = fakeWorld({
+  const io = fakeIo({
     files: { "/cib.xml": CIB.replace(operation("web_last_0", "start", 0, 0), failed) },
   });
-  assertEquals(await main(["explain", "web", "node2", "--cib", "/cib.xml"], world), 0);
-  const text = world.printed.join("\n");
+  assertEquals(await main(["explain", "web", "node2", "--cib", "/cib.xml"], io), 0);
+  const text = io.printed.join("\n");
   assert(text.includes("not chosen: hb does not move a blocked resource"), text);
   assert(!/score/.test(text), text);
 });
@@ -138,10 +138,10 @@ ${monitor}
 
 async function ownSummary(monitor: string, ...options: readonly string[]): Promise<string> {
   const files = { "/c.toml": tomlOf(monitor), "/state": JSON.stringify(statusDocumentOf()) };
-  const world = fakeWorld({ files });
-  const code = await main(["simulate", "/c.toml", "--state", "/state", ...options], world);
-  assertEquals([code, world.complaints], [0, []]);
-  return world.printed.join("\n").replaceAll(/[ \t]+/g, " ");
+  const io = fakeIo({ files });
+  const code = await main(["simulate", "/c.toml", "--state", "/state", ...options], io);
+  assertEquals([code, io.complaints], [0, []]);
+  return io.printed.join("\n").replaceAll(/[ \t]+/g, " ");
 }
 
 Deno.test("hb simulate --fail honours on_fail for an hb cluster", async () => {
@@ -177,9 +177,9 @@ Deno.test("hb simulate fails and prints the cycle if the actions form an orderin
       '<constraints><rsc_order id="o9" first="db" then="web"/></constraints>',
     ),
   };
-  const world = fakeWorld({ files });
-  const code = await main(["simulate", "--cib", "/c.xml", "--node-standby", "node1"], world);
-  assertEquals([code, world.complaints], [1, [
+  const io = fakeIo({ files });
+  const code = await main(["simulate", "--cib", "/c.xml", "--node-standby", "node1"], io);
+  assertEquals([code, io.complaints], [1, [
     "Cannot execute this transition: its actions form an ordering cycle " +
     "(start web on node2 after start db on node2 after start web on node2); check for an order constraint " +
     "that contradicts a group or another order constraint",
@@ -188,9 +188,9 @@ Deno.test("hb simulate fails and prints the cycle if the actions form an orderin
 
 Deno.test("hb explain shows how to move a resource whose current node has a score of INFINITY", async () => {
   const explained = async (cib: string) => {
-    const world = fakeWorld({ files: { "/cib.xml": cib } });
-    await main(["explain", "web", "--cib", "/cib.xml"], world);
-    return /requires: (.*)/.exec(world.printed.join("\n"))?.[1];
+    const io = fakeIo({ files: { "/cib.xml": cib } });
+    await main(["explain", "web", "--cib", "/cib.xml"], io);
+    return /requires: (.*)/.exec(io.printed.join("\n"))?.[1];
   };
   const sticky = `<rsc_defaults><meta_attributes id="d">
     <nvpair id="s" name="resource-stickiness" value="INFINITY"/></meta_attributes></rsc_defaults>`;
