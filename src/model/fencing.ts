@@ -129,7 +129,10 @@ export type PanicAction = "reboot" | "off" | readonly string[];
 export const FENCE_ORDER_SCHEMA = v.object({
   serial: WHOLE_NUMBER_SCHEMA,
   target: brandedNameSchema<NodeName>(),
-  /** The generation to fence: the latest known generation of the target. */
+  /**
+   * Identifies which run of the target's daemon is fenced. It is the latest generation that the DC
+   * knows.
+   */
   targetGeneration: GENERATION_SCHEMA,
   device: brandedNameSchema<FenceDeviceName>(),
   action: DEVICE_ACTION,

@@ -4,8 +4,8 @@ import { describePairCase, GUARANTEE_COLUMNS, samplePairCases } from "./generate
 import { runFaultPair } from "./run/fault_pair.ts";
 
 /**
- * The number of sampled cases for each cluster type in `GUARANTEE_COLUMNS`. `deno task sim pairs`
- * runs all cases.
+ * The number of fault combinations that this test samples for each cluster type. To run all
+ * combinations, use `deno task sim pairs`.
  */
 const SAMPLED = 35;
 

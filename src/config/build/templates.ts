@@ -59,8 +59,8 @@ function completeOperations(
   const added = taken.filter((below) =>
     below !== undefined && !own.some((each) => each !== undefined && isSame(each, below))
   );
-  // If the resource has a `monitor` key, clear the interval of the plain monitor operation (depth
-  // 0, no role). The resource's key then takes precedence over the template's interval.
+  // The resource's `monitor` key takes precedence over the template's monitor interval. So if that
+  // key is set, clear the interval of the monitor operation that has depth 0 and no role.
   return [...completed, ...added].map((operation) =>
     operation && monitor !== null && isDepthZeroMonitorWithoutRole(operation)
       ? { ...operation, interval: null }

@@ -36,11 +36,11 @@ export const moveConstraintsToClone = (name: string): ConfigTextTransform =>
     ]));
 
 /**
- * Removes a clone but keeps its resources. Operations and constraints that need a promotable clone
- * are removed too.
- * @param name the clone, or the resource or group in it.
- * @param constraints whether the clone's other constraints move to its resource or group, or are
- * removed as in pcs.
+ * Removes a clone but keeps its resources. Also removes the operations and constraints that are
+ * valid only for a promotable clone.
+ * @param name the name of the clone, or of the resource or group in it.
+ * @param constraints what to do with the clone's remaining constraints. "move" applies them to the
+ * resource or group, and "remove" deletes them, as pcs does.
  */
 export const removeCloneFromConfig = (
   name: string,

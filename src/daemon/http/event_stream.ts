@@ -2,7 +2,10 @@
 import { serializeResponseHead } from "./response.ts";
 import type { DuplexByteStream } from "./request.ts";
 
-/** True for an event stream. It has no length, and its connection carries no further request. */
+/**
+ * Returns true if the response is a stream of server-sent events. Such a response has no
+ * Content-Length, and its connection is not reused.
+ */
 export const isServerSentEventsResponse = ({ body, headers }: Response): boolean =>
   body !== null && headers.get("content-type") === "text/event-stream";
 

@@ -109,7 +109,10 @@ export class NetworkLink implements LinkTransport {
     if (isFlood && this.#flood === undefined) this.#filterFlood();
   }
 
-  /** Installs a socket filter that admits only known peers, until the flood ends. */
+  /**
+   * Handles a packet flood. Until the flood ends, a socket filter drops all datagrams except those
+   * from known peers.
+   */
   #filterFlood(): void {
     const { senders } = this.#guard;
     if (this.#socket?.acceptOnlyFrom(senders) !== null) return;

@@ -41,7 +41,7 @@ export interface VipOnInterface {
   readonly place: NetworkInterface;
   /** The kernel's current entries for this address, one for each prefix length. */
   readonly held: readonly RemovableKernelAddressEntry[];
-  /** The change that adds this address to the interface. */
+  /** The parameters for adding this address to the interface, like those of `ip addr add`. */
   readonly adding: IpAddrAddOrDelOperation;
   /**
    * Probes for a duplicate. Returns the MAC of another host that has the address, or null if none

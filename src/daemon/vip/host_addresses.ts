@@ -1,13 +1,13 @@
 /**
- * Decides if an interface is ready for a virtual IP.
+ * Decides if a network interface is ready for a virtual IP. It must have a carrier and the host's
+ * own IP address.
  *
- * NetworkManager deactivates a device that has had no carrier for a few seconds. If an inactive
- * device gains an address, NetworkManager treats it as externally configured and never activates
- * its profile again, so the host stays without its own address. hb therefore adds a virtual IP only
- * while the interface has a carrier and the host's own address.
+ * The reason is NetworkManager, which deactivates a device after a few seconds without a carrier.
+ * If hb then added a virtual IP, NetworkManager would treat the device as externally configured. It
+ * would never activate the device's profile again, and the host would not get its own address back.
  *
- * Some interfaces never have a host address. An address is therefore required only if this process
- * has seen one there, or if a unicast link names one.
+ * Some interfaces never have a host address. hb requires one only if this process has seen one on
+ * the interface, or if a unicast heartbeat link specifies one.
  */
 import {
   type Instant,
@@ -153,8 +153,8 @@ export class VipInterfaceReadinessTracker {
   }
 
   /**
-   * True if this interface has lost the local addresses of all the node's heartbeat links. False if
-   * any link uses another interface or is not unicast.
+   * Returns true if all heartbeat links of this node are unicast links on this interface, and the
+   * interface has lost all their IP addresses.
    */
   hasLostAllLinks(place: NetworkInterface): boolean {
     return !this.#hasOtherLinks &&

@@ -1,5 +1,5 @@
 /**
- * This node's lease on the arbiter's vote: when to send requests, and until when the vote counts.
+ * Acquires and renews the arbiter's vote for this node, and tracks how long it counts for quorum.
  *
  *     acquire or renew sent              ¾ ttl: the vote stops counting here
  *         ├──────── vote counts ─────────────┤
@@ -20,12 +20,12 @@ import {
 import type { ArbiterRequest, ArbiterResponse, ArbiterVoteState } from "./arbiter_request.ts";
 
 /**
- * How long a node counts the arbiter's vote after it sent the request, as a fraction of `ttl`.
- * Another node waits a whole `ttl` after it sees the lease expire. That leaves a quarter of `ttl`
- * for stopping resources.
+ * How long the arbiter's vote counts for this node's quorum, as a fraction of `ttl`. The time
+ * starts when the node sends its request. Another node waits a whole `ttl` after it sees the lease
+ * expire. This node therefore has a quarter of `ttl` to stop its resources.
  *
- * Clock drift is negligible here. Even 0.1%, more than any working clock has, uses only 1/250 of
- * that quarter.
+ * Clock drift is negligible. A drift of 0.1%, which no working clock reaches, uses only 1/250 of
+ * that margin.
  */
 const VALID_FRACTION = 0.75;
 
@@ -130,11 +130,11 @@ export class ArbiterLease {
   }
 
   /**
-   * Sets whether this node needs the arbiter's vote. If it does, it acquires the vote as soon as
-   * possible and keeps renewing it. If it does not, it releases the vote.
+   * Sets whether this node needs the arbiter's vote. If `wanted` is true, the node acquires the
+   * vote as soon as possible and keeps renewing it. If false, the node releases the vote.
    *
-   * Pass false while the nodes have a majority without the arbiter. The vote is then free when a
-   * node dies, so the survivor need not wait for the dead node's lease to expire.
+   * Pass false while the nodes have a majority without the arbiter. If a node then dies, the
+   * survivor can acquire the vote without waiting for a lease to expire.
    */
   want(wanted: boolean, now: Instant): readonly Event[] {
     if (wanted === this.#wanted) return [];
@@ -255,7 +255,10 @@ export class ArbiterLease {
     if (!isSame) this.#seen = { record, since: now };
   }
 
-  /** Sends the request that is due. Returns an event if the vote was gained or lost. */
+  /**
+   * Sends the next request to the arbiter if it is due. Returns an event if this node has gained or
+   * lost the arbiter's vote.
+   */
   #settle(lossBecause: string, now: Instant): readonly Event[] {
     if (this.#pending === null && now >= this.#nextRequestAt) this.#send(this.#next(now), now);
     const held = this.holds(now);
@@ -273,10 +276,11 @@ export class ArbiterLease {
   }
 
   /**
-   * Chooses the next request to the arbiter. The store may name this node as owner although this
-   * process has no record of acquiring the vote: an earlier process acquired it, or a response was
-   * lost. The node then acquires it again. That changes the revision, so that a delayed release has
-   * no effect.
+   * Chooses the next request to the arbiter.
+   *
+   * The arbiter may list this node as the owner of its vote without this process knowing it. That
+   * happens after a daemon restart or a lost response. The node then acquires the vote again. This
+   * changes the revision in etcd, so a delayed release request has no effect.
    */
   #next(now: Instant): ArbiterRequest {
     const id = ++this.#requests;

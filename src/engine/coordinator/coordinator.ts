@@ -132,7 +132,7 @@ export class Coordinator {
     return this.last?.transition.placements ?? [];
   }
 
-  /** The last plan and its input. */
+  /** The most recent plan, with the cluster state from which it was computed. */
   get last(): PlanWithInputClusterState | null {
     return this.#planner.last;
   }
@@ -289,7 +289,10 @@ export class Coordinator {
     ];
   }
 
-  /** The state that this DC has accumulated in its epoch, in addition to the nodes' reports. */
+  /**
+   * The DC's own records since its election, such as where each resource last ran. They supplement
+   * the nodes' reports.
+   */
   get memory(): CoordinatorEpochState {
     const { kept, announce } = this.#splitBrainResolver;
     const isFailbackDue = this.#failback.isDue;
@@ -377,8 +380,8 @@ const limitsOf = ({ options }: ClusterConfig): ConcurrentActionLimits => ({
 });
 
 /**
- * Returns a node's resource states, from which clone notifications are built. For an offline node,
- * the result is empty. For an unreachable node it is null, and that node gets no notification.
+ * Returns a node's resource states, for use in clone notifications. Returns an empty object if the
+ * node is offline. Returns null if the node is unreachable, so that it is not notified.
  */
 function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] | null {
   if (node === undefined || node.standing === "offline") return {};

@@ -27,15 +27,16 @@ export interface SplitBrainWinner {
 }
 
 /**
- * Chooses the node that keeps the unit. In order of precedence, it prefers:
- * 1. a node that is unfenced and not in standby, because the unit would otherwise move immediately;
- * 2. the node that runs more of the unit's resources;
- * 3. a node that was not disconnected, because its clients kept their service or it took over
- *    legitimately;
- * 4. the node that has run the unit longer, because it has the sessions and the data;
- * 5. the first node in the configuration.
+ * Chooses the node that keeps a resource, group or clone after a split brain. The preferences are,
+ * in order:
+ * 1. A node that is not in standby and not cut off from its storage by fencing. The resources would
+ *    have to leave any other node immediately.
+ * 2. The node that runs more of the resources.
+ * 3. A node that stayed connected. It either kept serving its clients or took over legitimately.
+ * 4. The node that has run the resources longer, because it has the sessions and the data.
+ * 5. The first node in the configuration.
  *
- * @param copies two or more, in the order of the configuration.
+ * @param copies the candidate nodes, at least two, in configuration order.
  */
 export function chooseSplitBrainWinner(
   unit: Unit,

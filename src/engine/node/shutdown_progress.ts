@@ -1,12 +1,12 @@
 /**
- * Detects a shutdown that the DC cannot complete.
+ * Detects that this node's shutdown has stalled because the DC cannot stop its resources.
  *
- * The DC normally stops the resources of a node that shuts down. However, its plan omits any stop
- * that depends on an impossible action. Examples of such actions are stopping a resource whose stop
- * has already failed, and demoting one that is already demoted.
+ * The DC normally stops the resources of a node that shuts down. However, it skips a stop that must
+ * follow an impossible action. For example, a resource cannot be stopped after a failed stop, or
+ * demoted if it is already demoted.
  *
- * The DC sends no message about an omitted stop, so the node watches the reports instead. The
- * shutdown has stalled if no related operation and no fencing has run for a while.
+ * The DC does not notify the node of a skipped stop, so the node checks for progress in the nodes'
+ * reports. The shutdown has stalled if neither a related operation nor fencing has run for a while.
  */
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import type { Leadership, PeerReportStore } from "../coordinator/mod.ts";

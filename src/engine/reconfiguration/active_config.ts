@@ -16,8 +16,8 @@ import {
 
 export interface ActiveConfig {
   /**
-   * The active configuration. While a change is pending, it combines the links of the old and new
-   * configurations, and uses the shorter of their keepalive intervals.
+   * The active configuration. During a configuration change, it has the links of both the old and
+   * the new version. It then also uses the shorter of the two `keepalive` intervals.
    */
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];

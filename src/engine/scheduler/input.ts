@@ -40,8 +40,8 @@ export interface SchedulerInput {
   readonly reported?: readonly string[];
   readonly failures: readonly SchedulerFailCount[];
   /**
-   * The operation histories from which the resource states (`facts`) were derived, if available. A
-   * simulation appends operations to them and derives the states again.
+   * The nodes' operation histories, if available. The resource states in this input are derived
+   * from them. A simulation appends operations to the histories and derives the states again.
    */
   readonly histories?: OperationHistories;
   /** Actions that must not begin now, even if they are otherwise runnable. */
@@ -63,9 +63,9 @@ export interface SchedulerInput {
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
-   * The nodes that an earlier plan chose, by resource id. A chosen node that is still eligible wins
-   * even if another node now scores higher. The id names a standalone resource, a group, a clone or
-   * an instance of a unique clone.
+   * The nodes that an earlier plan chose, by resource id. The scheduler keeps such a node while it
+   * can run the resource, even if another node now scores higher. An id names a standalone
+   * resource, a group, a clone or an instance of a globally unique clone.
    */
   readonly intended?: ReadonlyMap<string, PreviousPlanTargetNodes>;
   /**
@@ -194,7 +194,10 @@ export interface SchedulerClusterProperties {
    * shutdown-lock-limit). 0 means until the node returns, and null disables the lock.
    */
   readonly shutdownLock: Millis | null;
-  /** True if a resource requires unfencing or a device provides it. All nodes are then unfenced. */
+  /**
+   * True if all nodes must be unfenced. That is the case if a resource requires unfencing or a
+   * fence device provides it.
+   */
   readonly unfencing: boolean;
 }
 

@@ -23,8 +23,8 @@ import {
 } from "./state/mod.ts";
 
 /**
- * Returns the input after all planned actions have succeeded. `order` lists them in execution
- * order.
+ * Predicts the scheduler's next input, assuming that all planned actions succeed.
+ * @param order the planned actions, in execution order.
  */
 export function schedulerInputAfterPlan(
   input: SchedulerInput,

@@ -133,8 +133,8 @@ const HEARTBEAT = v.object({
    */
   listening: duration,
   /**
-   * The generation of the sender's previous daemon process. Null if no daemon has run before since
-   * the host booted, or if its generation is unknown.
+   * The generation of the daemon that ran on the sender's host before the current one. Null if it
+   * is unknown, or if the current daemon is the first since boot.
    */
   succeeds: v.nullable(GENERATION_SCHEMA),
   /**
@@ -225,7 +225,7 @@ const REPORT = v.object({
   }),
   /** Resources that are no longer in the report. */
   gone: v.array(brandedNameSchema<ResourceId>()),
-  /** All runtime settings if any has changed, otherwise empty. */
+  /** The sender's complete runtime settings. Empty if no setting has changed. */
   settings: SETTINGS_SCHEMA,
   /** The blocked units and their reasons, if the sender is the DC. */
   blocked: v.array(BLOCKED),
@@ -249,8 +249,8 @@ const ORDER = v.object({
 export interface DispatchedAction extends Infer<typeof ORDER> {}
 
 /**
- * A message in which the DC tells a node to run resource actions. It is addressed to one run of
- * that node's daemon. The DC resends each action until the node acknowledges it in a report.
+ * The DC's request to a node to run resource actions. It is valid only for one generation of that
+ * node's daemon. The DC resends each action until the node's report acknowledges it.
  */
 const INSTRUCT = v.object({
   kind: v.literal("instruct"),
@@ -274,7 +274,7 @@ const ATTRIBUTE_WRITE = v.object({
   /** Increases with each write within one generation of the sender. */
   serial: WHOLE_NUMBER_SCHEMA,
   name: LENGTH_LIMITED_NAME_SCHEMA,
-  /** Null deletes the attribute. */
+  /** The attribute's new value, or null to delete the attribute. */
   value: v.nullable(LENGTH_LIMITED_TEXT_SCHEMA),
   /** The attribute's new dampening delay in milliseconds. Absent if unchanged. */
   delay: v.optional(WHOLE_NUMBER_SCHEMA),

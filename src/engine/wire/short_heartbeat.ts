@@ -26,9 +26,11 @@ export interface ShortHeartbeatBaseline {
 const FULL_HEARTBEAT_INTERVAL: Millis = 5000;
 
 /**
- * Returns the short form of a heartbeat, which refers to the last full heartbeat. Returns null if
- * the message is not a heartbeat, if more than its counters have changed, or if a full heartbeat is
- * due.
+ * Compresses a heartbeat to its counters and a reference to the last full heartbeat. Returns null
+ * if the message must be sent in full:
+ * - The message is not a heartbeat.
+ * - A field other than the counters has changed.
+ * - The periodic full heartbeat is due.
  */
 export function toShortHeartbeat(
   message: DecodedPeerMessage,

@@ -107,8 +107,8 @@ const withoutSwap = (plan: string): string =>
   plan === "promote n1, start n1, start n2, stop n2" ? "promote n1, start n1" : plan;
 
 /**
- * Compares the plans of hb and Pacemaker for every exit status of one action. Returns the entries
- * of `DIFFERENCES` that were needed.
+ * Asserts that hb and Pacemaker make the same plan for every exit status of one agent action.
+ * Returns the known exceptions (entries of `DIFFERENCES`) that occurred.
  */
 async function compare(
   prior: Omit<AgentResultCase, "result">,

@@ -1,6 +1,6 @@
 /**
- * Generates the cluster and network for the workloads `groups` and `mixture`. `injectRandomFault`
- * chooses their faults during the run.
+ * Generates the cluster and network for the simulator workloads named `groups` and `mixture`. Their
+ * faults are not generated in advance: `injectRandomFault` chooses them during the simulation.
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";

@@ -192,8 +192,9 @@ export function reinterpretStopFromStatusCall(
   if (stop.kind !== "exited" || status.kind !== "exited" || /usage/i.test(status.output)) {
     return stop;
   }
-  // Identical errors from `stop` and `status` suggest that the script aborts before it reads its
-  // argument. The exit status of `status` then does not prove that the service is stopped.
+  // If `stop` and `status` fail with the same output, the script probably aborts before it reads
+  // its argument. In that case, the exit status of `status` does not prove that the service is
+  // stopped.
   const aborts = status.status === stop.status && status.output === stop.output &&
     stop.output !== "";
   const printsStopped = /not\s+running|stopped/i.test(status.output);

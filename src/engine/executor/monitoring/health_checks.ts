@@ -105,9 +105,9 @@ export class HealthCheckScheduler {
   }
 
   /**
-   * Keeps a successful start, migration or promotion unfinished until the health check passes.
-   * Returns false if the operation needs no health check. The caller must then finish the operation
-   * itself.
+   * Delays the result of a successful start, migration or promotion until the resource's health
+   * check passes. Returns false if no health check applies. In that case, the caller must finish
+   * the operation.
    */
   withhold(
     record: ExecutorResourceState,
@@ -288,9 +288,9 @@ export class HealthCheckScheduler {
   }
 
   /**
-   * Handles the result of a monitor that ran while a start or promotion was waiting for the health
-   * check. If the service has exited, the start or promotion fails. Other monitor failures are
-   * ignored.
+   * Handles a monitor result that arrives while a start or promotion waits for the health check to
+   * pass. Fails the start or promotion if the monitor finds the service stopped. Ignores other
+   * monitor failures.
    */
   #applyMonitor({ record, startup }: Watch, end: FinishedOperation, now: Instant): void {
     if (startup === null) return;
@@ -340,8 +340,10 @@ export class HealthCheckScheduler {
   }
 
   /**
-   * Finishes the start, migration or promotion that waited for the health check.
-   * @param failure the reason why the operation has failed, or null to keep the agent's result.
+   * Finishes a start, migration or promotion that was waiting for the resource's health check to
+   * pass.
+   * @param failure an error message that makes the operation fail, or null to use the agent's
+   * result.
    */
   #finishWaiting(
     record: ExecutorResourceState,

@@ -79,8 +79,8 @@ export class AttributeDampening {
   }
 
   /**
-   * Returns a node's dampened attributes with the values that the scheduler should see. These lag
-   * behind the node's current values until the delay has passed.
+   * Returns the values that the scheduler should use for a node's dampened attributes
+   * (`attrd_updater --delay`). A changed value appears here only after the delay.
    */
   published(node: NodeName): Values {
     return Object.fromEntries([...this.#entries].flatMap(([name, entries]) => {

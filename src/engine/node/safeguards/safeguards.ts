@@ -181,7 +181,7 @@ export class SplitBrainSafeguards {
     this.#fenceExecutor.unfence(obstacle, now);
   }
 
-  /** Keeps the time for which this process was paused from counting towards the ping timeouts. */
+  /** Extends the ping timeouts by the time for which this process was paused. */
   discountPause(length: Millis, now: Instant): void {
     this.#pings.discountPause(length, now);
   }
@@ -224,9 +224,9 @@ export class SplitBrainSafeguards {
   }
 
   /**
-   * Updates the records of fenced nodes, the ping scores, the request for the arbiter's vote, and
-   * the watchdog. Call it after the DC election, because the arbiter and the watchdog depend on
-   * quorum and on the DC.
+   * Updates four things: the list of fenced nodes, the ping scores, whether this node requests the
+   * arbiter's vote, and the watchdog. Call it after the DC election, because the last two depend on
+   * quorum and on which node is the DC.
    */
   settle({ config, leaves, overdue, runs }: SplitBrainSafeguardsContext, now: Instant): void {
     const { leadership } = this.parts;

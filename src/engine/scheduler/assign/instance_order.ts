@@ -103,8 +103,8 @@ function compare(one: InstanceSortKey, other: InstanceSortKey): number {
 }
 
 /**
- * The score that the clone's colocations give the instance's current node
- * (cmp_instance_by_colocation).
+ * Returns the colocation score of the node on which the clone instance now runs. Source:
+ * Pacemaker's cmp_instance_by_colocation.
  */
 function attractionOf(sortKey: InstanceSortKey): number {
   sortKey.attraction ??= attraction(sortKey);

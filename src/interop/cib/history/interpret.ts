@@ -200,8 +200,8 @@ function applySuccess(
 }
 
 /**
- * Cancels the recovery from an earlier failure, because a later operation succeeded. A recovery by
- * stop, fence, ban or standby is not cancelled.
+ * Cancels the recovery from an earlier failure, because a later operation succeeded. Does nothing
+ * if the recovery is to stop or ban the resource, or to fence the node or put it in standby.
  */
 function cancelRecovery(state: OperationHistoryReplayState): void {
   if (["stop", "fence", "ban", "standby"].includes(state.reaction)) return;

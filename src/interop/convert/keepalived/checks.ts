@@ -32,8 +32,8 @@ type Uses = readonly [Use, ...Use[]];
 
 export class KeepalivedCheckConverter {
   /**
-   * The names of the `ocf:hb:check` resources generated so far. Each key identifies a keepalived
-   * check by its definition and by the hosts that use it.
+   * The names of the `ocf:hb:check` resources generated so far. The map key combines a keepalived
+   * check's definition with the hosts that use the check.
    */
   readonly #names = new Map<string, string>();
 
@@ -102,8 +102,7 @@ export class KeepalivedCheckConverter {
     if (weightsDisabledBy !== undefined && weight.value !== 0 && kind !== "track_process") {
       if (
         kind === "track_script" ||
-        // A tracked file has weight 1 by default, and keepalived treats that value as having no
-        // weight.
+        // Weight 1 is the default for `track_file`, so keepalived treats it as unweighted.
         (kind === "track_file" && weight.value !== 1) ||
         (kind === "track_interface" && weightsDisabledBy === "priority 255")
       ) {

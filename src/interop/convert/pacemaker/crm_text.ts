@@ -48,8 +48,8 @@ export function parseCrmShellCommandsToCib(
 const MAX_QUOTE_LENGTH = 120;
 
 /**
- * Returns a function that quotes an element: `name=value` for a pair, otherwise the rest of its
- * source line.
+ * Returns a function that gives the crm source text of a CIB element. The text is `name=value` for
+ * an `nvpair`. For any other element, it runs from the element's position to the end of the line.
  */
 export function createCrmSourceExcerpter(
   { text }: ConverterInputFile,

@@ -42,8 +42,8 @@ export interface Heartbeat3MemberState {
   readonly links: LocalLinkStateTracker;
   readonly phase: NodeLifecyclePhase;
   /**
-   * The warning to show while the switch from the Heartbeat 3 protocol to hb's own protocol is
-   * pending. Null if there is none.
+   * The warning to show while this node waits to switch from the Heartbeat 3 protocol to hb's own.
+   * Null if there is no warning.
    */
   readonly awaited: string | null;
   readonly counters: Readonly<Record<string, number>>;

@@ -1,7 +1,9 @@
 /**
- * Detects plans that later plans would undo. A resource's node scores can depend on where other
- * resources run, so the best node can change after every move. To keep a healthy resource from
- * moving forever, the planner pins it to its current node.
+ * Detects plans that later plans would undo.
+ *
+ * A resource's node scores can depend on where other resources run, so each move can make another
+ * node the best. A healthy resource could then move forever. The planner prevents this by keeping
+ * the resource on its current node.
  */
 import type { BlockedResourceAction } from "../../input.ts";
 import type { PlannedAction, TransitionPlan } from "../../transition_plan.ts";
