@@ -20,15 +20,18 @@ import {
 
 export interface ResourceOperand {
   readonly name: string;
-  /** The unit that the name refers to, or that contains the named resource. */
+  /**
+   * The group, clone or standalone resource that has this name, or that contains the named
+   * resource.
+   */
   readonly unit: UnitView;
   /** The selected resources: all of the unit's, or only the named one and its instances. */
   readonly resources: readonly ResourceView[];
 }
 
 /**
- * Looks up a resource, group or clone by name in the status. Returns null for an unknown name,
- * which the daemon then rejects with a list of the valid names.
+ * Looks up a resource, group or clone by name in the cluster status. Returns null if the name is
+ * unknown. The daemon reports that error later, and lists the valid names.
  */
 export function resolveResourceOperand(
   name: string,

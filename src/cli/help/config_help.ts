@@ -54,8 +54,9 @@ export function describeConfigKey(
 }
 
 /**
- * Lists the keys of a cluster.toml table that the help has already described for an earlier table.
- * Each pair holds the earlier table's header and the comma-separated key names.
+ * Finds the keys that this cluster.toml table shares with earlier tables, so that the help need not
+ * describe them again. Returns pairs of an earlier table's header and the shared keys, separated by
+ * commas.
  */
 export function keysDocumentedInEarlierTables(
   { keys }: ConfigTableDocumentation,

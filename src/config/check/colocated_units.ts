@@ -48,8 +48,8 @@ export class MandatoryColocationGraph {
   }
 
   /**
-   * A breadth-first search that maps each unit reachable from `start` to the colocation through
-   * which it was reached.
+   * Follows the mandatory colocations from `start`, breadth first. Maps each resource, group or
+   * clone that it reaches to the colocation that led there.
    */
   #tiesFrom(start: string): ReadonlyMap<string, ColocationPair | null> {
     const reached = new Map<string, ColocationPair | null>([[start, null]]);
@@ -82,8 +82,9 @@ export interface ColocationResourceReference {
 }
 
 /**
- * Returns the pairs of mandatory colocations. Colocations by a node attribute other than `#uname`
- * are skipped, because their effect is known only at run time.
+ * Returns the pairs of resources that mandatory colocations keep together or apart. It skips a
+ * colocation that compares a node attribute other than the node name (`#uname`), because attribute
+ * values are known only at run time.
  */
 export function colocationPairsOf(
   { constraints, directory }: ConfigValidationContext,
@@ -91,8 +92,8 @@ export function colocationPairsOf(
   const side = (name: string, role: ResourceRole | null): ColocationResourceReference => ({
     name,
     unit: directory.unitOf(name),
-    // Treat `started` like no role, because it is the only role of a resource that cannot be
-    // promoted.
+    // The role `started` is equivalent to no role. A resource that is not promotable has no other
+    // role.
     role: role === "started" ? null : role,
   });
   const pairs: ColocationPair[] = [];

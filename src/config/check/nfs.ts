@@ -1,4 +1,7 @@
-/** Warns of an NFS server whose clients cannot reclaim their locks (RFC 8881, section 8.4.2.1). */
+/**
+ * Warns if an NFS server has no `nfs_server_scope`. Its NFSv4 clients then cannot reclaim their
+ * locks after a failover (RFC 8881, section 8.4.2.1).
+ */
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { ConfigValidationContext } from "./checking.ts";
 

@@ -162,8 +162,8 @@ async function attempt(
 }
 
 /**
- * Reads the check's state file, whose format earlier hb versions share. The file is in /run, so a
- * synchronous read does not block.
+ * Reads the health check's state file, which has the same format as in earlier hb versions. A
+ * synchronous read is safe, because the file is in /run and not on a disk.
  */
 function readState(path: string): RiseFallCounter | null {
   try {

@@ -1,11 +1,12 @@
 /**
- * Decides whether a start adopts a systemd service that is already active, or restarts it.
+ * Decides what hb does if it must start a systemd service that is already active: keep the service
+ * running (adopt it), or restart it.
  *
- * A service that was started outside of hb has missed every reload on the active node, so the start
- * restarts it. But hb's own starts also activate systemd units, as dependencies or through a
- * socket. Restarting such a unit would restart the running services that require it. So a start
- * adopts a unit that became active during the current sequence of starts on this node, such as a
- * takeover.
+ * - A service that was started outside of hb is restarted, because it has missed every reload on
+ *   the active node.
+ * - A service that became active while hb was starting a series of resources on this node, as in a
+ *   takeover, is adopted. One of those starts may have activated it, as a dependency or through a
+ *   socket. A restart would also restart the running services that require it.
  */
 import type { InterpretedAgentResult, ResourceAgentOperation } from "../../engine/executor/mod.ts";
 import type { Millis, ResourceId } from "../../model/mod.ts";
@@ -18,9 +19,9 @@ const MAX_PAUSE: Millis = 30_000;
 
 export class SystemdUnitAdoptionPolicy {
   /**
-   * The resources that were stopped when last seen. If such a resource's systemd service is already
-   * active at its start, hb may restart the service. Other resources are excluded, so that a
-   * repeated start does not restart a service that hb already runs.
+   * The resources whose last probe or stop left them stopped. Only these resources may have their
+   * systemd service restarted by a start action. A repeated start therefore does not restart a
+   * service that hb already runs.
    */
   readonly #stopped = new Set<ResourceId>();
   readonly #starting = new Set<number>();
@@ -31,10 +32,10 @@ export class SystemdUnitAdoptionPolicy {
   constructor(private readonly now: () => Millis) {}
 
   /**
-   * Records that an operation begins, and returns the operation to run. If it starts a stopped
-   * resource, the result has the added field `staleBefore`: the time at which the current sequence
-   * of starts began. A systemd service that was active before that time is restarted instead of
-   * adopted.
+   * Records that an agent operation begins, and returns the operation to run. For the start of a
+   * stopped resource, it adds `staleBefore`, the time at which hb began its current series of
+   * resource starts. If the systemd service was already active before that time, the start restarts
+   * it.
    */
   begin(operation: ResourceAgentOperation): ResourceAgentOperation {
     const { id, action, resource } = operation;

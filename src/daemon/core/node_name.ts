@@ -1,10 +1,10 @@
 /**
- * Remembers the node's name while its resources may be running. NetworkManager can rename a host
- * that has no static name. After a crash, the restarted daemon needs the old name to find its node
- * in cluster.toml.
+ * Remembers the node's name while its resources may be running. NetworkManager can change the host
+ * name if it is not static. A daemon that restarts after a crash then needs the old name to find
+ * its node in cluster.toml.
  *
- * The name is forgotten at reboot, so that a renamed clone of the host cannot join as the original
- * node.
+ * The saved name does not survive a reboot. A renamed copy of the host therefore cannot join the
+ * cluster as the original node.
  */
 import { hostname } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";

@@ -93,8 +93,8 @@ export class IcmpSocket {
 }
 
 /**
- * Builds a BPF program that accepts the echo replies with this identifier. On a raw socket it sees
- * the IPv4 header, but not the IPv6 header.
+ * Builds a BPF filter that accepts only ICMP echo replies with this identifier. The filter skips
+ * the IP header only for IPv4, because a raw IPv6 socket does not receive that header.
  */
 function repliesTo(version: IpVersion, identifier: number): readonly BpfInstruction[] {
   const [first, byte, half]: [BpfInstruction[], number, number] = version === 4

@@ -197,9 +197,9 @@ async function explain(
 }
 
 /**
- * Saves the program's PID and start time in a file, so that the next daemon can find the process. A
- * write error is ignored. The process can then be found only by the variable that hb sets in its
- * environment.
+ * Saves the program's PID and start time in a file, so that a restarted daemon can find the
+ * process. Write errors are ignored. Without the file, hb can find the process only by the
+ * environment variable that hb gave it.
  */
 function writeNote(path: string, { pid, startedAt }: SpawnedChild): void {
   try {

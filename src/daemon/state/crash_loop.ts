@@ -31,7 +31,10 @@ const UNEXPLAINED_EARLY_EXIT: Millis = 2000;
  */
 const MAX_IMMEDIATE_RESTARTS = 5;
 
-/** The longest delay. It must be shorter than systemd's TimeoutStartSec. */
+/**
+ * The longest delay before the daemon starts in a crash loop. It must be shorter than systemd's
+ * TimeoutStartSec.
+ */
 const MAX_WAIT: Millis = 30_000;
 
 /** The record that each run of the daemon leaves for the next one. */
@@ -64,9 +67,9 @@ export function computeCrashLoopStartDelay(
 ): DaemonStartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = millisBetween(last.begun, now);
-  // A negative run time is possible: the recorded start time is the end of the start delay, and the
-  // daemon may have exited during that delay. A start time that is further ahead than the longest
-  // delay (`MAX_WAIT`) must be from another boot.
+  // `lasted` is negative if the previous daemon exited during its start delay, because it records
+  // the end of that delay as its start time. No delay exceeds `MAX_WAIT`, so a start time further
+  // in the future must be from another boot.
   if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
   if (lasted >= (last.why === null ? UNEXPLAINED_EARLY_EXIT : EARLY_EXIT)) {
     return { count: 0, wait: 0 };

@@ -186,8 +186,8 @@ export const describeProposedHealthCheckResult = (
   `${verdict === "unknown" ? "has no result" : verdict}: ${detail}`;
 
 /**
- * Returns the reason for rejecting the configuration if a new health check has failed its trial
- * run, or null.
+ * Returns the message that rejects a new configuration because one of its health checks failed a
+ * test run. Returns null if no check causes a rejection.
  */
 export function proposedHealthCheckRejectionReason(
   { results }: ProposedHealthChecksReport,

@@ -170,9 +170,10 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
 }
 
 /**
- * Whether the configuration change could give quorum to two partitions at once:
- * - the unreachable nodes plus the arbiter, which still use the active configuration;
- * - the reachable nodes without that arbiter, which use the new configuration.
+ * Returns true if the configuration change could cause split brain, because both of these
+ * partitions would have quorum:
+ * - the unreachable nodes and the current arbiter, under the active configuration;
+ * - the reachable nodes without the current arbiter, under the new configuration.
  */
 function isSplitBrainPossible({ self, active, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";

@@ -17,7 +17,10 @@ interface FileChange {
   readonly replaces: readonly string[] | null;
 }
 
-/** A changed health check, to be run against this node's instance of the service. */
+/**
+ * A health check that the new configuration changes. This node tests it against the locally running
+ * service before it accepts the configuration.
+ */
 export interface ChangedHealthCheckToTest extends HealthCheckAttempt {
   readonly check: HealthCheck;
 }
@@ -29,8 +32,8 @@ export type ConfigFileStageOrInstallTask =
    */
   | { readonly action: "stage"; readonly trials?: readonly ChangedHealthCheckToTest[] } & FileChange
   /**
-   * Replaces cluster.toml with `text`, by way of a temporary file, and reloads it. The old file is
-   * kept as a backup, whose name ends with the value of `backup`.
+   * Atomically replaces cluster.toml with `text`, and reloads it. The old file is kept as a backup,
+   * with `backup` as the suffix of its name.
    */
   | { readonly action: "install"; readonly backup: string } & FileChange
   /** Removes the temporary copy of cluster.toml that the action "stage" wrote. */
@@ -50,8 +53,8 @@ export interface ConfigFileTaskResult {
 
 export type ReconfigurationEngineInput =
   /**
-   * The daemon has reloaded cluster.toml and found it valid. The new configuration becomes active
-   * either at once or after all nodes have loaded it.
+   * The daemon has reloaded cluster.toml and found it valid. Some changes become active
+   * immediately, and others only after all nodes have loaded the file.
    */
   | {
     readonly kind: "reconfigure";
@@ -63,16 +66,16 @@ export type ReconfigurationEngineInput =
   /** The result of a task on cluster.toml that a `file` effect requested. */
   | { readonly kind: "fileAnswered" } & ConfigFileTaskResult
   /**
-   * The daemon's answer to a `config` effect, which asked it to save the configuration to disk.
-   * `problem` is null on success.
+   * The daemon's response to the engine's request (kind `config`) to save the configuration to
+   * disk. `problem` is null on success.
    */
   | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null };
 
 export type ReconfigurationEffect =
   /**
-   * Asks the daemon to save the active configuration, and during joint consensus also the next one.
-   * `working` is a merged configuration that is compatible with both. The daemon uses it to set up
-   * the links and the arbiter.
+   * Requests that the daemon save the active configuration. During joint consensus, it also saves
+   * the next configuration. The daemon sets up its links and the arbiter from `working`, a merge of
+   * the two configurations.
    */
   | {
     readonly kind: "config";
@@ -83,12 +86,12 @@ export type ReconfigurationEffect =
     readonly next: ClusterConfig | null;
   }
   /**
-   * Asks the daemon to run a `ConfigFileStageOrInstallTask` on cluster.toml. The engine requests no
-   * further task until the result arrives as a `fileAnswered` input.
+   * Requests that the daemon stage, install or discard a new cluster.toml. Only one such request is
+   * pending at a time. The daemon responds with a `fileAnswered` input.
    */
   | { readonly kind: "file" } & ConfigFileStageOrInstallTask
   /**
-   * Tells the daemon which revision of cluster.toml the engine has loaded. The engine emits this
-   * effect at startup and after each change.
+   * Notifies the daemon of the version of cluster.toml that is now loaded. The engine sends this at
+   * startup and after each change.
    */
   | { readonly kind: "revision"; readonly revision: ConfigRevision; readonly text: string };

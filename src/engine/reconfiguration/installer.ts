@@ -37,7 +37,10 @@ export class ConfigRevisionInstaller {
     private readonly tasks: ConfigFileTaskRunner,
   ) {}
 
-  /** The committed revision of cluster.toml that this node has yet to install, or null. */
+  /**
+   * The version of cluster.toml that the cluster has committed but this node has not installed yet,
+   * or null.
+   */
   get due(): EncryptedConfigRevision | null {
     const head = this.loaded.missing;
     return head === null || this.#isSuperseded(head) ? null : head;

@@ -1,6 +1,6 @@
 /**
- * Creates files on another thread. Deno opens files on the engine's thread, even in its async API,
- * and a busy disk may take half a second to create one.
+ * Creates files on a background thread, because a busy disk may need half a second to create a
+ * file. Deno's own API, even the async one, would block the main thread for that time.
  */
 import { cString, type FfiByteBuffer, libc, O_CLOEXEC, O_WRONLY } from "../system/libc.ts";
 

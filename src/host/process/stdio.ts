@@ -1,10 +1,12 @@
 /**
- * A program's standard input, which is a pipe, and its output, which is an in-memory file.
+ * Provides a child program's standard input (a pipe) and captures its output (in an in-memory
+ * file).
  *
- * The output is not a pipe, because a daemon that the agent started would keep it open and die of
- * SIGPIPE once hb closed it. It is not a file on disk, because the disk may be full. After the
- * agent exits, the file is emptied and sealed, so a daemon that keeps writing gets EPERM and cannot
- * fill the memory.
+ * A pipe would not work for the output. A service that an agent starts inherits the pipe, and would
+ * die of SIGPIPE after hb closes it. A file on disk would fail if the disk is full.
+ *
+ * After the agent exits, hb empties and seals the in-memory file. A service that keeps writing then
+ * gets EPERM and cannot fill the memory.
  */
 import {
   cString,
@@ -31,8 +33,8 @@ const F_SEAL_ALL = 0xf;
 
 export class ProgramOutputFile {
   /**
-   * The path at which this user's processes can append to the file. It is `/dev/null` if the file
-   * could not be created.
+   * The path through which other processes of the same user can append to the output file. It is
+   * `/dev/null` if the file could not be created.
    */
   readonly path: string;
   /**
@@ -54,10 +56,10 @@ export class ProgramOutputFile {
   }
 
   /**
-   * Drops the beginning of the output if it has grown too long. Call it regularly.
+   * Drops the beginning of the output if the output has grown too long. Call it regularly.
    *
-   * It is safe to call after `close`. That can happen because Deno 2.4.2 runs a cleared timer once
-   * more if the timer is due in the same turn of the event loop in which the child exits.
+   * A call after `close` does nothing. Such calls happen in Deno 2.4.2: a cleared timer fires once
+   * more if it is due in the same event loop turn as the child's exit.
    */
   trim(): void {
     if (this.#closed || this.#file === null) return;
@@ -116,7 +118,8 @@ export class ProgramInputPipe {
     libc().pipe2(new Uint8Array(ends.buffer), O_NONBLOCK | O_CLOEXEC);
     const [reader = -1, writer = -1] = ends;
     this.#fd = reader;
-    // If pipe2 failed, these calls fail with EBADF.
+    // The result of pipe2 needs no check. If it failed, the descriptors are still -1 and the calls
+    // below fail with EBADF.
     libc().fcntl(writer, F_SETPIPE_SZ, bytes.length);
     const written = libc().write(writer, bytes, BigInt(bytes.length));
     libc().close(writer);

@@ -85,7 +85,8 @@ class DependencyGraph {
   }
 
   /**
-   * Returns the unit's first direct or indirect dependency for which `isMissing` is true, or null.
+   * Searches the direct and indirect dependencies of a resource, group or clone. Returns the first
+   * one for which `isMissing` is true, or null.
    */
   missing(unit: UnitName, isMissing: (name: string) => boolean): string | null {
     const seen = new Set<UnitName>([unit]);

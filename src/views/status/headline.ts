@@ -124,8 +124,8 @@ const few = (clauses: readonly string[], rest: string): readonly string[] =>
 
 function whyNotRunning(unit: UnitView, snapshot: ClusterStatusSnapshot): string {
   const { name, blocked, resources } = unit;
-  // Omit the suggested fix, which follows the semicolon in `blocked`, because the list of warnings
-  // already shows it.
+  // `blocked` has the form "reason; suggested fix". Show only the reason, because the list of
+  // warnings already shows the fix.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
   const places = activeResourceStatesOf(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");

@@ -41,8 +41,8 @@ export function findConvergenceProblem(context: RunContext): string | null {
 }
 
 /**
- * Describes the problem if a node's disk works again, but the node has not retried saving its
- * state. Returns null if there is no such node.
+ * Checks that each node whose disk works has saved its current state to that disk. Returns a
+ * message that names a node with outdated saved state, or null.
  */
 function unsavedState({ cluster }: RunContext): string | null {
   const outdated = [...cluster.daemons.keys()].find((name) => {

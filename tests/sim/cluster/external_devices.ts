@@ -68,7 +68,10 @@ export class ExternalDevices {
     this.unreachablePings.clear();
   }
 
-  /** Reports the watchdog's state to a daemon that has just started, and starts its pings. */
+  /**
+   * Sets up the simulated devices for a daemon that has just started. It sends the daemon the
+   * watchdog's state, and begins the periodic replies of the ping nodes.
+   */
   start(name: NodeName, daemon: SimulatedDaemon): void {
     const { watchdog, pings } = this.cluster.config;
     if (watchdog !== null) {

@@ -48,7 +48,10 @@ hostScenario(
   },
 );
 
-/** Kills nginx once, after a monitor has read that it runs and before the monitor exits. */
+/**
+ * A systemctl wrapper that kills nginx in the middle of a monitor action, just after systemctl has
+ * reported it as running. It then deletes itself, so it kills only once.
+ */
 const KILL_DURING_MONITOR = `#!/bin/sh
 state=$(/usr/bin/systemctl "$@") || exit
 echo "$state"

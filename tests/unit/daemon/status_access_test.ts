@@ -120,8 +120,8 @@ testInOwnProcess(
         idle.push(connection);
       }
       assertEquals((await ask(port, "/livez"))[0], 200);
-      // The expected number of sockets includes the test's client sockets, because they are in the
-      // same process. It also allows for the eight connections that the server may keep per client
+      // Allow for the test's own client sockets, which are in the same process as the server. Also
+      // allow for eight server sockets, because the server keeps up to eight connections per client
       // host.
       await eventually(() => sockets() <= before + idle.length + 8, "the others are gone");
       assert(port.endpoint.rejected >= 32);

@@ -22,8 +22,8 @@ import { copyNodeScores, isEligibleNode, type NodeAssignmentScratchState } from 
 import { dependentInfluencesPrimary } from "./new_colocation.ts";
 
 /**
- * Returns the resource's node scores, with -INFINITY for each last-resort node if a better-ranked
- * node can run the resource.
+ * Returns the resource's score for each node. Among the nodes that can run the resource, only those
+ * with the best rank in `SchedulerInput.lastResorts` keep their score. The others get -INFINITY.
  */
 export function scoresBanningLastResortNodes(
   a: NodeAssignmentScratchState,
@@ -71,9 +71,9 @@ export function lastResortRankForPromotion(working: WorkingSet, instance: ChildR
 }
 
 /**
- * Returns a function that gives each node a rank, where 0 is best. It considers the resource
- * `first` and all resources that must run with it. A node gets the worst of its ranks for these
- * resources.
+ * Returns a function that ranks a node as a place for the resource `first` and all resources that
+ * must run with it. Rank 0 is best. Each of these resources ranks the node separately, and the
+ * worst rank counts.
  */
 function rankingOf(
   { input: { lastResorts } }: WorkingSet,

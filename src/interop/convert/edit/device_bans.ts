@@ -22,8 +22,8 @@ export function banFenceDeviceFromNode(
 ): void {
   const device = readFenceDevice(file, id);
   const from = usersOf(file, id).filter((name) => name !== node);
-  // A node never fences itself. So if only one node may still use the device, the device can no
-  // longer fence that node. Remove it from the device's targets.
+  // If only one node may still use the fence device, remove that node from the device's targets. A
+  // node never fences itself, and no other node could fence it through this device.
   const [user = "", ...others] = from;
   const plugs = new Map(device.plugs);
   const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);

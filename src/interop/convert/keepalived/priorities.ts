@@ -19,8 +19,8 @@ export interface KeepalivedCheckLocationRule {
    */
   readonly otherwise?: string;
   /**
-   * The score that the location rule adds. Null bans the node. The value "attribute" takes the
-   * score from the node attribute that the check sets.
+   * The score that the check's location rule adds to a node. Null means that the rule bans the
+   * node. "attribute" means that the score is the value of the node attribute that the check sets.
    */
   readonly score: number | "attribute" | null;
   /** The hosts that use the check, or null for all hosts. */

@@ -202,9 +202,9 @@ export class CibResourceToTomlConverter {
   }
 
   /**
-   * Tells the user that a group or clone is omitted, because none of its members became a resource.
-   * If it contained fence devices, it is reported as not needed. Otherwise it is reported as not
-   * convertible.
+   * Reports that a group or clone is omitted, because none of its members was converted to a
+   * resource. It counts as "not needed" if it contains a fence device, and as "not convertible" if
+   * it does not.
    */
   #leaveEmpty(element: XmlElement): null {
     const isOfFences = [...descendantsOf(element)].some(isStonithPrimitive);
@@ -240,7 +240,7 @@ const noAgent = ({ attributes: { class: standard, type } }: XmlElement): string 
   `hb does not support the agent class ${standard}; use an ` +
   `ocf, systemd or lsb agent for ${type}`;
 
-/** Returns null if hb can run the agent of this primitive. */
+/** Returns the reason why hb cannot run this primitive's agent, or null if it can. */
 export function unsupportedAgentReason(element: XmlElement): string | null {
   const { type, provider } = element.attributes;
   if (provider === "pacemaker" && type === "remote") return REMOTE;

@@ -3,8 +3,8 @@ import { escapeUnprintable } from "../../../base/mod.ts";
 import type { Alert } from "./alert.ts";
 
 /**
- * An alert that is ready to be sent. Its variables (`facts`) include the alert's time, for example
- * in Pacemaker's `timestamp` variable.
+ * An alert that is ready to be sent. `facts` holds the alert's variables, which now include its
+ * time, such as Pacemaker's `timestamp`.
  */
 type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
 

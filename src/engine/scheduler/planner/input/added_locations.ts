@@ -45,8 +45,9 @@ export const locationConstraintsAddedPerPlan = (
 ];
 
 /**
- * Converts the administrator's runtime bans to location constraints. Each constraint's name is
- * shown in explanations, so it includes the command that lifts the ban.
+ * Converts the bans that an administrator has set at run time to location constraints. Each
+ * constraint's name includes the command that lifts the ban, because hb shows the name when it
+ * explains a placement.
  */
 const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocationConstraint[] =>
   bans.flatMap((ban) =>
@@ -275,7 +276,7 @@ export function nodesWithWorseVipConnectivity(
   return new Set(ranked.flatMap(({ name, rank }) => rank > best ? [name] : []));
 }
 
-/** Online nodes that reach fewer ping nodes than the best one. */
+/** Returns the online nodes that cannot reach as many ping nodes as the best-connected node can. */
 export function nodesReachingFewerPingNodes(
   nodes: readonly ClusterNodeState[],
 ): ReadonlySet<NodeName> {

@@ -55,9 +55,9 @@ export function updateGraphToMatchPlan(
 }
 
 /**
- * Inserts fencing actions before all other actions of the graph. Fencing a node implicitly stops
- * its resources, so those stops are added too. `current` tells which resources run on the fenced
- * nodes.
+ * Inserts fencing actions at the beginning of the action graph. It also adds a stop for each
+ * resource on a fenced node, because fencing stops these resources. `current` is the cluster state
+ * that shows where resources run.
  */
 export function prependFencingActionsToGraph(
   graph: WorkingSet,
@@ -131,8 +131,8 @@ function remove(
 ): void {
   const { resource, task } = action;
   const node = nodes.find(({ name }) => name as string === action.node.name);
-  // A resource with `overlap = true` starts on its new node before it stops on the old one, so this
-  // start may already have happened.
+  // The start may already have happened. With `overlap = true`, a resource starts on its new node
+  // before it stops on the old node.
   const isDone = task === "start" && node !== undefined &&
     !resource.runningOn.includes(action.node) &&
     resourceStatusOn(node, { id: resourceIdInReports(resource) }).state === "on";

@@ -85,8 +85,8 @@ function reportAfter(
   switch (kind) {
     case "start":
     case "migrate_from": {
-      // If this start is a retry after failures, it resets the fail count. Drop the old health
-      // check result too, because the prediction assumes that the check will pass.
+      // Predict a successful start. A start that retries a failed resource resets its fail count.
+      // The old health check result is dropped, because the check is assumed to pass.
       const { retry, check: _, ...rest } = report;
       const failcount = retry?.cause === "failures" ? 0 : rest.failcount;
       return {

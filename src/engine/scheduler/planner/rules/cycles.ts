@@ -32,8 +32,8 @@ import {
 } from "../input/schedule_input.ts";
 
 /**
- * The maximum number of past cluster states that are remembered. A longer scheduling cycle is not
- * detected.
+ * The number of past cluster states that are kept to detect plans that loop back to an earlier
+ * state. A loop through more states is not detected.
  */
 const MAX_STATES = 1000;
 

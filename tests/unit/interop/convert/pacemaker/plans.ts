@@ -31,8 +31,8 @@ export function planOfCib(xml: string): readonly string[] {
     (input, { name }) => withNodeUp(input, name),
     read.value,
   );
-  // Drop the CIB's empty operation histories, so that simulated actions update the resource states
-  // directly, as they do for a cluster.toml.
+  // Drop the CIB's operation histories, which are empty here. The simulation then updates resource
+  // states directly, as it does for input from a cluster.toml.
   const { histories: _, ...known } = up;
   return planOf({
     ...known,
@@ -88,8 +88,8 @@ export function planOfConfig(toml: string): readonly string[] {
 }
 
 /**
- * Returns the actions of three stages: the initial start, the loss of the first node, and its
- * return.
+ * Simulates three events in turn: the cluster starts, its first node fails, and that node rejoins.
+ * Returns the actions planned for each event.
  */
 function planOf(input: SchedulerInput): readonly string[] {
   const [{ name = "" } = {}] = input.nodes;
