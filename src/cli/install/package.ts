@@ -41,11 +41,12 @@ export async function describePackageConflict(
 }
 
 /**
- * Removes the `files` of an earlier `hb install`, which would hide the files of the RPM or deb.
+ * Removes the files that `hb install` created before the RPM or deb was installed, because they
+ * would hide the package's files.
  *
- * The old executable is replaced by a symlink to the packaged one. Its path must keep working: a
- * running daemon executes it on reload, and drop-ins and scripts may name it. The steps are ordered
- * so that a failed run can be repeated.
+ * The old executable becomes a symlink to the packaged one. The old path must keep working: a
+ * running daemon executes it on reload, and systemd drop-ins and scripts may use it. The steps are
+ * ordered so that a failed run can be repeated.
  */
 export async function replaceStandaloneInstall(
   job: HbInstallContext,

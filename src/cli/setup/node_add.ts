@@ -160,9 +160,9 @@ async function planAddition(
 }
 
 /**
- * Returns true if hb must start on the new node before the node is added to the cluster's
- * configuration. By default the node is added first, so that a failed configuration change leaves
- * no daemon running.
+ * True if `hb node add` must start the new node's daemon before it adds the node to cluster.toml.
+ * The default is the reverse order, so that no daemon is left running if the configuration change
+ * fails.
  */
 function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): boolean {
   // In a two-node cluster, commit the configuration before starting the new node. If the commit

@@ -135,7 +135,7 @@ export const requiredKey = <Value>(
 
 /**
  * Declares an optional key, whose default is `value`.
- * @param otherwise a description of the default, if `value` cannot express it.
+ * @param otherwise help text that describes the default, for example if it depends on other keys.
  */
 export const optionalKey = <Value, Default>(
   read: TomlValueReader<Value>,

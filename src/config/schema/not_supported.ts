@@ -1,7 +1,7 @@
 /**
- * Tables, keys and values that belong to the format but are not supported yet. They are rejected as
- * unsupported, not as unknown. They are never ignored, because a setting that silently has no
- * effect is worse than an error.
+ * Lists the tables, keys and values of cluster.toml that hb recognizes but does not support yet.
+ * The error message calls them unsupported instead of unknown. hb never ignores them, because a
+ * setting that silently has no effect is worse than an error.
  */
 import { getOwnProperty } from "../../base/mod.ts";
 

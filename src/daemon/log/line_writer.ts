@@ -91,8 +91,9 @@ export class LineWriter {
   async #drain(): Promise<void> {
     while (this.#waiting.length > 0) {
       const destination = await this.#open();
-      // Take the lines from the queue only after the open has finished, so that `flushAtExit` can
-      // still write them until then. If the open failed, the lines are dropped.
+      // Leave the lines in the queue while the destination is being opened, so that `flushAtExit`
+      // can still write them if the process exits. If the destination cannot be opened, drop the
+      // lines.
       const bytes = this.#take();
       if (destination === null) continue;
       try {

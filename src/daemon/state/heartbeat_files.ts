@@ -21,7 +21,10 @@ export interface Heartbeat3Identity {
 const HEARTBEAT = "/var/lib/heartbeat";
 const GENERATION = "hb_generation";
 
-/** Reads authkeys and increments the generation. `state` is hb's state directory. */
+/**
+ * Reads Heartbeat's authkeys file, and increments and saves Heartbeat's generation counter. `state`
+ * is hb's state directory.
+ */
 export async function loadHeartbeat3Identity(
   { authkeys: path }: Heartbeat3CompatConfig,
   state: string,

@@ -136,8 +136,9 @@ function readAddress(
 }
 
 /**
- * Returns the configured interface, or else the one with the narrowest matching subnet, or else the
- * one that has the address.
+ * Selects the network interface for a virtual IP. A configured interface takes precedence. The next
+ * choice is the interface with the narrowest subnet that contains the IP, and then an interface
+ * that already has the IP.
  */
 export function findVipInterface(
   params: VipParams,

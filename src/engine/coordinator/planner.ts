@@ -39,8 +39,8 @@ const MIN_STAGED_SIZE = 500;
 /** The minimum time between plans, so that one plan covers a burst of reports. */
 const MIN_PLAN_INTERVAL: Millis = 5;
 /**
- * Plans of at least this size (resources times nodes) are rate-limited. A smaller plan takes less
- * than a millisecond.
+ * The DC limits how often it computes a plan if the number of resources times the number of nodes
+ * reaches this value. A smaller cluster's plan takes less than a millisecond.
  */
 const MIN_RATE_LIMITED_SIZE = 100;
 

@@ -61,8 +61,9 @@ export interface ExecutorResourceState {
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
   /**
-   * True if the same health check also failed on another node, and recovered there without a
-   * restart. In that case, the failure on this node is cleared when its retry delay ends.
+   * True if the cause of the failed health check seems to be gone: the check also failed on another
+   * node, and passed there again without a restart. This node then clears its own failure when the
+   * retry delay ends.
    */
   isCauseGone: boolean;
   /**
@@ -105,8 +106,8 @@ export interface ExecutorResourceState {
   /** The last result of each monitor, keyed by `monitorKeyOf`. */
   readonly lastMonitorResults: Map<string, string>;
   /**
-   * The value that the executor's change counter had when this resource last changed. That counter
-   * is `ResourceReportDeltaTracker.version`.
+   * The version of this node's report in which the resource last changed.
+   * `ResourceReportDeltaTracker` counts these versions.
    */
   changedIn: number;
 }

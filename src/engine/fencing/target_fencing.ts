@@ -106,7 +106,10 @@ export class NodeFencingProcedure {
     this.#need = need;
   }
 
-  /** Whether fencing is no longer needed and no call is running or still required. */
+  /**
+   * True if the node no longer needs fencing, no fence device call is running, and the node need
+   * not be powered on again.
+   */
   isOver(calls: DispatchedFenceCallTracker): boolean {
     return !this.#isWanted && calls.of(this.target) === null && !this.#needsPowerOn;
   }
@@ -138,7 +141,7 @@ export class NodeFencingProcedure {
     return { results: this.#results.splice(0), events: this.#events.splice(0) };
   }
 
-  /** Handles the result of a call for this target. */
+  /** Continues the current fencing attempt with the result of a fence device call. */
   take({ call, problem }: DispatchedFenceCallResult): void {
     if (this.#round === null) return;
     this.#setRound(

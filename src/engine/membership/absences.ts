@@ -69,7 +69,7 @@ export class UnreachableNodeEvidenceTracker {
    */
   readonly #returnedAt = new Map<NodeName, Instant>();
 
-  /** The DC creates one instance for each epoch. */
+  /** A node creates a new object of this class each time that it becomes the DC. */
   constructor(private readonly membership: Membership) {}
 
   /**

@@ -12,8 +12,8 @@ interface UnverifiedGeneration {
   readonly direct: boolean;
   readonly lastReceivedAt: Instant;
   /**
-   * When this daemon generation was found running while another generation of the same node was
-   * alive. That suggests that two hosts use the same node name. Null if no such overlap was seen.
+   * The time at which two daemons with this node name were found running concurrently, or null if
+   * that has not happened. It suggests that two hosts use the same node name.
    */
   readonly duplicateSince: Instant | null;
   /**
@@ -24,8 +24,9 @@ interface UnverifiedGeneration {
 }
 
 /**
- * The maximum number of daemon generations per peer that are tracked while their messages might be
- * replays. The newest generation is always kept, so that replays of older ones cannot evict it.
+ * How many daemon generations are tracked for each peer before their messages are proved not to be
+ * replays. The newest generation is always kept, so an attacker cannot evict it by replaying older
+ * ones.
  */
 const MAX_GENERATIONS_PER_NODE = 3;
 
@@ -112,9 +113,9 @@ export class PossiblyReplayedPeerGenerations {
   }
 
   /**
-   * Returns the acknowledgements to put in this node's heartbeat for peers whose messages might
-   * still be replays. There is one for each such daemon generation, with a peer's newest generation
-   * first.
+   * Returns the acknowledgements that this node's heartbeat carries for peers that are not trusted
+   * yet, because their messages might be replays. Each generation of a peer's daemon gets one
+   * acknowledgement, newest first.
    */
   echoes(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>

@@ -50,9 +50,9 @@ export const SAVED_CONFIG_REVISION_SCHEMA = v.object({
 export interface SavedConfigRevision extends Infer<typeof SAVED_CONFIG_REVISION_SCHEMA> {}
 
 /**
- * The number of earlier cluster.toml versions that a node remembers. They are used to recognize the
- * outdated file of a node that rejoins. Versions that the cluster committed and versions that were
- * only reloaded locally each have this limit.
+ * The maximum number of earlier cluster.toml versions that a node remembers, to recognize a
+ * rejoining node's file as outdated. The limit applies separately to cluster-wide changes and to
+ * local reloads.
  */
 export const MAX_REMEMBERED_REVISIONS = 32;
 
@@ -69,8 +69,9 @@ export class LoadedConfigRevisionTracker {
   ) {
     const before = this.saved = saved ?? this.#initial(now);
     const head = this.missing;
-    // The file on disk may already be the latest committed cluster.toml. This happens if the
-    // previous daemon wrote the file but exited before it recorded that.
+    // The cluster may have committed a version of cluster.toml that this node has not recorded as
+    // loaded. The file on disk can already be that version, if the previous daemon exited right
+    // after writing it.
     if (head !== null && replica.contentOf(head)?.text === text) this.install(head, text, null);
     else this.#load(text, "restart", now);
     if (this.saved === before) this.#activate({});

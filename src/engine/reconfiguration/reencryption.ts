@@ -37,8 +37,8 @@ export class RevisionReencryptor {
     const state = `${entry.id} ${change.heartbeatFields.keys}`;
     if (state === this.#checked) return;
     this.#checked = state;
-    // `contentOf` caches the decrypted configuration, so it can return the content even after the
-    // old key has been removed.
+    // `contentOf` caches the decrypted cluster.toml. It can therefore return the content even if
+    // the key that encrypted it has been removed.
     const content = this.replica.contentOf(entry) ?? this.#rebuild(entry);
     if (content === null || decryptConfigText(entry.sealed, change.keys).ok) return;
     const renewed = { ...entry, sealed: encryptRevisionContent(content, change.keys) };

@@ -1,6 +1,7 @@
 /**
- * This node's copy of the Paxos state with which the nodes agree on changes to cluster.toml. It
- * also exposes the cluster state to the code that proposes, accepts and installs those changes.
+ * The nodes use Paxos to agree on changes to cluster.toml, and this module keeps this node's copy
+ * of the Paxos state. It also gives the code that proposes, accepts and installs changes access to
+ * the cluster state.
  */
 import type { Leadership } from "../coordinator/mod.ts";
 import { lastHeartbeatOfAlivePeer, type Membership } from "../membership/mod.ts";
@@ -62,7 +63,8 @@ export class ConfigTransactionReplica {
   }
 
   /**
-   * The cluster.toml revision that each node last announced as loaded. Offline nodes are included.
+   * The version of cluster.toml that each node has loaded, as last published by that node. Offline
+   * nodes are included.
    */
   get loadedRecords(): readonly LoadedConfigRevisionRecord[] {
     const { self, membership } = this.parts;

@@ -29,19 +29,19 @@ export interface SavedConfigState {
   /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
   /**
-   * The pending configuration, if the node was in joint consensus when it saved this state.
-   * Otherwise null.
+   * The configuration that the node was switching to. It is set only during joint consensus, in
+   * which quorum requires a majority under both the old and the new configuration.
    */
   readonly next: ClusterConfig | null;
 }
 
 /**
- * Returns the configuration with which a daemon starts. If the quorum settings in cluster.toml
- * differ from the saved ones, the saved configuration stays active. The file then becomes pending,
- * as after a reload.
+ * Chooses between cluster.toml and the configuration that the previous daemon saved. Normally the
+ * daemon starts with cluster.toml. If the file changes the quorum settings, the daemon starts with
+ * the saved configuration and applies the file later, as it does for a reload.
  *
- * Some changes are impossible in a running cluster, and require stopping all hosts first. A file
- * with such a change takes effect immediately.
+ * A change that a running cluster cannot make is an exception. It requires stopping all hosts
+ * first, so it takes effect immediately.
  */
 export function chooseStartupConfig(
   file: ClusterConfig,

@@ -38,7 +38,10 @@ export function ipv4SocketAddress(address: number, port: number): SocketAddress 
   return bytes;
 }
 
-/** @param scope the interface index for a link-local address. It may be 0 for other addresses. */
+/**
+ * Builds a struct sockaddr_in6.
+ * @param scope the interface index for a link-local address. It may be 0 for other addresses.
+ */
 export function ipv6SocketAddress(address: FfiByteBuffer, scope: number, port = 0): SocketAddress {
   const bytes = new Uint8Array(28);
   const view = new DataView(bytes.buffer);

@@ -28,8 +28,8 @@ export function createHttpClientIgnoringProxyEnv(options: ClientOptions): Deno.H
 
 export interface SelectedProxy {
   /**
-   * Describes the proxy for messages: its address without credentials, and the environment variable
-   * that set it.
+   * The proxy's name in messages. It contains the address, without credentials, and the environment
+   * variable that specified the proxy.
    */
   readonly label: string;
   readonly options: Deno.Proxy;

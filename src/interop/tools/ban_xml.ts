@@ -12,9 +12,9 @@ import { buildXmlElement, elementIfHasChildren } from "./xml.ts";
 const score = "-INFINITY";
 
 /**
- * Returns the bans to show in the CIB. A ban with a custom ID, such as DRBD's fencing constraint,
- * is shown only once a quorum has stored it. DRBD resumes writing as soon as it sees its
- * constraint, so by then the ban must be safe from loss.
+ * Returns the bans to show as location constraints in the CIB. A ban with a custom ID appears only
+ * after a quorum of nodes has stored it. DRBD creates such a ban to fence its peer and resumes
+ * writing once it appears, so the ban must not be lost afterwards.
  */
 export const bansInCib = ({ bans = [], node }: ClusterStatusSnapshot): readonly ResourceBan[] =>
   bans.filter((ban) =>

@@ -65,8 +65,8 @@ function secretsWithin(value: string): readonly string[] {
 }
 
 /**
- * Returns the forms in which a secret may be printed: whole and line by line, each as plain text
- * and escaped for a URL, for JSON and for a shell trace.
+ * Returns the forms in which a secret may appear in output: plain, URL-encoded, JSON-escaped and
+ * shell-escaped. For a multi-line secret, each line is also included separately.
  */
 const encodingsOf = (secret: string): readonly string[] => {
   const lines = secret.split(/[\r\n]+/);

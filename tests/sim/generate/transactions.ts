@@ -94,7 +94,7 @@ function drawFault({ random, names }: EpisodeContext, node: NodeName): Fault {
 
 /**
  * Returns `hb set` commands and faults that interrupt them. A two-node cluster gets only one fault.
- * With more, the two nodes could take turns running alone and end up with different configurations.
+ * With several faults, each node could run alone in turn, and their configurations could diverge.
  */
 function interruption(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;

@@ -93,7 +93,10 @@ export class BootedHost extends LabClusterNode {
     return this.#running === null;
   }
 
-  /** The host's PID 1 in this machine's PID namespace, or 0 if it is not running. */
+  /**
+   * The PID of the container's init process, as seen from outside the container. It is 0 if init is
+   * not running.
+   */
   get init(): number {
     if (this.isOff) return 0;
     if (!isInit(this.#init)) this.#init = pidsInNetworkNamespace(this.space.net).find(isInit) ?? 0;

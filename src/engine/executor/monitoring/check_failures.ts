@@ -94,7 +94,10 @@ export function recordUsualStartDuration(
 const onFailOf = (record: ExecutorResourceState): OnFail =>
   enabledMonitorsForCurrentRole(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 
-/** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
+/**
+ * True if a start or promotion must be reported as failed when the resource's health check never
+ * passes. The resource's `on_fail` settings decide this.
+ */
 export const shouldFailOperationOnFailedCheck = (
   record: ExecutorResourceState,
   action: ActionWithConfigurableTimeout,

@@ -43,7 +43,10 @@ export class ArbiterVoteRequestPolicy {
   #wanted = false;
   /** Since when the nodes' own votes have formed a majority, or null if they do not. */
   #enoughSince: Instant | null = null;
-  /** When this node last shared the arbiter's vote with its peers, or null if it never did. */
+  /**
+   * The last time at which this node let its peers count the arbiter's vote towards their quorum.
+   * Null if it never did.
+   */
   #lentAt: Instant | null = null;
   #nextCheckAt: Instant = NEVER;
 
@@ -67,9 +70,9 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * Returns the time until which nodes may still count the arbiter's vote that this node held
-   * before its daemon restarted. The result is safe even if the previous daemon saved no lease
-   * file.
+   * This node may have had the arbiter's vote before its daemon restarted. Returns the time until
+   * which that vote may still count towards a quorum. The result is safe even if the previous
+   * daemon did not save its leases.
    */
   inheritedUntil(now: Instant): Instant | null {
     const { lease, inheritableLease: { arbiter } } = this.membership;
@@ -112,8 +115,8 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if a connected peer may need the arbiter's vote for its own quorum. That is the case if
-   * the votes of that peer and of this node do not add up to a majority.
+   * True if a connected peer may need this node to share the arbiter's vote in order to have
+   * quorum. A peer may need it if its votes plus this node's votes are not a majority.
    */
   #isNeededByOthers(config: ClusterConfig): boolean {
     const own = config.nodes.find(({ name }) => !this.membership.names.includes(name));
@@ -123,16 +126,15 @@ export class ArbiterVoteRequestPolicy {
     );
   }
 
-  /**
-   * When this node must decide again whether it needs the arbiter's vote, even if no input arrives.
-   */
+  /** The time of the next periodic check of whether this node needs the arbiter's vote. */
   get deadline(): Instant {
     return this.#nextCheckAt;
   }
 
   /**
-   * True if this node and the peers that have granted it a lease form a majority without the
-   * arbiter. Leases with less than `MARGIN_FRACTION` of their duration left do not count.
+   * True if this node has a majority without the arbiter. It counts its own votes and those of the
+   * peers whose acknowledgements give it a lease. A lease that is close to expiry does not count
+   * (see `MARGIN_FRACTION`).
    */
   #hasMajorityWithoutArbiter(config: ClusterConfig, now: Instant): boolean {
     const voters = config.nodes.filter(({ name }) =>

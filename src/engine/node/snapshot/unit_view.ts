@@ -68,7 +68,9 @@ export function buildUnitViews(sources: UnitViewSources): readonly UnitView[] {
   }));
 }
 
-/** The instance IDs of a resource. A unique clone has one for each instance. */
+/**
+ * The IDs under which a resource runs. A globally unique clone has a separate ID for each instance.
+ */
 interface Instances {
   readonly ids: ResourceId[];
   readonly traits: EffectiveCloneMetaAttributes | null;

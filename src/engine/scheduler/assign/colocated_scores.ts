@@ -201,9 +201,9 @@ function scaledScore(score: number, factor: number): number {
 }
 
 /**
- * Returns `scores` plus the node scores of one resource in a colocation. `side` selects that
- * resource: the dependent or the primary. The scores of the resources colocated with it are added
- * too. By default, adding a dependent's scores never makes a non-negative score negative.
+ * Returns `scores` plus the node scores of one of a colocation's two resources, which `side`
+ * selects. It recursively adds the scores of further colocated resources. By default, a dependent
+ * resource's scores cannot turn an allowed node's score negative.
  */
 export const mergeColocationScores = (
   a: NodeAssignmentScratchState,

@@ -116,8 +116,8 @@ function countRunnable(then: GraphAction): number {
 }
 
 /**
- * Returns true if an optional ordering must also be applied to individual clone instances. This is
- * so if the later action (`then`) belongs to an interleaved clone or a cloned group.
+ * True if an optional order constraint also applies to individual clone instances. It does if the
+ * later action, `then`, belongs to an interleaved clone or a cloned group.
  */
 function tiesInstances(first: GraphAction, then: GraphAction): boolean {
   if (then.resource?.kind !== "clone") return false;

@@ -91,8 +91,8 @@ export function applyFailedMigrateFrom(
 }
 
 /**
- * True if the resource may be active on the node `end`, which is the source or the target of the
- * migration. That requires an operation history on that node, with no state newer than the
+ * True if the resource may be active on `end`, the source or target node of a live migration. False
+ * if that node has no operation history for the resource, or has recorded a newer state since the
  * migration.
  */
 const mayBeAt = (
@@ -134,8 +134,8 @@ const isSuccessful = ({ exit, execution }: OperationHistoryEntry): boolean =>
   exit === OCF_EXIT_STATUS.ok && execution === OPERATION_EXECUTION_STATUS.done;
 
 /**
- * Returns the source and target of a migration. Null if the entry lacks them or they differ from
- * the given nodes.
+ * Returns the source and target nodes that a migration's history entry names. Returns null if
+ * either is missing, or is not the node that the caller expects.
  */
 function migrationNodesOf(
   { element }: OperationHistoryEntry,

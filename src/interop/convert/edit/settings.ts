@@ -137,7 +137,7 @@ export function updateClusterProperties(
     for (const { element } of convertClusterProperties(configuration)) {
       configuration.report("left", element, "add a [watchdog] table with hb config edit");
     }
-    // Some legacy properties convert to resource or operation defaults.
+    // Some legacy cluster properties become resource or operation defaults, so convert those too.
     convertRscAndOpDefaults(configuration);
   });
   merge(file, tables);

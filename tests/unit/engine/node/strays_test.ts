@@ -1,6 +1,6 @@
 /**
- * Tests the detection of services that run outside hb's control. The engines are real, but each
- * test supplies the list of services and addresses found on a host.
+ * Tests the detection of services that run outside hb's control. The tests run hb's real cluster
+ * logic, but fake the list of services and addresses found on each host.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { asResourceId, type NodeName, type StrayResource } from "../../../../src/model/mod.ts";

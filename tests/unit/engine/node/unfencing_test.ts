@@ -1,6 +1,6 @@
 /**
- * Storage fencing leaves the fenced node running. That node must not access the disk until it has
- * rejoined.
+ * Tests unfencing. Storage fencing leaves the fenced node running, and that node must not access
+ * the disk until it has rejoined the cluster.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";

@@ -37,8 +37,9 @@ export interface PreviousPlanWithInput {
 }
 
 /**
- * Returns the planner's input: the cluster state, plus the target nodes and the cycle detection
- * history from the previous plan. `last` is null for the first plan.
+ * Builds the input for the next plan from the cluster state. It carries over two things from the
+ * previous plan: each resource's destination, and the history that detects endless planning loops.
+ * `last` is null for the first plan.
  */
 export function plannerInputForNextPlan(
   last: PreviousPlanWithInput | null,
@@ -72,9 +73,9 @@ const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | unde
   textOf(one.attributes) === textOf(other?.attributes);
 
 /**
- * Returns the destination nodes that a plan has chosen for its resources, so that the next plan
- * keeps them. No new destination is recorded for a resource that is temporarily blocked and would
- * run nowhere.
+ * Returns the nodes to which a plan sends each resource, so that the next plan keeps these
+ * destinations. If a resource would run nowhere and is blocked only temporarily, it keeps its
+ * earlier destination.
  */
 function targetsAfter(
   { input, transition: { actions, blocked } }: PreviousPlanWithInput,
@@ -89,7 +90,10 @@ function targetsAfter(
   return [...input.targets.filter(({ unit }) => !renewed.has(unit)), ...begun];
 }
 
-/** Whether anything has changed that hb's own actions cannot have caused. */
+/**
+ * True if an external event, such as a configuration change or a lost node, has changed the
+ * planner's input. The effects of hb's own actions do not count.
+ */
 export const hasChangeNotCausedByPlan = (before: ScheduleInput, now: ScheduleInput): boolean =>
   before.config !== now.config || before.quorum !== now.quorum ||
   before.nodes.length !== now.nodes.length ||

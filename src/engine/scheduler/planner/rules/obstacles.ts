@@ -66,8 +66,9 @@ function obstaclesOf(
       const why = clusterWideBlock(id, status, status.changing && status.promoted, node, input);
       if (why !== null) found.push({ resource: id, task: "promote", node: null, ...why });
     }
-    // The resource may start on this node only after it has been probed there. For a unique clone
-    // all instances must have been probed, or the start could exceed clone-node-max.
+    // A resource may start on a node only after it has been probed there. For a globally unique
+    // clone, every instance must have been probed. An unprobed instance may be running, so a start
+    // could exceed clone-node-max.
     const other = resourceIdWithoutInstanceNumber(id) === id
       ? undefined
       : unknownOf.get(node.name)?.get(resourceIdWithoutInstanceNumber(id));
@@ -82,7 +83,10 @@ function obstaclesOf(
   });
 }
 
-/** Maps a base resource id to its first instance whose state on the node is unknown. */
+/**
+ * For one node, maps a resource ID without its `:N` suffix to the first clone instance whose state
+ * is unknown.
+ */
 type UnknownInstances = ReadonlyMap<ResourceId, ResourceId>;
 
 const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances => {
@@ -113,8 +117,8 @@ function clusterWideBlock(
 
 /**
  * Blocks the start of a group member on a node until all earlier members have been probed there. In
- * a cloned group with `notify`, one unprobed member blocks all members. Starting only some of them
- * would omit notifications.
+ * a cloned group with `notify`, one unprobed member blocks the whole group, because a partial start
+ * would omit clone notifications.
  */
 const groupProbeObstacles = (
   unit: Unit,
@@ -139,8 +143,8 @@ const groupProbeObstacles = (
   });
 
 /**
- * Applies to cloned groups with `notify`. If one member cannot start anywhere because its state on
- * some node is unknown, this blocks the starts of all members.
+ * Blocks the start of every member of a cloned group with `notify` if one member is blocked on all
+ * nodes. It applies only if that member is blocked because its state on some node is unknown.
  */
 function notifyCloneObstacles(
   { clone, members }: Unit,
