@@ -14,7 +14,10 @@ export const withAnsiColour: Colourizer = (text, colour) => `\x1b[${CODES[colour
 /** Matches the escape sequences that `coloured` emits, and no others. */
 const OWN_CODES = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join("|")})m)`);
 
-/** Escapes a line like `printable`, but keeps the colour codes of `coloured`. */
+/**
+ * Escapes the unprintable characters of a line, but keeps the ANSI colour codes that
+ * `withAnsiColour` adds.
+ */
 export const escapeControlsExceptColours = (line: string): string =>
   line.split(OWN_CODES).map((part, index) => index % 2 === 1 ? part : escapeUnprintable(part)).join(
     "",

@@ -47,8 +47,8 @@ export function resolveResourceOperand(
 }
 
 /**
- * Returns the online nodes that run all the resources that a command names, whether promoted or
- * not. For a globally unique clone, one running instance is enough.
+ * Returns the online nodes on which every resource of `target` runs, in any role. For a globally
+ * unique clone, a node needs to run only one instance.
  */
 export function nodesRunningResourceOperand(
   target: ResourceOperand,

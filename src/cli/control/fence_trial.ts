@@ -80,8 +80,8 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceAgentOperation[]
   if (device.agent.kind === "stonith") return [monitor];
   const targets = Object.keys(device.targets) as NodeName[];
   return [
-    // Do not test `monitor` on a device with unfencing, because the daemon does not use that
-    // action. With fence_scsi, it would fail until the node is unfenced.
+    // Skip the `monitor` action if the device uses unfencing, because the daemon never monitors
+    // such a device. With fence_scsi, `monitor` fails until the node is unfenced.
     ...device.unfencing ? [] : [monitor],
     ...targets.map((target, index): FenceAgentOperation => ({
       ...{ id: index + 1, device, target, timeout },

@@ -19,8 +19,8 @@ export class ConfigNameIndex {
   /** The valid node names. */
   readonly nodes: readonly string[];
   /**
-   * False if any [[node]] has an invalid name. Unknown node names are then not reported, because
-   * they may refer to that node.
+   * False if any [[node]] table has an invalid name. A reference to an unknown node then causes no
+   * error, because it may be meant for the invalidly named node.
    */
   readonly knowsAllNodes: boolean;
   /**
@@ -141,8 +141,9 @@ export class ConfigNameIndex {
   }
 
   /**
-   * Returns the objects that a constraint on `name` applies to. A tag or template expands to its
-   * members, and a cloned object is replaced by its clone.
+   * Returns the resources, groups and clones that a constraint on `name` applies to. A tag stands
+   * for its members, and a template for the resources that use it. Anything inside a clone stands
+   * for that clone.
    */
   targetsOf(name: string): readonly string[] {
     const kind = this.kindOf(name);

@@ -69,8 +69,9 @@ function buildDevice(
     timeout: draft.timeout ?? timeout,
     from: draft.from?.map(asNodeName) ?? nodes,
     delay: delaysOf(draft, Object.keys(targets)),
-    // By default, hb confirms a fencing with a status query, except for fence_scsi and fence_mpath,
-    // which check the reservation keys themselves.
+    // By default, hb confirms a fencing by querying the node's power state, if the agent supports
+    // that. fence_scsi and fence_mpath need no such query, because they check the SCSI reservation
+    // keys themselves.
     verify: draft.verify ?? (canVerify(draft.agent) && !usesScsiReservations(draft.agent)),
     monitor: draft.monitor ?? defaultMonitorInterval(draft.agent),
   };

@@ -48,7 +48,8 @@ export const setConfigValueFromUserInput =
         : composeTomlEdits([unsetTomlValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
     }
     const literal = literalOf(typed) ?? typed;
-    // A parameter such as 1_000 or +1 must reach the agent as it was typed.
+    // Keep the typed text if parsing it as a number would change its spelling, as with 1_000 or +1.
+    // An agent must receive its parameters exactly as typed.
     const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
     const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
     return composeTomlEdits([prepare, setTomlValue(path, value)])(text);

@@ -28,7 +28,10 @@ export class MandatoryColocationGraph {
     }
   }
 
-  /** Returns all units that must run on the same node as `unit`, including `unit` itself. */
+  /**
+   * Returns the resources, groups and clones that must run on the same node as `unit`. The list
+   * includes `unit` itself.
+   */
   of(unit: string): readonly string[] {
     return this.#components.get(unit) ?? [unit];
   }
@@ -75,7 +78,10 @@ export interface ColocationPair {
 }
 
 export interface ColocationResourceReference {
-  /** The name as written in the constraint. It may be a member of the group or clone in `unit`. */
+  /**
+   * The name as written in the constraint. If it names a member of a group or clone, the field
+   * `unit` names that group or clone.
+   */
   readonly name: string;
   readonly unit: string;
   readonly role: ResourceRole | null;

@@ -119,8 +119,9 @@ const lookUpUser = (user: string): Promise<HealthCheckResult> =>
 const userExists = new Map<string, boolean>();
 
 /**
- * Returns the user that runs the check: `user`, else `default_user` unless that account is known
- * not to exist. The account is looked up at each start. Undefined means root.
+ * Returns the account that runs the check, or undefined for root. The parameter `user` takes
+ * precedence. Without it, `default_user` applies, unless that account is known not to exist. hb
+ * looks the account up again at each start.
  */
 async function userOf(
   { action, resource: { params } }: ResourceAgentOperation,

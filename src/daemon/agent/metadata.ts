@@ -33,8 +33,8 @@ import { runAgentMetadataOrValidation } from "./run_agent.ts";
 import { areSameAgentTraits, readSavedAgentTraits, saveAgentTraits } from "./saved_traits.ts";
 
 /**
- * The maximum number of concurrent queries. It is low because agents are shell scripts and the host
- * is busy at startup.
+ * The maximum number of agent meta-data queries that run concurrently. It is low, because agents
+ * are shell scripts and the host is busy at startup.
  */
 const MAX_CONCURRENT_QUERIES = 4;
 
@@ -64,8 +64,8 @@ export class AgentTraitsCache {
    */
   readonly #failed = new Map<string, string>();
   /**
-   * The promise of the latest read or write of the meta-data cache file. Each access waits for the
-   * previous one, so that they never overlap.
+   * Resolves when the latest read or write of the meta-data cache file ends. The next access waits
+   * for this promise, so that accesses never overlap.
    */
   #disk: Promise<void> | null = null;
   #timer: ReturnType<typeof setInterval> | undefined;
@@ -161,8 +161,9 @@ export class AgentTraitsCache {
     if (outcome === null) return this.#use(name, await readScript(resource, host));
     const metadata = parseMetadataQueryOutcome(resource.agent, outcome);
     if (!metadata.ok) {
-      // An OCF agent that exits without valid meta-data gets hb's default timeouts. Other failures
-      // get long provisional timeouts until a query succeeds.
+      // If an OCF agent exited without printing valid meta-data, assume that it has none and use
+      // hb's default timeouts. After any other failure, use long timeouts until a query succeeds.
+      // In both cases, saved meta-data from an earlier query takes precedence.
       const hasNone = outcome.kind === "exited" && resource.agent.class === "ocf";
       return this.#fallBack(name, metadata.problem, !hasNone);
     }

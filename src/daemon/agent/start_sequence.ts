@@ -12,8 +12,8 @@ import type { InterpretedAgentResult, ResourceAgentOperation } from "../../engin
 import type { Millis, ResourceId } from "../../model/mod.ts";
 
 /**
- * The longest pause between resource starts that still belong to one sequence, such as a takeover.
- * A resource stop also ends the sequence.
+ * Resource starts count as one series, such as a takeover, if the pauses between them are at most
+ * this long. Stopping a resource ends the series immediately.
  */
 const MAX_PAUSE: Millis = 30_000;
 

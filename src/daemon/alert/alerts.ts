@@ -27,8 +27,8 @@ interface Queue {
 }
 
 /**
- * An alert that waits for delivery, with the time at which it was queued. `recipient` is empty if
- * the [[alert]] table names none.
+ * An alert that waits for delivery. `at` is the time when it was queued. `recipient` is empty if
+ * the [[alert]] table has no recipient.
  */
 interface QueuedAlert extends Alert {
   readonly at: Instant;

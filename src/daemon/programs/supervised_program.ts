@@ -48,8 +48,8 @@ const READ_EVERY: Millis = 250;
 const NO_RESPAWN_STATUS = 100;
 
 /**
- * Runs the program as its user, with all of that user's groups, and without the daemon's protection
- * from the OOM killer.
+ * A shell script that runs the program as its configured user, with all of that user's groups. It
+ * also removes the OOM killer protection that the program inherits from the daemon.
  */
 const AS_USER = `umask 022
 cd /

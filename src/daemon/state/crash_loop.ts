@@ -26,8 +26,8 @@ const EARLY_EXIT: Millis = 10_000;
 const UNEXPLAINED_EARLY_EXIT: Millis = 2000;
 
 /**
- * How many times in a row the daemon may crash soon after its start and still restart immediately.
- * Further restarts are delayed.
+ * The number of consecutive early crashes after which the daemon still restarts immediately. Each
+ * further crash delays the restart.
  */
 const MAX_IMMEDIATE_RESTARTS = 5;
 

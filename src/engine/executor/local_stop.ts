@@ -17,7 +17,11 @@ import { type LocalStopOrDemoteStep, reverseOrderStopSteps } from "./stop_order.
 
 type Action = LocalStopOrDemoteStep["action"];
 
-/** Returns the operations that can begin now. @param records the resources that must stop. */
+/**
+ * Returns the stop and demote operations that can begin now, on a node that stops its resources
+ * without a DC.
+ * @param records the resources that must stop.
+ */
 export function nextStopActionsWithoutDc(
   order: readonly LocalStopOrDemoteStep[],
   records: readonly ExecutorResourceState[],

@@ -36,8 +36,8 @@ const PROPOSED_HEALTH_CHECK_RESULT_SCHEMA = v.object({
   verdict: v.picklist(["passed", "failed", "unknown"]),
   detail: v.string(),
   /**
-   * Why the configuration is accepted even though its new health check did not pass a test run.
-   * Null in two cases: the check passed, or the configuration is rejected.
+   * The reason for accepting a new configuration although this health check did not pass its test
+   * run. Null if the check passed, or if there is no such reason and the configuration is rejected.
    */
   excuse: v.nullable(
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
@@ -172,9 +172,9 @@ function excuseFor(
   const isNoWorse = current === "failing" ||
     (current === "unknown" && verdict === "unknown");
   if (isNoWorse) return "alreadyFailing";
-  // The verdict "unknown" means that the check could not run, for example because its program, user
-  // or CA file is missing. Reject the configuration in that case, even if the service also changes
-  // or the resource is unmanaged.
+  // "unknown" means that the new health check could not run, for example because its program, user
+  // or CA file is missing. Returning null rejects the configuration. The exceptions below, for a
+  // changed service or an unmanaged resource, do not apply to such a check.
   if (verdict === "unknown") return null;
   return altersService ? "altersService" : isUnmanaged ? "unmanaged" : null;
 }

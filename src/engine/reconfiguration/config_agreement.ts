@@ -41,9 +41,10 @@ interface Agreement extends MembershipAndLeadership {
   readonly active: ClusterConfig;
   readonly next: ClusterConfig;
   /**
-   * Tests whether a peer is ready for the next stage of a configuration change, given the quorum
-   * configuration that it advertises. In the first stage, the peer must have loaded the new
-   * configuration. Once this node is in joint consensus, the peer must also be in joint consensus.
+   * Returns true if a peer is ready for the next stage of a configuration change. `advertised` is
+   * the quorum configuration in the peer's heartbeats. At first, the peer only needs to have loaded
+   * the new configuration. After this node has entered joint consensus, the peer must have entered
+   * it too.
    */
   readonly agrees: (advertised: AdvertisedQuorumConfig) => boolean;
 }
@@ -111,9 +112,9 @@ function obstacleOf(
 }
 
 /**
- * Explains why a node cannot be turned into a witness yet. Returns null if it can, or if the change
- * does not make it one. hb never probes a witness, so it could start a second copy of a resource
- * that still ran there.
+ * Returns the reason why a node cannot become a witness yet, or null if nothing prevents it or its
+ * role does not change. The node must first stop all resources. hb never probes a witness, so it
+ * would miss a resource there and could start a second copy elsewhere.
  */
 function obstacleToWitness(
   name: NodeName,

@@ -45,8 +45,8 @@ export interface ConfigFileTaskResult {
   /** The hash of cluster.toml before the task, or null if it was not read. */
   readonly found: string | null;
   /**
-   * The results of the changed health checks that the task tried out, in the order in which the
-   * task lists them.
+   * The results of test-running the changed health checks, in the same order as the `trials` list
+   * of the request.
    */
   readonly checks?: readonly HealthCheckResult[];
 }
@@ -63,7 +63,10 @@ export type ReconfigurationEngineInput =
     readonly agents: AgentTraitsMap;
     readonly text: string;
   }
-  /** The result of a task on cluster.toml that a `file` effect requested. */
+  /**
+   * The daemon's response to the engine's request (kind `file`) to stage, install or discard a new
+   * cluster.toml.
+   */
   | { readonly kind: "fileAnswered" } & ConfigFileTaskResult
   /**
    * The daemon's response to the engine's request (kind `config`) to save the configuration to

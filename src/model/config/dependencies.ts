@@ -1,4 +1,7 @@
-/** Finds the units that a unit depends on through mandatory order and colocation constraints. */
+/**
+ * Finds the dependencies of a resource, group or clone. Dependencies come from mandatory order and
+ * colocation constraints.
+ */
 import type { ClusterConfig } from "./cluster.ts";
 import type { OrderConstraintAction } from "./constraint.ts";
 import type { UnitName } from "../names.ts";
@@ -23,7 +26,7 @@ export function createStoppedDependencyLookup(
   units: readonly Unit[],
   overrides: RuntimeResourceOverrides,
 ): (unit: UnitName) => string | null {
-  // The dependency graph is built lazily, because most callers never query a unit.
+  // Build the dependency graph only on the first lookup, because most callers never make one.
   let known:
     | {
       readonly needs: DependencyGraph;
@@ -112,9 +115,8 @@ const namesOf = ({ name, clone, members }: Unit): readonly string[] => [
 ];
 
 /**
- * Returns all names that a dependency on `needed` covers. Depending on a group member means
- * depending on the members before it too. Depending on a whole group or clone means depending on
- * all its members.
+ * Expands a dependency on the name `needed` to all names that it implies. A group member implies
+ * its group and the members before it. A whole group or clone implies all its members.
  */
 function impliedNames(unit: Unit, needed: string): readonly string[] {
   const index = unit.members.findIndex(({ id }) => id as string === needed);

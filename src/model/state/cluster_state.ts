@@ -32,7 +32,10 @@ export interface ClusterState {
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBan[];
   readonly moves: Readonly<Record<UnitName, PendingMoveTarget>>;
-  /** For each unit that is active on several nodes (split brain), the node that keeps it. */
+  /**
+   * Maps each resource, group or clone that is in split brain to the one node on which it keeps
+   * running.
+   */
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
    * The node on which each resource was last active since this DC was elected. No other node can

@@ -56,8 +56,9 @@ function unsavedState({ cluster }: RunContext): string | null {
 const SHORT_FAILURE_TIMEOUT: Millis = 10_000;
 
 /**
- * Reports a resource failure whose `failure_timeout` will expire soon, which may then allow a
- * start. Returns null if there is none.
+ * Finds a failed resource with a short `failure_timeout`, and returns a message about it, or null.
+ * The cluster has not converged yet in that case, because the resource may start when its failure
+ * expires.
  */
 function expiringFailure({ config, nodes }: Plan["input"]): string | null {
   const brief = new Set<string>(
@@ -91,7 +92,8 @@ function outdatedConfig({ cluster, last }: RunContext): string | null {
 }
 
 /**
- * Reports a group that does not run completely on exactly one host. Returns null if there is none.
+ * Checks that all members of each group run together on exactly one host. Returns a message about
+ * the first group that does not, or null.
  */
 export function findIncompleteGroup(context: RunContext): string | null {
   for (const unit of unitsOf(context.config)) {
@@ -149,8 +151,8 @@ function notAsPlanned(
   const { name, clone } = unit;
   const at = placements.find((each) => each.unit === name)?.node ?? null;
   const isBlocked = blocked.some((each) => each.unit === name);
-  // Accept a resource that runs nowhere if any target role is "stopped", because it may depend on
-  // the stopped resource.
+  // If any resource is disabled (target role "stopped"), accept that this resource runs nowhere. It
+  // may depend on the disabled one.
   if (isBlocked || (anyStopped(input) && any.length === 0)) return null;
   if (at === null) return `${name} has no place, runs on ${any.join(" ")}, and nobody says why`;
   if (clone === null && !whole.includes(at)) {

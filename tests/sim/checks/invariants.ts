@@ -100,7 +100,10 @@ export class InvariantChecker {
     this.#faultsEndedAt = this.context.cluster.now;
   }
 
-  /** Makes any further planned action a violation. */
+  /**
+   * Declares that the cluster must now be idle. From now on, the simulation fails if the DC plans
+   * any action.
+   */
   expectIdle(): void {
     this.#expectsIdle = true;
   }

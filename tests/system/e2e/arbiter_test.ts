@@ -114,8 +114,8 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
 }
 
 /**
- * Waits until the node named by the `by` parameter has taken over, and returns the milliseconds
- * since the time `from`.
+ * Waits up to `bound` milliseconds for the node `by` to take over. Returns the milliseconds that
+ * have passed since the time `from`.
  */
 async function took(stage: Stage, by: string, from: number, bound: number): Promise<number> {
   await stage.held(by, bound);

@@ -29,7 +29,8 @@ const FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 scenarioServedByN1(
   "the service keeps running if the daemon is killed, and the restarted daemon adopts it",
   {
-    // The test itself must restart the daemon within deadtime, also on a busy machine.
+    // Use a long deadtime, so that the test can restart the daemon within it even on a busy
+    // machine.
     cluster: { deadtime: "10s", initdead: "20s" },
   },
   async (stage) => {

@@ -136,8 +136,8 @@ const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
   );
 
 /**
- * Waits until `cl_status rscstatus` prints one of `held`, which means that no transition is in
- * progress.
+ * Waits until Heartbeat has finished moving resources, that is, until `cl_status rscstatus` prints
+ * one of the states in `held`.
  */
 const isSettled = (heartbeat: HeartbeatNode, held: readonly string[]) =>
   until(

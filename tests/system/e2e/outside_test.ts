@@ -58,8 +58,8 @@ scenario(
     n1.start();
     await runs(2);
 
-    // Replace the executable, so that SIGHUP makes the daemon re-execute itself. It keeps its PID,
-    // and must reap the children that it started before the exec.
+    // Replace the executable, so that SIGHUP makes the daemon re-execute itself. The daemon keeps
+    // its PID, so it must still reap the children that it started before the exec.
     await Deno.copyFile(program, `${program}.new`);
     await Deno.rename(`${program}.new`, program);
     n1.signal("SIGHUP");

@@ -18,8 +18,8 @@ export const parseSystemdUnitProperties = (output: string): ReadonlyMap<string, 
   );
 
 /**
- * Pacemaker 2.1 checks a systemd unit this long after starting it, and treats the start as failed
- * if the unit is down.
+ * A systemd unit that fails within this time after becoming active counts as a failed start.
+ * Pacemaker 2.1 checks a started unit after the same delay.
  */
 const START_PHASE_MICROSECONDS = 2_000_000;
 

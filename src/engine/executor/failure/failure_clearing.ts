@@ -41,7 +41,10 @@ export interface FailureClearerCallbacks {
 export class ResourceFailureClearer {
   constructor(private readonly owner: FailureClearerCallbacks) {}
 
-  /** Clears the failures, and probes the resource again unless it is healthy or busy. */
+  /**
+   * Clears the resource's failures. It also causes a new probe, unless the resource is started or
+   * has an action pending.
+   */
   cleanUp(record: ExecutorResourceState, why: FailureClearReason): void {
     if (cleanupConfirmsStop(record)) record.startedAt = null;
     this.#clear(record, why);

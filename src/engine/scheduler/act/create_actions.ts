@@ -176,8 +176,8 @@ function createRoleActions(working: WorkingSet, clone: Clone): void {
   orderNotifications(notifications.demote, notifications.promote);
   orderNotifications(notifications.demote, notifications.start);
   orderNotifications(notifications.demote, notifications.stop);
-  // While roles were chosen, each instance's `priority` held its promotion score. Reset it to the
-  // clone's priority.
+  // The scheduler stored each instance's promotion score in `priority` while it chose the instances
+  // to promote. Restore the normal value, which is the clone's priority.
   for (const instance of clone.children) instance.priority = clone.priority;
 }
 

@@ -57,9 +57,9 @@ export function isLessPreferredThanAssignedNode(
 }
 
 /**
- * Returns the rank of the instance's assigned node as a place for the promoted role. Rank 0 is
- * best, and instances with a lower rank are promoted first. Ranks come from
- * `SchedulerInput.lastResorts`.
+ * Returns how well the clone instance's node suits the promoted role, as a rank from
+ * `SchedulerInput.lastResorts`. Rank 0 is best. Instances on better-ranked nodes are promoted
+ * first.
  */
 export function lastResortRankForPromotion(working: WorkingSet, instance: ChildResource): number {
   const node = soleNodeOfResource(instance, "next");
@@ -89,8 +89,9 @@ function rankingOf(
       sharing.add(other);
     }
   }
-  // If any of the colocated resources is unmanaged, rank all nodes equally. That resource could not
-  // follow the others to a better node.
+  // If one of the resources that must run together is unmanaged, give all nodes the same rank. hb
+  // cannot move an unmanaged resource, so the others must not move to a better-ranked node without
+  // it.
   if (sharing.values().some(({ managed }) => !managed)) return () => 0;
   const ranks = [...sharing].filter(({ meta }) => meta.targetRole !== "stopped")
     .flatMap(({ baseId }) => lastResorts?.get(baseId) ?? []);

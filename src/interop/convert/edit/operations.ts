@@ -1,4 +1,7 @@
-/** Changes the operations of a resource. Its `monitor` key counts as an operation. */
+/**
+ * Edits a resource's operations in cluster.toml. The resource's `monitor` key is treated as one of
+ * these operations.
+ */
 import {
   descendantsOf,
   parseCibDurationMillis,
@@ -67,8 +70,9 @@ const replacesDefaultMonitor = ({ interval, depth, role }: TomlTable): boolean =
   interval !== undefined && !depth && role !== "promoted";
 
 /**
- * Disables hb's default monitor unless the resource defines a monitor that replaces it. Pacemaker
- * runs only the monitors that a resource defines.
+ * Turns off hb's default monitor for a resource, because Pacemaker runs only the monitors that a
+ * resource defines. It changes nothing if one of the resource's own monitors already replaces the
+ * default.
  */
 export function withoutImplicitMonitor(
   file: ClusterTomlEditBuffer,

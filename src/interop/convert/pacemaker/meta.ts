@@ -90,9 +90,9 @@ function readOne(name: string, value: string): ResourceMetaAttributes {
 }
 
 /**
- * Parses the meta attribute `name` with a few sample values, to find out which
- * `ResourceMetaAttributes` field it sets. Every known meta attribute accepts at least one of the
- * samples.
+ * Finds the field of `ResourceMetaAttributes` that the meta attribute `name` sets, by parsing the
+ * attribute with a few sample values. Every known meta attribute accepts at least one of these
+ * values.
  */
 const readSample = (name: string): ResourceMetaAttributes =>
   Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));

@@ -19,8 +19,8 @@ import {
 export interface HaresourcesLine {
   readonly unit: Unit;
   /**
-   * Whether the group is local or foreign, in Heartbeat's terms. It is local if this node is its
-   * preferred node.
+   * Heartbeat calls a group "local" if it prefers this node, and "foreign" if it prefers the other
+   * node. This field records which applies.
    */
   readonly side: ResourceGroupOwnershipMask;
   /** The first resource of the line, which identifies the group in Heartbeat's requests. */

@@ -82,8 +82,8 @@ const forNodes = (...verb: readonly string[]): PcsRuntimeCommand =>
       // over.
       const isForced = options.has("--force") || options.has("--all");
       const force = verb[0] === "standby" && isForced ? ["--force"] : [];
-      // Wait only after the last node's command. Waiting after each node would move resources to a
-      // node that is about to enter standby too.
+      // Pass `--no-wait` for every node but the last. Otherwise, the first node's resources could
+      // move to a node that is about to enter standby too.
       return nodes.map((
         node,
         at,

@@ -9,9 +9,9 @@ import type { Alert } from "./alert.ts";
 type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
 
 /**
- * The JSON body of a webhook: `text`, which Slack and Mattermost display, and all alert variables.
- * Angle brackets in `text` are replaced, so agent output cannot notify a channel (`<!channel>`) or
- * disguise a link.
+ * Returns the JSON body of a webhook. It contains all alert variables, and the field `text` that
+ * Slack and Mattermost display. Angle brackets in `text` are replaced. Otherwise, agent output
+ * could notify a whole channel (`<!channel>`) or disguise a link.
  */
 export const formatAlertWebhookBody = ({ kind, facts, text }: TimestampedAlert): string =>
   JSON.stringify({ text: text.replaceAll("<", "‹").replaceAll(">", "›"), kind, ...facts });

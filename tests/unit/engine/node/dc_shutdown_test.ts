@@ -1,4 +1,4 @@
-/** The quorum events of the nodes that remain after a planned stop of the DC. */
+/** Tests which quorum events the remaining nodes log after the DC shuts down cleanly. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

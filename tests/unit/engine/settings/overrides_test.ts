@@ -1,4 +1,7 @@
-/** Tests how administrators' overrides are stored in the runtime settings. */
+/**
+ * Tests how an administrator's commands, such as standby, maintenance and move, are stored as
+ * runtime settings.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import {

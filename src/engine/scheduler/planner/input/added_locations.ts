@@ -256,7 +256,10 @@ function byConnectivity(
     );
 }
 
-/** Online nodes on which the unit's virtual IPs have worse connectivity than on the best one. */
+/**
+ * Compares the online nodes by the network connectivity that they offer to the virtual IPs of a
+ * resource or group. Returns the nodes that are worse than the best node.
+ */
 export function nodesWithWorseVipConnectivity(
   { clone, members }: Unit,
   nodes: readonly ClusterNodeState[],
@@ -302,9 +305,9 @@ export function nodeReachingFewerPingNodesThan(
 }
 
 /**
- * The location score that a node gains for each ping node that it reaches beyond the worst node, up
- * to four. The highest total outweighs all configured preferences, but not an administrator's `hb
- * move`.
+ * The location score per reachable ping node. A node earns it for each ping node that it reaches
+ * more than the worst-connected node does, at most four times. Four times this score outweighs all
+ * configured preferences, but not an administrator's `hb move`.
  */
 const PING_NODE_SCORE: Score = INFINITY / 10;
 const MAX_PING_DIFFERENCE = 4;
@@ -323,7 +326,8 @@ const worstIn = (
   nodes.toSorted((one, other) => missingOn(other, bestReach) - missingOn(one, bestReach))[0];
 
 /**
- * How many fewer ping nodes the node reaches than the best node, capped at `MAX_PING_DIFFERENCE`.
+ * Returns the number of ping nodes that the best-connected node reaches, minus the number that this
+ * node reaches. The result is at most `MAX_PING_DIFFERENCE`.
  */
 const missingOn = ({ standing, reach }: ClusterNodeState, bestReach: number): number =>
   standing === "online" && reach !== null ? Math.min(MAX_PING_DIFFERENCE, bestReach - reach) : 0;

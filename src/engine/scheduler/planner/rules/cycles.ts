@@ -1,11 +1,12 @@
 /**
  * Detects scheduling cycles: plans whose actions all succeed and yet return the cluster to an
- * earlier state. The cluster then pauses in the state of the cycle in which the most resources run.
+ * earlier state. The cluster then pauses at the point of the cycle at which the most resources run.
  *
- * A repeated state alone proves nothing. A node that stops a group when its lease expires passes
- * through the same states as the restart that follows. The history therefore continues only while
- * every change is the result of an action that was planned within that history. Any other change
- * starts a new one.
+ * A repeated state does not prove a cycle. For example, a node stops a group when its lease
+ * expires, and the DC restarts the group. The stop and the restart pass through the same states.
+ *
+ * So the detector compares only states that are linked by planned actions. After any other change,
+ * it discards its history of states and begins again.
  */
 import {
   type ClusterNodeState,
@@ -49,8 +50,9 @@ export const newPlanLoopDetectionState = (input: ScheduleInput): PlanLoopDetecti
   withState(EMPTY_PLAN_LOOP_DETECTION_STATE, input);
 
 /**
- * Appends the cluster state that followed `plan` to the cycle detection history. Begins a new
- * history if the planned actions do not explain that state.
+ * Records the cluster state that followed `plan`, in order to detect plans that loop back to an
+ * earlier state. If something other than the planned actions changed the state, the earlier records
+ * are discarded.
  */
 export function appendToPlanLoopHistory(
   history: PlanLoopDetectionState,
@@ -93,8 +95,8 @@ const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeSta
   `${standing} ${sameConfig} ${reach} ${unfencing}`;
 
 /**
- * Compares two reports of a resource, and returns the kinds of action that could have caused the
- * change by succeeding. Returns null if nothing has changed.
+ * Compares a resource's previous and current state. Returns the actions whose success would explain
+ * the difference, such as "start" if it is now started. Returns null if there is no difference.
  */
 function causesOf(
   before: ResourceReport | undefined,
@@ -132,13 +134,16 @@ export function isAtBestStateOfPlanLoop({ history: { states } }: ScheduleInput):
 }
 
 /**
- * Returns how long the cluster pauses after a scheduling cycle before it tries the plan again. The
- * delay doubles with each retry.
+ * Returns how long the cluster pauses before it retries plans that looped back to an earlier state.
+ * The pause doubles with each retry.
  */
 export const retryDelayAfterPlanLoop = ({ history }: ScheduleInput): Millis =>
   Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
-/** Whether the plan withholds actions because of a cycle. */
+/**
+ * Returns true if the plan omits actions because they would repeat a loop of earlier cluster
+ * states.
+ */
 export const isPausedByPlanLoop = ({ blocked }: TransitionPlan): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 

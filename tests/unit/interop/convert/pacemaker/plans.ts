@@ -43,8 +43,8 @@ export function planOfCib(xml: string): readonly string[] {
       dc: false,
       attributes: new Map([...node.attributes, ["#is_dc", "false"]]),
     })),
-    // Make the input match that of a cluster.toml, in which fence devices are not resources and
-    // groups precede the other resources.
+    // Adjust the CIB's input to match what a cluster.toml produces: remove the fence devices from
+    // the resources, and list the groups first.
     hasFenceDevices: true,
     ensureConvergence: true,
     resources: up.resources.flatMap(withoutFences).toSorted((one, other) =>
