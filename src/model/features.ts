@@ -9,7 +9,10 @@ import type { HbReleaseInfo } from "./version.ts";
  */
 export const CURRENT_FEATURE_SET_NUMBER = 2;
 
-/** The feature set that introduced each feature. */
+/**
+ * Maps each feature to the lowest feature set number that supports it. Each hb release reports such
+ * a number to the other nodes.
+ */
 const INTRODUCED = {
   bans: 1,
   confirmedCommands: 1,
@@ -24,8 +27,8 @@ const supports = ({ featureSet = 0 }: HbReleaseInfo, feature: Feature): boolean 
   featureSet >= INTRODUCED[feature];
 
 /**
- * Returns the nodes whose hb release is known to lack the feature. A node's `hb` field is null if
- * its release is unknown.
+ * Returns the nodes that run an hb release without the feature. Nodes whose release is unknown
+ * (`hb` is null) are left out.
  */
 export const nodesLackingFeature = <Name>(
   feature: Feature,

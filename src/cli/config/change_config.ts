@@ -245,8 +245,8 @@ function reportDryRun(
 }
 
 /**
- * True if all nodes have the same configuration and no change is pending. This requires quorum,
- * because a node without quorum cannot know whether the others have a later revision.
+ * True if all nodes have the same configuration and no change is pending. False without quorum,
+ * because unreachable nodes may then have a newer configuration.
  */
 const isConverged = ({ nodes, config, quorum }: ClusterStatusSnapshot): boolean =>
   quorum.held && config.next === null && nodes.every(({ sameConfig }) => sameConfig !== false);

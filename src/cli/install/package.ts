@@ -21,9 +21,8 @@ export const isHbPackageInstalled = async (io: CliIo): Promise<boolean> =>
   await pathExistsOrIsUnreadable(resourcesTargetUnitPath(RPM_DEB_INSTALL_LAYOUT), io);
 
 /**
- * Checks `hb install` on a host where hb comes from an RPM or deb, which only the package manager
- * may change. Returns an error for an uninstall, or for installing an executable that differs from
- * the packaged one.
+ * Returns an error if `hb install` would interfere with an installed RPM or deb of hb. It must not
+ * uninstall the package, or install an executable that differs from the packaged one.
  */
 export async function describePackageConflict(
   io: CliIo,

@@ -165,14 +165,16 @@ async function planAddition(
  * fails.
  */
 function startsFirst(config: ClusterConfig, { nodes }: ClusterStatusSnapshot): boolean {
-  // In a two-node cluster, commit the configuration before starting the new node. If the commit
-  // failed after the start, the new node would gain quorum alone and could fence the existing node.
+  // In a two-node cluster, change cluster.toml before starting hb on the new node. In the reverse
+  // order, a failed change would leave the new node running alone. It would then gain quorum and
+  // could fence the existing node.
   if (isTwoNodeCluster(config)) return false;
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
   const needsNewVote = total(nodes.filter(hasNodeJoinedCluster)) * 2 <= total(config.nodes);
-  // If fencing is enabled, start hb on the new node before adding the node to the configuration. A
-  // restarting DC would fence a node that is configured but not yet running.
+  // If fencing is enabled, start hb on the new node before adding it to cluster.toml. In the
+  // reverse order, a DC that restarts between the two steps would find the new node missing and
+  // fence it.
   return needsNewVote || isFencingEnabled(config.fencing);
 }
 

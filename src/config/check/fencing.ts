@@ -235,8 +235,9 @@ function checkParams(
 }
 
 /**
- * Warns of fence devices that conflict with each other. These are not errors, because an existing
- * file must still load; the editing commands refuse to create a conflict.
+ * Warns of conflicting fence device settings, which could fence the wrong node. A conflict is only
+ * a warning, so that an existing cluster.toml still loads. The commands that edit the file refuse
+ * to create such a conflict.
  */
 export function checkFenceConflicts(
   checking: ConfigValidationContext,

@@ -84,7 +84,9 @@ export interface ConfigKeySchema<Value> {
   readonly about: string;
   /** A description of the default, if it is derived from other keys. */
   readonly otherwise?: string;
-  /** Present if the value can contain a secret. */
+  /**
+   * Specifies which part of the value to redact. It is set only if the value can contain a secret.
+   */
   readonly mark?: RedactionRule;
 }
 

@@ -60,8 +60,8 @@ export class EtcdGateway {
       const at = (from + nth) % endpoints.length;
       const left = timeout - (performance.now() - begunAt);
       if (left <= 0) break;
-      // Each endpoint has half of the remaining time, so that one that hangs leaves time for the
-      // others.
+      // Give each endpoint except the last only half of the remaining time. If an endpoint hangs,
+      // there is still time to try the others.
       const limit = nth === endpoints.length - 1 ? left : left / 2;
       const tried = await this.#tryOne(endpoints[at] ?? "", limit, work);
       if (tried.ok) {

@@ -143,8 +143,8 @@ const isTimeoutParam = (name: string): boolean =>
 
 /**
  * Computes a node's SCSI reservation key, so that fence_scsi need not query Corosync for it. The
- * formula must never change. A peer that registered its key under an older formula would seem to
- * have no key, and so to be fenced already.
+ * formula must never change. After a change, fence_scsi would not find the key that a peer
+ * registered earlier, and would wrongly consider that peer fenced.
  */
 const reservationKey = (cluster: string, node: string): string =>
   `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;

@@ -10,7 +10,10 @@ import { runProgram } from "../../host/process/program.ts";
 import { findRunningSbdDaemon, type SbdProcess } from "./sbd_process.ts";
 
 const COMMAND_TIMEOUT: Millis = 20_000;
-/** sbd's default I/O timeout in seconds. It feeds the watchdog for that long after a disk hangs. */
+/**
+ * sbd's default I/O timeout, in seconds. After a disk hangs, sbd keeps feeding the watchdog for
+ * this long.
+ */
 const IO_TIMEOUT = 3;
 
 /**
@@ -35,8 +38,9 @@ export async function checkSbd(
 }
 
 /**
- * Checks that the agent and sbd use the same disks. The sets must be equal, because the agent
- * writes to a majority and sbd reads from a majority.
+ * Checks that the fence agent and the sbd daemon use exactly the same disks. The agent writes the
+ * poison pill to a majority of its disks, and sbd reads a majority of its own. With different
+ * disks, sbd could miss the pill.
  */
 async function compareDisks(
   device: FenceDeviceConfig,

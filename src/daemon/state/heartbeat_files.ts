@@ -36,8 +36,8 @@ export async function loadHeartbeat3Identity(
   const directories = [state, HEARTBEAT];
   const last = await Promise.all(directories.map(readGeneration));
   const heartbeatGeneration = Math.max(Math.floor(wall / 1000), ...last.map((one) => one + 1));
-  // Ignore a failed write. The generation is never lower than the current time in seconds, so the
-  // next one will be greater anyway.
+  // A failure to save the generation number is harmless. The number is never lower than the Unix
+  // time in seconds, so the next start gets a higher number anyway.
   await Promise.all(
     directories.map((directory) =>
       writeFileDurably(directory, GENERATION, `${heartbeatGeneration}\n`).catch(() => {})

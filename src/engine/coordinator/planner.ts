@@ -1,6 +1,6 @@
 /**
- * Caches the DC's last plan and computes the next one. A large cluster's plan is computed in
- * stages, one for each step of the engine, so that heartbeats leave on time.
+ * Caches the DC's last plan and computes the next one. For a large cluster, the computation is
+ * split into short stages, so that the daemon can send heartbeats in between.
  */
 import { type Instant, instantAfter, type Millis, NEVER } from "../../model/mod.ts";
 import {
@@ -45,9 +45,9 @@ const MIN_PLAN_INTERVAL: Millis = 5;
 const MIN_RATE_LIMITED_SIZE = 100;
 
 /**
- * Planning is rate-limited with a leaky bucket. This is the amount that one plan adds to the
- * bucket: a few times its computing time. When 200 resources start, rate limiting cuts the DC's
- * busy time from 14 s to 4 s.
+ * The cost of one plan in the leaky bucket that limits how often the DC plans. The cost is a few
+ * times the plan's computing time. When 200 resources start, this limit reduces the DC's busy time
+ * from 14 s to 4 s.
  */
 const planCost = (size: number): Millis =>
   size < MIN_RATE_LIMITED_SIZE ? 0 : Math.min(1000, size / 4);
@@ -114,7 +114,10 @@ export class Planner {
     return now < this.#nextPlanAt;
   }
 
-  /** Returns the plan for the current state, or null if it is unfinished or rate-limited. */
+  /**
+   * Returns the plan for the current cluster state. Returns null while the plan is still being
+   * computed, or if the rate limit on planning delays it.
+   */
   plan(cacheKey: PlanCacheKey, input: () => ScheduleInput, now: Instant): TransitionPlan | null {
     this.#isPostponed = false;
     const isRetry = now >= this.#retryAt;
@@ -144,16 +147,16 @@ export class Planner {
   }
 
   /**
-   * Cancels the retry delay of actions that were paused because they kept leading back to an
-   * earlier state. The next plan tries them again.
+   * The DC pauses actions that form an endless loop, and retries them after a delay. This method
+   * ends that delay, so that the next plan retries them.
    */
   retryNow(now: Instant): void {
     if (this.#retryAt !== NEVER) this.#retryAt = now;
   }
 
   /**
-   * Updates the cache key after the cached plan's actions were sent to the nodes. Sending them
-   * changes the key, but must not trigger a new plan.
+   * Keeps the cached plan valid after its actions were sent to the nodes. Sending them changes the
+   * cache key from `before` to `now`, which would otherwise trigger a new plan.
    */
   noteDispatched(before: PlanCacheKey, now: PlanCacheKey): void {
     if (isSame(before, this.#cacheKey)) this.#cacheKey = now;

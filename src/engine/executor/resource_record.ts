@@ -31,7 +31,10 @@ export interface ExecutorResourceState {
    * stopped.
    */
   config: ResourceConfig | null;
-  /** The traits of the resource's clone. Null if it is not cloned. */
+  /**
+   * The meta attributes of the clone that contains the resource. Null if the resource is not
+   * cloned.
+   */
   clone: EffectiveCloneMetaAttributes | null;
   /** The definition with which the resource was started. Null if it is not running. */
   runningAs: ResourceConfig | null;

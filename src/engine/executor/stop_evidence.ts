@@ -41,9 +41,9 @@ const mayStillRun = (
   runningAs !== null && (startedAt !== null || lastFailure !== null || history.length === 0);
 
 /**
- * Whether a cleanup is taken as the administrator's confirmation that the resource was stopped by
- * hand. This applies if a stop has failed and hb cannot probe the resource. hb cannot probe it if
- * its agent is missing, or if it is no longer configured.
+ * True if a resource cleanup counts as the administrator's confirmation that the resource was
+ * stopped manually. It does after a failed stop, if hb cannot probe the resource because its agent
+ * or its configuration is missing.
  */
 export const cleanupConfirmsStop = (
   { state, config, lastFailure }: ExecutorResourceState,

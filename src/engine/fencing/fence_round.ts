@@ -12,8 +12,8 @@ export interface FenceRound {
   readonly levels: readonly FenceLevel[];
   readonly level: number;
   /**
-   * The index of the current step in the current fencing level. The required steps
-   * (`FenceLevel.proving`) come first, followed by the power-on steps (`FenceLevel.after`).
+   * The index of the current step within the fencing level. The steps that fence the node come
+   * first, followed by the steps that power it on again.
    */
   readonly step: number;
   /** The number of failed calls to the current device. */

@@ -171,8 +171,8 @@ export class NodeFencingProcedure {
   }
 
   /**
-   * Works through the devices of the fencing levels until it has to wait for a call's result, a
-   * timer or a busy device.
+   * Continues fencing the node, one device after another. It returns when it must wait for a
+   * device's result, a timer or a busy device.
    */
   advance(context: StepContext): void {
     const { view, calls, now } = context;

@@ -2,27 +2,29 @@
  * Decides when the DC may assume that an unreachable node has stopped its resources. See "Absence"
  * and "Lease arithmetic" in docs/internals/safety.md.
  *
- * A node runs resources only while it has leases from a majority (`majority.ts`). An unreachable
- * node C therefore has no majority once voters with half of all votes receive nothing from it.
+ * A node runs resources only while a majority acknowledges its heartbeats (`majority.ts`). An
+ * unreachable node C therefore loses quorum once voters with half of all votes receive nothing from
+ * it.
  *
- * A member's statement is already old when it arrives, and members could lose and regain contact
- * with C in turns. The DC therefore needs a common interval, which each member confirms in a recent
- * heartbeat. With D = deadtime:
+ * Each member's heartbeats show whether it has lost contact with C. That information is already old
+ * when it arrives, and the members could lose and regain contact at different times. The DC
+ * therefore needs one interval in which they all had no contact, confirmed by a recent heartbeat
+ * from each. With D = deadtime:
  *
  *              T−D                          T−¼D  T−⅛D        T: all are known to have lost C
  *     DC       ├── receives nothing from C ───────────────────┤
  *     member   ├── receives nothing from C ────────┼─► confirms this in a later heartbeat
  *
  * Leases for messages that C sent before T−D expire by T−¼D, and no later message arrived in time
- * to renew one. So C loses its majority and begins to stop. The margin of ⅛ D covers clock error,
- * and a later echo does not cancel the stop.
+ * to renew one. So C loses quorum and begins to stop its resources. The margin of ⅛ D covers clock
+ * error. An acknowledgement that reaches C later does not cancel the stop.
  *
- * A restarted member has forgotten the leases that it granted, so its statement counts only after
- * it has listened for D.
+ * A member that has restarted no longer knows which leases it granted. Its confirmation therefore
+ * counts only after it has listened for D.
  *
- * A node that shut down cleanly runs nothing, but it may have restarted behind a partition. That is
- * ruled out if the DC has had a majority ever since, or if members with half of all votes know of
- * no later generation.
+ * A node that shut down cleanly runs nothing, but it may since have restarted in another network
+ * partition. The DC rules that out if it has had a majority ever since the shutdown. It also does
+ * so if members with half of all votes have seen no newer generation of that node's daemon.
  */
 import {
   type Instant,
@@ -73,8 +75,8 @@ export class UnreachableNodeEvidenceTracker {
   constructor(private readonly membership: Membership) {}
 
   /**
-   * Discards all evidence about unreachable nodes, because the majority that provided it has
-   * changed.
+   * Discards all evidence that unreachable nodes have stopped their resources. The evidence is no
+   * longer valid once the set of voters that provided it has changed.
    */
   clear(): void {
     this.#members = [];
@@ -92,8 +94,9 @@ export class UnreachableNodeEvidenceTracker {
    */
   settle(members: readonly NodeName[], isMajority: boolean, now: Instant): void {
     const hasArbiter = this.membership.hasArbiter(now);
-    // If this node has just gained the arbiter's vote, an unreachable node may have held that vote
-    // until now. Discard the evidence that the unreachable nodes have lost quorum.
+    // If this node has just gained the arbiter's vote, an unreachable node may have had quorum
+    // through that vote until now. So discard the earlier evidence that unreachable nodes have lost
+    // quorum.
     if (hasArbiter && !this.#hadArbiter) this.clear();
     this.#members = members;
     this.#hadArbiter = hasArbiter;
@@ -143,8 +146,8 @@ export class UnreachableNodeEvidenceTracker {
   }
 
   /**
-   * Whether the member's last heartbeat states that it has received nothing from the node for
-   * deadtime.
+   * True if the last heartbeat from `member` shows that it has received nothing from the node
+   * `name` for `deadtime`.
    */
   #hasLostContact(member: NodeName, name: NodeName): boolean {
     const heartbeat = lastHeartbeatOfAlivePeer(this.membership.peer(member));
@@ -153,8 +156,8 @@ export class UnreachableNodeEvidenceTracker {
   }
 
   /**
-   * Returns how long the node's lease has been known to be expired. Returns null if the node may
-   * still run resources.
+   * Returns the time that has passed since an unreachable node's lease was known to have expired.
+   * Returns null if the lease may still be valid.
    */
   absentFor(name: NodeName, now: Instant): Millis | null {
     const start = this.#absentSince(name);
@@ -224,8 +227,9 @@ export class UnreachableNodeEvidenceTracker {
   }
 
   /**
-   * Returns true if at least half of all votes confirm that contact with the unreachable node is
-   * lost. The votes are this node's, plus those of the members with a recent confirmation.
+   * True if voters with at least half of all votes have lost contact with the unreachable node.
+   * This node counts itself, and each member in `outOfContact` that has confirmed the loss recently
+   * enough.
    */
   #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;

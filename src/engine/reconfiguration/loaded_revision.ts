@@ -120,7 +120,10 @@ export class LoadedConfigRevisionTracker {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
   }
 
-  /** Records a reloaded file that is not the committed revision. */
+  /**
+   * Records that this node has reloaded a cluster.toml that differs from the last version that the
+   * cluster agreed on.
+   */
   reload(text: string, now: Instant): void {
     this.isFromStart &&= text === this.text;
     this.#load(text, "reload", now);
@@ -150,9 +153,9 @@ export class LoadedConfigRevisionTracker {
   }
 
   /**
-   * Builds the initial record of the loaded cluster.toml version, for a daemon that has none saved.
-   * A downgrade to an older hb also loses the record, but keeps the runtime settings. So the
-   * installed version is looked up in the runtime settings.
+   * Determines which version of cluster.toml this node has loaded, if the daemon has no saved
+   * record of it. The record can also be lost in a downgrade of hb. The runtime settings survive a
+   * downgrade, so the version is looked up there.
    */
   #initial(now: Instant): SavedConfigRevision {
     const { settings, parts: { self } } = this.replica;

@@ -179,7 +179,10 @@ export function verifyAndParseDatagram(
   });
 }
 
-/** Caches each key's initialized HMAC state, which is half the work for a short datagram. */
+/**
+ * Caches the initialized HMAC state of each key. Initialization is half the work of signing a short
+ * datagram.
+ */
 const HMAC_STATES = new WeakMap<ClusterKey, ReturnType<typeof hmac.create>>();
 
 /**

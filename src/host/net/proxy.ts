@@ -1,6 +1,6 @@
 /**
- * Decides which HTTP requests use a proxy. The runtime would send every request to the proxy that
- * the environment names, including those to the arbiter and to other nodes.
+ * Decides which HTTP requests use a proxy. By default, Deno sends every request through the proxy
+ * set in the environment, even requests to the arbiter and to other nodes.
  */
 import { isInNetwork, parseIpNetwork } from "../../config/mod.ts";
 

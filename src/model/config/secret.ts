@@ -45,8 +45,8 @@ export function findSecretsInParams(
 }
 
 /**
- * Matches `name=value` or `--name value`. It is anchored at the start of a word, because matching a
- * long word would otherwise be very slow.
+ * Matches `name=value` or `--name value`. A match must begin at the start of a word, because trying
+ * every position in a long word would be very slow.
  */
 const OPTION = /(?<![\w-])(?:([\w-]+)=|([\w-]*--[\w-]+)\s+)("[^"]*"|'[^']*'|[^\s,;&]+)/g;
 

@@ -14,11 +14,11 @@ type Redefinition = "reload" | "restart" | null;
 const [OLD, NEW] = ["old", "new"];
 
 /**
- * Returns the planner's input for the moment just after a configuration change. Each resource is
+ * Builds the planner's input for the moment just after a configuration change. Each resource is
  * assumed to run where the old configuration would have placed it.
  *
- * @param redefinitionOf tells whether a resource or clone instance (`:N`) needs a reload, a restart
- * or nothing because of the change.
+ * @param redefinitionOf returns what the change requires of a resource or clone instance: a reload,
+ * a restart or nothing.
  */
 export function plannerInputAfterConfigChange(
   before: ScheduleInput,

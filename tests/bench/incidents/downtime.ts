@@ -7,9 +7,9 @@ import type { HttpPollSample } from "../../../src/cli/demo/lab/probe.ts";
  */
 const MIN_GAP = 100;
 /**
- * The shortest gap between two responses that counts as an outage, in milliseconds. A busy machine
- * causes shorter gaps all the time. Those still add to the total downtime, but the service counts
- * as recovered despite them.
+ * The shortest gap between two responses that counts as an outage, in milliseconds. Shorter gaps
+ * are common on a busy machine. They can add to the total downtime, but do not delay the time at
+ * which the service counts as recovered.
  */
 const MIN_OUTAGE = 1000;
 

@@ -33,7 +33,10 @@ interface EpisodeContext {
   readonly random: Random;
   readonly names: readonly NodeName[];
   readonly episode: number;
-  /** Picks a time at which the round's first configuration changes are still in progress. */
+  /**
+   * Returns a random time at which the first `hb set` commands of this test episode are still in
+   * progress.
+   */
   readonly midChange: () => Millis;
 }
 
@@ -125,7 +128,10 @@ function manualEdit(draw: EpisodeContext): ScheduledFault[] {
   ];
 }
 
-/** Configuration management makes the same edit on every host. */
+/**
+ * Simulates a configuration management tool, which makes the same edit to cluster.toml on every
+ * host.
+ */
 function rollout(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, episode: edit } = draw;
   const then = random.pick(["reload", "restart"] as const);
@@ -136,9 +142,9 @@ function rollout(draw: EpisodeContext): ScheduledFault[] {
 }
 
 /**
- * Reinstalls a host, usually while `hb set` commands run, and adds no other fault. The reinstalled
- * host may belong to the smallest majority that saved a change. A second fault could then destroy
- * the last copy of that change.
+ * Reinstalls a host, usually while `hb set` commands run. The reinstallation may erase a copy of a
+ * configuration change that only a bare majority has saved. No other fault is added, because it
+ * could destroy the last copy.
  */
 function reinstallation(draw: EpisodeContext): ScheduledFault[] {
   const { random, names, midChange } = draw;

@@ -189,9 +189,9 @@ export class BootedHost extends LabClusterNode {
   }
 
   /**
-   * Kills every process in the container directly. If only PID 1 were killed, the others would live
-   * until it had been scheduled and had exited. Meanwhile hb's daemon, which has real-time
-   * priority, would restore the IP addresses that `powerOff` removes.
+   * Kills every process in the container, not only PID 1. Killing PID 1 ends the other processes
+   * only after a delay. During that delay hb's daemon, which has real-time priority, would restore
+   * the IP addresses that `powerOff` removes.
    */
   #killProcesses(): void {
     const { init } = this;

@@ -133,7 +133,8 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
   // on a busy machine.
   cluster: { deadtime: "6s", initdead: "8s" },
 }, async ({ lab, n1, n2, probe, holding }) => {
-  // Drop n2's incoming packets. n1 learns from n2's heartbeats that n2 no longer hears it.
+  // Drop n2's incoming packets. n2's heartbeats then show n1 that n2 no longer receives anything
+  // from it.
   await n2.cables[0]?.deafen();
   await until("n2 is shown as deaf", EVENTUAL_TIMEOUT_MS, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");

@@ -18,7 +18,9 @@ export const REFUSED_PACEMAKER_COMMAND_SCHEMA = v.object({
 });
 export interface RefusedPacemakerCommand extends Infer<typeof REFUSED_PACEMAKER_COMMAND_SCHEMA> {}
 
-/** Matches the tool options whose argument is a value to store. */
+/**
+ * Matches the options of Pacemaker commands that specify a new value, such as `-v` and `--update`.
+ */
 const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
 
 /**

@@ -26,7 +26,7 @@ import { addToOperationHistory, type ExecutorResourceState } from "../resource_r
 export interface HealthCheckFailure
   extends Pick<FinishedOperationReport, "reason" | "interval" | "wall" | "took"> {
   readonly cause: HealthCheckResult["cause"];
-  /** The service has not passed the check since it started. */
+  /** True if the service has not passed its health check since it started. */
   readonly isStarting: boolean;
 }
 
@@ -76,8 +76,8 @@ export function hasPeerRecoveredWithoutRestart(
 }
 
 /**
- * Records how long the resource usually takes to start: the longest start or promotion in
- * `history`. The history must come from a node on which the resource's health check passes.
+ * Records the resource's usual start time, which is the duration of the longest start or promotion
+ * in `history`. Pass only the history of a node on which the resource is healthy.
  */
 export function recordUsualStartDuration(
   record: ExecutorResourceState,

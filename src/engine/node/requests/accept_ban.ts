@@ -50,7 +50,10 @@ function partNamed(
     part;
 }
 
-/** Validates a ban and returns the new settings. Returns null if the resource is not configured. */
+/**
+ * Validates an `hb ban` request, and returns the runtime settings with the ban added. Returns null
+ * if the resource is not configured.
+ */
 export function validateAndApplyBanRequest(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
   view: RuntimeSettingRequestContext,

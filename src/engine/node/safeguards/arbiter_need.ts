@@ -1,13 +1,15 @@
 /**
- * Decides when this node requests the arbiter's vote: as soon as the nodes' own votes may be about
- * to fall short.
+ * Decides when this node requests the arbiter's vote. It does so as soon as the nodes may be about
+ * to lose their majority without that vote.
  *
- * In a healthy cluster no node has the vote. It is then free for the first node that needs it, and
- * no node can die with it and make the others wait for its lease to expire.
+ * In a healthy cluster, no node has the arbiter's vote, so the first node that needs it can get it
+ * immediately. If a node had the vote and died, the others would have to wait for its lease to
+ * expire.
  *
- * The node that has the vote lends it to its connected peers. For example, three nodes and an
- * arbiter have four votes, so after one node fails, each survivor needs three. A lent vote is not
- * released until the peers have stopped counting it.
+ * The node that has the vote shares ("lends") it: its connected peers count it towards their quorum
+ * too. For example, three nodes and an arbiter have four votes. After one node fails, both
+ * survivors need the arbiter's vote to reach three. A shared vote is not released until the peers
+ * have stopped counting it.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
@@ -55,8 +57,9 @@ export class ArbiterVoteRequestPolicy {
     private readonly leadership: Leadership,
     now: Instant,
   ) {
-    // Before this daemon restarted, it may have shared the arbiter's vote with its peers. They may
-    // still count that vote, so renew it immediately.
+    // Before the daemon restarted, this node may have shared the arbiter's vote with its peers.
+    // They may still count that vote towards their quorum, so renew the vote at the arbiter
+    // immediately.
     this.#wanted = this.#mayLend && membership.hasArbiter(now);
     if (this.#wanted) this.#lentAt = now;
   }
@@ -170,9 +173,9 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if this node may request the arbiter's vote. A node that runs resources may request it
-   * immediately, to keep them running. A node without resources needs it only for a takeover. It
-   * therefore waits until a peer is off or has lost its lease.
+   * True if this node may request the arbiter's vote. A node that runs resources may do so
+   * immediately, to keep them running. An idle node needs the vote only to take over resources. It
+   * therefore waits until a peer is offline or has stopped receiving its heartbeats.
    */
   #mayRequest({ runs }: ArbiterVoteRequestPolicyInput, now: Instant): boolean {
     if (runs()) return true;

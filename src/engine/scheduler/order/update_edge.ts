@@ -97,8 +97,8 @@ export function applyEdgeFlagsToActions(
 const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !== 0;
 
 /**
- * Clears a flag of the action. Returns `whose`, the bit that marks this action as changed, if the
- * flag was set. Returns `ORDERING_SIDE_CHANGED_BITS.nothing` if it was already clear.
+ * Clears a flag of the action, and returns a bit mask of the actions that changed. The mask is
+ * `whose` if the flag was set, and empty otherwise.
  */
 const clear = (
   s: ActionFlagPropagator,

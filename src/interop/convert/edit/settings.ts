@@ -54,9 +54,9 @@ export function metaAttributesToTomlKeys(
       const fitting = kind === "clone" && current["unique"] !== true
         ? dropInapplicableCloneLimits(configuration, pairs, promotable)
         : pairs;
-      // Treat the resource as promotable, so that `target-role=Promoted` is not dropped. A later
-      // command may put the resource in a promotable clone. The complete file is validated at the
-      // end.
+      // Convert the meta attributes as if the resource were promotable, so that
+      // `target-role=Promoted` is kept. A later command may put the resource in a promotable clone.
+      // The finished cluster.toml is validated after the last command.
       const table = configuration.task.draft.table(`[[${kind}]]`);
       writeMetaAttributesToTomlTable(configuration, table, fitting, { kind, promotable: true });
     },

@@ -69,8 +69,9 @@ export function failoverReadinessWarnings(document: StatusDocument): readonly St
 }
 
 /**
- * Builds a failover warning. It is critical if a configuration mismatch is the cause, because that
- * blocks the failover although all nodes look healthy.
+ * Builds a warning about resources that cannot fail over reliably. The warning is critical if the
+ * nodes' configurations differ and that prevents a failover, because all nodes then still look
+ * healthy.
  */
 function warnOf(entries: readonly UnitFailoverPrediction[], text: string): StatusWarning {
   const isBlockedByConfig = entries.some(({ state, obstacles }) =>

@@ -55,9 +55,9 @@ export function plannerInputForNextPlan(
   // action after such a plan must have an external cause, such as a date rule.
   const isNewStart = wasIdle && !isPausedByPlanLoop(transition) &&
     input.history.pending.length === 0;
-  // Forget the destinations that the previous plan chose if that plan had nothing to do, or if node
-  // attributes have changed. After an attribute change, a newly started instance may be the best
-  // one to promote.
+  // Discard the destination nodes that the previous plan chose if that plan was empty, or if node
+  // attributes have changed. Promotion scores are node attributes, so another instance may now be
+  // the best one to promote.
   const discardsTargets = wasIdle ||
     !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
@@ -106,8 +106,8 @@ export const hasChangeNotCausedByPlan = (before: ScheduleInput, now: ScheduleInp
 const textOf = (value: unknown): string => JSON.stringify(value);
 
 /**
- * Whether a node's state has changed in a way that hb's own actions cannot explain. A brief change
- * to the state "pending" is ignored, because the node then reports its real state.
+ * True if a node's state has changed for a reason other than hb's own actions. The temporary state
+ * "pending" does not count as a change, unless the node was or becomes offline or unclean.
  */
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
@@ -120,9 +120,9 @@ function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolea
 }
 
 /**
- * Whether the node's attributes have changed. Promotion scores (such as `master-db`) are ignored
- * for instances that are changing state, because agents set them during their actions. Counting
- * them as external changes would hide endless planning loops.
+ * True if the node's attributes have changed. It ignores the promotion score (such as `master-db`)
+ * of an instance that is changing state, because the agent sets that score during hb's own actions.
+ * Counting such a change would reset the detection of endless planning loops.
  */
 function hasOtherAttributes(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (hasSameAttributes(before, now)) return false;
