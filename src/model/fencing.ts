@@ -38,8 +38,8 @@ export type FenceAgentRef =
    */
   | { readonly kind: "manual" }
   /**
-   * The target's own watchdog, which is assumed to have reset it once it has been unreachable for
-   * long enough.
+   * Watchdog fencing: if a node stays unreachable for long enough, hb assumes that the node's
+   * watchdog has reset it.
    */
   | { readonly kind: "watchdog" };
 
@@ -79,8 +79,8 @@ export interface FenceDeviceConfig {
   /** The device revokes storage access, and each target restores its own access with `on`. */
   readonly unfencing: boolean;
   /**
-   * If true, skip the safety check that refuses a device whose configuration suggests that it would
-   * power off the wrong node. See fence_conflicts.ts.
+   * If true, hb accepts this device even if its configuration suggests that it would power off the
+   * wrong node. fence_conflicts.ts has that check.
    */
   readonly allowSharedPlug: boolean;
 }
@@ -146,7 +146,7 @@ export const fenceAttemptSchema = (strictness: WireOrSavedFieldSchemas) =>
   v.object({
     id: dispatchedActionIdSchema(strictness),
     target: strictness.name<NodeName>(),
-    /** The generation of the target that the call fences. */
+    /** Identifies which run of the target's daemon this call fences. */
     generation: GENERATION_SCHEMA,
     action: DEVICE_ACTION,
     device: strictness.name<FenceDeviceName>(),

@@ -153,8 +153,8 @@ function whyUnsafe(
 }
 
 /**
- * Returns the address and port of the unit's service if it accepts connections now. Otherwise
- * returns null, because the port cannot be used to measure downtime.
+ * Returns the IP address and port of the service under test. Returns null if they are unknown or
+ * the service accepts no connections, because downtime cannot then be measured on that port.
  */
 async function findService(
   unit: UnitView,

@@ -9,8 +9,8 @@ import { RESOURCE_NAMESPACE_KINDS } from "../build/directory.ts";
 import type { ParsedGroupTable } from "../schema/resource_schema.ts";
 
 /**
- * Each item lists the kinds of tables that share one namespace, and gives the error message for a
- * duplicate name in it.
+ * The namespaces of cluster.toml. Each entry lists the table kinds whose names must not collide,
+ * and builds the error message for a duplicate.
  */
 const NAMED = [
   {
@@ -86,8 +86,8 @@ function explainMember(
   const kind = directory.kindOf(member);
   if (kind !== "resource") {
     if (kind !== null) return `it is a ${kind}; a group can contain only resources`;
-    // Do not report an unknown member if some object has an invalid name, because the member may
-    // refer to that object.
+    // If another object in the file has an invalid name, this unknown member may refer to that
+    // object. Do not report a second error.
     if (!directory.knowsAllNames) return null;
     return `there is no such resource${
       formatSpellingSuggestion(member, directory.namesOf("resource"))

@@ -1,9 +1,9 @@
 /**
- * Finds the file descriptor of an accepted connection, which Deno does not expose.
+ * Finds the file descriptor of an accepted connection, because Deno does not expose it.
  *
- * It lists the process's sockets that have the listener's address, which only accepted sockets
- * share. Each has a unique cookie (SO_COOKIE, socket(7)). Connections are accepted one at a time,
- * so the socket with a new cookie is the latest connection.
+ * Accepted sockets have the same local address as the listener, so the search lists this process's
+ * sockets with that address. Each socket has a unique ID (SO_COOKIE, socket(7)). Connections are
+ * accepted one at a time, so the socket with a new ID is the latest connection.
  */
 import { type FfiByteBuffer, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
 import { listSocketsOfThisProcess, readSocketOption } from "../../host/net/socket.ts";

@@ -10,8 +10,8 @@ export const isServerSentEventsResponse = ({ body, headers }: Response): boolean
   body !== null && headers.get("content-type") === "text/event-stream";
 
 /**
- * Resolves when the stream or the connection has ended.
- * @param send writes to the connection, and throws if the client does not read.
+ * Sends server-sent events to the client until the stream or the connection ends.
+ * @param send writes to the connection. It throws if the client stops reading.
  */
 export async function sendServerSentEventsResponse(
   line: DuplexByteStream,

@@ -65,7 +65,10 @@ export class NetworkLink implements LinkTransport {
     this.events.onState(this.config.name, why === "" ? "up" : "down", why);
   }
 
-  /** A broadcast or multicast link ignores `to`, and reaches all peers. */
+  /**
+   * Sends a datagram to the node `to`, or to all peers if `to` is null. A broadcast or multicast
+   * link always sends to all peers.
+   */
   send(bytes: Uint8Array, to: NodeName | null): void {
     for (const address of this.#targets(to)) {
       if (this.#socket === null) {
@@ -213,7 +216,10 @@ function peerAddresses(
   }));
 }
 
-/** Returns null if the text is not an IP address. */
+/**
+ * Builds a socket address from an IPv4 or IPv6 address and a port. Returns null if `text` is not an
+ * IP address.
+ */
 function socketAddress(text: string, port: number, at: NetworkInterface): SocketAddress | null {
   const ipv4 = parseIpv4(text);
   if (ipv4 !== null) return ipv4SocketAddress(ipv4, port);

@@ -9,7 +9,10 @@ export interface LinkEventHandlers {
   onDatagram(link: LinkName, bytes: Uint8Array): boolean;
   /** Receives a log message when a flood of datagrams from outside the cluster begins or ends. */
   onFlood(says: string): void;
-  /** `why` is the reason why the link is down, and empty if it is up. */
+  /**
+   * Called when the link's state changes. `why` explains why the link is down, and is empty if it
+   * is up.
+   */
   onState(link: LinkName, state: "up" | "down", why: string): void;
 }
 
@@ -19,7 +22,10 @@ export type OutgoingMessageKind = WireMessage["kind"] | undefined;
 export interface LinkTransport {
   readonly config: LinkConfig;
   readonly counters: LinkCounters;
-  /** Reconciles the link with the host's interfaces, and reports a change of its state. */
+  /**
+   * Updates the link after a check of the host's network interfaces. Reports an event if the link's
+   * state has changed.
+   */
   review(interfaces: NetworkInterfaces): void;
   /**
    * Sends a datagram to `to`, or to all peers if it is null. Errors are counted. A slow link

@@ -1,4 +1,7 @@
-/** Runs notify scripts: sequentially for each resource, and for a few resources concurrently. */
+/**
+ * Runs notify scripts. The scripts of one resource run one after another. The scripts of a few
+ * different resources may run concurrently.
+ */
 import {
   findSecretsInParams,
   type Millis,
@@ -105,8 +108,8 @@ async function runScript({ script, command }: Call): Promise<string | null> {
     env: { ...CHILD_PROCESS_BASE_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = findSecretsInParams({ words: command.join(" ") });
-  // After a timeout, kill only the script's process group. The option `sparedMark` protects
-  // processes that have left that group, such as a daemon that the script started.
+  // On a timeout, kill only the script's process group. With `sparedMark`, processes that have left
+  // the group survive, such as a daemon that the script started.
   const options = { timeout, secrets, sparedMark: newProcessTreeId() };
   const outcome = await retryTransientSpawn(() => runProgram(invocation, options), timeout);
   return describeProgramFailure(outcome, `killed after ${timeout / 1000} s`);

@@ -58,7 +58,10 @@ export class VipInterfaceReadinessTracker {
    * removal from the configuration.
    */
   readonly #virtual = new Set<number | string>();
-  /** One host address for each subnet that an interface has had, by interface name. */
+  /**
+   * The host's own addresses that this process has seen, by interface name. Only one address is
+   * kept for each subnet.
+   */
   readonly #seen = new Map<string, HostAddress[]>();
   /** When each interface regained its carrier, by name. Null while it has none. */
   readonly #carrierSince = new Map<string, Instant | null>();
@@ -129,7 +132,10 @@ export class VipInterfaceReadinessTracker {
     return own;
   }
 
-  /** Like `findVipInterface`, but also finds an interface that has lost the virtual IP's subnet. */
+  /**
+   * Finds the network interface for a virtual IP. Unlike `findVipInterface`, it also finds an
+   * interface that should have an address in the virtual IP's subnet but has lost it.
+   */
   placeOf(vip: VipParams, interfaces: NetworkInterfaces): NetworkInterface | undefined {
     const found = findVipInterface(vip, interfaces);
     if (found !== undefined || vip.interface !== null) return found;
@@ -165,19 +171,18 @@ export class VipInterfaceReadinessTracker {
   }
 
   #expectedOn(name: string): readonly HostAddress[] {
-    // Exclude link-local addresses of heartbeat links. They never count as the host's own
-    // addresses, so the interface is not expected to have them.
+    // Skip link-local IP addresses (169.254.0.0/16, fe80::/10). hb never counts them as the host's
+    // own addresses, so it must not wait for them.
     const links = this.#links.filter((link) => link.interface === name && !isLinkLocal(link));
     return [...this.#seen.get(name) ?? [], ...links];
   }
 }
 
 /**
- * Rates how strongly the host's own addresses on an interface indicate that it is ready for the
- * virtual IP:
- * - 2: the virtual IP is IPv4, and the host has an address in its subnet. That address is then the
- *   primary one.
- * - 1: the host has some other address.
+ * Rates how well the host's own addresses on an interface match the virtual IP:
+ * - 2: the virtual IP is IPv4, and the host has an address in the same subnet. The host's address
+ *   is then the subnet's primary address.
+ * - 1: the host has another address that is usable.
  * - 0: the host has no usable address.
  */
 function relevance(vip: VipParams, addresses: readonly HostAddress[]): number {

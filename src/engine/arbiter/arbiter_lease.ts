@@ -64,7 +64,7 @@ const RESPONSE_TIMEOUT_FACTOR = 2;
 /** The arbiter is reported as failing only after this many consecutive failures. */
 const FAILURES_BEFORE_WARNING = 2;
 
-/** The lease ID and revision that the arbiter's store returned when this node acquired the vote. */
+/** The etcd lease ID and revision that this node received when it acquired the arbiter's vote. */
 interface OwnRecord {
   readonly lease: string;
   readonly revision: string;
@@ -238,9 +238,11 @@ export class ArbiterLease {
   }
 
   /**
-   * Handles the record of the arbiter's vote that the store has returned. The record may show that
-   * the store expired this node's lease too early. The node still counts the vote for its full
-   * duration. That is safe, because other nodes wait a whole `ttl` after an expiry.
+   * Handles a response in which the arbiter reports who owns its vote.
+   *
+   * The response may show that etcd has expired this node's lease early. The node then still counts
+   * the vote until the original end time. That is safe, because other nodes wait a whole `ttl`
+   * after an expiry.
    */
   #onRecord(record: ArbiterVoteState, now: Instant): void {
     this.#own = null;
@@ -321,9 +323,9 @@ export class ArbiterLease {
   }
 
   /**
-   * The earliest time at which this node may acquire the arbiter's vote. After it sees that another
-   * node's lease has expired, it waits a whole `ttl`. That makes an early expiry in the store
-   * harmless (lock-delay in Chubby and Consul).
+   * Returns the earliest time at which this node may acquire the arbiter's vote. If another node's
+   * lease has expired, this node first waits a whole `ttl`. The wait prevents split brain if etcd
+   * expires a lease too early. Chubby and Consul call it lock-delay.
    */
   #replaceableAt(): Instant {
     if (this.#seen === null) return NEVER;
@@ -350,7 +352,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Whether the store names this node as the current owner, or as the owner of the expired lease.
+   * True if the arbiter lists this node as the owner of its vote. If the lease has expired, the
+   * last owner counts.
    */
   get #isOurs(): boolean {
     const record = this.#seen?.record;

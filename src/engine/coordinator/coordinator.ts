@@ -89,8 +89,8 @@ export interface CoordinatorDecision {
   /** The runtime settings, with finished moves and restarts removed. */
   readonly settings: RuntimeSettingsByKey;
   /**
-   * The nodes whose fencing was just confirmed. Each entry also identifies the daemon run
-   * (generation) that the fencing ended.
+   * The nodes whose fencing was just confirmed, each with the generation of the daemon that was
+   * fenced.
    */
   readonly ended: readonly ConfirmedEndedGeneration[];
 }
@@ -181,8 +181,8 @@ export class Coordinator {
   }
 
   /**
-   * Plans from the current cluster state, and dispatches the actions that have no pending
-   * prerequisites.
+   * Computes a plan from the current cluster state. Dispatches the planned actions that need not
+   * wait for another action.
    */
   decide(view: CoordinatorInput, now: Instant): CoordinatorDecision {
     assert(

@@ -57,9 +57,11 @@ export interface SchedulerInput {
    */
   readonly ensureConvergence?: boolean;
   /**
-   * The node on which each stopped group or standalone resource last ran, by resource id. Nodes
-   * that could no longer run it are omitted. The scheduler sorts such a resource as if it still ran
-   * there. This keeps the order of assignment stable from one plan to the next.
+   * The node on which each stopped group or standalone resource last ran, by resource id. An entry
+   * is omitted if that node can no longer run the resource.
+   *
+   * The scheduler uses this when it sorts resources for assignment, as if they were still running.
+   * The order then stays the same from one plan to the next.
    */
   readonly ranOn?: ReadonlyMap<string, string>;
   /**
@@ -338,8 +340,9 @@ export interface ResourceStateOnNode {
    */
   readonly definition: "same" | "reload" | "restart";
   /**
-   * If true, the scheduler discards any next role that failures on previously listed nodes forced
-   * on this resource. Only the `nextRole` in this entry then applies.
+   * A failure on one node can force the resource's next role, such as `stopped`. If this is true,
+   * the scheduler discards a role that earlier entries forced, and uses only this entry's
+   * `nextRole`.
    */
   readonly nextRoleCleared?: boolean;
   /** The reason to clear the fail count: the failures expired, or the definition changed. */

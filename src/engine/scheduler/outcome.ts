@@ -135,11 +135,13 @@ function outcomeOf(
     case "demote":
       return { ...recovered(fact), role: "unpromoted" };
     case "reload-agent":
-      // A real node records a reload as a start in its operation history.
+      // Treat the resource as started, because a real node records a reload as a start in its
+      // operation history.
       return { ...recovered(fact), role: "started", definition: "same" };
     case "cancel": {
-      // A cancelled monitor marks the resource as active. This imitates crm_simulate, which treats
-      // any successful history entry as proof of activity. A real node would not do so.
+      // After a monitor is cancelled, treat the resource as active. This imitates crm_simulate,
+      // which assumes that a resource with any successful operation is active. A real node does not
+      // assume that.
       const role = roleRank(fact.role) < roleRank("started") ? activeRole(resource) : fact.role;
       const recurring = fact.recurring.filter((one) => one.interval !== interval);
       return { ...fact, role, recurring };
@@ -196,10 +198,7 @@ function recovered(fact: ResourceStateOnNode): ResourceStateOnNode {
   };
 }
 
-/**
- * A mutable table of resource states by node and resource, which preserves the order in which they
- * were recorded.
- */
+/** A mutable table of resource states, indexed by node and resource. It keeps insertion order. */
 class FactTable {
   readonly #byNode = new Map<string, Map<string, ResourceStateOnNode>>();
 

@@ -72,10 +72,10 @@ const PEER_ECHO = v.object({
 export interface PeerEcho extends Infer<typeof PEER_ECHO> {}
 
 /**
- * A `PeerEcho` (the acknowledgement of a peer's last message), encoded as the tuple [node,
- * generation, seq, flags]. The flags are letters:
+ * The compact wire form of `PeerEcho`, which acknowledges the last message from a peer. It is the
+ * tuple [node, generation, seq, flags]. `flags` is a string of these letters:
  * - `d`: the sender does not consider the peer alive.
- * - `i`: the peer's datagrams arrive only through a relay.
+ * - `i`: the peer's datagrams reach the sender only indirectly, through another node.
  * - `t`: two hosts use the peer's name and generation.
  */
 const COMPACT_ECHO = v.pipe(
@@ -204,8 +204,8 @@ const BLOCKED = v.object({
 export interface BlockedUnit extends Infer<typeof BLOCKED> {}
 
 /**
- * A message with the sender's report. It contains only the changes since the report version in the
- * field `base`. If `base` is 0, it contains the full report.
+ * A message that carries the sender's report as a delta. The field `base` is the version of the
+ * earlier report to which the delta applies. If `base` is 0, the message carries the full report.
  */
 const REPORT = v.object({
   kind: v.literal("report"),
@@ -227,7 +227,10 @@ const REPORT = v.object({
   gone: v.array(brandedNameSchema<ResourceId>()),
   /** The sender's complete runtime settings. Empty if no setting has changed. */
   settings: SETTINGS_SCHEMA,
-  /** The blocked units and their reasons, if the sender is the DC. */
+  /**
+   * The resources, groups and clones that are blocked, each with the reason. Only the DC fills in
+   * this list.
+   */
   blocked: v.array(BLOCKED),
   /** The nodes that await fencing, if the sender is the DC. */
   pending: v.array(PENDING_FENCING_SCHEMA),

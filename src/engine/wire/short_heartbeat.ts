@@ -1,6 +1,6 @@
 /**
- * Short heartbeats. An unchanged heartbeat is sent as a reference to the last full one, plus its
- * counters.
+ * Compresses heartbeats. If only its counters have changed, a heartbeat is sent as those counters
+ * and a reference to the last full heartbeat.
  */
 import type { Millis } from "../../model/mod.ts";
 import type {
@@ -68,10 +68,7 @@ export function expandShortHeartbeat(
 /** The counters that change in every heartbeat. */
 const COUNTER_FIELDS = new Set(["seq", "listening", "lent"]);
 
-/**
- * Whether two messages are equal except for the fields that change in every heartbeat
- * (`COUNTER_FIELDS`).
- */
+/** Returns true if two messages are equal, ignoring the counters that change in every heartbeat. */
 export function equalsIgnoringHeartbeatCounters(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (!isObject(one) || !isObject(other)) return false;

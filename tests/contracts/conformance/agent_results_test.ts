@@ -99,9 +99,9 @@ const DIFFERENCES: readonly Difference[] = [
 ];
 
 /**
- * Removes Pacemaker's swap of clone instances from a plan. To start an instance on n1, Pacemaker
- * 2.1.5 moves the instance of n2 there and starts another one on n2. hb does not swap identical
- * instances.
+ * Removes a needless swap of clone instances from Pacemaker's plan. To get an instance on n1,
+ * Pacemaker 2.1.5 moves the instance from n2 to n1, and starts a new one on n2. hb starts the new
+ * instance directly on n1.
  */
 const withoutSwap = (plan: string): string =>
   plan === "promote n1, start n1, start n2, stop n2" ? "promote n1, start n1" : plan;

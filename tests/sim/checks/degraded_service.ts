@@ -14,8 +14,8 @@ import type { RunContext } from "../generate/unscheduled_run.ts";
 import { findIncompleteGroup } from "./convergence.ts";
 
 /**
- * The time within which all groups must run again, in deadtimes. It is longer with fencing, which
- * backs off after repeated failures.
+ * The time within which all groups must run again, as a multiple of `deadtime`. The limit is higher
+ * with fencing, because hb waits longer after each failed fencing attempt.
  */
 const RECOVERY_LIMIT = 40;
 const RECOVERY_LIMIT_WITH_FENCING = 150;

@@ -1,6 +1,6 @@
 /**
- * Generates runs in which nodes repeatedly lose quorum, and a resource's stop fails if its
- * dependents have not been stopped first.
+ * Generates simulations that test the order in which resources stop. The nodes repeatedly lose
+ * quorum. A simulated stop fails if a dependent resource is still running.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { parseConfigLines } from "./config.ts";

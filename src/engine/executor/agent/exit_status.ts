@@ -180,9 +180,9 @@ export const needsStatusCheckAfterStop = (
   outcome.kind === "exited" && interpretAgentOutcome(agent, action, outcome).verdict === "failed";
 
 /**
- * Reinterprets an init script's failed stop, using a `status` call that ran after it. If `status`
- * clearly shows a stopped service, the result becomes "not running". A usage message does not
- * count, because it means that the script has no `status` action.
+ * Corrects the result of an init script's failed `stop`, using the result of a later `status` call.
+ * If `status` clearly shows that the service is stopped, returns "not running". If `status` prints
+ * a usage message, the script lacks that action, and the failure stands.
  */
 export function reinterpretStopFromStatusCall(
   agent: AgentRef,

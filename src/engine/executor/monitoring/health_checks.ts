@@ -1,11 +1,12 @@
 /**
  * Schedules the health checks of the resources on this node, and applies their results.
  *
- * A check attempt runs concurrently with the resource's agent operations, so neither waits for the
- * other. Probes never run the check, because a failed check does not prove that a service is
- * stopped. A successful start or promotion stays unfinished until the check passes or the
- * operation's timeout expires. During that wait, the agent's monitor runs between the attempts to
- * detect a service that has exited.
+ * - A health check runs concurrently with the resource's agent operations.
+ * - A probe never runs the health check, because a failed check does not prove that the service is
+ *   stopped.
+ * - A successful start or promotion is not reported until the health check passes or the operation
+ *   times out. Meanwhile, the agent's monitor runs between the checks, to detect a service that has
+ *   exited.
  */
 import {
   advanceRiseFallCounter,
@@ -124,7 +125,10 @@ export class HealthCheckScheduler {
     return true;
   }
 
-  /** Gives a starting service time to pass its check. Returns false if no check applies. */
+  /**
+   * Begins the grace period in which a newly started service may fail its health check. Returns
+   * false if no health check applies.
+   */
   awaitStartup(
     record: ExecutorResourceState,
     limit: Millis,

@@ -67,7 +67,10 @@ export class AttributeDampening {
     }
   }
 
-  /** Publishes all nodes' values of each attribute whose timer has expired. */
+  /**
+   * Makes the latest values of an attribute visible to the scheduler once its dampening delay has
+   * passed. The values of all nodes change together.
+   */
   publish(now: Instant): void {
     for (const [name, entries] of this.#entries) {
       for (const [node, entry] of dueAt(entries) <= now ? entries : []) {

@@ -15,7 +15,8 @@ import { throwPcsError } from "./command_line.ts";
 
 export interface IncompleteClusterConfig {
   /**
-   * The parsed configuration, for looking up and listing objects only. It must never become active.
+   * The parsed configuration. Use it only to look up and list objects. A cluster must never run
+   * with it, because it may be incomplete.
    */
   readonly config: ClusterConfig;
   /**

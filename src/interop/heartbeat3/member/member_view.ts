@@ -25,8 +25,8 @@ import type { Heartbeat3PeerLivenessTracker } from "./partner.ts";
 import type { GroupOwnershipProtocol } from "./takeover.ts";
 
 /**
- * The parts of `Heartbeat3MemberEngine` that are needed to build a status snapshot and to execute
- * operator requests.
+ * The state of a node that is a member of a Heartbeat 3 cluster. Status queries and administrator
+ * commands use it.
  */
 export interface Heartbeat3MemberState {
   readonly config: ClusterConfig;

@@ -1,5 +1,5 @@
 /**
- * Runs a fencing script with n1 as the DC, and returns the cluster's log. A script has these lines:
+ * Runs a fencing test scenario with n1 as the DC, and returns the log. Example scenario lines:
  *
  *     device ipmi level 1 retries 2 verify action off delay n2 5s from n3 n1
  *     device hand manual | device dog watchdog

@@ -124,7 +124,7 @@ Deno.test("relaying a message fragment does not make the engine iterate over its
   const datagrams = rig.effects(N2, "send").slice(from).filter(({ messageKind }) =>
     messageKind === "report"
   );
-  // Pick a fragment that does not complete the report. Every fragment except the last has the
+  // Pick a datagram that is not the report's last fragment. All fragments except the last have the
   // maximum length.
   const full = Math.max(...datagrams.map(({ datagram }) => datagram.length));
   const first = datagrams.find(({ datagram }) => datagram.length === full);

@@ -1,4 +1,7 @@
-/** All members of a healthy group run again after a short network partition and after a cleanup. */
+/**
+ * Tests that all members of a healthy group run again after a short network partition, and after a
+ * resource cleanup.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { asNodeName, type NodeName } from "../../../../src/model/mod.ts";

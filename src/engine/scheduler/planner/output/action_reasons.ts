@@ -85,8 +85,8 @@ export class ActionReasons {
   }
 
   #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): ClusterDecisionReason {
-    // Look for a fault in the resource itself first, then in the other members of its group, whose
-    // restart also restarts it.
+    // Search for a fault in the resource first, then in the other members of its group. Restarting
+    // another member can restart this resource too.
     const members = this.#unitOf.get(resource.baseId)?.members ?? [];
     for (const id of [resource.baseId, ...members.map((member) => member.id)]) {
       const fault = this.#faultOf(id, node);
@@ -179,8 +179,8 @@ export class ActionReasons {
   }
 
   /**
-   * Returns a reason if a health check has failed on the node, for the resource or any other member
-   * of its group or clone.
+   * Returns a `checkFailed` reason if the resource's health check has failed on the node, or null
+   * otherwise. A failed check of another member of its group or clone counts too.
    */
   #checkFailure({ baseId }: Primitive, node: NodeName): ClusterDecisionReason | null {
     const members = this.#unitOf.get(baseId)?.members ?? [];

@@ -58,9 +58,9 @@ export function* findPlacementsToStopMoveLoop(
 }
 
 /**
- * Finds starts and promotions that later plans would undo and repeat forever. For example,
- * Pacemaker starts a resource that is ordered after a promotion even if no instance can be
- * promoted, and then stops it.
+ * Finds starts and promotions that would cause an endless cycle, in which the next plan undoes
+ * them. For example, suppose that a resource must start after a promotion, but no instance can be
+ * promoted. Pacemaker starts the resource anyway, and then stops it.
  */
 export function* findStartsUndoneByLaterPlans(
   { actions }: TransitionPlan,
