@@ -25,8 +25,8 @@ function beat(): void {
 }
 
 /**
- * The time that the hypervisor has stolen from this machine, in ticks of 10 ms (proc(5),
- * /proc/stat).
+ * Returns the CPU steal time from /proc/stat, in ticks of 10 ms. That is the time for which the
+ * hypervisor ran other guests; see proc(5).
  */
 function stolen(): number {
   const [, , , , , , , , steal] = Deno.readTextFileSync("/proc/stat").split(/\s+/, 9);

@@ -1,7 +1,7 @@
 /**
- * The JSON fields whose values are maps indexed by name. `withUnknownFields` imitates a newer hb by
- * adding an unknown field to every object. It skips these maps, where the field would be read as a
- * map entry.
+ * The names of the JSON fields that contain maps rather than fixed records. To imitate a newer hb,
+ * `withUnknownFields` adds an unknown field to every other JSON object. In a map, the extra field
+ * would be mistaken for a real entry.
  */
 const MAP_KEYS = [
   "answered",

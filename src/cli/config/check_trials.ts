@@ -22,8 +22,8 @@ const EXCUSES: Readonly<Record<NonNullable<ProposedHealthCheckResult["excuse"]>,
 };
 
 /**
- * Prints the result of each health check that the nodes tried. Failures that block the change are
- * omitted, because the error message reports them.
+ * Prints the results of test-running new or changed health checks before a configuration change.
+ * Failures that block the change are omitted, because the error message reports them.
  */
 export function printHealthCheckTestResults(
   trials: readonly NodeHealthCheckTestResults[],

@@ -1,9 +1,9 @@
 /**
- * Reads a running program's output line by line.
+ * Reads a running program's output from a pipe, line by line, without blocking the daemon.
  *
- * The pipe is polled without blocking. A program that writes faster is blocked by the pipe, so it
- * can fill neither the memory nor the log. An in-memory file, as agents use, would grow without
- * limit.
+ * If the program writes faster than the daemon reads, the pipe fills and the program must wait. The
+ * output therefore cannot flood the memory or the log. Resource agents write to an in-memory file
+ * instead, but for a long-running program that file would grow without limit.
  */
 import { type FfiByteBuffer, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
 
@@ -33,8 +33,9 @@ export class LinePipe {
   }
 
   /**
-   * Returns the lines written since the last call. If there are too many, only the first ones are
-   * returned. With `isLast`, it drains the pipe and returns the last ones instead.
+   * Returns the lines written since the last call, at most `MAX_LINES` of them. Normally it keeps
+   * the first lines and drops the rest. If `isLast` is true, it empties the pipe and keeps the last
+   * lines.
    */
   read(isLast = false): readonly string[] {
     const lines = (this.#partialLine + this.#take(isLast)).split("\n").flatMap(inParts);

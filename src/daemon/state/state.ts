@@ -34,8 +34,9 @@ const CONFIG = "config.json";
 /** The file that holds the last cluster.toml that the daemon accepted. It exists only in /run. */
 const ACCEPTED = "cluster.toml";
 /**
- * How long a start after an unclean exit waits for the new generation number to reach the disk. The
- * wait is short, because the peers will declare this node dead after `deadtime`.
+ * How long the daemon waits for its new generation number to reach the disk when it restarts after
+ * an unclean exit. The limit is short, because the peers declare this node dead if it sends no
+ * heartbeat within `deadtime`.
  */
 const RESTART_WRITE_LIMIT: Millis = 100;
 /** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */
@@ -148,7 +149,10 @@ export class StateDirectoryWriter {
   /** Resolves when all queued disk writes have finished. */
   #last: Promise<string | null> = Promise.resolve(null);
   #waiting: { state: SavedState; readonly done: Promise<string | null> } | null = null;
-  /** Resolves when all queued writes to /run have finished. They never wait for the disk. */
+  /**
+   * Resolves when all queued writes to /run have finished. This queue is separate from the disk
+   * writes, so a slow disk does not delay it.
+   */
   #lastCopy: Promise<void> = Promise.resolve();
   #toCopy: SavedState | null = null;
   #printed: { readonly state: SavedState; readonly text: string } | null = null;
@@ -229,8 +233,8 @@ export class StateDirectoryWriter {
   }
 
   /**
-   * Releases the lock on the state directory if the daemon fails to start. It does not wait for
-   * pending writes.
+   * Unlocks the state directory without waiting for pending writes. Call this if the daemon fails
+   * to start.
    */
   abandon(): void {
     this.unlock();
@@ -248,8 +252,8 @@ export class StateDirectoryWriter {
 
   /**
    * Waits for all writes, and unlocks the directory.
-   * @param isClean if false, the copies of the state in /run are kept, which shows the next process
-   * that resources may still be running.
+   * @param isClean false keeps the copies of the state files in /run. The next daemon takes them as
+   * a sign that resources may still be running.
    */
   async close(isClean = true): Promise<void> {
     await this.idle();

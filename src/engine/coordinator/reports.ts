@@ -93,8 +93,8 @@ export class PeerReportStore {
   }
 
   /**
-   * The peer's report if it is at least as new as the version in the peer's latest heartbeat,
-   * otherwise null.
+   * Returns the peer's stored report, or null if it is outdated. Each heartbeat from the peer
+   * states the version of its newest report.
    */
   currentOf(node: NodeName, peer: Peer): NodeReport | null {
     return peer.kind === "alive" && peer.keepalive !== null

@@ -97,7 +97,10 @@ export class FenceExecutor {
     if (queue.call === null) this.#queues.delete(queue.device.name);
   }
 
-  /** The fencing report for the peers. It is the same object until something changes. */
+  /**
+   * This node's fence attempts and the state of its fence devices, as sent to the peers. The object
+   * is cached until they change.
+   */
   get report(): FencingReport {
     return this.#report ??= this.#newReport();
   }

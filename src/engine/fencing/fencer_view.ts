@@ -20,8 +20,8 @@ export interface NodeToFence {
   /** The delay before fencing, in addition to the delays of the first device. */
   readonly delay: Millis;
   /**
-   * True if an administrator requested the fencing. Such a request is not delayed. If the target is
-   * the only node, it may fence itself.
+   * True if an administrator requested the fencing. Such a request runs without delay, and lets the
+   * only node of a cluster fence itself.
    */
   readonly byOperator: boolean;
   /**
@@ -66,7 +66,7 @@ export type ConfirmedFenceResult =
     readonly generation: number;
     readonly action: "off" | "reboot";
     readonly devices: readonly FenceDeviceName[];
-    /** The nodes that called the devices. Empty if the target's own watchdog reset it. */
+    /** The nodes that ran the fence agents. Empty if the target was reset by its own watchdog. */
     readonly by: readonly NodeName[];
   }
   /** The target was powered on at an administrator's request. */

@@ -174,9 +174,9 @@ export class IsolationDetector {
   }
 
   /**
-   * Ends the waiting period that follows isolation, during which this node needs its peer for
-   * quorum. The period ends at its deadline, or earlier if the peer acknowledges a message that was
-   * sent during it. Ordinary leases then apply again.
+   * Ends the wait that follows this node's isolation from the network. During the wait, the node
+   * cannot have quorum without its peer. The wait ends at its deadline, or when the peer
+   * acknowledges a message that was sent after the wait began.
    */
   #endWait(now: Instant): void {
     if (this.#wait === null) return;
@@ -216,8 +216,9 @@ export class IsolationDetector {
   }
 
   /**
-   * Returns the time of the last heartbeat or ping reply. Replies that arrive with the first extra
-   * ping are ignored, because sending that ping also reads queued replies from before the fault.
+   * Returns the time of the last heartbeat or ping reply. An overdue heartbeat triggers extra
+   * pings, and replies that are read with the first of them are ignored. They may have been queued
+   * before the network failed.
    */
   #lastContact({ config, peer }: Pair): Instant {
     const lastHeartbeatAt = peer.kind === "unseen" ? this.startedAt : peer.lastHeartbeatAt;

@@ -113,8 +113,9 @@ export class MajorityLease {
     this.#quorumConfigs = voteTablesOf(config);
     this.#startedAt = now;
     override.begin(inherited?.proxyFor ?? []);
-    // Skip `wait_for_all` if this node still had quorum when its daemon restarted. The previous
-    // daemon process had then already completed the wait.
+    // `wait_for_all` withholds quorum at startup until all nodes have been seen. Skip it if this
+    // node still had quorum when its daemon restarted, because the previous daemon had already
+    // waited.
     this.#waiting = new WaitForAllTracker(
       inherited !== null && (now <= this.#majorityOf(inherited) || override.nodes.length > 0 ||
         Object.keys(inherited.peers).some((name) => this.#inheritsFailure(name as NodeName))),
@@ -230,7 +231,8 @@ export class MajorityLease {
   }
 
   /**
-   * The time until which this node may count an arbiter vote that a peer holds and shares with it.
+   * A peer that has the arbiter's vote may allow this node to count that vote too. This is the time
+   * at which that permission expires.
    */
   get #lentEnd(): Instant {
     const inherited = this.#config.arbiter === null ? null : this.#inherited?.lent ?? null;
@@ -279,8 +281,9 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the start of the grace period in which a newly heard peer must acknowledge this node's
-   * heartbeats. A restart of this node's daemon does not restart the period.
+   * A peer that has just become reachable has a grace period to acknowledge this node's heartbeats.
+   * Returns the time at which that period starts. Restarting this node's daemon does not give the
+   * peer a new period.
    */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
@@ -333,7 +336,8 @@ export class MajorityLease {
   }
 
   /**
-   * True if every peer is known to be off. Knowledge from before this daemon's restart counts too.
+   * True if every peer is known to be off. In a two-node cluster, this includes a peer that was off
+   * before this daemon restarted and has not been seen since.
    */
   get isAlone(): boolean {
     const arePairs = this.#quorumConfigs.every(isTwoNodeCluster);
@@ -352,8 +356,8 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the end of the lease that this peer granted before this daemon restarted. The result is
-   * at most one lease duration after the restart, even if the saved lease file says otherwise.
+   * Returns the expiry time of the lease that the peer granted before this daemon restarted. The
+   * saved time is capped at one lease duration after the restart.
    */
   #inheritedLeaseEnd(name: NodeName): Instant {
     const inherited = this.#inherited?.peers[name] ?? this.#startedAt;
@@ -495,7 +499,9 @@ export class MajorityLease {
     return nodes.flatMap(({ name }) => this.#peers.get(name) ?? []);
   }
 
-  /** Returns the time until which the voters that granted this node a lease form a majority. */
+  /**
+   * Returns the time at which this node loses its majority of votes unless its leases are renewed.
+   */
   #majorityLease(quorumConfig: VoteTable, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
     const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, quorumConfig))
       .map(([name, peer]): VotesWithExpiryTime => ({
@@ -560,9 +566,9 @@ function voteTablesOf(
 const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(node) ?? 0;
 
 /**
- * Returns true if the peer's vote is valid for this set of voters. A peer that has sent no
- * heartbeat yet counts as valid. This preserves the lease that the peer granted before this daemon
- * restarted.
+ * Returns true if the peer's vote may be counted under `quorumConfig`. The check uses the quorum
+ * configuration in the peer's last heartbeat. Without a heartbeat it returns true, so that a lease
+ * from before this daemon's restart stays valid.
  */
 const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
   isVoteValidForQuorumConfig(
@@ -570,7 +576,7 @@ const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =
     quorumConfig,
   );
 
-/** Whether the first vote count is further from a majority than the second. */
+/** True if `one` is further from quorum than `other`. */
 const isLess = (one: VoteCount, other: VoteCount): boolean =>
   hasQuorum(one) === hasQuorum(other)
     ? 2 * one.here - one.of < 2 * other.here - other.of

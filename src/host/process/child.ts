@@ -126,8 +126,8 @@ function spawn(start: ShellSpawnOptions, gate: number): Result<SpawnedChild, Sys
     return refuse(systemErrorFromErrno(errno));
   }
   const id = new DataView(pid.buffer).getInt32(0, true);
-  // Read the child's start time before lowering its priority. The read blocks until the child has
-  // completed its exec, which could take long at normal priority.
+  // Read the child's start time while the child still has its high priority. The read blocks until
+  // the child completes its exec, which can be slow at normal priority.
   const startedAt = processStartTimeOf(id);
   resetChildPriority(id);
   return ok({ pid: id, startedAt, ended: reaper.awaitEnd(id) });

@@ -1,17 +1,18 @@
 /**
  * The file format of `pcs cluster cib`, `pcs -f` and `pcs cluster cib-push`.
  *
- * Scripts for Pacemaker read and edit the file as a CIB. Scripts for hb 0.2.0 edit it as
- * cluster.toml, whose comments and own keys a CIB cannot hold. The file therefore has both:
+ * Scripts for Pacemaker treat the file as a CIB. Scripts for hb 0.2.0 treat it as cluster.toml. A
+ * CIB cannot store TOML comments or hb-specific keys, so the file contains both formats:
  *
  *     <cib>…</cib>
  *     <!-- hb-batch STAMP
  *     cluster.toml
  *     -->
- *     tables that a script has appended
+ *     TOML tables that a script has appended
  *
- * The stamp records what hb wrote, so that edits can be found. An XML comment must not contain
- * `--`, so hb writes `-\-`. A processing instruction would fail an assertion in Pacemaker 2.1.5.
+ * STAMP records the original content, so that hb can detect edits. An XML comment must not contain
+ * `--`, so hb escapes it as `-\-`. hb uses a comment because an XML processing instruction fails an
+ * assertion in Pacemaker 2.1.5.
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -37,8 +38,8 @@ export interface PcsBatchFile {
  */
 export interface ExportedCibDigests {
   /**
-   * The digest of the hb configuration from which the CIB was generated. The next field, `view`, is
-   * the digest of the generated `<configuration>` element.
+   * `shown` is the digest of the hb configuration from which the CIB was generated. `view` is the
+   * digest of that CIB's `<configuration>` element.
    */
   readonly shown: string;
   readonly view: string;

@@ -1,9 +1,7 @@
 /** The reason why a setting of the input has no key in the generated cluster.toml. */
 export interface SettingOmissionReason {
   readonly fate: "needless" | "left";
-  /**
-   * The explanation for the administrator, in the format of `StatementConversionDiagnostic.text`.
-   */
+  /** The explanation for the administrator: a sentence without a final full stop. */
   readonly text: string;
 }
 

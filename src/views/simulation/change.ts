@@ -27,8 +27,8 @@ export interface PlannedResourceChange {
   /** The action that performs the change. If it is not runnable, the change is blocked. */
   readonly action: GraphAction;
   /**
-   * The action whose reason explains this change. If null, the reason of the `action` field is
-   * used.
+   * The action that supplies the reason shown for this change. If null, the reason comes from
+   * `action`.
    */
   readonly source: GraphAction | null;
 }

@@ -10,7 +10,7 @@ export class Etcd {
   readonly #host: LabNode;
   #process: Deno.ChildProcess | null = null;
 
-  /** etcd listens on the host's last network. */
+  /** etcd will listen on the address of the host's last network interface. */
   constructor(host: LabNode) {
     this.#host = host;
     this.url = `http://${host.cables.at(-1)?.address}:2379`;

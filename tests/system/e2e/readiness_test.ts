@@ -23,8 +23,8 @@ const writeConfig = (node: LabNode, directive: string): Promise<string> =>
   } server { ${directive}; } }' >${FILE}.new && mv ${FILE}.new ${FILE}`);
 
 /**
- * Repeats `hb cleanup` and `hb status` until the status matches `pattern`. A command waits only
- * briefly for the standby's readiness check, which can take longer on a busy machine.
+ * Repeats `hb cleanup` and `hb status` until the status matches `pattern`. One try may not suffice:
+ * the command waits only briefly for `nginx -t` on the standby, which is slow on a busy machine.
  */
 const awaitStatus = (node: LabNode, pattern: RegExp): Promise<unknown> =>
   until(`a status that matches ${pattern}`, EVENTUAL_TIMEOUT_MS, async () => {

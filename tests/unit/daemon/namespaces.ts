@@ -1,6 +1,7 @@
 /**
  * Creates network namespaces for one test. They are nested in an outer namespace, so the host is
- * not affected. One anchor process keeps them alive, so even a crash leaves nothing behind.
+ * not affected. They exist only while one helper process runs, so even a crashed test leaves
+ * nothing behind.
  */
 
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);

@@ -27,8 +27,8 @@ function read(text: string): SavedState {
 }
 
 /**
- * Creates a state directory with the given files, opens it and saves a state. Returns the result of
- * opening it, and the files that the directory then contains (`found`).
+ * Creates a state directory with the given files, opens it and saves a state in it. Returns the
+ * data that was loaded, plus the directory's final files in `found`.
  */
 async function start(files: Readonly<Record<string, string>>) {
   const directory = await Deno.makeTempDir();

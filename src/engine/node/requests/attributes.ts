@@ -1,12 +1,13 @@
 /**
- * Transient node attributes, which agents set and which last while their node is up.
+ * Stores transient node attributes. Agents set them, and they last only while their node is up.
  *
- *     agent on A, for A:  write ─► own ─► A's report
- *     agent on A, for B:  write ─► pending ─► (sent, repeated) ─► B: receive ─► own ─► B's report
+ *     agent on A sets A's attribute ─► A stores it ─► A's report
+ *     agent on A sets B's attribute ─► A sends the write to B ─► B stores it ─► B's report
  *
- * Invariants: only a node itself stores its attributes, so they disappear with it. A write for
- * another node is repeated until that node's report acknowledges it, and is visible locally at
- * once. A node never has more attributes than a report can carry.
+ * Invariants:
+ * - Each node stores only its own attributes, so they disappear when it goes down.
+ * - A resends a write until B's report acknowledges it. Readers on A see the new value immediately.
+ * - A node's attributes always fit in its report.
  */
 import type { PeerReportStore } from "../../coordinator/mod.ts";
 import { getOwnProperty } from "../../../base/mod.ts";

@@ -33,8 +33,8 @@ export const ignoresLossOfQuorum = ({ change }: NodeEngineComponents): boolean =
   change.active.config.noQuorum === "ignore";
 
 /**
- * Returns the party whose confirmation of a command is still missing: "a quorum of nodes", "the DC"
- * or a node's name. Returns null if all have confirmed.
+ * Returns which confirmation a command is still waiting for, as text: "a quorum of nodes", "the DC"
+ * or a node's name. Returns null if no confirmation is missing.
  */
 export function findPartyYetToConfirmCommand(
   parts: NodeEngineComponents,

@@ -36,9 +36,9 @@ import { currentLeaseExemptionOf, isInMaintenance } from "../../settings/mod.ts"
 import type { RuntimeSettingsReplica } from "../requests/runtime_settings.ts";
 
 /**
- * The value that a node reports in the `manualControl` field of an unmanaged resource. A change of
- * that field triggers a probe, but this value is constant. No probe is needed, because hb never
- * starts an unmanaged resource.
+ * The fixed value of an unmanaged resource's `manualControl` field in a node's report. For other
+ * resources, that field changes to trigger a probe after a possible manual start. An unmanaged
+ * resource needs no such probe, because hb never starts it.
  */
 const UNMANAGED = "*";
 

@@ -28,10 +28,13 @@ import {
 } from "./notification_facts.ts";
 
 /**
- * Creates the notification pseudo actions (pre, confirmed-pre, post, confirmed-post) around a
- * clone's `action` and its completion action `end`. If `action` is null, fencing implies the
- * operation, so there is no pre-notification. Returns null if the resource does not use
- * notifications. Source: pe__clone_notif_pseudo_ops.
+ * Creates the pseudo actions that order a clone's notifications before and after an operation. They
+ * are named pre, confirmed-pre, post and confirmed-post. Returns null if the resource does not use
+ * notifications. Source: Pacemaker's pe__clone_notif_pseudo_ops.
+ *
+ * @param action the action that begins the operation. Null if fencing implies the operation, in
+ * which case nothing is notified beforehand.
+ * @param end the action that marks the operation as complete.
  */
 export function createNotificationPseudoActions(
   working: WorkingSet,
@@ -160,8 +163,9 @@ function notifyAll(notice: Notice, resource: Resource, facts: CloneNotificationD
 }
 
 /**
- * Sends stop or demote notifications to the instance's current nodes. An instance that itself stops
- * gets no post-notification.
+ * Creates the notify actions that inform `instance` of a stop or demote in its clone. They run on
+ * the nodes where `instance` is active. If `instance` is itself being stopped, it is not notified
+ * after the stop.
  */
 function notifyStopOrDemote(notice: Notice, instance: Primitive): void {
   if (instance.role === "stopped") return;

@@ -95,7 +95,7 @@ export class ClusterTomlEditBuffer {
     this.apply(setTomlValue(path, table));
   }
 
-  /** Adds a table, or replaces the one of that kind and name. */
+  /** Adds a TOML table. If a table of the same kind and name exists, it is replaced. */
   put(kind: Kind, table: TomlTable): void {
     const current = this.entries(kind).find(({ name }) => name === table["name"]);
     if (current === undefined) this.apply(addConfigObject(kind, table));

@@ -70,8 +70,8 @@ export function removeBanForCibadmin(
   return retryUntilTimeout(options, call, async (elapsed) => {
     const current = await currentScope(ban, call);
     if (current === undefined) return "the daemon does not respond";
-    // This node no longer has the ban, for example because an earlier attempt removed it. Still
-    // wait for a quorum of nodes to confirm the removal.
+    // The ban is already gone on this node, perhaps removed by an earlier attempt. Other nodes may
+    // still have it, so wait until a quorum confirms the removal.
     if (current === null) return await confirm();
     if (!haveSameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
       return printErrorAndReturnExitStatus(

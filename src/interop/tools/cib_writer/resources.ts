@@ -29,8 +29,8 @@ import { replaceVipsWithIpaddr2 } from "./virtual_ips.ts";
 interface Context {
   readonly autoFailback: boolean;
   /**
-   * hb's default for `clone-max`: the number of nodes without witnesses. Null if it equals
-   * Pacemaker's default, which counts all nodes.
+   * hb's default for `clone-max`: the number of nodes that are not witnesses. Null if the cluster
+   * has no witness, because Pacemaker's default is then the same.
    */
   readonly cloneMax: number | null;
   readonly overrides: RuntimeResourceOverrides;

@@ -72,7 +72,7 @@ export async function applyPcsEditToCluster(
 }
 
 interface Split {
-  /** The operands that remain to be applied to cluster.toml. */
+  /** The pcs command's arguments that change cluster.toml rather than a runtime setting. */
   readonly words: readonly string[];
   readonly hb: readonly (readonly string[])[];
 }

@@ -265,9 +265,9 @@ export class ArbiterSimulation {
   }
 
   /**
-   * Checks that at least a quarter of `ttl` passes between one node last counting the arbiter's
-   * vote and another node counting it. The first node needs that time to stop its resources. No gap
-   * is required if the first node released the vote.
+   * Checks that the arbiter's vote never passes from one node to another too quickly. The gap must
+   * be at least a quarter of the vote's `ttl`, so that the first node can stop its resources. No
+   * gap is required if the first node released the vote voluntarily.
    */
   #checkExclusion(node: Contestant): void {
     const holds = this.#counts(node);

@@ -47,8 +47,8 @@ const daemonOf = (node: Node) => ({
 });
 
 /**
- * Adds a second host that receives the same datagrams as the node `name`, and sends under that
- * name.
+ * Adds a second host that impersonates the node `name`. It sends under that name and receives a
+ * copy of the node's datagrams.
  */
 function join(rig: LossyRig, name: NodeName, node: Node, running: Iterable<never>): NodeName {
   const clone = `${name}-clone` as NodeName;

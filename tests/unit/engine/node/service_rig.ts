@@ -15,7 +15,10 @@ export const [n1, n2, n3] = ["n1", "n2", "n3"].map(asNodeName) as [NodeName, Nod
 export const MINUTE = 60_000;
 
 export class ServiceRig extends Rig {
-  /** Returns a result that replaces a passing health check on this node, or null to let it pass. */
+  /**
+   * Lets a test override a passing health check on `node`. Return the result to use instead, or
+   * null to keep the pass.
+   */
   check: (node: NodeName) => HealthCheckResult | null = () => null;
   /** Overrides the outcome of an operation. Null runs the simulated agent. */
   agent: (node: NodeName, operation: ResourceAgentOperation) => RawAgentRunResult | null = () =>

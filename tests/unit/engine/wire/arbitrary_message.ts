@@ -219,7 +219,10 @@ export const messages: Readonly<
   }),
 };
 
-/** Generators of all messages on the wire, including short heartbeats. */
+/**
+ * Generators of every message kind that is sent. This includes short heartbeats, which only refer
+ * to the last full heartbeat.
+ */
 export const sentMessages: Readonly<Record<WireMessage["kind"], fc.Arbitrary<WireMessage>>> = {
   ...messages,
   beat: beat as unknown as fc.Arbitrary<WireMessage>,

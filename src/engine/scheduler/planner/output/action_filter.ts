@@ -335,9 +335,9 @@ function activeOnNodeReason(
 }
 
 /**
- * Blocks the start of a clone instance if the node is already at clone-node-max, unless the plan
- * first stops an instance there. This check is needed because Pacemaker's scheduler does not count
- * failed instances with `on_fail = "block"`.
+ * Blocks the start of a clone instance on a node that already has `clone-node-max` instances.
+ * Instances that the plan stops first are not counted. Pacemaker's scheduler can exceed the limit,
+ * because it ignores failed instances that have `on_fail = "block"`.
  */
 function cloneNodeMaxBlock(
   action: PlannedAction,
