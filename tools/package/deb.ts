@@ -41,7 +41,8 @@ export function buildDeb(options: PackageOptions): Promise<string> {
     for (const [name, call] of Object.entries(SCRIPTS)) {
       await writeFile(`${root}/DEBIAN/${name}`, `#!/bin/sh\n${maintainerScript(call)}`, 0o755);
     }
-    // The package contains the directories, whose modes must not depend on the umask.
+    // Set the directories' modes explicitly. They are stored in the package, so they must not
+    // depend on the builder's umask.
     await runOrThrow(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
     const compression = ["-Zgzip", `-z${options.gzipLevel}`];
     await runOrThrow(["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output]);

@@ -157,9 +157,9 @@ const MAX_DETECTION_SKEW_KEEPALIVES = 2;
 const DELAY_FRACTION_OF_DEADTIME = 0.2;
 
 /**
- * Returns the default of `priority_delay`. If two nodes could fence each other at once, the one
- * with the lower priority waits, so that it is fenced first. With Pacemaker's default of 0, both
- * nodes could be powered off.
+ * Returns the default of `priority_delay`. If two nodes could fence each other simultaneously, the
+ * node with the lower priority waits this long before it fences, and so loses the race. With
+ * Pacemaker's default of 0, both nodes could be powered off.
  */
 export const defaultPriorityFencingDelay = (
   voters: Voters,

@@ -31,7 +31,10 @@ import { listConfigObjects } from "./objects.ts";
 interface Target {
   readonly path: TomlPath;
   readonly accepts: (value: TomlValue) => boolean;
-  /** An edit that must run first, to create the missing table that will contain the key. */
+  /**
+   * An edit that creates the key's table, if that table does not exist yet. It runs before the key
+   * is set.
+   */
   readonly prepare?: ConfigTextTransform;
 }
 

@@ -1,4 +1,7 @@
-/** Finds the units that mandatory colocations (±INFINITY) keep together or apart. */
+/**
+ * Finds the resources, groups and clones that mandatory colocations (±INFINITY) keep together or
+ * apart.
+ */
 import {
   type ConstraintResourceSet,
   INFINITY,

@@ -189,10 +189,10 @@ function explainTarget({ directory }: ConfigValidationContext, name: string): st
 }
 
 /**
- * Validates the role or action that a constraint gives for a resource. Returns an error message in
- * these cases, and otherwise null:
- * - It is given twice, both after a colon and in a separate key.
- * - It concerns promotion or demotion, but the resource is not promotable.
+ * Validates the role or action that a constraint specifies for a resource. Returns null if it is
+ * valid, or an error message in these cases:
+ * - It is specified twice: after the name, as in `db:promoted`, and in a separate key.
+ * - It involves promotion or demotion, but the resource is not promotable.
  */
 function explainRoleOrAction(
   { directory }: ConfigValidationContext,

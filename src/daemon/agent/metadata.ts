@@ -59,8 +59,8 @@ export class AgentTraitsCache {
   /** Each agent's last valid meta-data, which is also saved on disk. */
   readonly #saved = new Map<string, AgentTraits>();
   /**
-   * Maps each agent whose last meta-data query failed or is overdue to the warning that was logged
-   * for it.
+   * The warning that was logged for each agent whose last meta-data query failed or did not finish
+   * in time.
    */
   readonly #failed = new Map<string, string>();
   /**

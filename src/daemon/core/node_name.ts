@@ -15,7 +15,10 @@ import {
   NODE_NAME_FILE,
 } from "./paths.ts";
 
-/** Fixes the node's name for the lifetime of this process, unless --node has set it. */
+/**
+ * Determines the node's name once, when the daemon starts. It is the value of `--node`, if given.
+ * Otherwise it is the saved name if resources may still be running, and else the host name.
+ */
 export function daemonOptionsWithNodeName(
   options: DaemonOptions,
   paths: DaemonPaths,
@@ -47,8 +50,8 @@ export function saveNodeName(
 }
 
 /**
- * Returns the new host name if the host was renamed after this node took its name from it.
- * Otherwise returns null.
+ * Returns the current host name if it has changed since the daemon chose it as the node name.
+ * Returns null if it has not, or if `--node` set the node name.
  */
 export const newHostNameIfRenamed = ({ node, isNamedByHost }: DaemonOptions): string | null =>
   isNamedByHost && hostname() !== node ? hostname() : null;

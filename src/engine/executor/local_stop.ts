@@ -1,9 +1,9 @@
 /**
- * Chooses the next operations of a node that stops its resources without a DC.
+ * Decides the order in which a node stops its resources by itself, without a plan from the DC.
  *
- * Virtual IPs stop immediately, because another node may be about to start them. Every other
- * resource follows the stop order. A failed stop does not block the later steps: the other nodes
- * take over regardless, so this node stops as many resources as it can.
+ * Virtual IPs stop immediately, because another node may be about to start them. All other
+ * resources follow the stop order. A failed stop does not block later stops. The other nodes take
+ * over in any case, so this node stops as many resources as it can.
  */
 import { isIpAddressAgent } from "../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "./clone_traits.ts";

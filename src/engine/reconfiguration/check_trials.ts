@@ -120,17 +120,17 @@ function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTria
 }
 
 /**
- * Returns true if a changed health check can be test-run against this resource. Normally, the
- * resource must be started and not busy. A resource whose current check is failing or pending
- * qualifies in any state, because hb is already checking it.
+ * Returns true if the resource is in a state in which a new health check can be tested against it.
+ * This is the case if it is started and idle, or if its current health check is failing or has no
+ * result yet.
  */
 const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
   check?.state === "failing" || check?.state === "pending" ||
   (state === "started" && (busy === null || busy === "notify"));
 
 /**
- * Evaluates the test runs of the changed health checks. For each, it decides whether this node must
- * reject the proposed configuration. Returns a summary of these decisions.
+ * Decides from the test runs of the changed health checks whether this node must reject the
+ * proposed configuration. Returns the decision for each check, with rejections first.
  * @param results one result for each element of `trials`, in the same order.
  */
 export function evaluateProposedHealthChecks(

@@ -82,11 +82,11 @@ export function configChangeBlockersOf(
 }
 
 /**
- * Explains why a node blocks the configuration change, or returns null if it does not.
+ * Returns the reason why a node blocks the configuration change, or null if it does not.
  *
- * A node that is confirmed offline cannot form a majority alone, so it normally does not block the
- * change. A node that is being removed blocks it until the node is known to run no resources.
- * Nothing would monitor such resources after the removal.
+ * A node that is confirmed offline normally does not block the change, because it cannot form a
+ * majority alone. The exception is a node that the change removes. It blocks the change until it is
+ * known to run no resources, because hb could not monitor them afterwards.
  */
 function obstacleOf(
   name: NodeName,
@@ -156,8 +156,9 @@ function hasMajority({ self, active, next, membership }: Agreement, now: Instant
 }
 
 /**
- * Whether a newly added node exchanges heartbeats with all connected nodes. Its vote must not count
- * before then. A node that needed that vote for quorum would get no lease, and would stop its
+ * Returns true if a newly added node exchanges heartbeats with all connected nodes. Its vote must
+ * not count until it does. If it counted earlier, another node could depend on it for quorum
+ * without receiving its acknowledgements. That node's lease would expire, and it would stop its
  * resources.
  */
 function grantsLeases(added: NodeName, membership: Membership): boolean {

@@ -1,6 +1,6 @@
 /**
- * Installs on this node the version of cluster.toml that the cluster has committed (a revision).
- * The local file is overwritten only if it is a known earlier version.
+ * Writes the cluster's committed version of cluster.toml (a revision) to this node's disk. It
+ * overwrites the local file only if that file matches a known earlier version.
  */
 import { hashOfConfigText } from "../../config/mod.ts";
 import {

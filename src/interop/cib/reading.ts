@@ -13,8 +13,8 @@ export interface CibProblem {
    */
   readonly text: string;
   /**
-   * The category under which problems are grouped if their messages differ only in an id. Problems
-   * without a category are grouped only if they are identical.
+   * A category for problems whose messages differ only in an id, so that they can be reported
+   * together. Problems without a category are combined only if they are identical.
    */
   readonly kind?: "unknownReference" | "duplicateId";
 }

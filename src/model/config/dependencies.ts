@@ -46,7 +46,7 @@ export function createStoppedDependencyLookup(
 
 class DependencyGraph {
   readonly #units = new Map<string, Unit>();
-  /** The names of each unit's direct dependencies. */
+  /** Maps each resource, group or clone to the names of its direct dependencies. */
   readonly #direct = new Map<UnitName, string[]>();
 
   constructor(config: Constrained, units: readonly Unit[]) {

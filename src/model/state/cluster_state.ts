@@ -20,8 +20,8 @@ export interface ClusterState {
   readonly nodes: readonly ClusterNodeState[];
   readonly quorum: boolean;
   /**
-   * True if this partition has ever had quorum. Only then does `no_quorum = "fence"` apply to its
-   * loss.
+   * True if this partition has had quorum at some time. `no_quorum = "fence"` applies only to a
+   * partition that had quorum and then lost it.
    */
   readonly hadQuorum: boolean;
   /** The wall clock in seconds since 1970, for date rules. */
@@ -29,7 +29,10 @@ export interface ClusterState {
   /** The digest of each resource's definition as configured now. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
   readonly wishes: RuntimeResourceOverrides;
-  /** Runtime bans. Absent if there are none. */
+  /**
+   * The bans that an administrator has set at run time, to keep resources off nodes. Absent if
+   * there are none.
+   */
   readonly bans?: readonly ResourceBan[];
   readonly moves: Readonly<Record<UnitName, PendingMoveTarget>>;
   /**
@@ -43,9 +46,15 @@ export interface ClusterState {
    * state is unknown before it starts the resource.
    */
   readonly lastHolders: Readonly<Record<ResourceId, NodeName>>;
-  /** The units whose active node must send gratuitous ARP once their split brain is resolved. */
+  /**
+   * The resources, groups and clones that are or were in split brain. Once only one node runs them,
+   * that node must send gratuitous ARP.
+   */
   readonly announce: readonly UnitName[];
-  /** The nodes have been stable for `failback_delay`. Only the DC knows this. */
+  /**
+   * Set if the nodes have been stable for `failback_delay`, so that resources may move back to a
+   * preferred node. Only the DC sets it.
+   */
   readonly isFailbackDue?: true;
 }
 
@@ -53,7 +62,10 @@ export interface ClusterState {
 export const isFailbackAllowed = ({ config, isFailbackDue }: ClusterState): boolean =>
   config.autoFailback && (!config.failbackDelay || isFailbackDue === true);
 
-/** An administrator's request to move a unit once. If `to` is null, any other node will do. */
+/**
+ * An administrator's one-time request to move a resource, group or clone. If `to` is null, it may
+ * move to any other node.
+ */
 export interface PendingMoveTarget {
   readonly to: NodeName | null;
 }
@@ -84,7 +96,10 @@ export interface ClusterNodeState {
    * The node must not start resources until then.
    */
   readonly unfencing?: "pending" | "blocked";
-  /** Whether the node could start each resource. Absent if that is unknown. */
+  /**
+   * The results of the node's own checks of whether it could start each resource. Absent if the
+   * results are unknown.
+   */
   readonly readiness?: StandbyReadinessReport;
   /**
    * The number of ping nodes that the node reaches. Null if none is configured, or if the nodes'

@@ -129,8 +129,9 @@ export function repairAllFaults({ cluster }: RunContext): void {
   cluster.readiness.repairAll();
   for (const name of cluster.names) {
     const host = cluster.host(name);
-    // If the host's virtual machine was cloned, restart the original's daemon. The peers have seen
-    // the clone's newer generation, so they reject the old daemon.
+    // If the simulation ran a copy of this host's virtual machine, restart the original host's
+    // daemon. The peers have seen the copy's newer generation number, so they reject the original
+    // daemon until it restarts.
     if (host.wasCloned) cluster.kill(name);
     host.wasCloned = false;
     host.powered = true;

@@ -86,8 +86,8 @@ class Stage {
 
 /**
  * Defines a test with two nodes and an arbiter. The test begins once both nodes report that n1 has
- * the virtual IP. At the end it asserts that there was no split brain; `twoAtMost` skips that
- * assertion.
+ * the virtual IP. It fails if both nodes ever had that IP at the same time, unless `twoAtMost` is
+ * true.
  */
 function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMost = false): void {
   scenario(name, { nodes: 3, networks: 2, needs: ETCD_REQUIRED_PROGRAMS }, async (lab) => {

@@ -1,4 +1,7 @@
-/** An interrupted command leaves no SSH control directory. A script stands in for ssh. */
+/**
+ * Tests that an interrupted command does not leave its SSH control directory behind. A shell script
+ * replaces ssh.
+ */
 import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
 import { until } from "../../../src/cli/demo/lab/mod.ts";

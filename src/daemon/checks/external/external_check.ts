@@ -1,11 +1,13 @@
 /**
- * Detects a service that works on its active node but that other nodes cannot reach. Standby nodes
- * run the service's health check through its virtual IP.
+ * Detects a service that works on its active node but that other nodes cannot reach.
  *
- * A failure on a standby node proves little. The service may be moving, or it may be down, which
- * the active node detects itself. So a standby node only reports its count of consecutive failures.
- * The active node then runs the check locally, and warns if the check keeps passing while that
- * count rises. This rule uses no clock, so a slow node cannot cause a false alarm.
+ * 1. Each standby node runs the service's health check through the virtual IP, and reports its
+ *    number of consecutive failures. Failures alone prove little, because the service may be moving
+ *    or down. The active node detects the latter itself.
+ * 2. The active node then runs the same check locally.
+ * 3. It warns if its own check keeps passing while a standby node's number of failures rises.
+ *
+ * No step depends on a clock, so a slow node cannot cause a false alarm.
  */
 import {
   type HealthCheck,
@@ -26,9 +28,9 @@ export interface ServiceReachabilityCheckIo {
 }
 
 /**
- * The number of new failed health checks that a standby node must report before the active node
- * warns that the service is unreachable. One failure is not enough: that check may have begun
- * before the service passed its check on the active node.
+ * A standby node must report this many new health check failures before the active node warns that
+ * the service is unreachable. One is not enough, because a single check may have begun before the
+ * service was healthy.
  */
 const MIN_FAILURES = 2;
 const MAX_DETAIL = 200;
@@ -38,8 +40,9 @@ export class ServiceReachabilityCheck {
   failure: StandbyHealthCheckFailure | null = null;
   unreachable: ServiceUnreachableFromStandby | null = null;
   /**
-   * Each standby node's count of failed checks at the time when the local check began to pass. Only
-   * failures beyond this count lead to a warning. Null while the local check does not pass.
+   * Maps each standby node to the number of failed checks that it had reported when the same check
+   * began to pass on this node. Only later failures cause a warning. Null while the check is not
+   * passing on this node.
    */
   #baseline: ReadonlyMap<NodeName, number> | null = null;
 

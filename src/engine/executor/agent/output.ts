@@ -40,12 +40,15 @@ export function didSystemdUnitCrashAtStart(output: string): boolean {
 }
 
 /**
- * Parses the output of `systemctl show --property=LoadState,ActiveState,SubState,Result`.
+ * Converts the output of `systemctl show --property=LoadState,ActiveState,SubState,Result` to an
+ * OCF status.
  *
- * ActiveState takes precedence, because a unit keeps running if its file is removed or masked.
- * systemd does not restart a `failed` unit, so it counts as stopped unless a process has survived;
- * Result gives the reason. A unit that is still activating when the timeout ends is in a restart
- * loop, so it counts as failed and possibly running.
+ * - ActiveState takes precedence over LoadState, because a service keeps running if its unit file
+ *   is removed or masked.
+ * - A `failed` service counts as stopped, because systemd does not restart it. Result gives the
+ *   reason. The exception is a service with a surviving process.
+ * - A service that is still activating after the timeout is in a restart loop. It counts as failed
+ *   and possibly running.
  */
 export function parseSystemdServiceState(output: string): ServiceStateAsOcfStatus {
   const properties = parseSystemdUnitProperties(output);

@@ -65,8 +65,8 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Clears the failure of a probe or start once its cause is gone. It is called, for example, when
-   * a check shows that this host can start the resource again.
+   * Clears a resource's failed probe or start, because the cause of the failure is gone. For
+   * example, hb has verified that this host can start the resource again.
    */
   noteReady(record: ExecutorResourceState): void {
     const action = record.lastFailure?.action;

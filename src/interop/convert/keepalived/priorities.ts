@@ -30,7 +30,10 @@ export interface KeepalivedCheckLocationRule {
   readonly weighedBy: readonly KeepalivedDirective[];
 }
 
-/** Returns a rule that matches these hosts or, with "ne", all other hosts. */
+/**
+ * Returns a rule on the node name (`#uname`) that matches the given hosts. If `operator` is "ne",
+ * the rule matches all other hosts instead.
+ */
 export function buildUnameRuleExpression(
   hosts: readonly KeepalivedHost[],
   operator: "eq" | "ne" = "eq",
@@ -143,8 +146,9 @@ const OFFSET =
   "(*) keeps totals positive; unlike keepalived, hb also ranks priorities outside 1 to 254";
 
 /**
- * Reports checks whose weights are too small to ever cause a failover. The script of such a check
- * usually forces the failover by stopping keepalived, which has no effect on hb.
+ * Reports keepalived checks whose weights are too small to ever cause a failover. Such a check
+ * usually relies on its script to stop keepalived instead. After the conversion, stopping
+ * keepalived no longer causes a failover.
  */
 export function reportWeightsTooSmallToFailOver(
   effects: readonly KeepalivedCheckLocationRule[],

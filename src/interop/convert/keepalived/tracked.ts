@@ -1,4 +1,7 @@
-/** Reads the checks that an instance tracks, and the weight of each. */
+/**
+ * Reads the `track_script`, `track_interface` and similar entries of a keepalived VRRP instance,
+ * with the weight of each.
+ */
 import type { KeepalivedDirective } from "./entry.ts";
 import type { KeepalivedHost } from "./host.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
@@ -25,8 +28,8 @@ export interface VrrpTrackPriorityWeight {
    */
   readonly value: number;
   /**
-   * True if the weight has keepalived's `reverse` keyword, which makes a successful check count
-   * against the host.
+   * True if the weight has keepalived's `reverse` keyword. The keyword inverts the effect: the host
+   * is penalized if the check succeeds, not if it fails.
    */
   readonly isReversed: boolean;
 }

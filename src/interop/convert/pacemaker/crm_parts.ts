@@ -11,8 +11,9 @@ import {
 export type CibElementNameByCrmKeyword = Readonly<Record<string, string>>;
 
 /**
- * Parses `[params] name=value … meta …`. If `first` gives an element name, the first set may omit
- * its keyword.
+ * Parses a series of attribute sets, such as `params name=value … meta name=value …`. If `first` is
+ * not null, the first set may omit its keyword, and then becomes the XML element that `first`
+ * names.
  */
 export function parseCrmAttributeSets(
   words: CrmWordCursor,
@@ -168,8 +169,8 @@ function dateExpression(words: CrmWordCursor, at: XmlPosition): XmlElement {
 }
 
 /**
- * Parses resource sets such as `a b ( c d ) [ e f ] g:Master`. `kind` is the attribute that a
- * suffix after `:` sets.
+ * Parses crmsh resource sets such as `a b ( c d ) [ e f ] g:Master`. `kind` specifies whether a
+ * suffix such as `:Master` is a role or an action.
  */
 export function parseCrmResourceSets(
   rest: readonly CrmWord[],

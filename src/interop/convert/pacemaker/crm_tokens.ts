@@ -17,7 +17,10 @@ export interface CrmCommand {
 /** Matches a shell or crm prompt, and `crm configure`, before a command. */
 const PROMPT = /^\s*(?:[#$]\s+)?(?:crm(?:\([^)]*\)\S*#)?\s+)?(?:configure\s+)?/;
 
-/** Returns the offset of the command in a line, or the line's length for a comment. */
+/**
+ * Returns the index at which the command begins in a line, after any prompt. For a comment line, it
+ * returns the line's length.
+ */
 export const crmCommandOffsetIn = (line: string): number =>
   /^\s*#/.test(line) && !/^\s*#\s+crm\s/.test(line)
     ? line.length
@@ -105,8 +108,8 @@ export class CrmWordCursor {
   }
 
   /**
-   * Removes the last word if it matches `pattern`. Returns the match (or null) and a new cursor
-   * over the other unread words.
+   * Splits off the last unread word if it matches `pattern`. Returns the match, or null, and a new
+   * cursor over the remaining unread words.
    */
   withoutLast(pattern: RegExp): readonly [RegExpExecArray | null, CrmWordCursor] {
     const rest = this.words.slice(this.#next);

@@ -58,8 +58,8 @@ export function convertLocationConstraint(
     for (const target of targets) write(context, element, target, place, rule);
     return null;
   });
-  // If all rules are unconvertible for the same reason, report the constraint once. Otherwise
-  // report each unconvertible rule.
+  // If every rule of the constraint was omitted for the same reason, return that reason for the
+  // constraint as a whole. If not, report each omitted rule separately.
   const [first] = reasons;
   if (first && reasons.every((reason) => reason?.text === first.text)) return first;
   rules.forEach((rule, index) => {

@@ -18,8 +18,8 @@ import { OperationConverter } from "./operations.ts";
 export class CibResourceToTomlConverter {
   readonly #all: XmlElement | null;
   /**
-   * Templates whose operations are copied into each resource, because some resource overrides one
-   * of them.
+   * The names of the templates that have an operation which some resource overrides. All operations
+   * of such a template are copied into each resource that uses it.
    */
   readonly #inlinedTemplates = new Set<string>();
   /** Templates that define a monitor. */

@@ -107,7 +107,10 @@ export function convertClusterSetup(
   }
 }
 
-/** The nodes that a script without `pcs cluster setup` mentions, or placeholders for two nodes. */
+/**
+ * Guesses the node names for a pcs script that has no `pcs cluster setup`, from the nodes that its
+ * other commands mention. If it finds fewer than two, it adds placeholders such as `node1`.
+ */
 export function guessNodeNamesFromPcsCommands(lines: readonly PcsCommandLine[]): readonly string[] {
   const names = new Set(lines.flatMap(({ words }) => {
     if (words[1] === "auth") return words.slice(2).filter((word) => !word.includes("="));

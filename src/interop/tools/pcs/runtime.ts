@@ -20,8 +20,8 @@ import { PCS_STATUS_COMMANDS } from "./status.ts";
 
 export interface PcsRuntimeCommand extends PcsSyntax {
   /**
-   * True if the command handles `--wait` itself, with the `timeout` argument of `run`. For all
-   * other commands, `--wait` waits until the cluster is idle.
+   * True if the command implements `--wait` itself, using the `timeout` that `run` receives. If
+   * absent, `--wait` has its default meaning: wait until the cluster is idle.
    */
   readonly waitsItself?: true;
   readonly run: (

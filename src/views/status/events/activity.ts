@@ -13,8 +13,8 @@ import { activeNodesOf, promotedNodesOf } from "../queries.ts";
 export const ACTIVE_NODE_HISTORY_RETENTION_MS: Millis = 86_400_000;
 
 /**
- * The maximum number of time spans kept for each resource, group or clone. One that moves more
- * often loses its oldest spans.
+ * The maximum number of history entries (time spans) for each resource, group or clone. If it moves
+ * more often than that, its oldest entries are dropped.
  */
 const MAX_SPANS = 200;
 const MAX_UNITS = 1000;

@@ -1,4 +1,7 @@
-/** The engine's actions after resources are removed, added again, grouped or cloned. */
+/**
+ * Tests the engine's actions after a configuration change removes, re-adds, groups or clones
+ * resources.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";

@@ -1,7 +1,10 @@
 /**
- * Temporary location constraints that hb adds for a single plan. They express moves and bans by an
- * administrator, ping scores, the connectivity of virtual IPs, and a preference for the last active
- * node.
+ * Builds the temporary location constraints that hb adds to the configured ones for each plan. They
+ * cover:
+ * - an administrator's moves and bans;
+ * - the number of ping nodes that each node reaches;
+ * - the network connectivity of virtual IPs;
+ * - a preference for the node on which a resource last ran.
  */
 import {
   banAppliesToNode,
@@ -87,8 +90,8 @@ function locationsOf(
 }
 
 /**
- * Keeps a healthy unit on its current node while it cannot start on any other node. A move that has
- * already begun is not affected.
+ * Returns a location constraint that keeps a healthy resource or group on its current node, if no
+ * other node can start it now. It returns none if a move has already begun.
  */
 function pinWhileStartBlocked(
   unit: Unit,
@@ -142,13 +145,13 @@ function preferLastActiveNode(
 
 /**
  * The location score that `hb move` gives the target node. It exceeds the sum of all configured
- * preferences, but is below INFINITY, which would hide all other differences between nodes.
+ * preferences. It is less than INFINITY, so that other scores can still break a tie between nodes.
  */
 const MOVE_SCORE: Score = INFINITY / 2;
 
 /**
- * Returns the location constraints for an administrator's move of the unit, either to a given node
- * or away from the active node.
+ * Returns the location constraints that carry out a pending `hb move` of a resource, group or
+ * clone. The move is either to a given node or away from the active node.
  */
 function byMove(
   unit: Unit,
@@ -168,8 +171,8 @@ function byMove(
   const from = activeNodes.filter(({ resources }) =>
     role === null || unit.members.some(({ id }) => resources?.[id]?.promoted === true)
   );
-  // Give the other nodes a higher score instead of banning the current node. The unit then keeps
-  // running where it is if no other node can run it.
+  // Raise the other nodes' scores instead of banning the current node. If no other node can run the
+  // resource, it then keeps running where it is.
   const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
   // When the promoted role moves, prefer only instances that are eligible for promotion. A negative
   // or missing promotion score may mean that the replica's data is outdated.

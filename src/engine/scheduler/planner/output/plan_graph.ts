@@ -196,8 +196,8 @@ function reorder(
 }
 
 /**
- * Returns the action and its predecessors. The search goes back through pseudo actions, and ends at
- * each action that a node really executes.
+ * Walks backwards from `action` through the graph, and returns all actions that it visits. The walk
+ * continues past pseudo actions, but stops at any action that runs a resource agent.
  */
 function backToExecutableActions(action: GraphAction): readonly GraphAction[] {
   const found = new Set([action]);

@@ -56,9 +56,9 @@ export function predictClusterStateAfterActions(
 }
 
 /**
- * Fills in the destination of each pending `hb move` that names no node. Like the DC, it uses the
- * node that these actions chose. A move without a destination means "away from the active node", so
- * every later plan would repeat it.
+ * Sets the destination of each pending `hb move` that has none, as the DC does. The destination is
+ * the node on which `actions` start or promote the resource. Without a destination, a move means
+ * "leave the active node", so every later plan would move the resource again.
  */
 function withDestinations(
   actions: readonly PlannedAction[],

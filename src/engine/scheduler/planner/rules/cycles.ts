@@ -40,8 +40,8 @@ const MAX_STATES = 1000;
 
 const FIRST_RETRY: Millis = 30_000;
 /**
- * The longest pause before a plan that led to a cycle is retried. Each retry restarts resources, so
- * retries must become rare.
+ * The longest pause before hb retries plans that looped back to an earlier cluster state. It is
+ * long, because each retry restarts resources.
  */
 const MAX_RETRY: Millis = 86_400_000;
 
@@ -74,13 +74,14 @@ export function appendToPlanLoopHistory(
         true
     );
   });
-  // Detect a node whose state differs from the recorded one, such as a node that was shutting down
-  // and is now online again.
+  // Detect a node whose own condition (not that of its resources) has changed since the last
+  // recorded state. An example is a node that was shutting down and is now online again.
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isNodePending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
-  // If the DC sent an action to a node that is now unreachable, the action may have been lost. A
-  // repeated cluster state would then not prove that the plans form a cycle.
+  // An action that the DC sent to a node that is now unreachable may never have run. The cluster
+  // state could then repeat although the plans do not form a cycle, so cycle detection must begin
+  // again.
   const unreachable = new Set(input.nodes.filter(isNodePending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
   if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) {
@@ -160,8 +161,8 @@ export const inputForRetryAfterPlanLoop = (input: ScheduleInput): ScheduleInput 
     : input;
 
 /**
- * Appends the current cluster state to the history if it differs from the last one recorded. A node
- * without a report counts as unchanged.
+ * Adds the current cluster state to the list that cycle detection searches, unless it equals the
+ * last entry. If a node's resource states are unknown, its previous states are used.
  */
 function withState(history: PlanLoopDetectionState, input: ScheduleInput): PlanLoopDetectionState {
   const instances = configuredInstancesOf(input.config);
