@@ -32,8 +32,8 @@ DENO_NO_UPDATE_CHECK=1 exec -a "$0" ${UNCOMPILED_COMMAND.map(quoteShellArgument)
 `;
 
 /**
- * The JavaScript entry point. It makes hb treat the `LAUNCHER` shell script as its own executable,
- * and then loads the bundle.
+ * The source text of the JavaScript entry point. It overrides `Deno.execPath` so that hb treats the
+ * launcher shell script as its own executable. It then loads hb's bundle.
  */
 const ENTRY_SCRIPT =
   `const launcher = Deno.realPathSync(Deno.readTextFileSync("/proc/self/cmdline").split("\\0")[0]);

@@ -77,8 +77,8 @@ export interface PreparedSimulation {
 }
 
 /**
- * Loads the input of a simulation: the Pacemaker CIB that --cib names, or else the hb configuration
- * and state that `cluster` specifies. Fails if there is neither.
+ * Loads the input of a simulation. With `--cib`, that is a Pacemaker CIB file. Otherwise it is the
+ * hb configuration and state from `cluster`. Fails if neither is given.
  */
 export async function prepareSimulation(
   given: ParsedArgs,

@@ -95,8 +95,8 @@ async function readConfigFile(
 }
 
 /**
- * Reads the keys file from the directory of the configuration file, which is where `hb convert -o`
- * and a backup of /etc/hb have it. Returns null if there is none.
+ * Reads the keys file that is in the same directory as the configuration file. Both `hb convert -o`
+ * and a backup of /etc/hb put it there. Returns null if there is no such file.
  */
 async function readKeysBeside(
   file: string,

@@ -21,8 +21,8 @@ import {
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
 
 /**
- * An alert older than this gets only one attempt. Otherwise a dead webhook would delay all later
- * alerts.
+ * An alert older than this is not retried. Without this limit, retries to an unreachable webhook
+ * would delay all later alerts.
  */
 const OLD_AFTER: Millis = 300_000;
 

@@ -18,9 +18,9 @@ const ESCAPE = 0x7d;
 const ESCAPE_MASK = 0x20;
 
 /**
- * The version number of the frame format. It also identifies the compression dictionary below. The
- * dictionary lists its most frequent strings last, because deflate encodes references to them in
- * the fewest bits.
+ * The version of the frame format, which includes the compression dictionary below. The dictionary
+ * lists its most frequent strings last, because deflate can refer to the end of a dictionary with
+ * fewer bits.
  */
 const FORMAT = 2;
 const DICTIONARY = new TextEncoder().encode(

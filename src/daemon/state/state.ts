@@ -56,15 +56,16 @@ export interface OpenedStateDirectory {
 
 /**
  * Locks the state directory and reads it. This fails only if the directory cannot be created or
- * locked. A damaged file is renamed to `*.bad`, and a file from a newer hb to `*.format2`. A full
- * disk does not prevent the start, because availability matters more.
+ * locked; even a full disk does not stop the daemon. A damaged file is renamed to `*.bad`. A file
+ * from a newer hb is kept under a name such as `*.format2`.
  *
- * The new generation is greater than the stored one, and at least the wall clock in milliseconds.
- * So it rises even if nothing can be written or the directory was lost, unless the clock was also
- * set back. Peers treat a lower generation as a replay.
+ * It also chooses the daemon's generation, which must increase because peers treat a lower one as a
+ * replay. The generation is greater than the stored one, and at least the wall clock in
+ * milliseconds. It therefore increases even if the directory is unwritable or lost, unless the
+ * clock was also set back.
  *
- * @param earlyHeartbeat set if this process has already sent its first heartbeat, and so holds the
- * lock and a reserved generation.
+ * @param earlyHeartbeat the lock and the generation, if this process already acquired them to send
+ * its first heartbeat.
  * @param copies a directory in /run for copies of the state files, or null to keep none.
  */
 export async function openStateDirectory(
@@ -189,8 +190,8 @@ export class StateDirectoryWriter {
   }
 
   /**
-   * Saves the active configuration in the background. Resolves to null once it is on disk, or to
-   * the error. Every call is written, even if a newer one is already waiting.
+   * Saves the active configuration in the background. Resolves to null once it is on disk, or to an
+   * error message. Calls are never merged: each configuration is written in turn.
    */
   saveConfig(text: string): Promise<string | null> {
     return this.#last = this.#last.then(() => this.#keep(CONFIG, text));
@@ -358,8 +359,8 @@ async function read<Value>(
 }
 
 /**
- * Reads the copy that an earlier daemon left in this boot. Returns null if it is missing or
- * unusable.
+ * Reads the copy of a state file that an earlier daemon left in /run. Returns null if the copy is
+ * missing or unusable.
  */
 async function readCopy<Value>(
   copies: string | null,
@@ -378,8 +379,8 @@ async function readCopy<Value>(
 const besides = (path: string, format: number): string => `${path}.format${format}`;
 
 /**
- * Preserves a newer hb's file with a hard link, which needs no disk space and survives the
- * replacement of the original.
+ * Keeps a backup of a state file that a newer hb version wrote. The backup is a hard link, so it
+ * needs no disk space and remains when the original is replaced.
  */
 async function keepNewer(path: string, format: number): Promise<string> {
   const aside = besides(path, format);

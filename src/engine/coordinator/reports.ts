@@ -18,7 +18,8 @@ interface StoredReport {
 }
 
 /**
- * The maximum number of a node's report deltas that are buffered while an earlier delta is missing.
+ * Nodes send their reports as incremental updates. This is how many updates per node are buffered
+ * while an earlier update is missing.
  */
 const MAX_EARLY = 8;
 

@@ -14,8 +14,8 @@ import {
 
 const MAX_ATTEMPTS = 24;
 /**
- * The number of fence order serial numbers that are remembered to detect a resent order. Older
- * orders are ignored.
+ * How many serial numbers of fence requests are remembered, so that a resent request is not
+ * executed twice. A request older than all remembered ones is ignored.
  */
 const MAX_SERIALS = 1000;
 

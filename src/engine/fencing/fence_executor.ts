@@ -117,11 +117,11 @@ export class FenceExecutor {
   }
 
   /**
-   * Continues to restore this node's access to shared storage (unfencing), and completes the fence
-   * calls that wait for it.
+   * Advances unfencing, which restores this node's access to shared storage. It also completes the
+   * fence calls that were waiting for a check of that access.
    *
-   * A storage fence agent reports success whenever the target's reservation key is missing. That
-   * alone proves little: the disk may have no reservation at all, or this node may be fenced too.
+   * A storage fence agent reports success whenever the target's reservation key is missing. But the
+   * key is also missing if the disk has no reservation at all, and this node may be fenced too.
    * Storage fencing therefore counts as successful only if this node can still access the storage
    * afterwards.
    */

@@ -25,8 +25,8 @@ export interface NodeToFence {
    */
   readonly byOperator: boolean;
   /**
-   * The node is fenced because a resource failed on it, so it must lose power. Levels that only
-   * revoke storage access are skipped.
+   * True if the node must lose power, because it is being fenced for a resource failure. Fencing
+   * levels that only revoke storage access are then skipped.
    */
   readonly needsPowerOff?: boolean;
 }
@@ -53,7 +53,7 @@ export interface FencerInput {
   readonly sbdOf: (target: NodeName) => readonly SbdDaemonReport[];
 }
 
-/** A fencing result that all devices of one level have confirmed. */
+/** The result of a fencing operation that succeeded on every device of one fencing level. */
 export type ConfirmedFenceResult =
   /** The target no longer runs any resources. */
   | {

@@ -1,23 +1,23 @@
 /**
- * Isolation in a two-node cluster: a node that reaches neither its peer nor a ping node has no
- * quorum.
+ * Detects network isolation in a two-node cluster. A node is isolated if it reaches neither its
+ * peer nor a ping node (an outside host, such as a router). An isolated node has no quorum.
  *
- * To a node that receives nothing, its peer appears to have crashed. It would take over at
+ * A disconnected node sees the same thing as a node whose peer has crashed. It would take over at
  * deadtime, so the healthy peer would have to stop its resources at ¾ deadtime. Ping nodes
- * distinguish the two cases, but `deadping` expires too late. The node therefore sends extra pings
- * once a heartbeat is overdue:
+ * distinguish the two cases, but the normal ping timeout, `deadping`, is too long. The node
+ * therefore sends extra pings once a heartbeat is overdue:
  *
  *     last contact    ¼ to 0.4        0.6                     ¾                 1 deadtime
  *          ├─────────────┼─ extra pings ─┼───────────────────────┼─────────────────┤
  *                                   no reply: isolated      leases expire     a reply: takeover
  *
- * A heartbeat with `isolated` guarantees that its sender claims no quorum alone for one deadtime.
- * So does an acknowledgement, so the peer treats that heartbeat as a lease (`lease.ts`) and keeps
- * its resources. The peer never infers isolation: without the flag, as from an older version, it
- * stops them.
+ * An isolated node sets the `isolated` flag in its heartbeats. The flag guarantees that the node
+ * will not claim quorum alone for one deadtime. An acknowledgement gives the same guarantee, so the
+ * peer treats the flag as a lease (`lease.ts`) and keeps its resources. Older versions do not send
+ * the flag, and without it the peer stops its resources.
  *
- * The check ends when this node has become the survivor. Stopping the last node because a ping node
- * fails later would only cause an outage.
+ * Detection ends once this node runs alone after its peer's failure. Stopping the last node because
+ * a ping node fails later would only cause an outage.
  */
 import {
   type ClusterConfig,
@@ -48,7 +48,8 @@ const OVERDUE_FRACTION = 0.25;
 const PING_INTERVAL_FRACTION = 0.05;
 /**
  * A node considers itself isolated after this fraction of deadtime without a heartbeat or ping
- * reply. Its `isolated` flag must reach the peer before the peer's lease expires at ¾ deadtime.
+ * reply. The value is below ¾, so that the node can notify its peer before the peer's lease
+ * expires.
  */
 const ISOLATED_FRACTION = 0.6;
 /**
@@ -103,8 +104,8 @@ export class IsolationDetector {
   }
 
   /**
-   * True if this node must not claim quorum without its peer, because it is isolated or recently
-   * was.
+   * True if this node must not claim quorum without its peer. That applies while the node is cut
+   * off from the network, and for a short time afterwards.
    */
   get needsPeer(): boolean {
     return this.#isIsolated || this.#wait !== null;
@@ -228,10 +229,10 @@ export class IsolationDetector {
   }
 
   /**
-   * Whether the ping node is presumed to be up, so that its silence means that this node is
-   * isolated. It is presumed to be up in either case:
-   * - it replied until contact with the peer was lost;
-   * - the peer could still reach it long after this node last did.
+   * True if the ping node is presumed to be up. A missing reply then means that this node is cut
+   * off from the network. Either of these facts is enough:
+   * - The ping node kept replying until this node lost contact with its peer.
+   * - The peer still reached the ping node long after this node's last reply from it.
    */
   #shouldReply(ping: PingConfig, peer: Peer, peerPings: NodeReport["pings"]): boolean {
     if (peer.kind === "unseen") return true;

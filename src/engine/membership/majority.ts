@@ -1,12 +1,13 @@
 /**
- * Counts the votes for this node, and decides until when it has leases from a majority.
+ * Counts the votes for this node, and computes how long they form a majority.
  *
- *     peers' leases (`lease.ts`) ──┐
- *     arbiter's vote, own or lent ─┼─► more than half of all votes? ─► hasQuorumLease
- *     `quorum_override.ts` ────────┤
- *     own votes ───────────────────┘
+ *     votes of peers that granted a lease (`lease.ts`) ────┐
+ *     arbiter's vote, acquired here or shared by a peer ───┼─► more than half? ─► hasQuorumLease
+ *     votes from a quorum override (`quorum_override.ts`) ─┤
+ *     this node's own votes ───────────────────────────────┘
  *
- * During a configuration change, the node needs a majority under both quorum configurations.
+ * During a configuration change, the node needs a majority under both the old and the new
+ * configuration.
  */
 import {
   type AdvertisedQuorumConfig,
@@ -182,9 +183,9 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the time until which this node may count the peer's vote. Normally this is the end of
-   * the lease that the peer granted. It can be later if another node votes for the peer after
-   * `--override-quorum`.
+   * Returns the time until which this node may count the peer's vote. Normally the vote expires
+   * with the lease that the peer granted. After `--override-quorum`, another node may vote on the
+   * peer's behalf, which can extend the time.
    */
   #voteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
     const vote = this.#override.voteOf(name);
@@ -292,9 +293,9 @@ export class MajorityLease {
   }
 
   /**
-   * Returns true if the peer in a two-node cluster was already off before this daemon restarted,
-   * and has not been heard since. If the peer boots, it waits for `initdead` before it takes over.
-   * A restart of this daemon does not shorten that wait.
+   * True if the peer of a two-node cluster was off before this daemon restarted, and has not been
+   * seen since. The restart does not make that knowledge unsafe: a booting peer still waits for
+   * `initdead` before it takes over.
    */
   #isStillOff(name: NodeName): boolean {
     return this.#inherited?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";

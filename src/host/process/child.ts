@@ -88,7 +88,7 @@ export async function startChild(
     return spawn(start, gate[0] ?? -1);
   } finally {
     for (const fd of gate) if (fd >= 0) libc().close(fd);
-    // Let pending datagrams and heartbeats run before the next spawn.
+    // Yield to the event loop, so that datagrams and heartbeats are handled before the next spawn.
     setTimeout(passOn, 0);
   }
 }

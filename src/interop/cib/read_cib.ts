@@ -177,7 +177,7 @@ function usesUnfencing(configuration: XmlElement): boolean {
   return firstChildElementNamed(configuration, "rsc_defaults")?.children.some(asks) ?? false;
 }
 
-/** Returns a predicate that is true if this partition can fence the given node. */
+/** Returns a predicate that is true for each node that the CIB's cluster partition can fence. */
 function fencer(
   options: SchedulerClusterProperties,
   { primitives }: CibResources,

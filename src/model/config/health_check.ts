@@ -70,7 +70,10 @@ export type HealthCheckResult =
   | {
     /** The health check itself could not run properly, so the state of the service is unknown. */
     readonly verdict: "unknown";
-    /** `exhausted`: this host is overloaded. `setup`: a program, user or CA file is unusable. */
+    /**
+     * Why the check could not run. `exhausted` means that this host is overloaded. `setup` means
+     * that a configured program, user or CA file is unusable.
+     */
     readonly cause: "exhausted" | "setup" | "dns" | "cancelled";
     readonly detail: string;
   };

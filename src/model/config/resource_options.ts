@@ -32,8 +32,8 @@ export interface ResourceMetaAttributes {
   readonly failureTimeout?: Millis;
   readonly multipleActive?: "stop_start" | "block" | "stop_only" | "stop_unexpected";
   /**
-   * With "restart", the resource restarts with its predecessors even if the order constraint is
-   * optional. Default: ignore.
+   * With "restart", the resource restarts whenever a resource that is ordered before it restarts.
+   * This applies even if the order constraint is optional. Default: "ignore".
    */
   readonly restartType?: "ignore" | "restart";
   readonly allowMigrate?: boolean;

@@ -25,8 +25,9 @@ export const STRAY_RESOURCE_SCHEMA = v.object({
 export interface StrayResource extends Infer<typeof STRAY_RESOURCE_SCHEMA> {}
 
 /**
- * True if the systemd unit would start at boot, outside of hb's control. That is a problem on every
- * node, whereas a running unit or address is normal on the active node.
+ * True if systemd would start the stray at boot, through an enabled unit or an fstab entry. That is
+ * a problem on every node. In contrast, a running service or virtual IP is normal on the active
+ * node.
  */
 export const startsAtBoot = ({ kind }: StrayResource): boolean =>
   kind === "enabled" || kind === "fstab";

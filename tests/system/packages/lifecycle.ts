@@ -83,7 +83,8 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
       assertEquals(await n1.shell(manager.verify), "");
 
       // Downgrade the package while cluster.toml is invalid. The reload of hb.service must fail,
-      // and its daemon must keep running. The second instance, hb@two, must still be reloaded.
+      // but its daemon must keep running. That failure must not prevent the reload of the other
+      // service, hb@two.
       await uploadPackage(n1, manager, 1);
       await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
       const output = await n1.shell(manager.install);

@@ -55,8 +55,8 @@ export abstract class LabClusterNode {
   }
 
   /**
-   * Waits until this node's daemon reports that `unit` runs on `holder`, or on no node if `holder`
-   * is null.
+   * Waits until this node's status shows the resource, group or clone `unit` running on the node
+   * `holder`. If `holder` is null, waits until it runs nowhere.
    */
   async sees(unit: string, holder: string | null, bound: number): Promise<void> {
     await until(

@@ -46,8 +46,8 @@ export async function readDrbdOptions(
 }
 
 /**
- * Parses one resource's options from `drbdadm dump`, which prints one option per line. They
- * override those in `common`.
+ * Parses a DRBD resource's options from the output of `drbdadm dump`, which has one option per
+ * line. The resource's own options override those in the `common` section.
  */
 function optionsOf(name: string, dump: string): DrbdOptions | null {
   const sections = [...dump.matchAll(/^(?:common|resource "?([^"\n]+?)"?) \{$(.*?)^\}/gms)];
@@ -81,9 +81,9 @@ export async function explainMissingDrbdHandlerTools(
 }
 
 /**
- * Returns the Pacemaker commands that a DRBD handler needs, but that do not resolve to hb. They are
- * looked up in the PATH that the handler's shell command sets, or else in the kernel's default
- * PATH.
+ * Returns the Pacemaker commands that a DRBD handler calls and that are not symlinks to hb. The
+ * search uses the PATH that the handler's command line sets. The default is the PATH that the DRBD
+ * kernel module provides.
  */
 async function missingTools(command: string, runTool: RunTool): Promise<readonly string[]> {
   const path = /(?:^|\s)PATH=([^\s;]+)/.exec(command)?.[1]?.replace("$PATH", KERNEL_PATH) ??

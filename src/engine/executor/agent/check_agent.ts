@@ -42,8 +42,8 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
 ];
 
 /**
- * Returns the timeout of the check's command. It is shorter than the operation's timeout, because
- * an operation that times out would fail the resource.
+ * Returns the timeout for the command that `ocf:hb:check` runs. The command should time out before
+ * the agent's operation does, because an operation timeout would fail the resource.
  */
 export function commandTimeoutOfCheckAgent(
   { resource: { params }, interval, timeout }: ResourceAgentOperation,

@@ -43,8 +43,9 @@ export class ActionDispatcher {
   constructor(private readonly parts: NodeEngineComponents) {}
 
   /**
-   * Distributes the planned actions if this node is the DC. It executes its own actions, and sends
-   * each other member the actions that the member has not yet acknowledged.
+   * Distributes the planned actions if this node is the DC. The DC executes its own actions
+   * locally. It sends the other actions to their nodes, and resends them until they are
+   * acknowledged.
    */
   dispatch(begun: readonly PlannedAction[], now: Instant): readonly Effect[] {
     const { self, leadership, safeguards, outbox, wall } = this.parts;
@@ -76,9 +77,9 @@ export class ActionDispatcher {
   }
 
   /**
-   * Updates which DC this node accepts action requests from, and the lowest sequence number that it
-   * accepts. Requests that were sent before this node last lost its lease are rejected. The DC may
-   * since have assigned those actions to another node.
+   * Updates which DC may send actions to this node, and the lowest message sequence number that is
+   * accepted. This rejects actions that were sent before this node last lost its lease. The DC may
+   * have reassigned those actions to another node.
    */
   settle(config: ClusterConfig, now: Instant): void {
     const { leadership: { coordinator }, membership, lifecycle } = this.parts;

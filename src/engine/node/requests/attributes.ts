@@ -70,7 +70,10 @@ export class TransientAttributes {
     return this.#own;
   }
 
-  /** The dampening delays of this node's attributes; the same object until one changes. */
+  /**
+   * The dampening delay of each of this node's attributes, as with `attrd_updater --delay`. The
+   * same object is returned until a delay changes.
+   */
   get delays(): AttributeDampeningDelays | undefined {
     return this.#delays;
   }
@@ -156,8 +159,8 @@ export class TransientAttributes {
   }
 
   /**
-   * Applies a peer's writes to this node's attributes, skipping duplicates and those that exceed
-   * the limits.
+   * Applies the changes that a peer requests to this node's attributes. It skips duplicate changes,
+   * and changes that would exceed the limits on attribute count or size.
    */
   receive(
     from: NodeName,

@@ -16,11 +16,14 @@ export interface RequiredCommandConfirmations {
   readonly quorum?: true;
   readonly dc?: true;
   /**
-   * Set if a quorum of nodes must save the change to disk. The value decides what happens if they
-   * do not: "required" fails the command, and "advised" only prints a warning.
+   * If set, a quorum of nodes must save the change to disk. If too few nodes save it, "required"
+   * fails the command, and "advised" only prints a warning.
    */
   readonly save?: "required" | "advised";
-  /** Requires a confirmation from every node that could accept a competing command. */
+  /**
+   * If set, every cluster member must confirm the command, because any member could accept a
+   * conflicting command.
+   */
   readonly allMembers?: true;
   /**
    * Makes the command wait for a report from every reachable peer. After a timeout, the command

@@ -143,9 +143,9 @@ export class ManualStartStopRiskTracker {
   }
 
   /**
-   * Returns a summary of the conditions, such as maintenance, that let an administrator start the
-   * resource manually on the node. When the summary changes, a stopped resource is probed again.
-   * Returns undefined if only hb may start the resource there.
+   * Returns a digest of the conditions, such as maintenance mode, under which an administrator may
+   * start the resource manually on the node. If the digest changes, hb probes the stopped resource
+   * again to detect such a start. Returns undefined if only hb may start the resource there.
    */
   #tagOf(node: NodeName, id: ResourceId): string | undefined {
     if (this.runtimeSettings.unmanaged.onAllNodes(id)) return UNMANAGED;
@@ -158,9 +158,9 @@ export class ManualStartStopRiskTracker {
 }
 
 /**
- * True if the resource is running, or was running before a probe that is still pending. Starting a
- * probe must not change this function's result, or two nodes would trigger each other's probes
- * forever.
+ * True if the resource is running, or was running when a still pending probe began. A change of
+ * this result makes other nodes probe the resource. If a pending probe changed the result, two
+ * nodes would trigger each other's probes forever.
  */
 const isLastSeenRunning = (resource: ResourceReport | undefined): resource is ResourceReport =>
   resource !== undefined &&
@@ -173,9 +173,9 @@ const limitsIn = (config: ClusterConfig) =>
 const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
 
 /**
- * Returns a predicate that tests whether the node may run a resource without a lease. This
- * identifies the unmanaged resources on a node with hb 0.2.0. The reports of that version lack the
- * `manualControl` field, which normally identifies them.
+ * Returns a predicate that is true for the resources that the node may keep running without a
+ * lease. It is used to identify unmanaged resources on a node with hb 0.2.0. Newer versions mark
+ * them in the report's `manualControl` field.
  */
 function exemptIn(settings: RuntimeSettingsByKey, report: NodeReport): (id: ResourceId) => boolean {
   const exemption = currentLeaseExemptionOf(settings, report);

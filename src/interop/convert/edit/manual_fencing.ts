@@ -15,9 +15,9 @@ import {
 } from "./edited_file.ts";
 
 /**
- * Maps each node to the name of its placeholder fence device, if it has one. A placeholder is a
- * manual device for a node that has no real device yet. `addPlaceholderFenceDevices` and `hb node
- * add` create them.
+ * Maps node names to their placeholder fence devices. A placeholder is a manual fence device for a
+ * node that has no real device yet. `addPlaceholderFenceDevices` and `hb node add` create the
+ * placeholders.
  */
 const placeholdersIn = (file: ClusterTomlEditBuffer): ReadonlyMap<string, string> =>
   new Map(

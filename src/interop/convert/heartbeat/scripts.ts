@@ -40,11 +40,11 @@ const HELPER_SCRIPTS =
   /^(Delay|Filesystem|IPsrcaddr|LVM|MailTo|Raid1|SendArp|Xinetd|drbd.*|portblock)$/;
 
 /**
- * Converts a resource such as `Filesystem::/dev/sda1::/srv::xfs`, or returns the reason why hb
- * cannot run it.
+ * Converts a haresources entry such as `Filesystem::/dev/sda1::/srv::xfs`, or returns the reason
+ * why hb cannot run it.
  *
- * @param host facts about a cluster node. If the script is missing there, a systemd unit of the
- * same name is used.
+ * @param host describes a cluster node. If that node lacks the entry's script, a systemd unit with
+ * the script's name is used instead.
  */
 export function parseHaresourcesScriptSpec(
   word: string,

@@ -35,8 +35,8 @@ export const CONFIG: ArbiterConfig = {
 const DRIFT = 0.001;
 
 /**
- * A planted bug. `countsFromAnswer` starts the lease when the response arrives, not when the
- * request was sent.
+ * A deliberate bug that the simulation must detect. With `countsFromAnswer`, a node wrongly
+ * measures its lease from the arbiter's response instead of from its own request.
  */
 export type PlantedArbiterBug = StoreFault | "countsFromAnswer";
 
@@ -77,8 +77,8 @@ interface Contestant {
   pausedUntil: Millis;
   answeredHeldAt: Instant | null;
   /**
-   * The last time, on the simulation's clock, at which the node counted the arbiter's vote as its
-   * own. Null if the node has released the vote since.
+   * The simulated time at which the node last had the arbiter's vote. Null if the node has since
+   * released the vote.
    */
   countedAt: Millis | null;
   holds: boolean;

@@ -127,8 +127,8 @@ Deno.test("if a running virtual machine is copied with its memory, only one copy
   for (const { name, input, now } of rig.steps) if (name === activeNode) copy.step(input, now);
   join(rig, activeNode, copy, [...rig.host(activeNode).running] as never[]);
   const alone = rig.until(() => rig.activeNodesOf("vip").length < 2, 20_000);
-  // The 10 s limit is generous. Unlike real hosts, the two simulated copies send identical messages
-  // for a while, which delays their detection.
+  // Allow 10 s to detect the duplicate node. Detection is slower than on real hosts, because the
+  // two simulated copies send identical messages at first.
   assert(alone !== null && alone < 10_000, `two hold it for ${alone} ms`);
   assertEquals(rig.splitBrainsDuring(() => rig.run(20_000)), []);
   assertEquals(rig.activeNodesOf("vip").length, 1);

@@ -48,8 +48,8 @@ export interface SafeActionsAndBlockedUnits {
   readonly actions: readonly PlannedAction[];
   readonly blocked: readonly BlockedUnit[];
   /**
-   * The resources, groups and clones that a colocation keeps from starting, in the order of
-   * discovery. The order matters, because one entry may be blocked by an earlier one.
+   * The starts that colocation constraints block, in the order in which they were found. The order
+   * matters, because an earlier entry may be the cause of a later one.
    */
   readonly separated: readonly StartBlockedByColocation[];
 }
@@ -100,9 +100,9 @@ export function removeUnsafePlannedActions(
   if (waits.length > 0) {
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
-    // Postpone the actions that must wait for a health check. Do not do so if that would also
-    // postpone the start that the check depends on. The check could then never run, and the actions
-    // would wait forever.
+    // Postpone the actions that wait for a health check, unless that would cause a deadlock. A
+    // deadlock occurs if it also postpones the start of the checked resource, because the check
+    // could then never run.
     if (waits.every(({ start }) => start === undefined || remaining.has(start))) {
       left = delayed.left;
       separated = [...separated, ...delayed.separated];
@@ -117,9 +117,9 @@ export function removeUnsafePlannedActions(
 }
 
 /**
- * Removes the actions in `refused`, and all actions that depend on them. A removal can make a
- * remaining start violate a colocation. Such starts are removed too, repeatedly, until none is
- * left.
+ * Removes the actions in `refused`, and all actions that depend on them. After that, a remaining
+ * start may violate a colocation constraint. Such starts are removed too, and the process repeats
+ * until no violation remains.
  */
 function withoutRefused(
   actions: readonly PlannedAction[],
