@@ -10,8 +10,8 @@ import { generateWorldRun, type RunSpec } from "./generate/run_spec.ts";
 const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];
 
 /**
- * Returns the simulator run with only its failing-stop faults. Each of them is widened, so that
- * both monitors and stops fail for all resources on all nodes.
+ * Keeps only those faults of a simulator run that make a stop fail. Each is extended to fail both
+ * monitors and stops, for all resources on all nodes.
  */
 function withBrokenAgents(spec: RunSpec): RunSpec {
   const { nodes, resources } = spec.config;

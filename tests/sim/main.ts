@@ -30,8 +30,8 @@ import { generateRun } from "./generate/by_load.ts";
 import { listFaults, type RunSpec } from "./generate/run_spec.ts";
 
 /**
- * The simulator workloads, which are assigned to successive seeds in rotation. The workloads that
- * can find the most bugs are listed twice.
+ * The simulator's workloads. Successive seeds cycle through this list. The workloads that can find
+ * the most bugs appear twice, so that they run more often.
  */
 const LOADS: readonly SimulatorLoad[] = [
   "world",

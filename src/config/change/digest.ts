@@ -23,8 +23,8 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The maximum number of cluster keys for which a message carries digests. A cluster rarely has more
- * than two keys.
+ * A message carries one configuration digest per cluster key, up to this many. A cluster rarely has
+ * more than two keys.
  */
 const MAX_KEYS = 15;
 
@@ -51,8 +51,8 @@ export class ConfigDigests {
   }
 
   /**
-   * Returns a digest of the configuration that does not depend on the file's layout: 16 hexadecimal
-   * digits for each key. Compare two digests with `digestListsOverlap`.
+   * Returns a digest of the configuration that does not depend on the file's layout. It consists of
+   * 16 hexadecimal digits per cluster key. Compare two digests with `digestListsOverlap`.
    */
   ofConfig(config: ClusterConfig): string {
     return getOrInsertComputed(this.#configDigests, config, () => {
@@ -121,7 +121,8 @@ const DEFINITION_DIGEST_CACHE = new WeakMap<ResourceConfig, string>();
 const QUORUM_DIGEST_CACHE = new WeakMap<ClusterConfig, string>();
 
 /**
- * Returns a fingerprint by which a node advertises that it has a key, without revealing the key.
+ * Returns the fingerprint of a cluster key. A node sends it to show which key it has, without
+ * revealing the secret.
  */
 export const clusterKeyFingerprintOf = ({ secret }: ClusterKey): string =>
   createHmac("sha256", Buffer.from(secret)).update("hb: which key").digest("hex").slice(0, 16);

@@ -42,8 +42,8 @@ export class ConfigValidationContext {
   }
 
   /**
-   * Reports an error if `thing` has appeared before, and otherwise records its line.
-   * @param lines the line on which each value first appeared.
+   * Reports an error if the value `thing` is already in `lines`. Otherwise, adds it.
+   * @param lines maps each value seen so far to the line of its first occurrence.
    */
   refuseDuplicate(
     lines: Map<string, number>,
@@ -59,7 +59,7 @@ export class ConfigValidationContext {
   /**
    * Reports an error for each duplicate in a list.
    *
-   * @param what the words after "Cannot" in the error message, such as `prefer node`.
+   * @param what completes the error message `Cannot WHAT "VALUE"`, for example `prefer node`.
    */
   refuseRepeated(path: TomlPath, what: string, list: readonly (string | undefined)[]): void {
     for (const { index, value } of definedEntriesWithIndex(list)) {

@@ -154,7 +154,8 @@ function checkTogether(
     );
     const [[, first] = ["", []], ...others] = allowed;
     const isPossible = first.some((node) => others.every(([, nodes]) => nodes.includes(node)));
-    // A unit without any allowed node has already been reported.
+    // Skip the error if one of these resources, groups or clones has no allowed node at all. An
+    // earlier check has reported that.
     if (isPossible || allowed.some(([, nodes]) => nodes.length === 0)) continue;
     checking.error(
       last.path,
@@ -231,8 +232,8 @@ function bans({ where }: LocationConstraint, node: string): boolean {
 }
 
 /**
- * Returns true if the constraint may allow the node, which includes a rule whose result is known
- * only at run time.
+ * Returns true if the location constraint may allow the node. A rule that can be evaluated only at
+ * run time is assumed to match.
  */
 function allows({ where }: LocationConstraint, node: string): boolean {
   if (typeof where.score === "number" && where.score < 0) return false;

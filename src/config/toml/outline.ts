@@ -24,7 +24,10 @@ const MAX_VALUES = 150_000;
 export interface TomlOutline {
   /** The number of headers, keys and list items. */
   readonly values: number;
-  /** The first exceeded limit, or null if the text is safe to parse. */
+  /**
+   * The position and description of the first size limit that the text exceeds. Null if the text is
+   * safe to parse.
+   */
   readonly excess: { readonly at: LineAndColumn; readonly reason: string } | null;
   /**
    * The keys that are set twice in one table, in file order. A duplicate whose value spans several
@@ -79,8 +82,8 @@ class Outliner {
     if (key === undefined) return;
     const first = this.#seen.get(key);
     if (first === undefined) this.#seen.set(key, line);
-    // Record the duplicate key only if its statement fits on one line. The scanner has then
-    // advanced by exactly one line.
+    // Record a duplicate key only if the key and its value are on one line, so that the scanner is
+    // now on the next line.
     else if (this.#line === line + 1) {
       this.#again.push({ line, first });
       this.#values -= 1;

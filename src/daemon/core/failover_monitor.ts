@@ -11,8 +11,8 @@ import { workQueue } from "../../host/system/work_queue.ts";
 
 const POLL_INTERVAL: Millis = 1000;
 /**
- * The pause after each stage of a failover assessment, as a multiple of the stage's duration. It
- * limits the assessment to a fifth of one CPU.
+ * The background check of whether a failover would succeed runs in steps. After each step, it
+ * pauses for this multiple of the step's duration. It thus uses at most a fifth of one CPU.
  */
 const PAUSE_FACTOR = 4;
 /**
@@ -81,8 +81,9 @@ export class FailoverReadinessMonitor {
   }
 
   /**
-   * Runs one stage of the failover assessment, and returns true if more remain. Exceptions are
-   * caught, because all nodes assess the same state and a bug would crash them all.
+   * Runs one step of the check of whether a failover would succeed. Returns true if more steps
+   * remain. It catches exceptions, because every node checks the same state and a bug would crash
+   * all nodes.
    */
   #advance(input: FailoverPredictionInput): boolean {
     try {

@@ -23,9 +23,8 @@ export const MAX_EVENT_HISTORY_TRANSFER_BYTES = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
 /**
- * The maximum number of requests for one chunk of a peer's event history. Together they take longer
- * than the peer's timeout for reading its disk. Even a peer with a hung disk can therefore respond
- * in time.
+ * How often to request one chunk of a peer's event history before giving up. The attempts outlast
+ * the peer's timeout for disk reads, so that even a peer with a hung disk can respond.
  */
 const ATTEMPTS = 8;
 /**

@@ -1,4 +1,7 @@
-/** Runs reloads one at a time, and records for the status which files the daemon has rejected. */
+/**
+ * Runs configuration reloads one at a time. It records which files the daemon has rejected, so that
+ * the status can show them.
+ */
 import { changedHealthChecks } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import { formatAbbreviatedList, type RejectedReloadFileKind } from "../../views/status/mod.ts";

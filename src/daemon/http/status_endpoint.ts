@@ -17,7 +17,10 @@ const RETRY_EVERY: Millis = 5000;
 /** The connection limits, in total and per client host. A browser opens up to six connections. */
 const BOUNDS = { maxTotal: 32, maxPerPeer: () => 8 };
 
-/** The maximum rate of responses, because the engine's thread renders each one. */
+/**
+ * Limits the rate of responses, because they are rendered on the same thread that runs the cluster
+ * logic.
+ */
 const MAX_RESPONSES_PER_SECOND = 50;
 
 type Port = TlsListener | Deno.TcpListener;

@@ -22,7 +22,9 @@ export interface FenceLevelDeviceAction {
 export interface FenceLevel {
   /** The steps that must all succeed for the level to succeed. */
   readonly proving: readonly FenceLevelDeviceAction[];
-  /** The power-on steps that complete a reboot. Their failure is ignored. */
+  /**
+   * The power-on steps that complete a reboot. The fencing level succeeds even if these steps fail.
+   */
   readonly after: readonly FenceLevelDeviceAction[];
 }
 

@@ -81,9 +81,9 @@ export const withLeaseExemptionAndGeneration = (
   );
 
 /**
- * Returns the resources that the node may keep running without a lease. The stored list counts only
- * if the node's current daemon run wrote it. After a downgrade, an older hb would never remove that
- * list.
+ * Returns the resources that the node may keep running without a lease. A list that an earlier run
+ * of the node's daemon stored is ignored. Such a list may be stale: if the node was downgraded, the
+ * older hb would never remove it.
  */
 export const currentLeaseExemptionOf = (
   settings: RuntimeSettingsByKey,

@@ -25,8 +25,8 @@ export const neverReplacer = (_key: string, value: unknown): unknown =>
   value === NEVER ? NEVER_IN_JSON : value;
 
 /**
- * The expiry times of the previous daemon process's leases. The next process inherits them and does
- * not extend them.
+ * The lease expiry times that a daemon saves for its next run. The restarted daemon uses these
+ * times without extending them.
  */
 export const INHERITED_LEASE_SCHEMA = v.object({
   /** The generation of the daemon that saved the lease. */
@@ -49,8 +49,8 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    */
   isPeerFailing: v.optional(v.boolean()),
   /**
-   * The absent nodes whose votes this node counted as its own, because an administrator forced
-   * quorum.
+   * An administrator can force quorum while nodes are absent. This lists the absent nodes whose
+   * votes this node then counted as its own.
    */
   proxyFor: v.optional(v.array(brandedNameSchema<NodeName>())),
   /**

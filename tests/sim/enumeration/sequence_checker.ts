@@ -1,13 +1,13 @@
 /**
- * Checks one sequence of faults and commands against the hosts' true state and hb's replies. The
- * violations are:
+ * Checks hb's behaviour during one simulated sequence of faults and commands. It compares the
+ * hosts' true state with hb's replies, and detects these violations:
  *
- * - `split brain`: the database runs on two hosts, although hb's guarantees cover every fault that
- *   occurred.
- * - `lost`: hb acts against an acknowledged change, or no longer has it after all faults are
- *   repaired.
- * - `needless`: hb stops or fences without a cause (`checks/harm.ts`), or fences a node that it
- *   knew to be off.
+ * - `split brain`: the database runs on two hosts, although hb guarantees to prevent that for every
+ *   fault that occurred.
+ * - `lost`: hb confirmed an administrator's change, but then violates it, or has lost it after all
+ *   faults are repaired.
+ * - `needless`: hb stops a resource or fences a node without a cause (`checks/harm.ts`), or fences
+ *   a node that it knew to be off.
  * - `unavailable`: the database does not run, although a node could run it.
  */
 import type {
@@ -58,7 +58,7 @@ export class SequenceChecker {
    * may keep them from having quorum.
    */
   readonly #waiting = new Set<NodeName>();
-  /** Nodes that have had no chance to receive the last acknowledged change. */
+  /** The nodes that could not yet have received the administrator's last accepted change. */
   readonly #uninformed = new Set<NodeName>();
   /**
    * True once a fault has occurred for which hb, with this configuration, does not promise to
@@ -66,8 +66,8 @@ export class SequenceChecker {
    */
   #isOutsideTable = false;
   /**
-   * True once a node of a two-node cluster has run alone without knowing of a change that its peer
-   * had acknowledged. hb cannot prevent this without a third vote.
+   * True once a node of a two-node cluster has run alone while unaware of an administrator's change
+   * that its peer had accepted. Only a third vote could prevent this situation.
    */
   #hasRunUninformed = false;
   #mayHaveForked = false;
@@ -256,8 +256,8 @@ export class SequenceChecker {
    */
   #changeAgainst(node: NodeName, { action, resource }: ResourceAgentOperation): string | null {
     const { admin } = this;
-    // Allow a stop on a node that missed the latest change, such as maintenance mode. That node
-    // does not know of the change, so it stops its resources when it loses its lease.
+    // Allow a stop on a node that missed the administrator's latest change. For example, a node
+    // that is unaware of maintenance mode stops its resources when its lease expires.
     if (action === "stop" && this.#uninformed.has(node)) return null;
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
@@ -302,8 +302,8 @@ export class SequenceChecker {
       connected.some((name) => name === this.#proxy);
     if (!hasQuorum || isMembershipInDoubt) return false;
     if (config.waitForAll && connected.every((name) => this.#waiting.has(name))) return false;
-    // Maintenance mode pauses the monitors, so hb cannot notice that the database was stopped by
-    // hand. It must assume that the database still runs there, and need not start it elsewhere.
+    // Do not expect the database to run if it was stopped manually on a node in maintenance mode.
+    // Monitors are paused there, so hb must assume that it still runs.
     if (site.stoppedManually.values().some((name) => this.#isPausedOn(name))) return false;
     const isBlocking = (name: NodeName): boolean =>
       site.runners.includes(name) &&
@@ -314,8 +314,8 @@ export class SequenceChecker {
 
   #isEligible(node: NodeName): boolean {
     const { site, admin } = this;
-    // In a two-node cluster, a node that ran alone may not know that its ban or standby was lifted.
-    // So do not expect it to run the database.
+    // Do not expect the database on a node of a two-node cluster that ran alone and missed a
+    // change. That change may have ended the node's ban or standby mode.
     if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
     const cannotInstall = site.isFull(node) &&
       [admin.contents, ...admin.inDoubt].some((each) =>

@@ -82,8 +82,8 @@ export class AddressMonitor {
     const changes = [...this.#parts].flatMap(([node, { messages }]) =>
       messages.map(({ at, lastLook, addresses }, index) => {
         const has = addresses.includes(address);
-        // Count a node as having the address only until the last poll that saw the address there.
-        // If only one poll saw it, the period has zero length.
+        // If the address has disappeared, date its removal to the last poll that still saw it. An
+        // address that only one poll saw thus counts as present for zero time.
         const seenUntil = Math.max(lastLook, messages[index - 1]?.at ?? 0);
         return { at: has ? at : seenUntil, node, has };
       })

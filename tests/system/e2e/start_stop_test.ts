@@ -1,11 +1,14 @@
 /**
- * Tests planned starts and stops of the daemons.
+ * Tests planned starts and stops of the daemons. The default deadtime in these tests is 1 s, and
+ * initdead is 3 s. The time limits are:
  *
- * Time limits, with deadtime 1 s and initdead 3 s: a cold start of both daemons serves within 1.5
- * s, and a lone node within initdead. A planned stop or move causes less downtime than deadtime (5
- * s in those tests), which shows that no node waited for it. A node's return causes no downtime.
- * Limits that are not under test include slack for a busy machine. `deno task bench` measures the
- * actual times.
+ * - If both daemons start together, the service is available within 1.5 s.
+ * - If only one daemon starts, the service is available within initdead.
+ * - A planned stop or move causes less downtime than deadtime, which those tests raise to 5 s. This
+ *   shows that no node waited for deadtime.
+ * - A node's return causes no downtime.
+ *
+ * Other time limits include slack for a busy machine. `deno task bench` measures the actual times.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -159,7 +159,7 @@ supervisorTest(
     const { life, file, read } = fixture;
     const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}
     while :; do sleep 0.1; done`;
-    // The first supervisor is never closed before the second starts, as after a crash.
+    // Simulate a daemon crash: leave the first supervisor open, and start a second one.
     life().start([run("watch", script), run("gone", "exec sleep 1000")]);
     await eventually(() => read().length === 1, "it runs");
     const second = life();

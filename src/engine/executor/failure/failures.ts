@@ -60,10 +60,10 @@ export function recordOperationFailure(
 }
 
 /**
- * Returns a digest of the resource's definition, to be stored with a failure. Normally this is the
- * definition with which the resource was started. If the configured definition has the same agent
- * and parameters, its digest is returned instead. The reason is that a changed health check takes
- * effect without a restart.
+ * Returns a digest of the resource definition under which a failure occurred. This is normally the
+ * definition with which the resource was started. If the agent and parameters are unchanged since
+ * then, the currently configured definition is used, because a new health check applies without a
+ * restart.
  */
 export function digestOfFailingDefinition(
   { running, runningAs, config }: ExecutorResourceState,
@@ -113,8 +113,8 @@ export function clearFailures(record: ExecutorResourceState): void {
 export function failuresExpireAt(record: ExecutorResourceState): Instant {
   const after = record.config?.failureTimeout ?? 0;
   if (record.failedAt === null || after === 0 || record.state === "stopFailed") return NEVER;
-  // After a failed health check, the resource waits for a retry on this node. Its failures must not
-  // expire during that wait, or the service would bounce between nodes.
+  // Do not expire the failures while the resource waits to be retried on this node after a failed
+  // health check. The service would otherwise move back and forth between nodes.
   if (record.retry?.cause === "check" && record.retry.stage === "waiting") return NEVER;
   const failed = record.lastFailure === null
     ? record.failures

@@ -34,9 +34,10 @@ export interface RuntimeSettingRequestContext {
 }
 
 /**
- * Applies a command such as `hb stop` to the runtime settings. Returns the new settings, or the
- * reason for a refusal. Returns null if the command names an unknown resource, group or clone. If
- * it names a node, the caller must check that the node exists.
+ * Applies a command such as `hb stop` to the runtime settings. The caller must first check that any
+ * node named in the command exists.
+ * @returns the new settings, the reason for a refusal, or null if the command names an unknown
+ * resource, group or clone.
  */
 export function acceptRuntimeSettingRequest(
   request: RuntimeSettingRequest,
@@ -59,8 +60,8 @@ export function acceptRuntimeSettingRequest(
 }
 
 /**
- * Returns the runtime settings with these changes applied. All changes get the same logical
- * timestamp. Incrementing it for each change would make it run ahead of the wall clock.
+ * Returns the runtime settings with `overrides` applied. All overrides get the same timestamp from
+ * the logical clock. One tick per override would push that clock ahead of the wall clock.
  */
 const write = (
   overrides: readonly RuntimeOverride[],

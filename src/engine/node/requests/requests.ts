@@ -142,8 +142,9 @@ function acceptOne(
     case "move":
       return acceptMove(request.unit, request.to, view, seconds);
     case "ban": {
-      // A ban from DRBD applies to all hosts except the listed ones. That list may include replicas
-      // outside the cluster, so its names need not all be configured nodes.
+      // DRBD bans a resource from all hosts except those that it lists (`except`). The list may
+      // include DRBD replicas outside the cluster. Accept such unknown host names if the list also
+      // names a cluster node.
       const exemptsNode = request.except &&
         request.nodes.some((node) => unknownNode(node, view) === null);
       const checked = request.nodes.filter((node) => !exemptsNode || !HOST_NAME.test(node));
@@ -207,8 +208,8 @@ function acceptOne(
 }
 
 /**
- * True if a resource agent is setting a value that is already stored, which agents do in every
- * monitor. hb skips such a write. The same write by an administrator is stored with a new
+ * True if a resource agent sets an attribute or property to its current value, as agents do in
+ * every monitor. hb skips such writes. It does not skip an administrator's write, which updates the
  * timestamp.
  */
 const isRepeatedByAgent = (

@@ -70,9 +70,9 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
     );
     addOrderingBetweenTasks(working, resource, "start", resource, "promote", needsFirst);
   }
-  // If the resource's history on a node is to be deleted, delete it before probing that node. If
-  // the probe must run anyway, cancel the deletion, because the probe's result replaces the
-  // history.
+  // If the plan deletes the resource's operation history on a node, do so before probing the
+  // resource there. If that probe is required, cancel the deletion, because the probe's result
+  // replaces the history.
   addOrderingBetweenTasks(
     working,
     resource,

@@ -22,7 +22,10 @@ export interface KeepalivedDirective {
   readonly block: readonly KeepalivedDirective[] | null;
 }
 
-/** Blocks in which each line is a separate statement. Any other block is one statement. */
+/**
+ * The keepalived.conf blocks whose lines are converted one by one. Any other block is treated as a
+ * single statement.
+ */
 const READ_BLOCKS: ReadonlySet<string> = new Set([
   "global_defs",
   "vrrp_instance",
@@ -66,10 +69,7 @@ const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
  */
 export class KeepalivedParser {
   readonly #statements = new Map<string, SourceStatement>();
-  /**
-   * The lines with an `@host` condition that did not apply to at least one host. The key is the
-   * line number.
-   */
+  /** The lines that were skipped for some host because of an `@host` condition, by line number. */
   readonly #elsewhere = new Map<number, KeepalivedConfLine>();
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
@@ -90,7 +90,7 @@ export class KeepalivedParser {
     return open[0]?.entries ?? [];
   }
 
-  /** Reports the conditional lines that applied to none of the hosts. */
+  /** Reports each line whose `@host` condition matched no cluster node. */
   finish(): void {
     for (const [line, each] of this.#elsewhere) {
       if (this.#read.has(line)) continue;

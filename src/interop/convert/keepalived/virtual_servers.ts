@@ -1,6 +1,7 @@
 /**
- * hb is not a load balancer. It copies `virtual_server` blocks to a file for keepalived's
- * checker-only mode, and runs that keepalived on every node as a clone.
+ * Converts keepalived's `virtual_server` blocks. hb has no load balancer, so the blocks are copied
+ * to a separate keepalived configuration file. A clone runs keepalived with that file on every
+ * node, without VRRP.
  */
 import type { KeepalivedDirective } from "./entry.ts";
 import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";

@@ -45,8 +45,8 @@ export const PROTOCOL_SWITCH_FIELD_NAME = "hb";
 export type NativeProtocolSwitchIntent = "member" | "leaves";
 
 /**
- * The upper limit for the deadtime that the peer advertises. A restarting Heartbeat node advertises
- * 30 s more than its configured deadtime.
+ * hb caps the deadtime that the peer advertises at this value. The cap must exceed the configured
+ * deadtime, because a restarting Heartbeat node adds 30 s to it.
  */
 const MAX_DEADTIME: Millis = 3_600_000;
 

@@ -1,14 +1,18 @@
 /**
- * The last step of a rolling upgrade from Heartbeat: both nodes run hb, and switch to hb's native
- * protocol without stopping resources.
+ * The last step of a rolling upgrade from Heartbeat. Both nodes already run hb, and now switch from
+ * Heartbeat's protocol to hb's native protocol without stopping resources:
  *
- *     cluster.toml drops heartbeat3, no group is moving ─► the node announces hb=leaves
- *     both nodes send hb=leaves ─► 2 keepalives ─► the daemon restarts with the native engine
+ * - A node is ready once cluster.toml no longer sets `heartbeat3` and no group is moving. It then
+ *   sends `hb=leaves` in its status messages.
+ * - Once both nodes send `hb=leaves`, each waits two keepalive intervals and restarts its daemon
+ *   with the native protocol.
  *
- * A node never switches alone, because a peer that came back as a Heartbeat member would not
- * understand it. If the peer has already switched, this node follows immediately. Neither new
- * engine takes over resources until it has a heartbeat from the other or initdead has passed. Each
- * node therefore keeps its resources, under a lease that it passes to its new engine.
+ * A node never switches alone, because its peer might return with Heartbeat's protocol and not
+ * understand it. If the peer has already switched, this node follows immediately.
+ *
+ * A restarted daemon takes over no resources until it receives a heartbeat from its peer or
+ * initdead has passed. Each node can therefore keep its resources during the switch, under a lease
+ * that it passes to its restarted daemon.
  */
 import {
   type ClusterConfig,
@@ -23,15 +27,15 @@ import { verifyAndParseDatagram } from "../../../engine/wire/mod.ts";
 import type { Heartbeat3PeerLivenessTracker, NativeProtocolSwitchIntent } from "./partner.ts";
 
 /**
- * The length of a node's lease after it switches to hb's native protocol, as a fraction of
- * initdead. The peer may take over once initdead has passed since its own switch. It may have
- * switched slightly earlier, so the fraction is below 1.
+ * The length of the lease that a node gets when it switches to hb's native protocol, as a fraction
+ * of initdead. The lease must expire before the peer can take over, which is initdead after the
+ * peer's own switch. The fraction is below 1 because the peer may have switched first.
  */
 const LEASE_FRACTION = 0.75;
 
 /**
- * The number of keepalive intervals for which a node announces that it is ready to switch protocols
- * before it does so. It is more than one because a heartbeat may be lost.
+ * Once both nodes are ready to switch protocols, a node waits this many keepalive intervals. The
+ * peer thus learns that the node is ready even if one heartbeat is lost.
  */
 const REPEATS = 2;
 
@@ -143,8 +147,8 @@ export class SwitchToNativeProtocol {
 }
 
 /**
- * Returns the engine effect that makes `config` the daemon's active configuration. The
- * configuration gets the sequence number 0, which means that no node has had quorum under it yet.
+ * Returns an instruction for the daemon to make `config` its active configuration. `number: 0`
+ * means that no node has had quorum with this configuration yet.
  */
 export const effectToActivateConfig = (config: ClusterConfig): Effect => ({
   kind: "config",

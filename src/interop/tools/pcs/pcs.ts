@@ -151,9 +151,8 @@ async function list(
     text: string,
     snapshot: ClusterStatusSnapshot | null,
   ) => {
-    // Only the `config` listings print resource parameters, so only they need their secrets
-    // redacted. The other listings skip redaction, because it has to wait for the agents'
-    // meta-data.
+    // Redact secrets only for the `config` listings, because no other listing prints resource
+    // parameters. Redaction is slow, because it waits for the agents' meta-data.
     const config = entry.endsWith("config")
       ? await redactConfigUnlessSecretsWanted(call, real, options.has("--show-secrets"))
       : real;

@@ -17,7 +17,8 @@ const order = (first: string, then: string): OrderConstraint => ({
 
 /**
  * Plans the recovery from a split brain, and returns the actions that can begin immediately. All
- * resources run on n1 and are to stay there. Those in `duplicates` also run on n2.
+ * resources run on n1 and should stay there.
+ * @param duplicates the resources that also run on n2, separated by spaces.
  */
 function firstActions(duplicates: string): readonly string[] {
   const input = parseScheduleScenario([

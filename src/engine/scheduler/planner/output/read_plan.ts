@@ -157,8 +157,8 @@ export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly 
   const begun = new Set<PlannedActionId>();
   const earlierOf = ({ after }: PlannedAction): Prerequisites => {
     const all = new Set<PlannedActionId>();
-    // Several of these actions may share one `Prerequisites` object. The set ensures that each
-    // object is read only once.
+    // The actions in `after` may share `Prerequisites` objects. Deduplicate the objects, so that
+    // each is read only once.
     for (const one of new Set(after.map((id) => earlier.get(id)))) {
       for (const id of one?.all ?? []) all.add(id);
     }

@@ -66,8 +66,8 @@ export const extraInstancesDuringMoves = (
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
     const primaryNodes = nodesWithActiveUnitMember({ ...unit, members: bound }, input.nodes);
-    // If members without `overlap = true` run on several nodes, this is a split brain and not a
-    // move. The DC must first choose the node that keeps the group.
+    // If the group's members without `overlap = true` run on several nodes, this is a split brain,
+    // not a move. Return nothing, because the DC must first choose the node that keeps the group.
     if (primaryNodes.length > 1) return [];
     const primaryNode = primaryNodes[0] ?? primaryNodeOf(unit, input);
     return input.nodes.flatMap((node) =>
