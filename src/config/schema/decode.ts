@@ -1,7 +1,7 @@
 /**
- * Combinators for the schema of cluster.toml. A table's schema is a record of fields. It works in
- * both directions: it validates and decodes the parsed TOML, and encodes a `ClusterConfig` as TOML
- * tables.
+ * Building blocks for the schema of cluster.toml. A table's schema maps each key to a description
+ * of its value. hb uses the same schema to validate and decode the file, and to encode a
+ * `ClusterConfig` as TOML.
  */
 import { findClosestSpelling, formatSpellingSuggestion } from "../../base/mod.ts";
 import type { ConfigProblemList } from "../toml/problem.ts";
@@ -184,8 +184,8 @@ export function tomlTableReader<S extends TomlTableSchema>(
     const values = Object.entries(schema).map(([key, field]) => {
       const entry = tree.entries.get(key);
       if (entry !== undefined) return [key, field.read(entry.value, { what: key, problems })];
-      // This key is absent, but an unknown key that looks like a misspelling of it was already
-      // reported. Treat it as invalid, because its default value could cause further errors.
+      // The key is missing, but an error about a probable misspelling of it was already reported.
+      // Mark its value as invalid instead of using the default, which could cause further errors.
       if (meant.has(key)) return [key, undefined];
       if ("value" in field.absent) return [key, field.absent.value];
       problems.error(tree.at, `Cannot use ${title}: ${key} is missing; add ${field.absent.add}`);

@@ -80,7 +80,8 @@ const STICKINESS_HELP =
 const INHERITED = "inherited from the group, the clone or [defaults]";
 
 /**
- * The keys for failure handling and stickiness. A resource that does not set them inherits them.
+ * The keys for failure handling and stickiness. A resource inherits unset keys from its group, its
+ * clone or [defaults].
  */
 export const FAILURE_AND_STICKINESS_SCHEMA = {
   migration_threshold: optionalKey(THRESHOLD, null, THRESHOLD_HELP, INHERITED),

@@ -18,9 +18,9 @@ const hasState = (directory: string): boolean =>
   statOrNull(`${directory}/${GENERATION_FILE_NAME}`) !== null;
 
 /**
- * Switches the daemon's options to /var/lib/hb and /run/hb if this hb@NAME instance used those
- * directories under an older release. In all other cases, returns the options unchanged.
- * @param paths the directories that the instance would normally use.
+ * Makes an hb@NAME service keep using /var/lib/hb and /run/hb if it used them under an older hb
+ * release. Returns the options with those directories, or unchanged if this does not apply.
+ * @param paths the directories that the service would normally use.
  */
 export async function withOldReleaseStateAndRunDirs(
   options: DaemonOptions,

@@ -1,6 +1,6 @@
 /**
- * Writes lines on another thread. A hung disk or a stalled journal can delay or lose lines, but
- * never blocks the engine.
+ * Writes log lines on another thread. A hung disk or a stalled journal can delay or lose lines, but
+ * never blocks the daemon's main thread.
  */
 import { writeAllBytes } from "../../host/file/durable_file.ts";
 

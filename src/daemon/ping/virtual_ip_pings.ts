@@ -1,7 +1,6 @@
 /**
- * Pings the virtual IPs that this host does not have. A reply tells the engine that the peer still
- * has the address, so that this node does not take it over yet. See
- * `engine/node/safeguards/address_hold.ts`.
+ * Pings the virtual IPs that are not assigned to this host. A reply shows that the peer still has
+ * the address, so this node postpones its takeover. See `engine/node/safeguards/address_hold.ts`.
  */
 import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { asPingNodeName, type NodeName, type ResourceConfig } from "../../model/mod.ts";

@@ -1,4 +1,7 @@
-/** Reads the keys and allocates the generation for a member of a Heartbeat 3 cluster. */
+/**
+ * Reads the authkeys file and picks the next generation number, which hb needs to join a Heartbeat
+ * 3 cluster.
+ */
 import { parseAuthkeys, type ParsedAuthkeysFile } from "../../interop/heartbeat3/protocol/mod.ts";
 import type { Heartbeat3CompatConfig, WallTime } from "../../model/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -15,8 +18,8 @@ export interface Heartbeat3Identity {
 }
 
 /**
- * Heartbeat's own directory. Sharing its counter keeps the generation rising when a node switches
- * between Heartbeat and hb.
+ * Heartbeat's state directory. hb also uses the generation counter in it, so that the number keeps
+ * increasing when a node switches between Heartbeat and hb.
  */
 const HEARTBEAT = "/var/lib/heartbeat";
 const GENERATION = "hb_generation";

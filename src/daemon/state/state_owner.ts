@@ -27,7 +27,8 @@ export function guessConfigPathsForStateDirectory(
  */
 function similarity(saved: ClusterConfig | null, file: ClusterConfig | null): number {
   if (file === null) return 0;
-  // A member of a Heartbeat 3 cluster saves no configuration.
+  // hb saves no configuration while it is a member of a Heartbeat 3 cluster. So if none is saved,
+  // only a file for such a cluster matches.
   if (saved === null) return file.heartbeat === null ? 0 : 1;
   if (saved.name !== file.name) return 0;
   return (["name", "nodes", "links"] as const)

@@ -29,7 +29,10 @@ export type VipParams = Ipv4Vip | Ipv6Vip;
 interface VipBase {
   /** The part of the address's label after `INTERFACE:`, or null if it has no label. */
   readonly label: string | null;
-  /** True if this is the source address for traffic over the interface's default route. */
+  /**
+   * True if the virtual IP is the source address of traffic that uses the interface's default
+   * route.
+   */
   readonly isSource: boolean;
   /**
    * The behaviour of a start if another host has the address: `warn` adds it anyway, and `refuse`
@@ -53,7 +56,7 @@ interface VipBase {
 export interface Ipv4Vip extends VipBase {
   readonly version: 4;
   readonly address: number;
-  /** Null selects the prefix of the subnet that contains the address. */
+  /** The prefix length. If null, hb uses that of the subnet that contains the address. */
   readonly prefix: number | null;
   /** Null selects the interface whose subnet contains the address. */
   readonly interface: string | null;

@@ -95,8 +95,8 @@ export class Planner {
   }
 
   /**
-   * Computes the next stage of a large plan. Returns true if the DC must keep waiting, because that
-   * plan is unfinished or planning is rate-limited. While it waits, the DC need not rebuild the
+   * Computes the next stage of a large plan. Returns true if no plan is available yet, because more
+   * stages remain or the rate limit on planning applies. The caller then need not rebuild the
    * cluster state.
    */
   continuePlanning(now: Instant): boolean {

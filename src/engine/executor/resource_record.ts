@@ -80,9 +80,9 @@ export interface ExecutorResourceState {
    */
   retry: FailedResourceRetryStatus | null;
   /**
-   * Set while an administrator may start the resource manually, outside hb. The value summarizes
-   * the conditions that allow this, such as which nodes are in maintenance. The node sends it to
-   * the DC while the resource is stopped.
+   * Set while an administrator may start the resource manually, for example during maintenance. The
+   * string encodes the conditions that allow it, such as which nodes are in maintenance. This node
+   * reports it to the DC while the resource is stopped.
    */
   manualControl: string | undefined;
   /**

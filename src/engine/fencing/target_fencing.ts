@@ -220,8 +220,8 @@ export class NodeFencingProcedure {
   }
 
   /**
-   * Begins the action of one fence device. Returns false if it has to wait for a busy device or the
-   * target's watchdog.
+   * Starts one step of a fencing level, such as powering the node off through one device. Returns
+   * false if the step must wait for a busy device or for the node's watchdog.
    */
   #beginStep(round: FenceRound, step: FenceLevelDeviceAction, context: StepContext): boolean {
     const refusal = reasonToRefuseFencing(context.view.fencing, step.device.name, this.target);

@@ -53,8 +53,8 @@ export class PossiblyReplayedPeerGenerations {
   }
 
   /**
-   * Records that two daemon generations of one node are running at the same time. `generation` is
-   * the one that is not trusted yet.
+   * Records that a second daemon is running under the same node name as a known one. `generation`
+   * identifies the second daemon.
    */
   noteDuplicate(node: NodeName, generation: number, now: Instant): void {
     this.#change(
@@ -65,13 +65,13 @@ export class PossiblyReplayedPeerGenerations {
   }
 
   /**
-   * Detects a second host that uses the same node name. Returns that host's daemon generation, only
-   * once, or null.
+   * Detects a second host that uses the same node name, and returns the generation of its daemon.
+   * Returns null if there is none or it was already returned.
    *
-   * Both hosts must be known to be alive at the same time. The proof is that the first host
-   * acknowledged a message that was sent after the second host was found running.
-   * @param echoedSentAt when this node sent the message that the first, trusted host has
-   * acknowledged.
+   * The hosts must have been alive at the same time, because a restart also produces a second
+   * generation. The proof is that the first host acknowledged a message that this node sent after
+   * it had found the second host.
+   * @param echoedSentAt when this node sent the message that the first host acknowledged.
    */
   duplicateOf(node: NodeName, echoedSentAt: Instant): number | null {
     const duplicate = this.#known.get(node)?.find(({ duplicateSince, isReported }) =>

@@ -25,8 +25,9 @@ export const SAVED_CONFIG_REVISION_SCHEMA = v.object({
   revision: REVISION_SCHEMA,
   hash: LENGTH_LIMITED_NAME_SCHEMA,
   /**
-   * While the loaded cluster.toml is not committed by the cluster, this lists the hashes of the
-   * files that this node loaded before it. The oldest comes first.
+   * The hashes of the cluster.toml files that this node loaded before the current one, oldest
+   * first. The list is used only while the current file is a local edit that the cluster has not
+   * committed.
    */
   earlier: v.array(LENGTH_LIMITED_NAME_SCHEMA),
   /** The last committed revision that this node has loaded. */
@@ -39,9 +40,9 @@ export const SAVED_CONFIG_REVISION_SCHEMA = v.object({
     v.object({ id: LENGTH_LIMITED_NAME_SCHEMA, over: LENGTH_LIMITED_NAME_SCHEMA }),
   ),
   /**
-   * The version of cluster.toml that this node discarded, because another partition committed a
-   * conflicting one. `backup` is the file name suffix of its backup copy. The field is reset to
-   * null with the next version.
+   * Set if this node discarded its version of cluster.toml because another network partition
+   * committed a conflicting one. `backup` is the file name suffix of the discarded file's backup.
+   * Loading the next version resets this field to null.
    */
   discarded: v.nullable(
     v.object({ number: WHOLE_NUMBER_SCHEMA, backup: LENGTH_LIMITED_NAME_SCHEMA }),
@@ -130,8 +131,8 @@ export class LoadedConfigRevisionTracker {
   }
 
   /**
-   * Creates a revision for a file from disk. If another node has already loaded the same file, its
-   * revision is reused.
+   * Assigns a revision number to a cluster.toml that was read from disk. If another node has
+   * already loaded the same file, this node reuses that node's revision.
    */
   #load(text: string, what: string, now: Instant): void {
     const before = this.saved;

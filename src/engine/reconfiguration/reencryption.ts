@@ -16,9 +16,9 @@ import type { ConfigTransactionReplica } from "./replica.ts";
 
 export class RevisionReencryptor {
   /**
-   * The ID of the configuration revision and the cluster keys at the last check for re-encryption.
-   * The check runs again only if one of them changes. Otherwise nodes would keep overwriting each
-   * other's encrypted copy.
+   * Identifies the cluster.toml version and the cluster keys for which re-encryption was last
+   * considered. It is not considered again until one of them changes. Without this limit, nodes
+   * with different keys would keep overwriting each other's encrypted copy.
    */
   #checked = "";
 
@@ -52,9 +52,9 @@ export class RevisionReencryptor {
   }
 
   /**
-   * Recreates the content of the committed configuration revision from the local cluster.toml. This
-   * is needed if the daemon restarted with new keys and can no longer decrypt the revision. The
-   * list of earlier revisions is lost.
+   * Rebuilds the cluster's committed copy of cluster.toml from the local file. This is needed if
+   * the daemon restarted with new keys and can no longer decrypt that copy. The rebuilt copy lacks
+   * the list of earlier versions.
    */
   #rebuild(
     { id, revision: { number: completeFrom } }: EncryptedConfigRevision,

@@ -91,9 +91,9 @@ export class ConfigTransactionReplica {
   }
 
   /**
-   * Returns a logical timestamp for the next write to the register, higher than its current one.
-   * The timestamp includes this daemon's generation, so it is unique even if an earlier write was
-   * lost in a crash.
+   * Returns the logical timestamp for the next write to a replicated value (`register`). It is
+   * higher than the value's current timestamp. It includes this daemon's generation, so a restarted
+   * daemon never reuses the timestamp of a write that a crash lost.
    */
   nextStamp(register: ReplicatedJsonRegister<unknown>, now: Instant): SettingLogicalTimestamp {
     const { self, generation, wall } = this.parts;
@@ -106,8 +106,8 @@ export class ConfigTransactionReplica {
   }
 
   /**
-   * Writes `value` to a replicated register that only this node writes, unless the register already
-   * has that value.
+   * Publishes `value` to the other nodes, unless it is unchanged. `register` is an entry in the
+   * runtime settings that only this node writes.
    */
   publish<Value>(register: ReplicatedJsonRegister<Value>, value: Value, now: Instant): void {
     if (JSON.stringify(register.read(this.settings)) === JSON.stringify(value)) return;

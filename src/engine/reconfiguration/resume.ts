@@ -8,7 +8,7 @@ export interface StartupConfigState {
    * saved.
    */
   readonly config: ClusterConfig;
-  /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
+  /** A counter that increases with each change to the settings that determine quorum. */
   readonly number: number;
   /** The pending configuration. Null if there is none. */
   readonly next: {
@@ -26,7 +26,7 @@ export interface StartupConfigState {
 /** The configuration state that the previous daemon last saved to disk. */
 export interface SavedConfigState {
   readonly active: ClusterConfig;
-  /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
+  /** A counter that increases with each change to the settings that determine quorum. */
   readonly number: number;
   /**
    * The configuration that the node was switching to. It is set only during joint consensus, in

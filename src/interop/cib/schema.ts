@@ -1,7 +1,6 @@
 /**
- * Validates a CIB, and accepts anything that one of Pacemaker's schemas 1.0 to 3.9 allows.
- * Pacemaker rejects all other content. Without this check, hb would silently ignore or misread such
- * content.
+ * Validates a CIB against the union of Pacemaker's schemas 1.0 to 3.9. Without this check, hb would
+ * silently ignore or misread content that Pacemaker rejects.
  */
 import { parsePacemakerBoolean } from "../../model/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";

@@ -48,9 +48,9 @@ echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
 ${PRODUCTION_HOST_SCRIPT}`;
 
 /**
- * A script that runs "$@" in a new cgroup, and records that cgroup so that `LabInfrastructure` can
- * remove it. $0 is the host's directory. Without separate cgroups, a systemd unit would contain the
- * processes of every container.
+ * A script that runs "$@" in a new cgroup. Each container needs its own cgroup, or systemd units of
+ * the same name would share their processes across containers. The script records the cgroup for
+ * later cleanup. $0 is the host's directory.
  */
 const IN_OWN_CGROUP = `
 site=$(dirname "$0")

@@ -2,9 +2,9 @@
  * Tests changing cluster.toml on one node at a time while the service runs. No change may move or
  * stop the service, so the client must see no downtime.
  *
- * The tests use a deadtime of 1 to 3 s. A change stays pending until all nodes have loaded it.
- * There is no timeout to wait for, so the tests check after just one second that it is still
- * pending.
+ * The tests use a deadtime of 1 to 3 s. A change must not take effect until all nodes have loaded
+ * it. This rule has no timeout, so the tests wait only one second before they check that the change
+ * is still pending.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {

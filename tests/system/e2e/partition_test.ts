@@ -1,9 +1,10 @@
 /**
- * Tests network partitions and their repair: with and without loss of carrier, and in one direction
- * only.
+ * Tests network partitions and the recovery from them. The links fail with loss of carrier, without
+ * it, or in one direction only.
  *
- * With deadtime 1 s, the other side must serve within deadtime plus slack. After the repair, the
- * split brain must end within 1 s plus slack, and the client may wait at most 1 s.
+ * `deadtime` is 1 s, and the other partition must take over the service within that time. Once the
+ * network is restored, the split brain must end within 1 s. Both limits have an extra margin. The
+ * client may then wait at most 1 s.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -140,8 +141,8 @@ scenarioServedByN1("a node whose incoming packets are dropped does not cause a s
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
   }, () => n1.diagnostics());
-  // n2 is about to declare n1 dead, so n1 stops its resources first. n2 then takes over, although
-  // no client can reach it. n2 cannot know that it is unreachable, and preventing a split brain
+  // n2 receives no heartbeats and is about to declare n1 dead. n1 therefore stops its resources
+  // before n2 takes over. No client can reach n2, but n2 cannot know that. Preventing a split brain
   // matters more than availability.
   await awaitSoleActiveNode(holding, "n2", EVENTUAL_TIMEOUT_MS);
   const healed = labNow();

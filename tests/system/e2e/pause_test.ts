@@ -60,8 +60,8 @@ async function pauseDaemon(
 }
 
 /**
- * Waits until one node other than `stale` has the address. Returns the time at which the last split
- * brain ended.
+ * Waits until only one node has the virtual IP, and asserts that it is not the previously paused
+ * node `stale`. Returns the time at which the last split brain ended.
  */
 async function awaitStaleNodeStop(
   lab: DemoLab,

@@ -9,8 +9,8 @@ import { TOOL_SNAPSHOT } from "../interop/tools/call_tool.ts";
 import { statusDocumentOf } from "../views/status/documents.ts";
 
 /**
- * Simulates the user `asker` running attrd_updater on behalf of the resource `instance`. Returns
- * the users to whom the daemon attributes the resulting requests.
+ * Simulates a call of attrd_updater by the user `asker`, from the agent of the resource `instance`.
+ * Returns the user that the daemon records for each resulting request.
  */
 async function attributedCallers(
   asker: HttpCaller,

@@ -30,8 +30,8 @@ import type { BanRequest, ClearBanRequest } from "../input.ts";
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
 /**
- * True if the ban's keys in the runtime settings fit the length limit for names. Only the longest
- * key is checked, which is the one for the ban's expiry time.
+ * True if the names of the runtime settings that store this ban are short enough. It checks only
+ * the longest name, which is that of the ban's expiry time.
  */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${runtimeSettingKeyOfBan(ban)}`.length <= MAX_NAME_LENGTH;
@@ -80,9 +80,9 @@ export function validateAndApplyBanRequest(
   const ban = existing ?? { resource, id: banId };
   if (!isStorable(ban)) return refuse(`the constraint ID is too long: ${ban.id}`);
   const scope = { nodes: [...new Set(nodes)], except, promoted, legacyRole };
-  // If a removal of this ban is in progress, record the removal locally before setting the ban
-  // again. Another node may already have committed that removal. The extra write gives the new ban
-  // a higher logical timestamp, so that the ban wins.
+  // This ban may be in the process of being removed, and another node may already have committed
+  // the removal. So write the removal here first, then the new ban. The new ban then has a higher
+  // logical timestamp and overrides the removal.
   const base = existing?.lifting ? updateBanUnlessSuperseded(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
   // Refuse a ban whose value is too long, because peers would reject every report that contains it.
@@ -108,9 +108,9 @@ export function validateAndApplyBanRequest(
 }
 
 /**
- * Lifts the bans that match the request, and returns the new runtime settings. Returns null if the
- * resource is neither configured nor banned. A ban with a custom ID is lifted only by a request
- * with that ID. Such a ban may protect data, as those set by DRBD do.
+ * Handles `hb clear`: removes the matching bans and returns the new runtime settings. Returns null
+ * if the resource is neither configured nor banned. A ban with a custom ID may protect data, as
+ * DRBD's bans do. It is therefore removed only if the request specifies that ID.
  */
 export function validateAndApplyClearBanRequest(
   { name, id, node, promoted }: ClearBanRequest,

@@ -83,8 +83,8 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * Returns true if this node should request or keep the arbiter's vote. The vote is released after
-   * it has not been needed for `deadtime`.
+   * Returns true if this node should request or keep the arbiter's vote. The node releases the vote
+   * once it has had a majority without it for `deadtime`.
    */
   settle(view: ArbiterVoteRequestPolicyInput, now: Instant): boolean {
     const { config } = view;
@@ -100,10 +100,12 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * Shares the arbiter's vote, which this node has, with its peers. Returns how long they may count
-   * it towards their quorum. Returns null if they may not count it or do not need it.
+   * Lets the peers count the arbiter's vote, which this node has acquired, towards their own
+   * quorum. Returns how long they may count it. Returns null if the vote cannot be shared or no
+   * peer needs it.
    *
-   * @param until when this node's own lease on the vote expires, or null if it has none.
+   * @param until when this node's right to the arbiter's vote expires, or null if it does not have
+   * the vote.
    */
   lend(until: Instant | null, config: ClusterConfig, now: Instant): Millis | null {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
@@ -147,8 +149,8 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if this node has a lease from the peer with more than `MARGIN_FRACTION` of its duration
-   * left. False if the peer is off.
+   * True if the peer is online and its last acknowledgement gives this node a lease that is not
+   * close to expiry (see `MARGIN_FRACTION`).
    */
   #hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
@@ -164,8 +166,9 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if another node is the DC and this node has a lease from it. The DC then requests the
-   * arbiter's vote for the whole partition. Requests by other members would only compete with it.
+   * True if another node is the DC and has recently acknowledged this node's heartbeats. This node
+   * then leaves it to the DC to request the arbiter's vote, because a second request would compete
+   * with the DC's.
    */
   #isRequestedByDc(now: Instant): boolean {
     const { coordinator, coordinating } = this.leadership;
@@ -185,9 +188,9 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if the peer seems to receive nothing from this node. The peer still sends heartbeats, but
-   * it has no DC. It has also acknowledged none of this node's heartbeats for the duration of a
-   * lease.
+   * True if a one-way link failure seems to keep this node's heartbeats from reaching the peer. The
+   * peer's own heartbeats still arrive. They name no DC, and have acknowledged nothing from this
+   * node for the length of a lease.
    */
   #hasStoppedReceiving(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);

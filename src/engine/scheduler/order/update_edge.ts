@@ -16,10 +16,11 @@ import {
 const BOTH = ACTION_FLAG_BITS.optional | ACTION_FLAG_BITS.runnable;
 
 /**
- * Updates the two actions of an ordering edge according to the edge's flags. Returns a bit mask
- * (`ORDERING_SIDE_CHANGED_BITS`) of the actions that changed. `firstFlags` and `thenFlags` are the
- * flags of the earlier and the later action, including the effect of group members and clone
- * instances.
+ * Applies an ordering to its two actions, which may for example make an action required or
+ * unrunnable. Returns a bit mask of the actions that changed.
+ * @param firstFlags the flags of the earlier action, including the effect of its group members or
+ * clone instances.
+ * @param thenFlags the same for the later action.
  */
 export function applyEdgeFlagsToActions(
   s: ActionFlagPropagator,
@@ -125,8 +126,8 @@ function tiesInstances(first: GraphAction, then: GraphAction): boolean {
 }
 
 /**
- * Sets the `shown` flag of an optional pseudo action that this ordering connects to a required
- * action. The flag includes the pseudo action in the plan although it is optional.
+ * Keeps an optional pseudo action in the plan if this ordering connects it to a required action. It
+ * does so by setting the pseudo action's `shown` flag.
  */
 function showPoints(
   edge: IncomingEdge,

@@ -115,11 +115,11 @@ export class HaCfDirectiveLookup {
   }
 
   /**
-   * Parses the single value on a directive's last line. Heartbeat treats every word after the name
-   * as a value, so a comment without `#` is an error.
+   * Parses a directive that takes one value. If the directive is repeated, its last line counts.
+   * Heartbeat treats every word after the name as a value, so a trailing comment without `#` is an
+   * error.
    *
    * @param read parses a word, and returns null if it is invalid.
-   *
    * @param kind describes a valid value in error messages.
    */
   value<Value>(

@@ -12,8 +12,9 @@ export interface VirtualAddressDefinition {
 }
 
 /**
- * Returns the interface of a virtual IP. If none is configured, returns null for IPv4, for which hb
- * selects the interface by subnet, and a placeholder for IPv6.
+ * Returns the network interface that keepalived.conf specifies for a virtual IP. If it specifies
+ * none, an IPv4 address gets null, because hb can select the interface by subnet. An IPv6 address
+ * gets a placeholder that the user must fill in.
  */
 export const interfaceOfVirtualAddress = (
   { address, instance }: VirtualAddressDefinition,

@@ -29,8 +29,9 @@ export const containsPcsCommands = (text: string): boolean =>
   hasPcsAfter(`(?:${PROMPT}|# |.*(?:;|&&|\\bdo|\\bthen) )?`, text);
 
 /**
- * Returns the prompt pattern of a transcript, or null for a script. `# pcs …` counts as a root
- * prompt only if the file has no other pcs commands; otherwise it is a comment.
+ * Returns a pattern for the shell prompt if the text is a terminal transcript, or null if it is a
+ * script. A line such as `# pcs …` can be a root prompt or a comment. It counts as a prompt only if
+ * the text has no other pcs commands.
  */
 function promptOf(text: string): RegExp | null {
   if (text.startsWith("#!")) return null;

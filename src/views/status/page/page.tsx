@@ -285,9 +285,9 @@ function Events({ screen: { document, zone } }: { screen: StatusRenderInput }) {
 }
 
 /**
- * Renders the split-brain guarantees that `hb check` lists. The section starts expanded and the
- * page's script collapses it; otherwise a browser without JavaScript would collapse it again at
- * every automatic reload.
+ * Renders the split-brain guarantees that `hb check` lists. The HTML has the section expanded, and
+ * the page's script collapses it. Without JavaScript the page reloads periodically, so a section
+ * that started collapsed would keep closing.
  */
 function GuaranteesSection({ promises }: Pick<StatusDocument, "promises">) {
   if (promises.length === 0) return null;

@@ -28,9 +28,9 @@ import { isNodeUp } from "../queries.ts";
 const MAX_WARNINGS = 5;
 
 /**
- * Returns the failover prediction for each group, clone or standalone resource that is not pinned
- * to its node. The predictions can be older than the rest of the status. So one is dropped if its
- * resource no longer exists, or already runs on the predicted target node.
+ * Returns the predicted result of a failover for each group, clone or standalone resource that is
+ * not pinned to its node. Predictions can lag behind the status. A prediction is therefore omitted
+ * if its resource no longer exists or already runs on the predicted node.
  */
 function entriesOf({ failover, snapshot }: StatusDocument): readonly UnitFailoverPrediction[] {
   const units = new Map(snapshot.units.map((unit) => [unit.name, unit]));

@@ -32,9 +32,9 @@ export function warnOfLockedFormerPgsqlPrimaries(
 }
 
 /**
- * True if the file PGSQL.lock prevents PostgreSQL from starting on this node. After a failure, a
- * demote is enough evidence, even if no start has failed yet. That is because the pgsql agent
- * demotes by stopping the server, and leaves the lock file behind.
+ * True if the file PGSQL.lock prevents PostgreSQL from starting on this node. If the resource has
+ * failed and was then demoted, the file is assumed to exist. The pgsql agent demotes by stopping
+ * the server, and leaves that file behind.
  */
 function isLockedOut({ state, lastFailure, history }: ResourceStatusOnNode): boolean {
   if (state === "started" || lastFailure === null) return false;

@@ -1,4 +1,7 @@
-/** Tests that a colocated unit does not start before its primary can. */
+/**
+ * Tests that a colocated resource does not start until the resource that it is colocated with can
+ * start.
+ */
 import { assertEquals } from "@std/assert";
 import { formatReasonClause, INFINITY } from "../../../../src/model/mod.ts";
 import { computePlan, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";

@@ -1,8 +1,7 @@
 /**
- * Builds the input for the next plan. hb plans again after every completed action. Halfway through
- * a move, another node may therefore score higher than the move's destination. So each resource
- * keeps the destination that the previous plan chose, until it arrives or an external change
- * occurs.
+ * Builds the input for the next plan. hb computes a new plan after every completed action, so it
+ * could pick a different destination halfway through a move. To prevent that, each resource keeps
+ * the destination from the previous plan until it arrives there or an external change occurs.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {

@@ -96,8 +96,8 @@ const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances =
 };
 
 /**
- * Checks whether the resource's state on `node` blocks its start everywhere, for example because
- * that state is unknown. Returns the reason, or null if it does not.
+ * Returns the reason why the resource's state on `node` prevents a start on every node, or null if
+ * there is none. For example, a resource whose state is unknown may already be running there.
  */
 function clusterWideBlock(
   id: ResourceId,
