@@ -1,4 +1,7 @@
-/** Fencing types: the configuration of devices, and the orders, attempts and reports. */
+/**
+ * The types for fencing: the device configuration, the DC's fence requests, and the results that
+ * nodes report.
+ */
 import * as v from "valibot";
 import { dispatchedActionIdSchema } from "./state/epoch.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
@@ -184,8 +187,8 @@ export const PENDING_FENCING_SCHEMA = v.object({
 export interface PendingFencing extends Infer<typeof PENDING_FENCING_SCHEMA> {}
 
 /**
- * The schema of a node's unfencing state. `pending` ends soon by itself, whereas `blocked` may need
- * an administrator.
+ * The schema of a node's unfencing state. `pending` is a short wait that needs no action. `blocked`
+ * may need an administrator.
  */
 const UNFENCING_REPORT = v.object({
   state: v.picklist(["done", "pending", "blocked"]),

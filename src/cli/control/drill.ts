@@ -33,7 +33,10 @@ import { ExitCode, printUsageError } from "../exit_code.ts";
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 import type { CliIo } from "../io.ts";
 
-/** The client's polling intervals, for TCP connections and for status queries. */
+/**
+ * How often `hb drill` tries a TCP connection, and how often it queries the status, to measure the
+ * downtime.
+ */
 const PORT_POLL_INTERVAL: Millis = 20;
 const STATUS_POLL_INTERVAL: Millis = 50;
 
@@ -86,8 +89,8 @@ export const drillCommand: Command = {
 };
 
 /**
- * Makes all nodes check again that they could start the resources, and returns the resulting
- * status.
+ * Requests that every node check whether it could start the resources in a failover. Returns the
+ * cluster status with the new results.
  */
 async function verifiedStatus(
   given: ParsedArgs,

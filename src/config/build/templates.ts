@@ -72,7 +72,8 @@ const isSame = (one: ParsedOperationTable, other: ParsedOperationTable): boolean
   one.name === other.name && one.depth === other.depth && one.role === other.role;
 
 /**
- * Returns true for the plain monitor, which has depth 0 and no role. Probes use its settings too.
+ * Returns true for a monitor operation with depth 0 and no role. Probes use the settings of that
+ * operation.
  */
 export const isDepthZeroMonitorWithoutRole = (
   { name, depth, role }: ParsedOperationTable,

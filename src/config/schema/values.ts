@@ -10,9 +10,10 @@ import {
 import { translatePacemakerValue } from "./foreign_names.ts";
 
 /**
- * Reads a string. `refusal` returns the reason why a value is invalid, or null.
- * @param is the description of the value in the help.
- * @param example a valid value for the help.
+ * Creates a reader for a TOML string.
+ * @param refusal returns why a value is invalid, or null if it is valid.
+ * @param is a description of the value, for the help text.
+ * @param example a valid value, for the help text.
  */
 export function tomlStringReader(
   refusal: (value: string) => string | null,

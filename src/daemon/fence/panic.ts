@@ -1,11 +1,12 @@
 /**
  * Self-fencing: resets or powers off this host immediately, without a shutdown (Pacemaker: panic).
- * A node uses it if it must stop its resources and has no other way to be sure.
+ * It is the last resort of a node that must ensure that its resources have stopped.
  *
- * It first uses /proc/sysrq-trigger, which waits for no disk or process, and which root may write
- * even if kernel.sysrq disables the keys. It then uses reboot(2), for kernels and containers
- * without that file. Disks are not synced, because a hung disk would block the reset. Sources: the
- * kernel's admin-guide/sysrq.rst, reboot(2), Pacemaker's pcmk__panic.
+ * hb first writes to /proc/sysrq-trigger, which waits for no disk or process. Root may write to it
+ * even if kernel.sysrq disables the keys. The fallback is reboot(2), for kernels and containers
+ * without that file. Disks are not synced, because a hung disk would block the reset.
+ *
+ * Sources: the kernel's admin-guide/sysrq.rst, reboot(2), Pacemaker's pcmk__panic.
  */
 import type { Millis, PanicAction } from "../../model/mod.ts";
 import { lastSystemError, libc } from "../../host/system/libc.ts";

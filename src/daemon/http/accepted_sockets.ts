@@ -16,7 +16,10 @@ export interface AcceptedSocket {
 export class AcceptedSocketFdFinder {
   #known: ReadonlySet<bigint> = new Set();
 
-  /** @param isNamed returns true if an address (struct sockaddr) is the listener's. */
+  /**
+   * @param isNamed returns true if a socket's local address (struct sockaddr) equals that of the
+   * listening socket.
+   */
   constructor(private readonly isNamed: (address: FfiByteBuffer) => boolean) {}
 
   /**

@@ -20,8 +20,8 @@ import { LinkSocket } from "./socket.ts";
 import { broadcastAddressOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 
 /**
- * The maximum number of queued datagrams that `waiting` reads, more than any cluster sends in
- * several seconds. Any others are delivered as usual.
+ * The maximum number of datagrams that one call reads directly from the socket's queue. No cluster
+ * sends this many in several seconds. Datagrams beyond the limit stay queued for normal delivery.
  */
 const MAX_WAITING = 1000;
 
@@ -178,7 +178,9 @@ export class NetworkLink implements LinkTransport {
     return opened.value.join(config.group, config.ttl, at);
   }
 
-  /** Returns why peers could not receive from this interface, or an empty string if they can. */
+  /**
+   * Returns why this interface cannot send heartbeats to the peers, or an empty string if it can.
+   */
   #interfaceProblem(at: NetworkInterface | undefined): string {
     if (!at?.up) return `interface ${linkInterfaceOnNode(this.config, this.self)} is down`;
     if (!at.carrier) return `no carrier on ${at.name}`;

@@ -89,7 +89,7 @@ export class ConfigHistory implements ConfigRevisionReader {
     return stored.ok ? ok(stored.value.text) : stored;
   }
 
-  /** Returns the reason for a failure, or null. */
+  /** Saves a configuration revision to a file. Returns an error message, or null on success. */
   async #save(stored: Stored): Promise<string | null> {
     const saved = await this.#savedIds();
     if (!saved.ok) {

@@ -52,10 +52,11 @@ export interface VipOnInterface {
     signal: AbortSignal,
   ): Promise<Result<string | null, SystemError>>;
   /**
-   * Sends gratuitous ARP or an unsolicited neighbour advertisement. It does so only if the address
-   * is on the interface, because it would otherwise divert traffic. Nothing is sent on `lo`.
-   *
-   * @param isPresent true skips the check, because the kernel has just confirmed the address.
+   * Sends gratuitous ARP (IPv6: an unsolicited neighbour advertisement). Sends nothing if the
+   * interface lacks the address, because that would attract traffic to the wrong host. Also sends
+   * nothing on `lo`.
+   * @param isPresent pass true if the kernel has just confirmed that the interface has the address.
+   * The address is then not checked again.
    */
   advertise(isPresent?: boolean): VipAnnouncementResult;
 }

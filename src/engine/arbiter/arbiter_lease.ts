@@ -55,9 +55,8 @@ const POLL_FRACTION = 0.5;
 const RETRY_EVERY: Millis = 250;
 
 /**
- * The engine treats a request to the arbiter as failed if it has no result after this multiple of
- * the configured `timeout`. This is a fallback, because the daemon itself aborts the request after
- * one `timeout`.
+ * The engine gives up on an arbiter request after this multiple of the configured `timeout`. This
+ * is only a fallback: the daemon normally aborts the request after one `timeout`.
  */
 const RESPONSE_TIMEOUT_FACTOR = 2;
 
@@ -74,10 +73,11 @@ interface OwnRecord {
 export interface ArbiterLeaseStatus {
   readonly kind: ArbiterConfig["kind"];
   readonly key: string;
-  /** Whether this node has the vote. */
+  /** True if this node has the arbiter's vote. */
   readonly held: boolean;
   /**
-   * The remaining time of this node's vote, on its own clock. Null if it does not have the vote.
+   * How much longer the arbiter's vote counts for this node, by this node's clock. Null if this
+   * node does not have the vote.
    */
   readonly leaseFor: Millis | null;
   /** The node that has the vote, according to the last response. Null if none is known. */
@@ -93,8 +93,8 @@ export class ArbiterLease {
   #own: OwnRecord | null = null;
   #until: Instant | null = null;
   /**
-   * The last record read from the store, and when it was first seen. Null before the first
-   * response.
+   * The state of the arbiter's vote as last read from etcd, and when this node first saw that
+   * state. Null before the first response.
    */
   #seen: { readonly record: ArbiterVoteState; readonly since: Instant } | null = null;
   #pending: { readonly request: ArbiterRequest; readonly sentAt: Instant } | null = null;
@@ -209,7 +209,7 @@ export class ArbiterLease {
     return this.#wanted ? this.#until : null;
   }
 
-  /** Whether the vote counts now. */
+  /** True if the arbiter's vote counts towards this node's quorum now. */
   holds(now: Instant): boolean {
     return this.until !== null && now < this.until;
   }
@@ -299,11 +299,10 @@ export class ArbiterLease {
   }
 
   /**
-   * Stops counting the arbiter's vote, and returns the request that releases it. In two cases it
-   * returns a read request instead:
+   * Stops counting the arbiter's vote, and returns the request that releases it. Returns a read
+   * request instead in two cases:
    * - This node does not own the vote.
-   * - The node's previous daemon acquired the vote, and the time for which it relied on it has not
-   *   passed.
+   * - This node's previous daemon acquired the vote, and that daemon's lease has not ended yet.
    */
   #release(id: number, record: ArbiterVoteState | undefined, now: Instant): ArbiterRequest {
     const isInherited = this.#isInherited(now);

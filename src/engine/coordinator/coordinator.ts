@@ -78,7 +78,10 @@ export interface CoordinatorInput
   readonly units: readonly Unit[];
   readonly nodes: readonly NodeStateWithoutDcOrders[];
   readonly cutOffFor: (node: NodeName) => number | null;
-  /** This node is shutting down. Blocked resources are then expected, and are not logged. */
+  /**
+   * True while this node shuts down. The DC then does not log blocked resources, because they are
+   * expected.
+   */
   readonly leaving: boolean;
 }
 
@@ -138,8 +141,8 @@ export class Coordinator {
   }
 
   /**
-   * Computes the next part of a large plan. Returns true if the plan is unfinished or rate-limited,
-   * so that `decide` need not run yet.
+   * Computes the next part of a large plan. Returns true if no plan is ready yet, because it is
+   * unfinished or planning is rate-limited. The caller can then skip `decide`.
    */
   continuePlanning(now: Instant): boolean {
     return this.#planner.continuePlanning(now);
@@ -305,8 +308,8 @@ export class Coordinator {
   }
 
   /**
-   * Updates the record of where each resource was last active. Without quorum, it clears that
-   * record, because a DC in another partition may start the resources.
+   * Records the node on which each resource was last active. If this partition has no quorum,
+   * clears the records instead, because another partition may start the resources elsewhere.
    */
   #updateLastActiveNodes(
     { config, quorum, settings }: CoordinatorInput,

@@ -22,7 +22,9 @@ export interface SplitBrainWinner {
    * A description of the rule that chose this node as the winner. It becomes part of a log message.
    */
   readonly rule: string;
-  /** How long the unit has been active on at least two nodes. */
+  /**
+   * The duration of the split brain: how long the resources have been active on two or more nodes.
+   */
   readonly together: Millis;
 }
 

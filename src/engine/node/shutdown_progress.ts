@@ -43,8 +43,9 @@ export class ShutdownStallDetector {
   ) {}
 
   /**
-   * True if this node's shutdown has made no progress for too long. While the node waits for the DC
-   * to stop its resources, every `Node.step` must call this.
+   * True if this node's shutdown has made no progress for too long. This method also tracks the
+   * progress. The engine must therefore call it in every step while it waits for the DC to stop
+   * this node's resources.
    */
   hasStalled(config: ClusterConfig, now: Instant): boolean {
     const active = this.executor.active();

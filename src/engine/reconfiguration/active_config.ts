@@ -98,9 +98,10 @@ export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
 }
 
 /**
- * Merges the active and the next configuration into one that works during the change. It has the
- * links of both, and the shorter heartbeat interval. During joint consensus (`joint`), failure
- * detection uses the longer timeouts, while leases use the shorter ones.
+ * Merges the old and the new configuration into the one to use during a configuration change. The
+ * result has the links of both, and the shorter `keepalive`.
+ * @param joint true while quorum needs a majority under both configurations (joint consensus).
+ * Failure detection then uses the longer timeouts, while leases use the shorter ones.
  */
 function mergeConfigs(config: ClusterConfig, next: ClusterConfig, joint: boolean): ClusterConfig {
   const combined = {

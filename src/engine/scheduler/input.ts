@@ -34,8 +34,8 @@ export interface SchedulerInput {
   /** The state of each resource on each node, in the order in which it was recorded. */
   readonly facts: readonly ResourceStateOnNode[];
   /**
-   * The names of the nodes for which an operation history exists, in the order of recording. An
-   * empty history counts too.
+   * The names of the nodes that have an operation history, even an empty one. They are in the order
+   * in which the histories were recorded.
    */
   readonly reported?: readonly string[];
   readonly failures: readonly SchedulerFailCount[];

@@ -106,8 +106,9 @@ const NAME = /^[^\s\p{Cc}\p{Cf}\p{Cs}\p{Z}]+$/u;
 const INVALID_XML_CHAR = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
 
 /**
- * Returns why an attribute's name or value is invalid, or null. Other unprintable characters in a
- * value are stored unchanged and escaped on output.
+ * Returns why an attribute's name or value is invalid, or null if both are valid. A value may
+ * contain any unprintable character that XML allows. hb stores such characters unchanged and
+ * escapes them on output.
  */
 export function explainInvalidAttributeNameOrValue(
   name: string,

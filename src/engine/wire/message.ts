@@ -128,8 +128,8 @@ const HEARTBEAT = v.object({
   report: WHOLE_NUMBER_SCHEMA,
   hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
-   * How long the sender has been listening for heartbeats without interruption. It may have
-   * forgotten messages that are older than this.
+   * How long the sender has been listening for heartbeats without interruption. The sender may have
+   * no record of messages that arrived before that period.
    */
   listening: duration,
   /**
@@ -160,8 +160,9 @@ const HEARTBEAT = v.object({
   /** True if the sender cannot install the latest configuration revision. Absent otherwise. */
   lacksRevision: v.optional(v.boolean()),
   /**
-   * Used in two-node clusters. True if the sender receives neither heartbeats nor ping replies. By
-   * setting it, the sender promises not to claim quorum alone for the next deadtime.
+   * True if the sender receives neither heartbeats nor ping replies. The sender then guarantees
+   * that it will not claim quorum on its own during the next `deadtime`. Only two-node clusters use
+   * this field.
    */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb version and protocol levels. */
@@ -213,8 +214,8 @@ const REPORT = v.object({
   report: v.object({
     ...NODE_REPORT_SCHEMA.entries,
     /**
-     * The node attributes that changed since the earlier report that this delta is based on. Null
-     * marks a deleted attribute.
+     * The node attributes that have changed since the earlier report to which this message applies.
+     * A null value means that the attribute was deleted.
      */
     attributes: nameKeyedRecordSchema(v.nullable(LENGTH_LIMITED_TEXT_SCHEMA)),
     /**

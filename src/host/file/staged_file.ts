@@ -26,7 +26,7 @@ export class TwoPhaseFileReplacement {
     for (const file of [real, real + STAGED]) await Deno.chmod(file, permissionsOf(mode));
   }
 
-  /** Keeps the current text as FILE + `suffix`. */
+  /** Writes `text` to a backup file, whose name is the file's name plus `suffix`. */
   async backUp(suffix: string, text: string): Promise<void> {
     await writeBeside(await Deno.realPath(this.path), suffix, text);
   }

@@ -13,9 +13,10 @@ export interface WatchdogConfig {
 }
 
 /**
- * The longest time from hb's last feeding of the watchdog until the host resets: twice the timeout.
- * If a hung daemon is killed just before the timeout, the kernel feeds the device once more, and
- * the countdown restarts. Source: watchdog_release in watchdog_dev.c.
+ * Returns the longest time from hb's last write to the watchdog until the host resets.
+ *
+ * This is twice the timeout. If a hung daemon is killed just before the timeout, the kernel feeds
+ * the watchdog once more, which restarts the countdown. Source: watchdog_release in watchdog_dev.c.
  */
 export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 

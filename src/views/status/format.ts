@@ -72,8 +72,8 @@ export function formatShortDateTime(wall: WallTime, now: WallTime, zone?: string
  */
 export function formatSettingExpirySuffix(left: Millis | null): string {
   if (left === null) return "";
-  // A runtime setting can remain after its time limit. Only the DC or the node that accepted the
-  // command can remove it, and both may be unreachable.
+  // An expired runtime setting may still exist. Only the DC or the node that created the setting
+  // can remove it, and both may be unreachable.
   return left < 1
     ? ", time limit expired, waiting for the cluster to end it"
     : ` for another ${formatElapsedTime(left)}`;

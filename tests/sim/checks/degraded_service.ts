@@ -20,7 +20,10 @@ import { findIncompleteGroup } from "./convergence.ts";
 const RECOVERY_LIMIT = 40;
 const RECOVERY_LIMIT_WITH_FENCING = 150;
 
-/** All groups must run for this many deadtimes in a row, which is longer than a takeover. */
+/**
+ * How long all groups must run without interruption, as a multiple of `deadtime`. This is longer
+ * than a failover takes.
+ */
 const STEADY = 4;
 
 /**

@@ -125,9 +125,9 @@ export class StartOrderChecker {
   }
 
   /**
-   * Throws if the resource starts while its prerequisite in an order constraint has been down for
-   * more than three deadtimes. A more recent failure is tolerated, because the DC may not know of
-   * it yet.
+   * Throws if a resource starts in violation of an order constraint. The resource that must start
+   * first has to be down for more than 3 × `deadtime`. A shorter outage is tolerated, because the
+   * DC may not know of it yet.
    */
   atStart(id: ResourceId, name: NodeName): void {
     const { cluster, config } = this.context;

@@ -20,11 +20,11 @@ const DEADTIME: Millis = 2000;
 const INITDEAD: Millis = 6000;
 const START_TIMEOUT: Millis = 10_000;
 /**
- * The pause between two simulated incidents. It is long enough that a resource stop during the
- * second incident cannot be blamed on the first.
+ * The pause between two simulated incidents. It is so long that the first incident cannot explain a
+ * resource stop during the second.
  */
 const PAUSE: Millis = 30_000;
-/** The longest back-off before hb retries a failed start, and a margin. */
+/** The longest time that hb waits before it retries a failed start, plus a margin. */
 export const MAX_RETRY_WAIT: Millis = 65_000;
 
 const WEB = asResourceId("web");
@@ -142,7 +142,7 @@ const backendDown = (random: Random, nodes: readonly NodeName[]): ScheduledFault
   fault: { kind: "backendDown", nodes, resource: WEB, for: random.between(4, 9) * START_TIMEOUT },
 });
 
-/** The service's process exits wherever it runs. */
+/** Returns faults that make the `web` resource's process exit on each of the nodes. */
 const processExit = (nodes: readonly NodeName[]): readonly ScheduledFault[] =>
   nodes.map((node) => ({ at: 1, fault: { kind: "die", node, nth: 0, resource: WEB } }));
 

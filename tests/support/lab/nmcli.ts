@@ -1,4 +1,4 @@
-/** Puts booted hosts under NetworkManager, with the lab's client as their router. */
+/** Configures NetworkManager on the test hosts, with the test client as their default gateway. */
 import { labNetworkPrefix } from "../../../src/cli/demo/lab/cluster_file.ts";
 import { DemoLabError } from "../../../src/cli/demo/lab/command.ts";
 import { sleepMillis } from "../../../src/cli/demo/lab/until.ts";

@@ -1,4 +1,4 @@
-/** `hb why` and `hb history` with the events that the daemon provides. */
+/** Tests `hb why` and `hb history`, using events fetched from a fake daemon. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { ok } from "../../../src/base/mod.ts";

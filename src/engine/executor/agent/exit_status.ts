@@ -81,10 +81,11 @@ const isProbeOrMonitor = (action: AgentAction): action is "probe" | "monitor" =>
   action === "probe" || action === "monitor";
 
 /**
- * Interprets an agent that could not be executed. hb cannot have started anything with a missing
- * agent, so a probe reports "stopped". A stop fails, because a service that was started before the
- * agent disappeared may still run. The exit statuses are those that Pacemaker uses for ENOENT and
- * EACCES.
+ * Interprets the failure to execute an agent.
+ * - A probe reports "stopped", because hb cannot have started the service without the agent.
+ * - A stop fails, because the service may have been started before the agent disappeared.
+ *
+ * The exit statuses are those that Pacemaker uses for ENOENT and EACCES.
  */
 function notSpawned(
   action: AgentAction,
@@ -205,8 +206,9 @@ export function reinterpretStopFromStatusCall(
 }
 
 /**
- * Interprets the result of a probe or monitor. `status` is the agent's own exit status, and `like`
- * is the equivalent OCF exit status.
+ * Interprets the exit status of a probe or monitor.
+ * @param like the exit status, translated to its OCF equivalent.
+ * @param status the exit status that the agent returned.
  */
 function judgeStatus(
   action: "probe" | "monitor",

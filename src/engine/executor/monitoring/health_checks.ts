@@ -204,8 +204,8 @@ export class HealthCheckScheduler {
   }
 
   /**
-   * Handles a finished operation that `HealthCheckScheduler` began. Returns false for any other
-   * operation.
+   * Handles the result of a health check or monitor that this class started. Returns false if the
+   * result belongs to any other operation.
    */
   finished(end: FinishedOperation, now: Instant): boolean {
     const watch = this.#attempts.get(end.operation);
@@ -338,8 +338,8 @@ export class HealthCheckScheduler {
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
     this.#finishWaiting(record, startup, null, end, now);
-    // Finishing the start or promotion may have launched the next queued operation, which resets
-    // the health check. Apply the check's result only if there was no such reset.
+    // The call above may have launched the resource's next operation, which resets the health
+    // check. In that case, discard this check result.
     if (this.#watches.get(record) === watch) this.#apply(watch, result, end, now, true);
   }
 

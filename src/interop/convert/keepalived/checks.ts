@@ -1,7 +1,9 @@
 /**
- * Converts the checks that keepalived tracks (scripts, processes, files and interfaces) to clones
- * of `ocf:hb:check` and location rules. If a check has no weight, its failure bans the node. If it
- * has a weight, its result changes the node's score. A missing result counts against the node.
+ * Converts keepalived's tracked scripts, processes, files and interfaces. Each check becomes a
+ * clone of `ocf:hb:check` with location rules.
+ *
+ * A check without a weight bans the node when it fails. A check with a weight changes the node's
+ * score. If a node has no result for a check yet, the rules assume the worse result.
  */
 import { type KeepalivedCheckDefinition, readKeepalivedCheckDefinition } from "./definition.ts";
 import type { KeepalivedDirective } from "./entry.ts";
@@ -40,11 +42,9 @@ export class KeepalivedCheckConverter {
   constructor(readonly reporter: KeepalivedConversionReporter) {}
 
   /**
-   * Writes an `ocf:hb:check` resource for each tracked check. Returns how the checks affect the
-   * placement of one VRRP instance or sync group.
-   *
-   * @param tracked the checks that the instance or sync group tracks.
-   *
+   * Converts the health checks that one VRRP instance or sync group tracks. Writes an
+   * `ocf:hb:check` resource for each check, and returns the matching location rules.
+   * @param tracked the checks to convert.
    * @param hosts the hosts that define the instance or sync group.
    */
   effectsOf(
@@ -143,7 +143,8 @@ export class KeepalivedCheckConverter {
       .set("agent", "ocf:hb:check", `sets the node attribute ${name} to ${value}`)
       .set("params", params, origin("params"))
       .set("monitor", `${interval}s`, origin("interval"));
-    // The agent's default timeout of 20 s would end the command too early.
+    // If the check command may run for more than 15 s, raise the agent's timeout. The default of 20
+    // s could kill the command too early.
     const commandTimeout = Number(params["timeout"] ?? interval);
     for (const action of commandTimeout > 15 ? ["start", "monitor"] : []) {
       table.inner("operation").set("name", action, "")

@@ -15,8 +15,8 @@ const ARBITER = [
 ];
 
 /**
- * Returns a cluster in which n1 runs all resources, and both nodes have polled the arbiter long
- * enough to know that its vote is free.
+ * Returns an idle two-node cluster in which n1 runs all resources. Both nodes already know that no
+ * node owns the arbiter's vote.
  */
 function settled(): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: ARBITER });

@@ -20,8 +20,8 @@ import { Rig, WEB } from "./rig.ts";
 const [N1, N2] = [asNodeName("n1"), asNodeName("n2")];
 
 /**
- * A simulated cluster that delivers all agent results of a 100 ms period to the engine as one
- * batch.
+ * A simulated cluster that collects agent results for 100 ms, and then delivers them to the engine
+ * together.
  */
 class BatchingRig extends Rig {
   readonly #results = new Map<SimulatedDaemon, EngineInput[]>();
