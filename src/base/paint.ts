@@ -11,7 +11,7 @@ const CODES: Readonly<Record<Colour, number>> = { bold: 1, dim: 2, red: 31, gree
 export const withoutColour: Colourizer = (text) => text;
 export const withAnsiColour: Colourizer = (text, colour) => `\x1b[${CODES[colour]}m${text}\x1b[0m`;
 
-/** Matches the escape sequences that `coloured` emits, and no others. */
+/** Matches the escape sequences that `withAnsiColour` adds, and no others. */
 const OWN_CODES = new RegExp(`(\x1b\\[(?:0|${Object.values(CODES).join("|")})m)`);
 
 /**

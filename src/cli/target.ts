@@ -25,7 +25,10 @@ export interface ResourceOperand {
    * resource.
    */
   readonly unit: UnitView;
-  /** The selected resources: all of the unit's, or only the named one and its instances. */
+  /**
+   * The resources that the name selects: all members of a group or clone, or a single resource with
+   * its clone instances.
+   */
   readonly resources: readonly ResourceView[];
 }
 

@@ -90,9 +90,9 @@ export async function buildAuxiliaryInstallFiles(
 }
 
 /**
- * Converts a unit into a template for running several clusters on one host: `hb@web` reads
- * /etc/hb/web.toml. Each instance has its own state directory, control socket and journal
- * identifier.
+ * Converts the text of a systemd unit file into a template unit, for running several clusters on
+ * one host. For example, `hb@web` reads /etc/hb/web.toml. Each instance has its own state
+ * directory, control socket and journal identifier.
  */
 const asTemplateUnit = (text: string): string =>
   text

@@ -199,8 +199,8 @@ function readOrder(
 }
 
 /**
- * Returns the default of an order constraint's `then_action`, which is its `first_action`. If the
- * `then` resource is not promotable, promote becomes start and demote becomes stop.
+ * Returns the default `then_action` of an order constraint. Normally it equals `first_action`. If
+ * the `then` resource is not promotable, "start" replaces "promote" and "stop" replaces "demote".
  */
 function defaultThenAction(
   first: OrderConstraintAction,

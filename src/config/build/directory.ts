@@ -106,8 +106,8 @@ export class ConfigNameIndex {
   }
 
   /**
-   * Returns the unit that contains the named object: its clone, otherwise its group, otherwise the
-   * object itself.
+   * Returns the name of the outermost clone or group that contains the named object. If there is
+   * none, it returns the given name.
    */
   unitOf(name: string): string {
     return this.enclosingClone(name)?.name ?? this.#groupOf.get(name)?.name ?? name;

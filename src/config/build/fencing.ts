@@ -105,8 +105,9 @@ function delaysOf(
 const canVerify = ({ kind }: FenceAgentRef): boolean => kind === "fence";
 
 /**
- * Returns a device's default monitor interval. Custom commands are not monitored, because one that
- * ignores its argument would fence a node on every monitor.
+ * Returns a fence device's default monitor interval. It is 0 (no monitor) for a custom command.
+ * Such a command might ignore its action argument, and would then fence a node each time it is
+ * monitored.
  */
 const defaultMonitorInterval = ({ kind }: FenceAgentRef): Millis =>
   kind === "fence" || kind === "stonith" ? 60_000 : 0;
@@ -140,10 +141,9 @@ const isFenceRacePossible = ({ nodes, hasArbiter }: Voters): boolean =>
   !hasArbiter && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /**
- * Returns the default of `wait_for_all`. It is true for two nodes with fencing, as with corosync's
- * two_node. Without this setting, the loser of a fence race could reboot, receive no heartbeats,
- * and fence the winner. Clusters with an arbiter or more nodes do not need it, because an isolated
- * node has no quorum there.
+ * Returns the default of `wait_for_all`: true for two nodes with fencing, like corosync's two_node.
+ * Without it, a fenced node could reboot, receive no heartbeats, and fence the surviving node. With
+ * an arbiter or more nodes, this cannot happen, because an isolated node has no quorum.
  */
 export const defaultWaitForAll = (fencing: FencingConfig, voters: Voters): boolean =>
   isFencingEnabled(fencing) && isFenceRacePossible(voters);

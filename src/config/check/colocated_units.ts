@@ -15,7 +15,10 @@ export class MandatoryColocationGraph {
   readonly #ties = new Map<string, ColocationPair[]>();
   readonly #components = new Map<string, readonly string[]>();
 
-  /** @param pairs the mandatory colocations that keep two units together. */
+  /**
+   * @param pairs the mandatory colocations, each of which keeps two resources, groups or clones
+   * together.
+   */
   constructor(pairs: readonly ColocationPair[]) {
     for (const pair of pairs) {
       for (const { unit } of [pair.one, pair.other]) {
@@ -138,9 +141,9 @@ export function colocationPairsOf(
 }
 
 /**
- * Returns the pairs of resources that a colocation set relates. With a positive score, each member
- * is paired with the next. With a negative score, each member is paired with all earlier ones,
- * which it must avoid.
+ * Returns the pairs of resources that a colocation set constrains. A positive score pairs each
+ * member with the next one. A negative score pairs each member with every earlier one, because all
+ * members must run apart.
  */
 function pairsWithinSet(
   { resources, sequential }: ConstraintResourceSet,

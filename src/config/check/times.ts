@@ -48,8 +48,8 @@ export const validateHeartbeatTimingConfig: ConfigValidationRule = (checking) =>
 };
 
 /**
- * Reports that keepalive is too long for deadtime, at the line of whichever of the two keys the
- * file sets. The message suggests a valid value for each.
+ * Reports an error because keepalive is too long for deadtime. The error points at `keepalive` if
+ * the file sets that key, and otherwise at `deadtime`. It suggests a valid value for each key.
  */
 function refuseLongKeepalive(
   checking: ConfigValidationContext,

@@ -1,6 +1,8 @@
 /**
- * Executes `ocf:hb:check`. The first result counts immediately, and later ones after `rise`
- * successes or `fall` failures. A state file holds the counter across daemon restarts.
+ * Implements the agent `ocf:hb:check`, which sets a node attribute from the result of a check. The
+ * first result applies immediately. After that, the attribute changes only after `rise` consecutive
+ * successes or `fall` consecutive failures. A state file preserves this count across daemon
+ * restarts.
  */
 import {
   type AgentExecutionEnvironment,

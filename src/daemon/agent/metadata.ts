@@ -73,8 +73,8 @@ export class AgentTraitsCache {
   #isClosed = false;
 
   /**
-   * @param changed receives the meta-data of all agents if one agent's meta-data changes after
-   * `load` has returned.
+   * @param changed is called if an agent's meta-data changes after `load` has returned. It receives
+   * the meta-data of all agents.
    */
   constructor(
     private readonly stateDirectory: string,

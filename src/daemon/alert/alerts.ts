@@ -138,9 +138,9 @@ export class AlertDispatcher {
 }
 
 /**
- * Returns the key that identifies an alert destination and its queue. Changing the command or
- * address changes the key, so errors that were already logged are logged again. The key is JSON, so
- * it contains no newline.
+ * Returns the key of an alert destination's queue. The key is JSON, so it contains no newline. If
+ * the command or address changes, the destination gets a new queue, which logs its delivery errors
+ * afresh.
  */
 const targetOf = ({ name, command, webhook, headers, mail }: AlertConfig): string =>
   JSON.stringify([name, command, webhook, headers, mail]);

@@ -1,10 +1,10 @@
 /**
- * Crash loop back-off: prevents a daemon that cannot run from restarting several times a second
- * forever.
+ * Delays the daemon's start if it keeps crashing, so that it does not restart several times a
+ * second forever.
  *
- * systemd restarts the daemon immediately, because a killed daemon must be back before `deadtime`.
- * So the daemon counts its own consecutive early exits in a file in /run. After several, it delays
- * its start exponentially and logs the reason.
+ * systemd cannot provide this delay: it must restart a killed daemon immediately, before `deadtime`
+ * passes. So the daemon counts its own consecutive early exits in a file in /run. After several of
+ * them, it waits exponentially longer before each start, and logs the reason.
  */
 import * as v from "valibot";
 import {
@@ -18,9 +18,9 @@ import { bootNow } from "../../host/system/clock.ts";
 import { notifySystemd } from "../log/systemd.ts";
 
 /**
- * An exit within this time after the daemon's start counts towards a crash loop. If the daemon
- * recorded no reason for its exit, an administrator may have killed it. The shorter limit
- * `UNEXPLAINED_EARLY_EXIT` then applies.
+ * The daemon counts an exit as part of a crash loop if it happens within this time after the start.
+ * An exit without a recorded reason has the shorter limit `UNEXPLAINED_EARLY_EXIT`, because an
+ * administrator may have killed the daemon.
  */
 const EARLY_EXIT: Millis = 10_000;
 const UNEXPLAINED_EARLY_EXIT: Millis = 2000;

@@ -56,9 +56,9 @@ function canBegin(record: ExecutorResourceState): boolean {
 }
 
 /**
- * Whether the stop must wait for a running probe. The probe will show if the instance is promoted,
- * in which case it must be demoted first. Returns false if an earlier probe gave no result, so that
- * the stop cannot wait forever.
+ * Returns true if a promotable instance must not stop yet, because a probe is still determining its
+ * role. A promoted instance must be demoted before it stops. Returns false if an earlier probe gave
+ * no result, so that the stop does not wait forever.
  */
 const isProbingRole = (record: ExecutorResourceState): boolean =>
   isPromotable(record) && !record.promoted && pendingActionOf(record) === "probe" &&

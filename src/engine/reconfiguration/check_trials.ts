@@ -1,12 +1,12 @@
 /**
- * Test-runs new and changed health checks before a node votes for a configuration.
+ * Tests new and changed health checks before a node votes to accept a new configuration.
  *
- * A check with a typo fails a healthy service as soon as it takes effect. So each node runs the
- * check against its running instances, and rejects the configuration unless the check passes.
+ * A check with a typo would mark a healthy service as failed. So each node first runs the check
+ * against the instances that it runs, and rejects the configuration unless the check passes.
  *
- * A failure that proves nothing about the new check causes only a warning, for example if the
- * current check fails too. Without this exception, a rollback would be refused during the very
- * outage that it is meant to end.
+ * If a failure proves nothing about the new check, the node only warns. For example, the current
+ * check may be failing too. Otherwise, hb would refuse a rollback during the outage that the
+ * rollback should end.
  */
 import * as v from "valibot";
 import { type Executor, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
@@ -77,9 +77,9 @@ interface PlannedTrial extends ChangedHealthCheckToTest, ChangedHealthCheck {
 }
 
 /**
- * Returns the new or changed health checks that this node can test-run. `text` is the proposed
- * cluster.toml. A check can be test-run if its resource runs on this node, in the role that the
- * check applies to.
+ * Returns the new or changed health checks that this node can test. It can test a check if it runs
+ * the check's resource, in the role to which the check applies.
+ * @param text the proposed cluster.toml.
  */
 export function selectTestableHealthChecks(
   text: string,
@@ -111,8 +111,9 @@ export function selectTestableHealthChecks(
 }
 
 /**
- * Returns the state of the health check that the resource has now. A check without a result counts
- * as failing in two cases: a start is waiting for it, or it has failed on this node before.
+ * Returns the state of the resource's current health check. A check that has no result yet counts
+ * as failing in two cases: the resource's start is waiting for it, or it has failed on this node
+ * before.
  */
 function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTrial["current"] {
   const isOverdue = check?.state === "pending" && (busy !== null || retry?.cause === "check");

@@ -1,4 +1,7 @@
-/** The engine's inputs and effects that concern configuration files. */
+/**
+ * Types for the messages about cluster.toml between the engine and the daemon: inputs to the
+ * engine, and requests (effects) from it.
+ */
 import type { AgentTraitsMap, HealthCheckAttempt } from "../executor/mod.ts";
 import type {
   ClusterConfig,

@@ -82,8 +82,9 @@ export class ConfigRevisionInstaller {
   }
 
   /**
-   * Skips writing cluster.toml if this node has already loaded the committed revision's text from
-   * disk, and only records the revision as loaded. A later edit of the file is thus preserved.
+   * Handles a committed version of cluster.toml that this node has already loaded from its own
+   * disk. The version is recorded as loaded, but the file is not written again. Writing it could
+   * overwrite an edit that was made since.
    */
   #passReloaded(): void {
     const { missing, text, saved: { staged } } = this.loaded;

@@ -77,7 +77,8 @@ export interface ClusterNodeState {
   /** True if the node has the same configuration as the node that built this cluster state. */
   readonly sameConfig: boolean;
   /**
-   * The node's configuration is older than the committed revision, so it must not start resources.
+   * Set if the node has not installed the latest cluster.toml that the cluster has committed. Such
+   * a node must not start resources.
    */
   readonly outdated?: "installing" | "failed";
   /**
@@ -85,7 +86,10 @@ export interface ClusterNodeState {
    * report can be trusted.
    */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
-  /** For a node that no longer sends reports: the evidence that its resources have stopped. */
+  /**
+   * The evidence that the node's resources have stopped. Present only for a node that no longer
+   * sends reports.
+   */
   readonly departure?: AbsentNodeStopEvidence;
   /** Why the node must be fenced, or null if it need not be. */
   readonly unclean: UncleanReason | null;

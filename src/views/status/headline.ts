@@ -21,7 +21,10 @@ export interface StatusHeadline {
   readonly clauses: readonly string[];
 }
 
-/** A unit and its active nodes, which are null if the state is unknown. */
+/**
+ * A resource, group or clone, and the nodes on which it is active. `on` is null if its state is
+ * unknown.
+ */
 interface UnitLocation {
   readonly unit: UnitView;
   readonly on: readonly string[] | null;
@@ -66,8 +69,8 @@ function partitionClauses(
 }
 
 /**
- * Returns the parts of the headline sentence that describe problems, unavailable nodes, running
- * units and stopped units, in that order.
+ * Returns the clauses of the status headline, in this order: problems, unavailable nodes, running
+ * resources, stopped resources.
  */
 function unitClauses(
   places: readonly UnitLocation[],

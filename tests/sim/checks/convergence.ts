@@ -52,7 +52,10 @@ function unsavedState({ cluster }: RunContext): string | null {
   return outdated === undefined ? null : `the saved state of ${outdated} is outdated`;
 }
 
-/** The convergence check waits for failures whose `failure_timeout` is at most this long. */
+/**
+ * If a failed resource's `failure_timeout` is at most this long, the simulation waits for the
+ * failure to expire before it considers the cluster converged.
+ */
 const SHORT_FAILURE_TIMEOUT: Millis = 10_000;
 
 /**

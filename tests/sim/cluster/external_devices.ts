@@ -139,8 +139,8 @@ export class ExternalDevices {
   }
 
   /**
-   * Resets the host if its watchdog is not fed in time. Uses a timer of the host, because a virtual
-   * machine's watchdog pauses with the machine.
+   * Resets the simulated host if its watchdog is not fed in time. The timer stops while the host is
+   * paused, like the watchdog of a paused virtual machine.
    */
   #watch(name: NodeName, wait: number): void {
     this.cluster.onHost(name, wait, () => {

@@ -49,9 +49,12 @@ function withFewerFaults(
 }
 
 /**
- * Returns the simplifications to try on a failing run. Each removes one thing: a permanently failed
- * path, a unit, a node, a version of cluster.toml, packet loss, clock drift or random agent
- * failures.
+ * Returns functions that each simplify a failing simulation run by removing one of these:
+ * - a permanently broken network path;
+ * - a resource, group or clone;
+ * - a node;
+ * - a version of cluster.toml;
+ * - packet loss, clock drift or random agent failures.
  */
 function simplifications(
   { config, permanentFaults, files }: RunSpec,
@@ -79,8 +82,8 @@ const withFiles = (spec: RunSpec, change: (file: ClusterConfig) => ClusterConfig
 });
 
 /**
- * Removes the cluster.toml version `gone` from the simulation run, by putting the preceding version
- * in its place.
+ * Removes one version of cluster.toml (`gone`) from the simulation run. The preceding version is
+ * used in its place.
  */
 function withoutFile(spec: RunSpec, gone: ClusterConfig): RunSpec {
   const files = spec.files ?? [];

@@ -31,8 +31,8 @@ import { type AddressMonitor, monitorAddresses } from "../../support/lab/holding
 
 const TTL = 2000;
 /**
- * The time until the arbiter's vote is free again after its owner is lost. The etcd lease must
- * expire, and then the other node waits one more ttl.
+ * The time until the arbiter's vote is available again after the node that had it fails. First the
+ * vote's etcd lease expires (one `TTL`). Then the other node waits one more `TTL`.
  */
 const FREED = TTL + TTL;
 

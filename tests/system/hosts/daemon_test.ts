@@ -50,8 +50,8 @@ hostScenario(
     const began = labNow();
     await n1.shell("systemctl restart hb");
     await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
-    // Wait longer than a lease, to show that n1 keeps its resources without acknowledgements while
-    // its peer is stopped.
+    // Wait longer than a lease lasts. The stopped n2 acknowledges no heartbeats, but n1 must keep
+    // its resources running anyway.
     await sleepMillis(2500);
     await n2.shell("systemctl start hb");
     await awaitBothReportActive(hosts, "n1");

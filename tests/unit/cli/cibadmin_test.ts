@@ -1,4 +1,6 @@
-/** The cibadmin and crmadmin calls of DRBD's scripts, on a simulated cluster. */
+/**
+ * Tests the cibadmin and crmadmin commands that DRBD's scripts run, against a simulated cluster.
+ */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../src/model/mod.ts";
 import { nodes } from "../../support/cluster_config.ts";

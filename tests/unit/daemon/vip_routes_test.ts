@@ -1,4 +1,4 @@
-/** The removal of a virtual IP's routes. */
+/** Tests how hb removes the routes of a virtual IP. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseVipRoutes } from "../../../src/config/mod.ts";
 import { systemErrorFromErrno } from "../../../src/host/system/libc.ts";

@@ -10,7 +10,7 @@ export interface DemoLabHost {
   /** The host's private directory. */
   readonly directory: string;
   readonly space: LinuxNamespaceSet;
-  /** The links of eth0, eth1 and so on. */
+  /** The host's virtual network links (veth pairs), in the order eth0, eth1 and so on. */
   readonly cables: readonly VethLink[];
 }
 
@@ -117,7 +117,8 @@ rm -rf "$1"
 `;
 
 /**
- * Pins the network namespace of process $1 with a bind mount. Otherwise the kernel could reuse the
- * namespace's inode number while `CLEANUP_SCRIPT` still kills processes by that number.
+ * A shell command that keeps the network namespace of process $1 alive, by bind-mounting it at $0.
+ * `CLEANUP_SCRIPT` finds the processes to kill by the namespace's inode number, so the kernel must
+ * not reuse that number.
  */
 const PIN = 'touch "$0" && mount --bind "/proc/$1/ns/net" "$0"';

@@ -1,4 +1,7 @@
-/** Clears failures whose cause may be gone, and keeps each resource's retry status current. */
+/**
+ * Clears a resource's failures when their cause may be gone. Also tracks whether and when hb will
+ * retry each failed resource.
+ */
 import {
   earliestInstant,
   type Event,
@@ -85,9 +88,9 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Handles the result of retrying a failed probe. If the probe fails again, the resource stays
-   * banned from this node, and the delay before the next retry grows. Any other result clears the
-   * failure, and a regular probe follows.
+   * Handles the result of repeating a probe that had failed. If it fails again, the resource stays
+   * banned from this node, and hb waits longer before the next attempt. Otherwise, hb clears the
+   * failure and probes the resource normally.
    */
   noteRepeatedProbe(
     record: ExecutorResourceState,

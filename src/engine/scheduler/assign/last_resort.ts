@@ -31,8 +31,9 @@ export function scoresBanningLastResortNodes(
 ): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
-  // Do not ban low-ranked nodes for clone instances. An instance that fails its health check may
-  // still be useful, and has no better node to move to.
+  // Clone instances ignore the nodes' ranks. A badly ranked node may be one on which the instance
+  // fails its health check. That instance may still be useful, and it has no better node to move
+  // to.
   if (!working.input.lastResorts?.size || enclosingCloneOf(resource) !== null) return scores;
   const rankOn = rankingOf(working, resource);
   const fit = working.nodes.filter((node) => isEligibleNode(a, resource.allowed, node));

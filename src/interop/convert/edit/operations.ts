@@ -58,8 +58,9 @@ export function operationsToTomlKeys(
   operations.forEach(checkNames);
   const all = xmlElement("operations", {}, operations);
   const tables = convertCibFragment(file, "resources", all, (configuration, copy) => {
-    // Treat the resource as promotable, so that its operations keep their roles: a later change may
-    // put it in a promotable clone. The finished file is validated afterwards.
+    // Pass `true` (promotable), so that the converter keeps the `role` of each operation. A later
+    // change may put the resource in a promotable clone. The finished cluster.toml is validated in
+    // any case.
     const table = configuration.task.draft.table("[[resource]]");
     new OperationConverter(configuration, table, true).convert([copy]);
   });

@@ -110,8 +110,8 @@ export function readHaCfDuration(
 }
 
 /**
- * Parses a duration. If its unit is a common one that Heartbeat does not support, the result names
- * it in `unit`.
+ * Parses a duration from ha.cf. It also accepts common units that Heartbeat does not support, such
+ * as minutes. The result's `unit` names such a unit, and is otherwise null.
  */
 function readMillis(word: string): { readonly millis: Millis; unit: string | null } | null {
   const [, number, unit = ""] = /^(\d+\.?\d*|\.\d+)([a-z]*)$/i.exec(word) ?? [];

@@ -14,8 +14,8 @@ export interface KeepalivedCheckLocationRule {
   readonly check: string;
   readonly rule: string;
   /**
-   * The negation of the location rule in `rule`. It is present only if the check adds a fixed
-   * numeric score.
+   * The rule that matches exactly the nodes that `rule` does not match. Present only if the check
+   * adds a fixed numeric score.
    */
   readonly otherwise?: string;
   /**

@@ -34,8 +34,8 @@ export function buildPgrepCheckCommand(
 }
 
 /**
- * Returns the end of the pgrep pattern. It matches the extra text that may follow the configured
- * arguments, according to keepalived's `param_match`.
+ * Returns the end of the pgrep pattern. It specifies what may follow the configured arguments on
+ * the process's command line, as set by keepalived's `param_match`.
  */
 function suffix(
   directives: Directives,

@@ -9,7 +9,7 @@ import type { KeepalivedConversionReporter } from "./reporter.ts";
 const KINDS = ["track_interface", "track_script", "track_process", "track_file"] as const;
 
 export interface VrrpTrackedCheck {
-  /** The host whose instance tracks the check. */
+  /** The host whose VRRP instance uses this check. */
   readonly host: KeepalivedHost;
   readonly kind: typeof KINDS[number];
   /** The name of the interface, or of the `vrrp_script` or similar block. */

@@ -63,7 +63,10 @@ export function parsePcsClusterSetup(line: PcsCommandLine): Setup {
   return { name, nodes, clauses: clauses.slice(1) };
 }
 
-/** @param line the command line after "cluster setup". */
+/**
+ * Converts a `pcs cluster setup` command.
+ * @param line the arguments and options that follow "cluster setup".
+ */
 export function convertClusterSetup(
   task: ConfigConversionContext,
   line: PcsCommandLine,

@@ -104,8 +104,8 @@ function currentDc(snapshot: ClusterStatusSnapshot): XmlElement {
 }
 
 /**
- * Builds `<cluster_options>`. Its fencing times are fixed at Pacemaker's defaults, because hb sets
- * the fencing timeout for each device.
+ * Builds `<cluster_options>`. The fencing timeout and delay always show Pacemaker's defaults. hb
+ * sets its fencing timeout per device, not for the cluster.
  */
 const clusterOptions = ({ properties }: ClusterStatusSnapshot): XmlElement =>
   buildXmlElement("cluster_options", {

@@ -1,7 +1,7 @@
 /**
- * Records on which nodes each resource, group or clone was active, as this node observed it. Each
- * has a list of time spans during which its active nodes did not change. The state between spans is
- * unknown, because the daemon was not running then.
+ * Keeps a history of where each resource, group or clone was active, as observed by this node. The
+ * history is a list of time spans, and a new span begins whenever the active nodes change. A gap
+ * between spans means that the daemon was not running, so the state is unknown.
  */
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
@@ -68,7 +68,8 @@ export const extendActiveNodeHistory = (
 const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.promotable;
 
 /**
- * The unit's active nodes, or its promoted nodes if it is promotable. Null if the state is unknown.
+ * Returns the nodes on which a resource or group is active, or on which a promotable clone is
+ * promoted. Returns null if its state is unknown.
  */
 export function activeOrPromotedNodes(
   unit: UnitView,

@@ -1,4 +1,4 @@
-/** Health checks in the executor. */
+/** Tests how a node runs its resources' health checks and reacts to their results. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { RawAgentRunResult } from "../../../../src/engine/executor/mod.ts";

@@ -1,4 +1,4 @@
-/** The limit on concurrent agents, and the priority of queued operations. */
+/** Tests the limit on concurrently running agents, and the order in which queued operations run. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {

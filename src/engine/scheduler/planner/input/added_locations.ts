@@ -116,9 +116,9 @@ function pinWhileStartBlocked(
 }
 
 /**
- * Makes a restarting resource prefer the node on which it last ran, with a score equal to its
- * stickiness. Once the resource has stopped, stickiness no longer applies, so the next plan could
- * otherwise choose another node.
+ * Makes a restarting resource prefer the node on which it last ran. Stickiness applies only to
+ * running resources, so a plan made after the stop could choose another node. A location constraint
+ * with the same score as the stickiness prevents that.
  */
 function preferLastActiveNode(
   { clone, members }: Unit,
@@ -174,8 +174,8 @@ function byMove(
   // Raise the other nodes' scores instead of banning the current node. If no other node can run the
   // resource, it then keeps running where it is.
   const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
-  // When the promoted role moves, prefer only instances that are eligible for promotion. A negative
-  // or missing promotion score may mean that the replica's data is outdated.
+  // If the move concerns the promoted role, raise the score only for instances that are eligible
+  // for promotion. An instance with a negative or missing promotion score may have outdated data.
   return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
@@ -194,10 +194,10 @@ const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocationConstraint
 
 /**
  * Returns location constraints that prefer the nodes that reach more ping nodes, like Heartbeat's
- * ipfail. Reaching fewer ping nodes only lowers a node's score, so it remains a fallback. A node
- * that reaches none is banned.
+ * ipfail. A node that reaches fewer gets a lower score, but can still run the resource. A node that
+ * reaches none is banned, if another node reaches one.
  *
- * @param stays true if the unit is pinned to its current node. No node is banned then.
+ * @param stays true if the resource must stay on its current node. In that case, no node is banned.
  */
 function byPingNodes(
   unit: Unit,
@@ -211,8 +211,8 @@ function byPingNodes(
   const roles: readonly (ResourceRole | null)[] = unit.clone?.meta.promotable
     ? [null, "promoted"]
     : [null];
-  // A node whose ping results are unknown must neither attract resources nor lose them. So it gets
-  // a ping score only if it already runs the unit.
+  // If a node's ping results are unknown, they must not cause a move to or from that node. So it
+  // gets a ping score only if it already runs the resource.
   const isCompared = (node: ClusterNodeState) => node.reach !== null || activeNodes.includes(node);
   return nodes.filter((node) => node.standing === "online" && isCompared(node)).flatMap((node) => {
     const missing = missingOn(node, best.reach);
@@ -237,9 +237,9 @@ function byPingNodes(
 }
 
 /**
- * Returns location constraints that make a unit prefer the nodes on which its virtual IP's
- * interface has the best connectivity. The other nodes are not banned, so the unit stays in place
- * if no preferred node can run it.
+ * Returns location constraints that make a resource or group prefer the nodes on which its virtual
+ * IPs have the best connectivity. No node is banned. The resource therefore stays where it is if no
+ * preferred node can run it.
  */
 function byConnectivity(
   unit: Unit,

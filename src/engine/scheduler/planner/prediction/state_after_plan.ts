@@ -21,7 +21,10 @@ import {
 } from "../input/resource_status.ts";
 import type { ScheduleInput, UnitTargetNodes } from "../input/schedule_input.ts";
 
-/** The cluster state after all pending operations and then these actions have succeeded. */
+/**
+ * Predicts the cluster state after the operations in progress have succeeded, followed by
+ * `actions`.
+ */
 export function predictClusterStateAfterActions(
   actions: readonly PlannedAction[],
   input: ScheduleInput,
@@ -168,7 +171,10 @@ export function currentNodesOfAffectedUnits(
 export const isNotificationAction = ({ kind }: PlannedAction): boolean =>
   kind === "notify" || kind === "announce";
 
-/** Whether the plan changes nothing. */
+/**
+ * Returns true if the plan changes no resource's state. It may still send notifications and
+ * gratuitous ARP.
+ */
 export const planChangesNothing = ({ actions }: TransitionPlan): boolean =>
   actions.every(isNotificationAction);
 

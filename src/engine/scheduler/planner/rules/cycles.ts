@@ -59,9 +59,9 @@ export function appendToPlanLoopHistory(
   plan: TransitionPlan,
   input: ScheduleInput,
 ): PlanLoopDetectionState {
-  // Collect the actions that can explain a state change. Skip those that wait for a running
-  // operation, because this plan does not send them. They may have been sent before cycle detection
-  // began to record states.
+  // Collect the actions that may have caused a change of state. Leave out actions that only wait
+  // for an operation that is already running, because this plan did not send them. That operation
+  // may have begun before the first recorded state.
   const planned = new Map(
     [...history.pending, ...plan.actions.filter(({ waits }) => !waits)]
       .map((action) => [action.id, action]),
@@ -122,8 +122,8 @@ function mayBeRunning(
 }
 
 /**
- * Returns true if successive plans have led back to the current cluster state, and it is the best
- * state of that cycle. The best state is one in which the most resources run.
+ * Returns true if both conditions hold: the plans have looped back to an earlier cluster state, and
+ * no other state in that loop runs more resources.
  */
 export function isAtBestStateOfPlanLoop({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
@@ -149,8 +149,8 @@ export const isPausedByPlanLoop = ({ blocked }: TransitionPlan): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 
 /**
- * Returns the planner's input for retrying a plan that a scheduling cycle has paused. It counts the
- * retry, so that the same cycle causes a longer pause next time.
+ * Returns the planner's input for a retry, after hb has paused because its plans looped back to an
+ * earlier state. The retry is counted, so that the next pause is longer.
  */
 export const inputForRetryAfterPlanLoop = (input: ScheduleInput): ScheduleInput =>
   isAtBestStateOfPlanLoop(input)
