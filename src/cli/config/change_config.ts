@@ -225,8 +225,8 @@ async function prepare(
 
 /**
  * Prints the nodes' response to a dry run of a configuration change. Returns a failure exit status
- * only if the nodes rejected a new health check, and null otherwise. Other problems are only
- * warnings, so that a dry run works without root or quorum.
+ * if the nodes rejected a new health check, and null otherwise. Any other problem only prints a
+ * warning, so that a dry run also works without root privileges or quorum.
  */
 function reportDryRun(
   what: string,

@@ -172,8 +172,8 @@ function checkAgent(
 }
 
 /**
- * Watchdog fencing works only if a partitioned node stops feeding its watchdog. Returns the reason
- * why it would not, or null.
+ * Returns the reason why watchdog fencing cannot work with this configuration, or null if it can.
+ * It works only if a partitioned node stops feeding its watchdog.
  */
 function explainWatchdog(
   { draft: { watchdog, node, arbiter, cluster } }: ConfigValidationContext,

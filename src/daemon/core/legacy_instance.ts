@@ -1,10 +1,10 @@
 /**
- * Lets one hb@NAME instance keep using the directories of an older release.
+ * Lets one hb@NAME service keep using the directories that it used under an older hb release.
  *
- * Before RHEL 8.7, systemd does not tell a service which directories it has. On such hosts, an
- * instance of release 0af3ec1 used the default ones, /var/lib/hb and /run/hb. They are not moved,
- * because running agents have files there and a downgrade needs them. The file /var/lib/hb/instance
- * names the instance that owns them.
+ * Before RHEL 8.7, systemd does not pass a service the paths of its directories. On such hosts,
+ * hb@NAME of release 0af3ec1 therefore used the defaults, /var/lib/hb and /run/hb. hb does not move
+ * these directories, because running agents have files there and a downgrade needs them. The file
+ * /var/lib/hb/instance names the service that owns them.
  */
 import { writeFilesAtomically } from "../../host/file/durable_file.ts";
 import { statOrNull } from "../../host/file/stat.ts";
@@ -65,8 +65,9 @@ export async function withOldReleaseStateAndRunDirs(
 }
 
 /**
- * Returns the other configuration files that might own the legacy state directory. These are the
- * file of hb.service, and the file of each hb@NAME instance that has no state in its own directory.
+ * Returns the configuration files of the other hb services on this host that may have used the
+ * default state directory. These services are hb.service and each hb@NAME whose own state directory
+ * has no saved state.
  */
 function otherConfigs(config: string, state: string): readonly string[] {
   const instances = [...Deno.readDirSync(state.replace(/hb$/, ""))]

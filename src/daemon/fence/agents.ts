@@ -159,9 +159,9 @@ const linesOf = (options: readonly (readonly [string, string])[]): string =>
   options.map(([name, value]) => `${name}=${value}\n`).join("");
 
 /**
- * Maps an action to one that the agent supports. `reboot` falls back to `off`, without a following
- * `on`: with some agents (fence_scsi, fence_brocade), `on` would give the disk back to the fenced
- * node.
+ * Maps a fence action to one that the agent supports. If the agent lacks `reboot`, hb runs only
+ * `off`. It does not run `on` afterwards, because fence_scsi and fence_brocade would then restore
+ * the fenced node's disk access.
  */
 function actionOf(
   name: string,

@@ -135,7 +135,8 @@ function readHead(text: string): Result<Head, HttpRequestRejection> {
     if (name === undefined || UNPRINTABLE.test(value)) {
       return refused(400, "a header field is not of the form NAME: VALUE");
     }
-    // A duplicate length or host is ambiguous, because a proxy may have used the other value.
+    // Reject a repeated Content-Length, Host or Transfer-Encoding header. A proxy in front of hb
+    // might use a different one of the values than hb does.
     if (ONLY_ONCE.test(name) && headers.has(name)) return refused(400, `duplicate ${name} header`);
     headers.append(name, value.trim());
   }

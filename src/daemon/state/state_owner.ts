@@ -22,8 +22,9 @@ export function guessConfigPathsForStateDirectory(
 }
 
 /**
- * Scores how closely a configuration file matches the saved configuration. Zero means a different
- * cluster. Clusters can share a name, so equal nodes and links raise the score.
+ * Scores how closely a configuration file matches the saved configuration. The score is 0 if they
+ * describe different clusters. Two clusters can have the same name, so identical node and link
+ * lists each add a point.
  */
 function similarity(saved: ClusterConfig | null, file: ClusterConfig | null): number {
   if (file === null) return 0;

@@ -52,8 +52,9 @@ const MIN_RATE_LIMITED_SIZE = 100;
 const planCost = (size: number): Millis =>
   size < MIN_RATE_LIMITED_SIZE ? 0 : Math.min(1000, size / 4);
 /**
- * The capacity of the leaky bucket that rate-limits planning. It allows a burst of at least three
- * plans, because a move needs one plan for its stops and up to two for its starts.
+ * The capacity of the leaky bucket that limits how often the DC plans. It allows at least three
+ * plans in quick succession. Moving a resource needs that many: one plan for the stop and up to two
+ * for the start.
  */
 const bucketCapacity = (size: number): Millis => Math.max(400, 3 * planCost(size));
 
@@ -73,7 +74,7 @@ export class Planner {
   #bucketEmptyAt = -Infinity as Instant;
   /** When the next plan may begin. */
   #nextPlanAt = -Infinity as Instant;
-  /** Whether a plan was postponed until `#nextPlanAt`. */
+  /** True if a new plan is needed but must wait for the rate limit on planning. */
   #isPostponed = false;
   /**
    * When to retry the actions that were paused because they kept leading back to an earlier state.
@@ -85,12 +86,14 @@ export class Planner {
     return this.#last;
   }
 
-  /** The time at which `plan` must be called even if nothing changes. */
+  /**
+   * The time at which the DC must run the planner again, even if the cluster state does not change.
+   */
   deadline(now: Instant): Instant {
     if (this.#planning !== null) return instantAfter(now, 1);
     const due = this.#isPostponed ? this.#nextPlanAt : this.#retryAt;
-    // Set no timer if the next plan is already overdue. In that case the DC is waiting for nodes to
-    // join, and it will plan as soon as they have joined.
+    // Set no timer if the next plan is already overdue. It can be overdue only while the DC waits
+    // for nodes to join, and their arrival will trigger the plan.
     return due > now ? due : NEVER;
   }
 

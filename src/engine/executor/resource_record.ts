@@ -245,8 +245,8 @@ export const isBlockedByFailedStop = (record: ExecutorResourceState): boolean =>
   record.state === "stopFailed" && pendingActionOf(record) === null;
 
 /**
- * Returns true if an action from the DC (`order`) is a duplicate or outdated. That is the case if
- * this node has already accepted the same or a later action for the resource.
+ * True if an action sent by the DC is a duplicate or outdated, because this node has already
+ * accepted the same or a later action for the resource. `order` is the action's ID.
  */
 export function isStaleActionFromDc(
   record: ExecutorResourceState,

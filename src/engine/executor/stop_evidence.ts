@@ -1,9 +1,9 @@
 /**
- * Decides whether a resource counts as stopped if its agent could not check the service.
+ * Decides whether a resource counts as stopped if its agent was unable to check the service.
  *
- * The agent may be missing, lack a tool or reject its parameters. Its result then does not show
- * whether the service runs. On a node that never ran the resource, such a result is normal. On a
- * node that has run it, the service may still be running.
+ * This happens if the agent is missing, lacks a program that it needs, or rejects its parameters.
+ * On a node that never ran the resource, such an error is normal and the resource counts as
+ * stopped. On a node that has run it, the service may still be running.
  */
 import type { AgentAction } from "../../model/mod.ts";
 import {
@@ -30,10 +30,11 @@ export function adjustResultOfUnavailableAgent(
 }
 
 /**
- * Whether the resource may still be running on this node. That is so in three cases:
- * - It was running.
- * - It has a failure that no administrator has cleaned up.
- * - The previous daemon left it behind, possibly in the middle of a start.
+ * True if the resource may still be running on this node. It must not have been seen to stop, and
+ * one of these must apply:
+ * - This node recorded a start time for it.
+ * - It has a failure that has not been cleaned up.
+ * - It was inherited from the previous daemon, which may have exited during a start.
  */
 const mayStillRun = (
   { runningAs, startedAt, lastFailure, history }: ExecutorResourceState,

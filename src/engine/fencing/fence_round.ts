@@ -19,7 +19,8 @@ export interface FenceRound {
   /** The number of failed calls to the current device. */
   readonly tries: number;
   /**
-   * Whether the action has succeeded, and a `status` call must now confirm that the target is off.
+   * True if the fence action has succeeded, but a `status` call must still confirm that the node is
+   * off.
    */
   readonly verifying: boolean;
   /**

@@ -78,8 +78,8 @@ export class NodeFencingProcedure {
   }
 
   /**
-   * The delay before a fencing round. If two nodes fence each other, the one with the shorter delay
-   * wins.
+   * The delay before the first attempt to fence the node. If two nodes try to fence each other, the
+   * one that waits less survives.
    */
   #delay(fencing: FencingConfig): Millis {
     const { action, delay, byOperator } = this.#need;
@@ -92,9 +92,9 @@ export class NodeFencingProcedure {
   }
 
   /**
-   * Updates the request to fence the target. Null withdraws the request, but running device calls
-   * still finish. A new request from an administrator skips the delay. It also resets the last
-   * error, so that a repeated error is logged again.
+   * Requests fencing of the node, or withdraws the request if `need` is null. Device calls that are
+   * already running still finish. A new request from an administrator skips the fencing delay. It
+   * also clears the last error, so that the same error is logged again if it recurs.
    */
   want(need: NodeToFence | null, now: Instant): void {
     this.#isWanted = need !== null;

@@ -59,8 +59,8 @@ export class UnreachableNodeEvidenceTracker {
   /** When this node first counted each peer as offline. */
   readonly #offSince = new Map<NodeName, Instant>();
   /**
-   * Maps an unreachable node and a cluster member to the time since which that member has received
-   * nothing from that node.
+   * The time since which each member has had no contact with each unreachable node. The outer key
+   * is the unreachable node, and the inner key is the member.
    */
   readonly #lostContactSince = new Map<NodeName, Map<NodeName, Instant>>();
   /** For each unreachable node, its latest generation that any member knows of. */
@@ -87,9 +87,9 @@ export class UnreachableNodeEvidenceTracker {
   }
 
   /**
-   * Uses the members' latest heartbeats to update the evidence that unreachable nodes have stopped
-   * their resources.
-   * @param members the other members that count towards this node's majority.
+   * Updates the evidence that unreachable nodes have stopped their resources. The evidence comes
+   * from the latest heartbeats of the reachable nodes.
+   * @param members the reachable peers whose votes count towards this node's majority.
    * @param isMajority whether this node has a majority.
    */
   settle(members: readonly NodeName[], isMajority: boolean, now: Instant): void {
@@ -193,8 +193,9 @@ export class UnreachableNodeEvidenceTracker {
         (liveEchoFor(heartbeat, name)?.generation ?? 0) <= departed.generation;
     });
     const { here, of } = this.membership.votes(confirming, now);
-    // If the node shut down more than deadtime ago, do not count the arbiter's vote. The node has
-    // had enough time to restart and acquire that vote itself.
+    // Do not count the arbiter's vote as confirming the shutdown if the shutdown is older than
+    // `deadtime`. In that time, the stopped node could have restarted and acquired the arbiter's
+    // vote itself.
     const isOld = millisBetween(departed.lastHeartbeatAt, now) >= this.membership.deadtime;
     const foreign = isOld && this.membership.hasArbiter(now) ? 1 : 0;
     return (here - foreign) * 2 >= of;
@@ -233,9 +234,9 @@ export class UnreachableNodeEvidenceTracker {
    */
   #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;
-    // Compute how recent a member's confirmation of the lost contact must be. Normally it may date
-    // from slightly before `start`. If this node counts the arbiter's vote, it may not, because
-    // another node may have held that vote until just before `start`.
+    // A member's confirmation of the lost contact counts only if it is no older than `from`.
+    // Normally `from` is slightly before `start`. If this node has the arbiter's vote, `from`
+    // equals `start`, because another node may have had that vote until just before then.
     const from = instantAfter(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const confirming = outOfContact.filter((member) => {
       const peer = this.membership.peer(member);

@@ -1,7 +1,8 @@
 /**
- * Tracks the peers' daemon generations that are not trusted yet, because their messages may be
- * replays. This node ignores the content of such messages, but still acknowledges them. If the peer
- * acknowledges that reply in turn, it has proved that it is really running.
+ * Protects against replay attacks. A message from a new generation of a peer's daemon may be a
+ * replay, so this node ignores its content but acknowledges it. If the peer then acknowledges this
+ * node's reply, its daemon is really running. This module tracks the generations that still await
+ * that proof.
  */
 import { type Instant, type Millis, millisBetween, type NodeName } from "../../model/mod.ts";
 import type { PeerEcho } from "../wire/mod.ts";
@@ -131,8 +132,8 @@ export class PossiblyReplayedPeerGenerations {
   }
 
   /**
-   * Returns, for each peer, the newest daemon generation whose messages might still be replays.
-   * When this list changes, this node sends a heartbeat immediately.
+   * Returns each peer's newest daemon generation that has not yet proved that its messages are live
+   * and not replayed. When this list changes, this node sends a heartbeat immediately.
    */
   latest(): readonly (readonly [NodeName, number])[] {
     return [...this.#known].flatMap(([node, [one]]) =>

@@ -30,11 +30,11 @@ export const SAVED_CONFIG_REVISION_SCHEMA = v.object({
    * committed.
    */
   earlier: v.array(LENGTH_LIMITED_NAME_SCHEMA),
-  /** The last committed revision that this node has loaded. */
+  /** The last version of cluster.toml that the cluster agreed on and this node has loaded. */
   passed: v.nullable(ANCESTOR_CONFIG_REVISION_SCHEMA),
   /**
-   * The proposed version of cluster.toml that this node has validated, or null. `id` identifies the
-   * proposal. `over` is the hash of the node's own cluster.toml at the time of the validation.
+   * The proposed change to cluster.toml that this node has validated, or null. `id` identifies the
+   * proposal. `over` is the hash that the local cluster.toml had during the validation.
    */
   staged: v.nullable(
     v.object({ id: LENGTH_LIMITED_NAME_SCHEMA, over: LENGTH_LIMITED_NAME_SCHEMA }),
@@ -78,15 +78,18 @@ export class LoadedConfigRevisionTracker {
     if (this.saved === before) this.#activate({});
   }
 
-  /** The latest committed revision if this node has never loaded it; otherwise null. */
+  /**
+   * The latest version of cluster.toml that the cluster has agreed on. Null if there is none, or if
+   * this node has already loaded it.
+   */
   get missing(): EncryptedConfigRevision | null {
     const head = COMMITTED_REVISION_REGISTER.read(this.replica.settings);
     return head?.id === this.saved.passed?.id ? null : head;
   }
 
   /**
-   * Whether this node uses a hand-edited cluster.toml that the cluster has not committed. A reload
-   * or a restart loads such a file.
+   * True if this node runs with a manually edited cluster.toml that the cluster has not agreed on.
+   * A node loads such a file on a reload or a restart.
    */
   get isUncommitted(): boolean {
     const { earlier, hash, passed } = this.saved;

@@ -1,6 +1,6 @@
 /**
- * Re-encrypts the committed revision of cluster.toml when the key that encrypted it is removed.
- * Otherwise a new node could not decrypt that revision.
+ * The nodes replicate an encrypted copy of cluster.toml. This module re-encrypts that copy when a
+ * key rotation removes its key, so that new nodes can still decrypt it.
  */
 import { decryptConfigText } from "../../config/mod.ts";
 import { MAX_NAME_LENGTH } from "../../model/mod.ts";

@@ -13,11 +13,14 @@ export interface StartupConfigState {
   /** The pending configuration. Null if there is none. */
   readonly next: {
     readonly config: ClusterConfig;
-    /** True if quorum requires a majority under both configurations (joint consensus). */
+    /**
+     * True during joint consensus, in which quorum requires a majority under both the active and
+     * the pending configuration.
+     */
     readonly joint: boolean;
     /**
-     * A configuration that is queued behind the pending one, or null. It is set if cluster.toml has
-     * a different quorum configuration than the pending one.
+     * A further configuration to apply after the pending one, or null. It is set if the quorum
+     * settings in cluster.toml differ from those of the pending configuration.
      */
     readonly after: ClusterConfig | null;
   } | null;

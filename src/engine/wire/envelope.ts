@@ -162,8 +162,8 @@ export function verifyAndParseDatagram(
   const view = new DataView(fixed.buffer, fixed.byteOffset);
   const [generation, seq] = [Number(view.getBigUint64(0)), Number(view.getBigUint64(8))];
   const body = bytes.subarray(reader.at);
-  // Reject an oversized generation or sequence number. This node would have to acknowledge it in a
-  // heartbeat, which would make that heartbeat invalid.
+  // Reject a generation or sequence number that is too large. This node copies both numbers into
+  // its own heartbeats as an acknowledgement, so they would make its heartbeats invalid.
   const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
     (form === PLAIN || body.length >= ENCRYPTION_OVERHEAD_BYTES);
   if (!isGood) return refuse("malformed");

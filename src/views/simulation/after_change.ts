@@ -8,8 +8,8 @@ import { forecastPlan, type ScheduleInput } from "../../engine/scheduler/mod.ts"
 type Redefinition = "reload" | "restart" | null;
 
 /**
- * Stand-ins for the digests of a resource's old and new definition. Any two strings will do,
- * because the planner only compares digests for equality.
+ * Dummy hashes of a resource's configuration before and after the change. Any two different strings
+ * work, because the planner only compares hashes for equality.
  */
 const [OLD, NEW] = ["old", "new"];
 

@@ -149,8 +149,8 @@ scenario(
     for (let round = 0; round < 8; round++) {
       const stale = lab.nodes.find(({ name }) => name === holding.holders(SERVICE_ADDRESS)[0]);
       assert(stale !== undefined, "nobody holds it");
-      // The pause is shorter than, equal to or longer than the time that the others need to take
-      // over.
+      // Vary the length of the pause around `deadtime`, which is about the time that the other
+      // nodes need to take over.
       const standstill = await pauseDaemon(stale, holding, DEADTIME * (0.8 + random.next()));
       standstills.push(standstill);
       const ended = await awaitStaleNodeStop(lab, holding, stale.name);

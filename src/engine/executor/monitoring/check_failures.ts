@@ -106,9 +106,9 @@ export const shouldFailOperationOnFailedCheck = (
   !["restart", "ignore", "block"].includes(onFailOf(record));
 
 /**
- * Whether this start is a retry on a node where the health check has failed and will probably fail
- * again. Such a start finishes without waiting for the check. If it waited, each retry would delay
- * dependent resources by a full start timeout.
+ * True if this start retries a resource whose health check has failed on this node and will
+ * probably fail again. Such a start does not wait for the check to pass. Waiting would delay
+ * dependent resources by a full start timeout on every retry.
  */
 export const isStartRetryLikelyToFailHealthCheck = (
   { hasFailedCheck, backoff, retry }: ExecutorResourceState,
@@ -166,10 +166,10 @@ function countFailure(
 }
 
 /**
- * Updates the resource's record after its health check passes again.
+ * Updates the resource's state after its health check passes again.
  *
- * If the check had marked the resource as "failed", the resource returns to "started", provided
- * that its monitors pass. This applies only if `on_fail` is "ignore" or "block".
+ * With `on_fail` set to "ignore" or "block", a failed check leaves the resource in the state
+ * "failed". Such a resource now returns to "started" if its monitors pass too.
  */
 export function applyHealthCheckRecovery(record: ExecutorResourceState): void {
   if (!isMonitored(record)) return;

@@ -37,9 +37,9 @@ const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${runtimeSettingKeyOfBan(ban)}`.length <= MAX_NAME_LENGTH;
 
 /**
- * Finds the resource, group or clone with this name. The name of a cloned resource or of an
- * instance resolves to the clone. Agents request bans by their own resource name, because they do
- * not know the clone's name.
+ * Finds the resource, group or clone to ban. For a cloned resource or a clone instance, it returns
+ * the clone. This lets an agent request a ban with its own resource name, because it does not know
+ * the clone's name.
  */
 function partNamed(
   name: string,
@@ -85,7 +85,8 @@ export function validateAndApplyBanRequest(
   // logical timestamp and overrides the removal.
   const base = existing?.lifting ? updateBanUnlessSuperseded(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
-  // Refuse a ban whose value is too long, because peers would reject every report that contains it.
+  // Refuse a ban that is too long to store as a runtime setting. Peers would reject every message
+  // that contains it.
   if ((banned[runtimeSettingKeyOfBan(ban)]?.value ?? "").length > MAX_VALUE_OR_MESSAGE_LENGTH) {
     return refuse(
       `the list of nodes is too long; a ban is limited to ${MAX_VALUE_OR_MESSAGE_LENGTH} characters`,
@@ -95,9 +96,9 @@ export function validateAndApplyBanRequest(
   const current = existing === undefined || isBanBeingLiftedFromOtherNodes(existing, self)
     ? null
     : existing;
-  // Refuse the request if the existing ban differs from the one that the client means to replace.
-  // Accept it if the existing ban already equals the requested one. A client repeats a request if
-  // it does not know whether the first attempt succeeded.
+  // Compare and swap: refuse the request if the existing ban is not the one that the client expects
+  // to replace. As an exception, accept it if the requested ban is already in place. The client may
+  // be retrying a request that had succeeded.
   if (
     replaces !== undefined && !haveSameBanScope(current, replaces) &&
     !haveSameBanScope(current, scope)
@@ -130,8 +131,8 @@ export function validateAndApplyClearBanRequest(
     (node === null || ban.nodes.includes(node)) && (ban.promoted || !promoted)
   );
   if (id !== null && lifted.length === 0) return refuse(`${resource} has no ban with the ID ${id}`);
-  // Record a removal even for bans that this node has never seen. A node that is now unreachable
-  // may have accepted such a ban earlier.
+  // Also record the removal of bans that this node does not know of. An unreachable node may have
+  // created such a ban, which would otherwise take effect when that node rejoins.
   const unseen = id !== null || promoted
     ? []
     : config.nodes.filter((one) => node === null || one.name === node)

@@ -43,7 +43,10 @@ export interface ArbiterVoteRequestPolicyInput {
 
 export class ArbiterVoteRequestPolicy {
   #wanted = false;
-  /** Since when the nodes' own votes have formed a majority, or null if they do not. */
+  /**
+   * The time since which this node has had a majority without the arbiter's vote. Null if it has no
+   * such majority.
+   */
   #enoughSince: Instant | null = null;
   /**
    * The last time at which this node let its peers count the arbiter's vote towards their quorum.

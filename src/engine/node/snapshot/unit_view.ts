@@ -115,7 +115,7 @@ function viewUnit(
 }
 
 /**
- * Returns the nodes on which the unit, or one instance of it, is fully active.
+ * Returns the nodes on which a resource, a whole group or one clone instance is active.
  *
  * @param ids the instance IDs of each group member.
  */

@@ -1,7 +1,7 @@
 /**
  * Merges the node scores of colocated resources, so that a resource prefers nodes that also suit
- * the resources colocated with it. Each colocation along a chain scales the scores by its own
- * score. Source: pcmk__add_colocated_node_scores.
+ * the resources colocated with it. In a chain of colocations, each constraint's score weights the
+ * node scores that pass through it. Source: Pacemaker's pcmk__add_colocated_node_scores.
  */
 import { addScores, INFINITY } from "../../../model/mod.ts";
 import { type Colocation, type Group, type Resource, SCORE_NOT_ALLOWED } from "../state/mod.ts";
@@ -47,9 +47,9 @@ interface MergeOptions {
 const UNUSABLE = -100 * INFINITY;
 
 /**
- * The maximum number of times that one scheduler run merges the scores of colocated resources. Many
- * mutual anti-colocations create too many chains to follow. Beyond the limit only direct
- * colocations count, because a suboptimal plan is better than no plan.
+ * Limits how often one scheduler run merges the scores of colocated resources. With many mutual
+ * anti-colocations, following every chain of constraints would take too long. After this many
+ * merges, only direct colocations count, because a suboptimal plan is better than no plan.
  */
 const MAX_MERGES = 500_000;
 
@@ -160,7 +160,8 @@ function addOwnScores(
     const theirs = best === null || places === null
       ? a.usable[node] === 1 ? Math.max(allowed.scores[node] as number, -INFINITY) : -INFINITY
       : best[places[node] as number] as number;
-    // In an anti-colocation, the other resource's negative score does not become a bonus.
+    // In an anti-colocation, skip nodes on which the other resource has a negative score.
+    // Multiplying by the negative factor would turn that score into a bonus.
     if (factor < 0 && theirs < 0) continue;
     const now = addScores(scaledScore(theirs, factor), old);
     if (positive && now < 0 && old >= 0) {

@@ -1,6 +1,6 @@
 /**
- * Tests the replicated record of how an offline node went down: shut down, fenced or confirmed off.
- * Once the node has returned, hb must no longer rely on that record.
+ * The cluster records whether an offline node shut down, was fenced or was confirmed to be off.
+ * These tests check that hb no longer relies on that record once the node has rejoined.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

@@ -26,8 +26,9 @@ function start(nodes: number, more = [DISK], cluster: string[] = [], seed = 1): 
   const unfenced = new Set<string>();
   const boot = (name: NodeName) => `${name} ${rig.host(name).boots}`;
   rig.onEffect = (name, effect) => {
-    // Store the generation immediately, so that a restarted daemon always gets a higher one. A real
-    // daemon achieves that by taking its generation from the clock.
+    // Save the generation to the simulated disk immediately, so that a restarted daemon always gets
+    // a higher one. A real daemon does not need this, because it derives its generation from the
+    // clock.
     if (effect.kind === "persist") rig.host(name).disk.generation = effect.state.generation;
     if (effect.kind === "report" && effect.event.kind === "unfenced") unfenced.add(boot(name));
     if (effect.kind === "runFence" && effect.operation.device.unfencing) {

@@ -50,8 +50,8 @@ export function plannerInputForNextPlan(
   }
   const { input, transition } = last;
   const wasIdle = planChangesNothing(transition);
-  // Reset the detection of endless planning loops if the previous plan had nothing to do. A new
-  // action after such a plan must have an external cause, such as a date rule.
+  // Reset the detection of endless planning loops if the previous plan was empty. Any new action
+  // then has an external cause, such as a time-based rule, and is not part of a loop.
   const isNewStart = wasIdle && !isPausedByPlanLoop(transition) &&
     input.history.pending.length === 0;
   // Discard the destination nodes that the previous plan chose if that plan was empty, or if node
@@ -145,9 +145,9 @@ const isGone = ({ standing }: ClusterNodeState): boolean =>
 type Reports = Readonly<Record<string, ResourceReport>>;
 
 /**
- * Whether a node's resource states have changed in a way that no plan caused. Such changes are:
- * - a failure that has occurred, has been cleared, or is due for a retry;
- * - a state that has changed to or from unknown.
+ * True if a node's resources have changed in a way that no plan caused:
+ * - A failure has occurred, has been cleared, or is due for a retry.
+ * - A resource's state has become unknown, or is no longer unknown.
  */
 const hasUnplannedChange = (before: Reports, now: Reports): boolean =>
   Object.entries(now).some(([id, report]) => {
