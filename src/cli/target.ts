@@ -1,6 +1,6 @@
 /**
- * Resolves a command's RESOURCE operand (a resource, group, clone or cloned resource) in the
- * status, and queries its state.
+ * Looks up the RESOURCE argument of a command in the cluster status, and queries its state. The
+ * argument may name a resource, group, clone or cloned resource.
  */
 import {
   isUnitFullyActiveOnNode,
@@ -116,7 +116,10 @@ export function formatResourceListSuffix({ name, resources }: ResourceOperand): 
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
 }
 
-/** Returns the other units that were running in `before` and are not running in `after`. */
+/**
+ * Returns the resources, groups and clones that stopped running between the statuses `before` and
+ * `after`. The one that the command names is excluded.
+ */
 export function otherNewlyStoppedUnits(
   { unit }: ResourceOperand,
   before: StatusDocument,

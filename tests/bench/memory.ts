@@ -63,7 +63,10 @@ async function startCluster(lab: DemoLab): Promise<void> {
   for (const node of lab.nodes) await node.sees("web", "n1", DEADLINE);
 }
 
-/** Uses the control socket, because starting `hb move` costs more than the move. */
+/**
+ * Moves the resource `web` to the node. It uses the control socket directly, because starting an
+ * `hb move` process would cost more than the move itself.
+ */
 async function moveTo(node: LabNode): Promise<void> {
   const body = { resource: "web", node: node.name };
   const answer = await sendControlRequest(node.socket, "POST", "/control/move", body);

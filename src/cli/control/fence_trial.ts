@@ -55,8 +55,8 @@ export async function testFenceDevice(name: string, file: string, io: CliIo): Pr
 }
 
 /**
- * Queries the fence agent's metadata. Returns no output rows on success. On failure, returns a row
- * that gives the error and says that hb assumes the standard fence agent interface.
+ * Tests the fence agent's metadata query. Returns no table row if it succeeds. If it fails, returns
+ * one row with the error and a note that hb assumes the standard fence agent interface.
  */
 async function checkMetadata(
   { agent, timeout }: FenceDeviceConfig,

@@ -113,11 +113,12 @@ const INSTANCE_DIRECTORIES = '[ -n "$$STATE_DIRECTORY" ] || export HB_OLD_SYSTEM
   'RUNTIME_DIRECTORY="$${RUNTIME_DIRECTORY:-/run/hb-%i}"';
 
 /**
- * The contents of the systemd unit hb-resources.target, which orders the shutdown. hb's services
- * stop before this target, and so before the systemd units that the target depends on.
+ * The text of hb-resources.target, a systemd unit that sets the shutdown order. At shutdown, hb's
+ * services stop first, then this target, and then the systemd units that it depends on, such as
+ * remote file systems.
  *
- * The target stays active while hb restarts. A pending job of one of those systemd units therefore
- * cannot delay the restart of a killed daemon.
+ * The target stays active while hb restarts. The restart of a killed daemon therefore never waits
+ * for a pending job of one of those systemd units.
  */
 const TARGET = `[Unit]
 Description=Shutdown ordering for services managed by hb

@@ -222,8 +222,8 @@ async function planSetup(
 }
 
 /**
- * Returns the resources of the requested virtual IP and service, or null if the configuration lacks
- * one of them.
+ * Finds the configured resources for the virtual IP and the service that were given to `hb setup`.
+ * Returns null if either is missing from the configuration.
  */
 function requestedResources(
   { vip, service, check }: SetupCommandOptions,

@@ -53,8 +53,8 @@ function buildDevice(
   timeout: Millis,
 ): FenceDeviceConfig {
   const unfencing = draft.unfencing ?? usesScsiReservations(draft.agent);
-  // A device with unfencing controls access to shared storage. Its default nodes exclude witnesses,
-  // which usually have no connection to that storage.
+  // By default, a device with unfencing does not apply to witnesses. Such a device controls access
+  // to shared storage, to which a witness usually has no connection.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
   const { command, ...device } = tomlTableToConfigFields(FENCE_DEVICE_SCHEMA, draft);
   const targets = fencePlugsByTargetNode(draft, nodes);

@@ -42,7 +42,10 @@ export class MandatoryColocationGraph {
     return this.#components.get(unit) ?? [unit];
   }
 
-  /** Returns the shortest chain of colocations between two units, or null if there is none. */
+  /**
+   * Returns the shortest chain of colocations that connects two resources, groups or clones.
+   * Returns null if they are not connected.
+   */
   between(one: string, other: string): readonly ColocationPair[] | null {
     if (!this.of(one).includes(other)) return null;
     const ties = this.#tiesFrom(one);

@@ -1,10 +1,11 @@
 /**
- * Collects each agent's default timeouts and capabilities (its traits) from OCF meta-data,
- * systemd's unit properties or the text of a script.
+ * Collects each agent's default timeouts and capabilities, which the code calls its traits. They
+ * come from OCF meta-data, from systemd's unit properties or from the text of an init script.
  *
- * These queries can be slow, because a host is busiest when it boots. A slow query must neither
- * shorten timeouts nor delay the node, so it continues in the background. Meanwhile hb uses the
- * agent's last saved traits, or long provisional timeouts. Failed queries are repeated.
+ * These queries can be slow, because a host is busiest when it boots. hb does not wait for a slow
+ * query, but lets it continue in the background. Until it ends, hb uses the values that it last
+ * saved for the agent. If there are none, it uses long timeouts, so that no action times out too
+ * early. Failed queries are repeated.
  */
 import {
   AGENT_TIMEOUT_WITHOUT_METADATA,

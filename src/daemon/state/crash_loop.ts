@@ -57,9 +57,9 @@ export interface DaemonStartDelay {
 }
 
 /**
- * Computes the crash loop delay for a daemon that starts at `now`. `last` is the record of the
- * previous run. The result also counts the consecutive runs, up to that one, that exited soon after
- * their start.
+ * Computes how long a daemon that starts at `now` must wait because of a crash loop. `last` is the
+ * record that the previous daemon left. The result's `count` is the number of consecutive early
+ * exits so far.
  */
 export function computeCrashLoopStartDelay(
   last: PreviousDaemonRunRecord | null,

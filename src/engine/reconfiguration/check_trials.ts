@@ -47,8 +47,8 @@ export interface ProposedHealthCheckResult
   extends Infer<typeof PROPOSED_HEALTH_CHECK_RESULT_SCHEMA> {}
 
 /**
- * The results of one node's trial runs of changed health checks, the worst first. The list is
- * truncated, because a change to a template can affect thousands of checks.
+ * One node's results from testing the changed health checks, with rejections first. Only the first
+ * few are listed, because a change to a resource template can affect thousands of checks.
  */
 export const PROPOSED_HEALTH_CHECKS_REPORT_SCHEMA = v.object({
   results: v.array(PROPOSED_HEALTH_CHECK_RESULT_SCHEMA),
@@ -71,7 +71,10 @@ export interface ProposedHealthCheckContext {
 }
 
 interface PlannedTrial extends ChangedHealthCheckToTest, ChangedHealthCheck {
-  /** The state of the resource's current check. Null if it has none. */
+  /**
+   * The state of the health check that the resource has in the active configuration. Null if it has
+   * no health check.
+   */
   readonly current: NonNullable<ResourceReport["check"]>["state"] | null;
   readonly isUnmanaged: boolean;
 }

@@ -130,9 +130,9 @@ function obstacleToWitness(
 }
 
 /**
- * Returns how long to wait before activating a configuration that all nodes have loaded. A wait is
- * needed only if it shortens deadtime or keepalive. All nodes must then send heartbeats at the new
- * rate before the shorter timeouts apply.
+ * Returns how long to wait before activating a configuration that all nodes have loaded. The wait
+ * is 0 unless the new configuration shortens deadtime or keepalive. In that case, all nodes must be
+ * sending heartbeats at the new rate before the shorter timeouts apply.
  */
 export const delayBeforeFasterHeartbeatConfig = (
   active: ClusterConfig,
@@ -191,7 +191,7 @@ function isSplitBrainPossible({ self, active, next, membership }: Agreement): bo
   return hasQuorum({ here: others, of: totalVotesOf(next), survivor: isTwoNodeCluster(next) });
 }
 
-/** Returns the quorum configurations that the reachable peers advertise. */
+/** Returns the quorum configuration from the latest heartbeat of each reachable peer. */
 export const advertisedQuorumConfigs = (
   membership: Membership,
 ): readonly AdvertisedQuorumConfig[] =>

@@ -93,8 +93,9 @@ export class ConfigRevisionInstaller {
   }
 
   /**
-   * Returns true if this committed version of cluster.toml is obsolete. That is so if a node has
-   * since reloaded a different file, and no reachable peer still uses this version.
+   * Returns true if a committed version of cluster.toml is obsolete and need not be installed. Two
+   * conditions must hold: some node has since loaded a different file, and no reachable peer still
+   * uses this version.
    */
   #isSuperseded({ id }: EncryptedConfigRevision): boolean {
     const { settings, parts: { self, leadership, change } } = this.replica;

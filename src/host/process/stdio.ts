@@ -108,7 +108,10 @@ function reopen(fd: number): Deno.FsFile | null {
  */
 export class ProgramInputPipe {
   readonly path: string;
-  /** True if the pipe could not be filled. The program must not run without its whole input. */
+  /**
+   * True if the input could not be written to the pipe completely. The program must not be started
+   * in that case.
+   */
   readonly isLacking: boolean;
   readonly #fd: number;
 

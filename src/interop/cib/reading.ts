@@ -20,7 +20,7 @@ export interface CibProblem {
 }
 
 export class CibReadContext {
-  /** Problems in elements that Pacemaker also ignores. */
+  /** Problems that only cause a warning, because Pacemaker also ignores the faulty element. */
   readonly warnings: CibProblem[] = [];
   /** Problems that make hb reject the CIB, because it would interpret it incorrectly. */
   readonly refusals: CibProblem[] = [];

@@ -54,8 +54,8 @@ class DependencyGraph {
       for (const name of namesOf(unit)) this.#units.set(name, unit);
     }
     for (const { resource, resourceRole, with: other, score } of config.colocations) {
-      // If the constraint has the role `promoted`, only the promotion depends on the other
-      // resource.
+      // Skip a colocation of the promoted role. It restricts only promotion, so the resource can
+      // still start without the other resource.
       if (score >= INFINITY && resourceRole !== "promoted") this.#add(resource, other);
     }
     for (const { first, firstAction, then, thenAction, kind, requireAll } of config.orders) {

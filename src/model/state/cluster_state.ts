@@ -26,7 +26,7 @@ export interface ClusterState {
   readonly hadQuorum: boolean;
   /** The wall clock in seconds since 1970, for date rules. */
   readonly now: number;
-  /** The digest of each resource's definition as configured now. */
+  /** A hash of each resource's current definition in the configuration. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
   readonly wishes: RuntimeResourceOverrides;
   /**
@@ -41,9 +41,9 @@ export interface ClusterState {
    */
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
-   * The node on which each resource was last active since this DC was elected. No other node can
-   * have started the resource since then. The DC therefore need not wait for other nodes whose
-   * state is unknown before it starts the resource.
+   * The node on which each resource was last active during this DC's epoch. No other node can have
+   * started the resource since. So the DC can start it without waiting for other nodes whose state
+   * is unknown.
    */
   readonly lastHolders: Readonly<Record<ResourceId, NodeName>>;
   /**

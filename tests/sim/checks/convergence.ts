@@ -106,7 +106,10 @@ export function findIncompleteGroup(context: RunContext): string | null {
   return null;
 }
 
-/** Returns true if all members of the resource's unit run on the node. */
+/**
+ * Returns true if the resource runs on the node. For a member of a group, the whole group must run
+ * there.
+ */
 export function isUnitFullyActiveOn(id: ResourceId, name: NodeName, context: RunContext): boolean {
   const unit = unitsOf(context.config).find(({ members }) =>
     members.some((member) => member.id === resourceIdWithoutInstanceNumber(id))
@@ -142,9 +145,9 @@ const notWhole = (unit: Unit, { any, whole }: ActiveHosts): string | null =>
 type Plan = NonNullable<Node["lastPlan"]>;
 
 /**
- * Describes the problem if a resource, group or clone does not run where the plan places it.
- * Returns null if the plan lists it as blocked, or if a target role "stopped" may explain why it is
- * down.
+ * Checks that a resource, group or clone runs where the plan places it. Returns a description of
+ * the mismatch, or null. It accepts two exceptions: the plan lists the resource as blocked, or it
+ * runs nowhere and some resource is disabled.
  */
 function notAsPlanned(
   unit: Unit,

@@ -39,8 +39,8 @@ export class InvariantChecker {
   }
 
   afterStep(name: NodeName, daemon: SimulatedDaemon): void {
-    // Check the epoch only every 20 events, because taking a snapshot is slower than processing an
-    // event.
+    // Check that the epoch never decreases, but only on every 20th event. The check needs a status
+    // snapshot, which takes longer than processing an event.
     if (this.context.cluster.events % 20 === 0) this.#checkEpochMonotonic(name, daemon);
     this.#checkPlan(name, daemon);
     this.#startOrder.afterStep();

@@ -1,12 +1,15 @@
 /**
- * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The tests ask
- * each kernel whether it has the virtual IP. No partition, crash or pause may cause a split brain,
+ * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The tests query
+ * each node's kernel for the virtual IP. No partition, crash or pause may cause a split brain,
  * unless a test allows it.
  *
- * Time limits, with deadtime 1 s and ttl 2 s: a node stops its resources within ¾ deadtime, or
- * within ¾ ttl if its quorum depended on the arbiter's vote. The other node takes over within
- * deadtime if the vote is free. Otherwise it waits until etcd has expired the lease (2 s, etcd's
- * minimum) and ttl has passed.
+ * The tests use a deadtime of 1 s and an arbiter ttl of 2 s, which is etcd's minimum. They expect
+ * these time limits:
+ * - A node stops its resources within ¾ of deadtime. If its quorum depended on the arbiter's vote,
+ *   the limit is ¾ of ttl.
+ * - If no node has the arbiter's vote, the other node takes over within deadtime.
+ * - If the lost node had the vote, the other node waits for the etcd lease to expire, and then for
+ *   one more ttl.
  */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import {
@@ -104,9 +107,9 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     [n1, n2].forEach((node) => node.start());
     await Promise.all([n1, n2].map((node) => node.sees(GROUP_NAME, "n1", EVENTUAL_TIMEOUT_MS)));
     await stage.held("n1", EVENTUAL_TIMEOUT_MS);
-    // Wait longer than the arbiter's ttl, so that both nodes consider the vote free. They do so
-    // only after its etcd key has been absent for a whole ttl. The reason is that someone may have
-    // deleted the key while a node still uses the vote.
+    // Wait until both nodes consider the arbiter's vote available. A node does so only after the
+    // vote's etcd key has been absent for a whole ttl. A missing key alone is not enough, because
+    // it may have been deleted while a node still uses the vote.
     await until("both have looked for ttl", EVENTUAL_TIMEOUT_MS, staysFor(1.5 * TTL, () => true));
     await play(stage);
     if (!twoAtMost) assertEquals(stage.holding.overlaps(SERVICE_ADDRESS), []);

@@ -15,7 +15,10 @@ import type { FenceAgentPathsAndNames } from "../../../src/daemon/fence/call.ts"
 export const n2: NodeName = asNodeName("n2");
 const PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/** Returns a host that searches `dir` first for fence agents and plugins. */
+/**
+ * Returns fence agent settings whose search paths begin with subdirectories of `dir`, so that a
+ * test can supply its own agents and plugins.
+ */
 export const fenceHostIn = (dir: string): FenceAgentPathsAndNames => ({
   cluster: "test",
   node: asNodeName("n1"),
@@ -117,8 +120,8 @@ async function plugin(dir: string, body: string): Promise<FenceDeviceConfig> {
 }
 
 /**
- * Devices that use fence_dummy from fence-agents. It has no plugs, so its status file is the power
- * state of a single node.
+ * Test devices that use fence_dummy from the fence-agents package. This agent has no outlets
+ * (plugs), so its status file holds the power state of only one node.
  */
 export const FENCE_AGENT_DEVICES: FenceDeviceKind = {
   name: "fence_dummy of fence-agents",

@@ -25,9 +25,10 @@ Deno.test("mapped files, the heap and the stack are locked in memory, but V8's m
 });
 
 /**
- * Runs a test process that requests real-time priority in the same way as the daemon. Returns
- * whether the request was refused. Also returns the scheduling policies of the process's threads,
- * and of a child that it starts like a resource agent.
+ * Runs a test process that requests real-time priority as the daemon does. Returns:
+ * - whether the request was refused;
+ * - the scheduling policies of the process's threads;
+ * - the scheduling policy of a child that it starts in the same way as a resource agent.
  */
 async function policies(prefix: readonly string[] = []) {
   const script = `

@@ -94,9 +94,9 @@ export class ServiceReachabilityCheck {
     if (verdict === "unknown") return;
     if (verdict === "failed") return this.#withdraw();
     const before = this.#baseline;
-    // Record each standby node's failure count, so that only later failures count towards a
-    // warning. Record nothing the first time that the local check passes, because these counts were
-    // read before that check ran. The next update records them.
+    // Record each standby node's current number of failures as a baseline. Only later failures
+    // count towards a warning. The first time that the local check passes, the baseline stays
+    // empty, because the numbers were read before that check ran. The next update fills it.
     this.#baseline = new Map(
       before &&
         failures.map((

@@ -11,8 +11,9 @@ import type { Result } from "../../../base/mod.ts";
 import type { HealthCheckEndpoint, NodeName } from "../../../model/mod.ts";
 
 /**
- * Returns the likely cause and the command that fixes it. `firewall` holds the TCP rules, or is
- * null if firewalld is not running.
+ * Returns the likely reason why other hosts cannot reach a TCP port of this host, and how to fix
+ * it.
+ * @param firewall firewalld's TCP rules, or null if firewalld is not running.
  */
 export function explainUnreachableTcpPort(
   node: NodeName,

@@ -34,8 +34,8 @@ import { cleanupConfirmsStop } from "../stop_evidence.ts";
 export interface FailureClearerCallbacks {
   isRetryEnabled(): boolean;
   /**
-   * Marks the resource as changed, so that the node's next report to the DC includes it. Also emits
-   * the events. If there are any, the resource's state is saved to disk.
+   * Marks the resource as changed, so that the node's next report to the DC includes it, and emits
+   * `events`. If `events` is not empty, it also saves the resource's state to disk.
    */
   changed(record: ExecutorResourceState, events: readonly Event[]): void;
   save(): void;
@@ -58,9 +58,9 @@ export class ResourceFailureClearer {
   }
 
   /**
-   * Handles the DC's order to start a resource that its failures had banned from this node. Such a
-   * start is a retry, so the failures are cleared. The retry delay is kept, so that it grows if the
-   * retry fails.
+   * Called when the DC requests a start of the resource. If failures had banned the resource from
+   * this node, the start is a retry, and the failures are cleared. The retry delay is not reset, so
+   * that it grows if the retry fails.
    */
   noteStart(record: ExecutorResourceState): void {
     const { cause, stage } = record.retry ?? {};
@@ -111,9 +111,9 @@ export class ResourceFailureClearer {
 
   tick(record: ExecutorResourceState, now: Instant): void {
     if (record.failedAs === null && record.retry === null) return;
-    // Clear the failures if the resource's configuration has changed since it failed. First wait
-    // until the resource is cleanly started or stopped. Clearing earlier would skip the `on_fail`
-    // recovery, or unblock a resource whose stop failed.
+    // Clear the failures if the resource's configuration has changed since it failed, but only once
+    // it is cleanly started or stopped. Clearing them earlier would skip the `on_fail` recovery, or
+    // unblock a resource whose stop has failed.
     const isSettled = record.state === "started" || record.state === "stopped";
     if (isSettled && pendingActionOf(record) === null && hasDefinitionChangedSinceFailure(record)) {
       record.hasFailedCheck = false;

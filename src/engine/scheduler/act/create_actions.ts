@@ -69,9 +69,9 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
 }
 
 /**
- * Disables the start and promote actions of clone instances whose start is postponed to a later
- * plan. The actions become optional and unrunnable, so that they do not force dependent resources
- * to restart.
+ * Disables the start and promote actions of the clone instances that will start only in a later
+ * plan. It marks them as optional and unrunnable, so that resources that depend on the clone are
+ * not restarted.
  */
 function skipDeferredStarts(working: WorkingSet, resource: Resource): void {
   const { deferredInstances = [] } = working.input;

@@ -1,10 +1,11 @@
 /**
- * Ranks nodes before their scores are compared (`SchedulerInput.lastResorts`). Rank 0 is best, and
- * a resource goes to a worse-ranked (last-resort) node only if no better-ranked node can run it.
- * Pacemaker has no such rule.
+ * Lets a resource avoid some nodes without banning them. `SchedulerInput.lastResorts` gives each
+ * node a rank, and ranks are compared before scores. Rank 0 is best. A resource goes to a
+ * worse-ranked node only as a last resort, if no better-ranked node can run it. Pacemaker has no
+ * such rule.
  *
- * A score cannot express this: a negative score forbids a node, and no bonus for the other nodes
- * outweighs an infinite stickiness.
+ * Scores cannot express this. A negative score would ban the node, and no positive score for the
+ * other nodes could outweigh an infinite stickiness.
  */
 import { INFINITY } from "../../../model/mod.ts";
 import {
@@ -44,8 +45,8 @@ export function scoresBanningLastResortNodes(
 }
 
 /**
- * Whether `node` ranks worse for the resource than the node to which the resource is assigned.
- * Ranks come from `SchedulerInput.lastResorts`, and outweigh scores.
+ * Returns true if `node` has a worse rank for the resource than the node that the scheduler chose
+ * for it. Ranks come from `SchedulerInput.lastResorts`, and take precedence over scores.
  */
 export function isLessPreferredThanAssignedNode(
   working: WorkingSet,

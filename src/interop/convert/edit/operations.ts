@@ -15,7 +15,10 @@ import { asTomlTable, asTomlTables, type ClusterTomlEditBuffer, omitKeys } from 
 import { CibChangeError } from "./cib_change_error.ts";
 import { convertCibFragment, xmlElement } from "./translate.ts";
 
-/** Agents advertise these actions, but no cluster schedules them from an `<op>`. */
+/**
+ * Actions that agents list in their meta-data, but that neither Pacemaker nor hb schedules from an
+ * `<op>` element.
+ */
 const UNSCHEDULED = ["status", "meta-data", "validate-all", "reload-agent", "methods"];
 
 const OPTIONS = ("id name description interval timeout role on-fail start-delay enabled " +

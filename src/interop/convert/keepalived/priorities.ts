@@ -7,8 +7,8 @@ import { type VrrpNodePreferences, vrrpPriorityToScore } from "./placement.ts";
 import type { VrrpTrackedCheck } from "./tracked.ts";
 
 /**
- * The effect of one keepalived check on the placement of a VRRP instance or sync group, as a
- * location rule and a score.
+ * The location rule and score that replace one keepalived check. They reproduce the check's effect
+ * on where a VRRP instance or sync group runs.
  */
 export interface KeepalivedCheckLocationRule {
   readonly check: string;
@@ -98,11 +98,11 @@ function rangesOf(
 const MAX_COMBINED = 4;
 
 /**
- * Writes location rules that imitate how keepalived clamps a priority to the range 1 to 254.
- * Without them, check weights could add up to a negative score, which bans the node in hb.
+ * Writes location rules that imitate how keepalived limits a priority to the range 1 to 254.
+ * Without them, the weights of checks could add up to a negative score, which bans the node in hb.
  *
- * Each combination of check results that leaves the range gets a rule that corrects the score. If
- * the combinations cannot be enumerated, a single offset keeps all scores positive.
+ * It writes one correcting rule for each combination of check results that would exceed the range.
+ * If it cannot list all combinations, it instead adds one constant that keeps all scores positive.
  */
 export function writeVrrpPriorityClampRules(
   resource: string,

@@ -14,7 +14,10 @@ export interface VrrpTrackedCheck {
   readonly kind: typeof KINDS[number];
   /** The name of the interface, or of the `vrrp_script` or similar block. */
   readonly name: string;
-  /** The weight on the tracking line. If null, the weight in the check's definition applies. */
+  /**
+   * The weight that the entry in `track_script` or a similar block specifies. If null, the weight
+   * in the check's own definition applies.
+   */
   readonly weight: VrrpTrackPriorityWeight | null;
   /** The setting that makes keepalived ignore this check's weight, if there is one. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
@@ -66,8 +69,8 @@ export function readVrrpTrackPriorityWeight(
 }
 
 /**
- * Returns the numeric value of a directive. Null if the directive is missing, or if it is invalid
- * or out of range, which is reported.
+ * Returns the numeric value of a keepalived directive, or null if the directive is missing. For an
+ * invalid or out-of-range value, it reports an error and returns null.
  */
 export function readKeepalivedNumberInRange(
   directives: ReadonlyMap<string, KeepalivedDirective>,

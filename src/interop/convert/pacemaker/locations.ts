@@ -92,7 +92,8 @@ function targetsOf(
     .flatMap(({ name, attributes: { id } }) => name === "template" || id === undefined ? [] : id);
   const found = [...matchResourcePattern(pattern, ids ?? [])?.keys() ?? []]
     .flatMap((id) => context.names.find(id) ?? []);
-  // Rules can refer to submatches of the pattern, which hb does not support.
+  // Do not convert a constraint that has both rules and a pattern with capture groups. Its rules
+  // may refer to the captured text, which hb does not support.
   if (childElementsNamed(element, "rule").length > 0 && pattern.includes("(")) {
     return unconvertedSettingReason(UNCONVERTIBLE_RULE);
   }
@@ -141,8 +142,8 @@ function write(
     configuration.set(table, "score_attribute", attribute, scored, "score-attribute");
   } else configuration.set(table, "score", toTomlScore(score), scored, "score");
   const ruled = rule ?? (by.attributes["role"] === undefined ? element : by);
-  // Set `role` only for Promoted. A location for Unpromoted applies to all instances, because each
-  // instance runs unpromoted first.
+  // Set `role` only for the Promoted role. A location constraint for Unpromoted needs no role. It
+  // applies to all instances anyway, because every instance starts unpromoted.
   if (named.promotable && readCibRole(ruled.attributes["role"]) === "promoted") {
     configuration.set(table, "role", "promoted", ruled, "role");
   }

@@ -188,7 +188,8 @@ export class CibResourceToTomlConverter {
     );
     writeMetaAttributesToTomlTable(this.configuration, table, pairs, { kind: "clone", promotable });
     const clone = this.names.find(element.attributes["id"]);
-    // A constraint on a cloned resource applies to its clone.
+    // Map the ids of the clone's contents to the clone itself. A constraint that names a cloned
+    // resource then applies to its clone.
     for (const { name, attributes: { id = "" } } of [child, ...child.children]) {
       if (clone !== null && (name === "group" || name === "primitive")) this.names.add(id, clone);
     }

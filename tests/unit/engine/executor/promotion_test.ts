@@ -20,8 +20,8 @@ const MONITORS: readonly MonitorConfig[] = [
 const DB = dummyResource("db", { monitors: MONITORS });
 
 /**
- * Returns a test executor whose clone instance is started and monitored once, and optionally
- * promoted.
+ * Returns a test executor with one clone instance that has started and passed its first monitor. If
+ * `promoted` is true, the instance has also been promoted.
  */
 function started(config: ResourceConfig = DB, promoted = false): ExecutorRig {
   const rig = new ExecutorRig([config], {}, CLONE).tick().end(NOT_RUNNING);

@@ -13,8 +13,9 @@ const EMPTY: ClusterShape = { nodes: 2 };
 const DB: ClusterShape = { nodes: 2, alone: ["db"] };
 
 /**
- * Reloads the configuration. @returns the starts and stops that follow, and their completions, in
- * order.
+ * Reloads the configuration on the given nodes.
+ * @returns the resulting starts and stops in order, with "done" at each point where one of them
+ * finished.
  */
 function load(
   rig: Rig,

@@ -291,7 +291,8 @@ export function nodesReachingFewerPingNodes(
 }
 
 /**
- * The node that reaches the fewest ping nodes, if it reaches fewer than `target`. Otherwise null.
+ * Returns the node that reaches the fewest ping nodes. Returns null unless it reaches fewer of them
+ * than the node `target` does.
  */
 export function nodeReachingFewerPingNodesThan(
   target: string,

@@ -1,7 +1,7 @@
 /**
- * Writes a finished plan back into the scheduler's graph, which simulations print. The stages after
- * the scheduler remove, add and reorder actions. This file copies their result and decides nothing
- * itself.
+ * Updates the scheduler's action graph to match the final plan, so that simulations print what hb
+ * would really do. The two can differ, because later planning stages remove, add and reorder
+ * actions. This file makes no decisions of its own.
  */
 import { assert } from "../../../../base/mod.ts";
 import { formatReasonClause } from "../../../../model/mod.ts";
@@ -42,7 +42,8 @@ export function updateGraphToMatchPlan(
     else remove(action, plan, input);
   }
   for (const action of graph.actions) {
-    // Nodes reset their fail counts themselves; the DC never orders that.
+    // Remove the `clear_failcount` actions. In hb, each node resets its own fail counts without an
+    // action from the DC.
     if (action.task === "clear_failcount") action.inPlan = false;
   }
   for (const { before } of graph.actions) {

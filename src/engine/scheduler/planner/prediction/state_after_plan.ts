@@ -115,9 +115,8 @@ function reportAfter(
 }
 
 /**
- * Returns the current placement of each resource, group or clone that these actions affect. Each
- * result is a placement target that names the nodes where it runs in the given cluster state. Each
- * instance of a unique clone gets its own target.
+ * Finds each resource, group or clone that `actions` affect, and returns the nodes on which it runs
+ * in the given cluster state. Each instance of a globally unique clone has its own entry.
  */
 export function currentNodesOfAffectedUnits(
   actions: readonly PlannedAction[],
