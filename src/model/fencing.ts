@@ -60,8 +60,7 @@ export interface FenceDeviceConfig {
    */
   readonly level: number;
   /**
-   * The action that this device uses for a reboot or off request, or null for the cluster's
-   * setting.
+   * Overrides the cluster's fencing action (reboot or off) for this device. Null means no override.
    */
   readonly action: "off" | "reboot" | null;
   /**
@@ -160,8 +159,8 @@ export const fenceAttemptSchema = (strictness: WireOrSavedFieldSchemas) =>
     /** One line of the agent's output, truncated. Empty if there was none. */
     why: strictness.sentence,
     /**
-     * When the call began. The next field, `took`, is the call's duration, or 0 while it is in
-     * progress.
+     * The time at which the fence agent was called. `took` below is the duration of the call, or 0
+     * if it is still running.
      */
     wall: WALL_CLOCK_TIMESTAMP_SCHEMA,
     took: strictness.number,

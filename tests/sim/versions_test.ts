@@ -37,7 +37,7 @@ Deno.test("a mixed-version cluster uses the highest common protocol level and ig
     const releases = cluster.names.map((name) =>
       releaseOf(3, name, cluster.host(name).disk.generation)
     );
-    // Every node must use the highest level that all running daemons support.
+    // Every node must use the highest protocol version that all running daemons support.
     const expected = (releases.includes(CURRENT_RELEASE) ? CURRENT_RELEASE : NEWER_RELEASE).highest;
     assertEquals(views.map(({ level }) => level), [expected, expected, expected]);
     levels.add(expected);

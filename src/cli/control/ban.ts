@@ -68,9 +68,9 @@ export const banCommand: Command = {
     if (!lasts.ok) return printUsageError("ban", lasts.problem, io);
     const cannot = (why: string): ExitCode =>
       printCommandFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, io);
-    // Check that the local daemon supports bans, because an older daemon would reject the request
-    // without an explanation. The peers are not checked, because an older daemon does not report
-    // their features.
+    // An older daemon would reject a ban without an explanation, so check first that the local
+    // daemon supports bans. Check only the local daemon, because an older version does not report
+    // the features of its peers.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = explainWhyBansAreUnsupported(local);
     if (unsupported !== null) return cannot(unsupported);

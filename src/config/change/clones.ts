@@ -1,6 +1,6 @@
 /**
- * Edits cluster.toml to clone or unclone a resource or group. Constraints and `prefer` move to the
- * new clone, or back to the resource or group.
+ * Edits cluster.toml to clone or unclone a resource or group. Cloning moves the constraints and the
+ * preferred nodes to the new clone, and uncloning moves them back.
  */
 import { ok } from "../../base/mod.ts";
 import { arrayItemsOf, isTable } from "../toml/document.ts";

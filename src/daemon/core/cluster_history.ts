@@ -16,8 +16,8 @@ import {
 } from "./peer_events.ts";
 
 /**
- * The total size in bytes of the histories that the daemon parses for the status page: about 500
- * events.
+ * The maximum number of bytes of event history that the daemon parses for the status page, over all
+ * nodes. This is about 500 events.
  */
 const PAGE_HISTORY = 128 * 1024;
 

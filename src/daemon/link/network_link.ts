@@ -141,8 +141,9 @@ export class NetworkLink implements LinkTransport {
   }
 
   /**
-   * Returns the interface that this link uses. That is `lo` if this node's link address is on `lo`,
-   * because a socket bound to the configured interface could not use that address.
+   * Returns the network interface that this link uses, which is normally the configured one. If
+   * this node's IP address for the link is on `lo`, returns `lo`. A socket bound to another
+   * interface could not use that address.
    */
   #interfaceIn(interfaces: NetworkInterfaces): NetworkInterface | undefined {
     const loopback = interfaces.get(LOOPBACK_INTERFACE);

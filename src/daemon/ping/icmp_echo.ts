@@ -4,7 +4,10 @@ import type { FfiByteBuffer } from "../../host/system/libc.ts";
 
 export type IpVersion = 4 | 6;
 
-/** The payload of an echo. The random token distinguishes pings whose identifiers collide. */
+/**
+ * The contents of an ICMP echo request or reply. `token` is random, and tells two pings apart even
+ * if they have the same ICMP identifier.
+ */
 export interface IcmpEcho {
   readonly sequence: number;
   readonly token: FfiByteBuffer;

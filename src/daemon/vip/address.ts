@@ -147,8 +147,8 @@ function announce(
 }
 
 /**
- * True if the interface forwards IPv6. The kernel sets the Router flag in its own advertisements by
- * the same setting.
+ * True if IPv6 forwarding is enabled on the interface. hb then sets the Router flag in its
+ * neighbour advertisements, as the kernel does.
  */
 function isForwarding(name: string): boolean {
   const setting = readTextSync(`/proc/sys/net/ipv6/conf/${name}/forwarding`);

@@ -201,9 +201,9 @@ export class ArbiterLease {
   }
 
   /**
-   * The time until which this node may count the arbiter's vote, or null if it does not have the
-   * vote. The time may be in the past. Other nodes cannot acquire the vote until a quarter of `ttl`
-   * after it.
+   * The time at which the arbiter's vote stops counting for this node, which may be in the past.
+   * Null if this node does not have the vote. Other nodes can acquire the vote a quarter of `ttl`
+   * later at the earliest.
    */
   get until(): Instant | null {
     return this.#wanted ? this.#until : null;

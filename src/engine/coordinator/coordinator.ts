@@ -1,5 +1,5 @@
 /**
- * The DC's work in one epoch.
+ * The DC's logic, which turns the nodes' reports into actions. Each epoch has its own instance.
  *
  *     reports ─► split-brain check ─► moves, restarts ─► fencing ─► plan ─► orders, events
  *
@@ -106,7 +106,7 @@ export class Coordinator {
   readonly #lastActiveNodes = new LastActiveNodeTracker();
   readonly #unitLocations = new ResourceUnitMoveTracker();
   #blocked: readonly BlockedUnit[] = [];
-  /** Since when each unit has been blocked. */
+  /** The time at which each resource, group or clone became blocked. */
   readonly #waitingSince = new Map<UnitName, Instant>();
   readonly #planner = new Planner();
   readonly #cleanups = new FailcountCleanupBarrier();
@@ -124,8 +124,8 @@ export class Coordinator {
   }
 
   /**
-   * The resources, groups and clones that cannot start or move. Those whose problem is expected to
-   * clear by itself are left out at first.
+   * The resources, groups and clones that cannot start or move. If the cause is probably temporary,
+   * they are listed only after a delay.
    */
   get blocked(): readonly BlockedUnit[] {
     return this.#blocked;
@@ -370,8 +370,8 @@ export class Coordinator {
 }
 
 /**
- * True if the resources are only waiting for a start, stop or probe that is in progress. They are
- * then not reported as blocked, because that operation has its own timeout.
+ * True if `reason` is only a wait for a start, stop or probe in progress. Such a wait is not
+ * reported as a block, because the operation's own timeout limits it.
  */
 const isUnderWay = (reason: ClusterDecisionReason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||

@@ -29,9 +29,9 @@ const MIN_STALL_TIME: Millis = 5000;
 export class ShutdownStallDetector {
   #lastProgressAt: Instant | null = null;
   /**
-   * `#active` lists the resources that were active on this node at the last call of `hasStalled`.
-   * `#related` adds the resources that are linked to them by constraints. A local stop may have to
-   * wait for a related resource.
+   * `#active` holds the ids of this node's active resources at the last check. `#related` holds
+   * those resources and all resources that constraints link to them. A stop on this node may have
+   * to wait for any of these.
    */
   #active = "";
   #related: ReadonlySet<string> = new Set();

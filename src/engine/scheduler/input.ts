@@ -103,8 +103,8 @@ export type SimulatedHistoryEntry =
     readonly kind: "done";
     readonly node: string;
     /**
-     * The possible names of the resource in the node's operation history. If the history contains
-     * none of them, the last name is used.
+     * The names under which the node's operation history may list this resource. If the history has
+     * none of them, the new entry uses the last name.
      */
     readonly names: readonly string[];
     readonly agent: AgentClassProviderType;

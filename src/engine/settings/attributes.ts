@@ -62,8 +62,8 @@ export const clusterPropertiesInRuntimeSettings = (
 ): Readonly<Record<string, string>> => RUNTIME_SETTING_KINDS.property.valuesIn(settings);
 
 /**
- * The kinds of runtime settings for which agents and administrators may choose any name. One size
- * limit applies to all of them together.
+ * The kinds of runtime settings whose names agents and administrators choose freely. These settings
+ * share one size limit.
  */
 const FREE_FORM_KINDS = [
   RUNTIME_SETTING_KINDS.attribute,

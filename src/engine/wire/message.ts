@@ -57,8 +57,8 @@ const PEER_ECHO = v.object({
   ...NODE_GENERATION_SCHEMA.entries,
   seq: WHOLE_NUMBER_SCHEMA,
   /**
-   * True if the sender considers the acknowledged daemon alive. If false, the acknowledgement does
-   * not renew that daemon's lease, and is used only to detect replayed messages.
+   * True if the sender considers this peer alive. Only then does the acknowledgement renew the
+   * peer's lease. If false, the peer uses the acknowledgement only to detect replayed messages.
    */
   alive: v.boolean(),
   /** True if the acknowledged node's datagrams reach the sender directly, without a relay. */
@@ -89,7 +89,10 @@ const COMPACT_ECHO = v.pipe(
     twins: flags.includes("t"),
   })),
 );
-/** Converts an echo to its compact form, which protocol level 2 introduced. */
+/**
+ * Encodes the acknowledgement of a peer's message as a compact tuple. This form requires version 2
+ * of hb's protocol (protocol level 2).
+ */
 export const toCompactEcho = (
   { node, generation, seq, alive, direct, twins }: PeerEcho,
 ): v.InferInput<typeof COMPACT_ECHO> => [
@@ -197,8 +200,8 @@ const BLOCKED = v.object({
   unit: brandedNameSchema<UnitName>(),
   why: LENGTH_LIMITED_TEXT_SCHEMA,
   /**
-   * The node that blocks these resources because its state is unknown. Null if they are blocked for
-   * another reason.
+   * If the resources are blocked because a node's state is unknown, this is that node. Otherwise
+   * null.
    */
   unsureOf: v.optional(v.nullable(node), null),
 });
@@ -219,8 +222,8 @@ const REPORT = v.object({
      */
     attributes: nameKeyedRecordSchema(v.nullable(LENGTH_LIMITED_TEXT_SCHEMA)),
     /**
-     * The fencing part of the report, or null if it has not changed since the report that this
-     * delta is based on. It is long and seldom changes.
+     * The sender's fencing state, or null if it is the same as in the earlier report to which this
+     * message applies. Null saves space, because the state is large and seldom changes.
      */
     fencing: v.nullable(NODE_REPORT_SCHEMA.entries.fencing),
   }),
@@ -275,7 +278,10 @@ const FENCE = v.object({
 export interface FenceRequestMessage extends Infer<typeof FENCE> {}
 
 const ATTRIBUTE_WRITE = v.object({
-  /** Increases with each write within one generation of the sender. */
+  /**
+   * The sequence number of this attribute write. It increases with each write during one run of the
+   * sender's daemon.
+   */
   serial: WHOLE_NUMBER_SCHEMA,
   name: LENGTH_LIMITED_NAME_SCHEMA,
   /** The attribute's new value, or null to delete the attribute. */
@@ -295,7 +301,10 @@ const WRITE = v.object({
   attributes: v.pipe(v.array(ATTRIBUTE_WRITE), v.maxLength(2 * MAX_TRANSIENT_ATTRIBUTES)),
 });
 
-/** The number of sequence numbers that fit into a retransmission request of one datagram. */
+/**
+ * The maximum number of lost datagrams that one retransmission request lists, so that the request
+ * fits into one datagram.
+ */
 export const MAX_DATAGRAMS_PER_RESEND_REQUEST = 100;
 
 /**
@@ -315,8 +324,9 @@ const WANT = v.object({
    */
   heartbeat: v.optional(v.boolean()),
   /**
-   * The highest sequence number that the requester has received from each addressed node. That node
-   * can then tell whether its full report is already in transit. Older hb versions omit this field.
+   * The highest sequence number that the requester has received, for each node that it sends this
+   * request to. The receiver uses it to detect that its full report is already in transit. Older hb
+   * versions omit this field.
    */
   received: v.optional(nameKeyedRecordSchema(WHOLE_NUMBER_SCHEMA)),
 });

@@ -21,8 +21,8 @@ export class TwoPhaseFileReplacement {
     }
     const { mode, uid, gid } = await Deno.stat(real);
     await Deno.chown(real + STAGED, uid, gid);
-    // Also set the original file to its current mode. This changes nothing, but it fails early if
-    // the file is immutable or on a read-only mount.
+    // The chmod of the original file changes nothing. Its purpose is to fail early if that file is
+    // immutable or on a read-only mount.
     for (const file of [real, real + STAGED]) await Deno.chmod(file, permissionsOf(mode));
   }
 

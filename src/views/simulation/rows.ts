@@ -86,8 +86,8 @@ export const topLevelResourceRows = (
     );
 
 /**
- * Whether the resource appears in the status. The only omitted case is a group or clone that has an
- * active member while its own `runningOn` list is empty.
+ * True if the status lists the resource. It omits only a group or clone that has an active member
+ * but is not itself recorded as running on any node.
  */
 const isListed = (resource: Resource): boolean =>
   !isActive(resource, false) || resource.runningOn.length > 0;
@@ -153,10 +153,10 @@ const agentText = ({ class: standard, provider, type }: AgentClassProviderType):
   [standard, ...(provider === null ? [] : [provider]), type].join(":");
 
 /**
- * Returns the reason for a failed probe on `node`, or on any node if `node` is null.
+ * Returns why the resource's probe failed on `node`, or on any node if `node` is null.
  *
- * Like crm_mon, this looks up a clone's failures under the name of the cloned resource or group.
- * Failures are never recorded under a group's name, so a cloned group shows none.
+ * A cloned group never shows a failure, as in crm_mon. The lookup uses the group's name, but
+ * failures are recorded only under the names of its members.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
   const top = topLevelResourceOf(resource);
@@ -214,8 +214,8 @@ function nodesWithout(
 }
 
 /**
- * Returns the clone's allowed nodes. If there are none (symmetric-cluster = false), returns the
- * nodes on which it was probed.
+ * Returns the nodes on which the clone may run. If there are none, as can happen with
+ * symmetric-cluster = false, returns the nodes on which it was probed.
  */
 function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNode[] {
   const allowed = working.nodes.filter(({ index }) =>

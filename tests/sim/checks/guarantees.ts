@@ -1,6 +1,6 @@
 /**
- * Checks mutual exclusion and start order against the hosts' true state, regardless of the daemons'
- * view.
+ * Checks that no resource runs on too many hosts, and that resources start in the required order.
+ * The checks use what really runs on the simulated hosts, not what the daemons report.
  */
 import {
   resourceIdWithoutInstanceNumber,
@@ -59,8 +59,8 @@ export class ExclusionChecker {
   }
 
   /**
-   * Throws if the resource starts while it already runs on as many hosts as allowed. A live
-   * migration is no exception, because the resource leaves the source host first.
+   * Throws if a resource starts although it already runs on the maximum number of hosts. This also
+   * applies to a live migration, in which the resource leaves the source host first.
    */
   atStart(id: ResourceId, at: NodeName): void {
     const limit = this.#limits.find((each) => each.id === id)?.hosts ?? Infinity;
@@ -70,8 +70,8 @@ export class ExclusionChecker {
   }
 
   /**
-   * Returns true if the resource runs on the host. A resource whose agent falsely reported a stop
-   * does not count.
+   * Returns true if the resource runs on the host. Returns false if its agent falsely reported a
+   * successful stop, even though it still runs.
    */
   #runsOn(name: NodeName, id: ResourceId): boolean {
     const { running, misreported } = this.#host(name);
@@ -87,7 +87,10 @@ export class ExclusionChecker {
   }
 }
 
-/** Checks mandatory order constraints between starts against the resources that really run. */
+/**
+ * Checks that resource starts obey the mandatory order constraints. It uses the real state of the
+ * simulated hosts.
+ */
 export class StartOrderChecker {
   readonly #orders: readonly Watched[];
 

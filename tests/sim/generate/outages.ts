@@ -1,6 +1,7 @@
 /**
- * Generates runs for the workloads `outages` and `restarts`: clusters like those that `hb setup`
- * creates, with one incident at a time. No failure expires, and no operator runs `hb cleanup`.
+ * Generates the simulator workloads `outages` and `restarts`. The clusters resemble those that `hb
+ * setup` creates, and suffer one incident at a time. Fail counts never expire, and no administrator
+ * runs `hb cleanup`.
  */
 import { Random } from "../../../src/base/mod.ts";
 import {

@@ -14,8 +14,9 @@ const ARGUMENTS = "HB_LAB_ARGUMENTS";
 export type HbExecutableArgv = readonly [string, ...string[]];
 
 /**
- * Wraps `argv` to start at real-time priority if the machine permits it, as config/hb.service does
- * for hb. This keeps other load on the machine out of the measurements.
+ * Returns a command line that runs `argv` at real-time priority, if the machine permits it.
+ * config/hb.service runs hb at that priority too. Other busy processes then do not distort the
+ * measurements.
  */
 export const withRealTimePriority = (argv: readonly string[]): readonly string[] => [
   "sh",

@@ -271,8 +271,8 @@ const NOT_RUNNING = 7;
 const RUNNING_PROMOTED = 8;
 
 /**
- * Exit statuses from 126 up come from the shell, not from the script: command not found, killed by
- * a signal.
+ * The lowest exit status that comes from the shell rather than from the script. Such a status
+ * means, for example, that a command was not found or was killed by a signal.
  */
 const CANNOT_RUN = 126;
 

@@ -76,8 +76,8 @@ interface Startup {
   readonly from: Instant;
   readonly until: Instant;
   /**
-   * The start, migration or promotion that cannot finish until the health check passes. `end` is
-   * the result from its agent. Null if no operation is waiting.
+   * The operation that is waiting for the health check to pass, or null if there is none. `end` is
+   * the result that its agent has already returned.
    */
   readonly waiting: { readonly action: CheckedAction; readonly end: FinishedOperation } | null;
   monitorDueAt: Instant;
@@ -86,7 +86,8 @@ interface Startup {
 type CheckedAction = "start" | "migrate_from" | "promote";
 
 /**
- * At most this many health checks begin at a time, so that many checks cannot delay a heartbeat.
+ * The maximum number of health checks that begin at the same moment. Starting more could delay a
+ * heartbeat.
  */
 const BATCH_SIZE = 16;
 const BATCH_PAUSE: Millis = 10;
@@ -391,9 +392,9 @@ export class HealthCheckScheduler {
   }
 
   /**
-   * Records the health check's status if it has changed, and emits an event for it.
-   * @param failure the events to emit if the check has made the resource fail. They replace the
-   * status event, because they already name the check.
+   * Records a change of the health check's status, and emits an event for it.
+   * @param failure the events that report a resource failure caused by this check. If there are
+   * any, they are emitted instead of the status event, because they already name the check.
    */
   #report(
     watch: Watch,

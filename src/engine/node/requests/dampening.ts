@@ -31,7 +31,7 @@ export type AttributeDampeningDelays = Readonly<Record<string, Millis>>;
 interface Entry {
   /** The value that the scheduler uses. */
   published: string;
-  /** Undefined if the attribute was deleted. */
+  /** The attribute's latest value, or undefined if it was deleted. */
   latest: string | undefined;
   delay: Millis;
   /**

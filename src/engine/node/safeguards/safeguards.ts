@@ -278,9 +278,11 @@ export class SplitBrainSafeguards {
   }
 
   /**
-   * Returns the longest time from the expiry of a node's lease until its watchdog resets it. The
-   * reset happens only if the node's resources have not stopped. Returns null if the node's last
-   * report shows no armed watchdog, or if the node may run resources without a lease.
+   * Returns the longest time that a node's watchdog needs to reset it after its lease expires. The
+   * watchdog fires only if the node's resources have not stopped.
+   *
+   * Returns null if no reset is guaranteed. That is the case if the node last reported no armed
+   * watchdog, or if it may run resources without a lease.
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;

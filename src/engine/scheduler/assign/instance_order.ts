@@ -48,8 +48,7 @@ interface InstanceSortKey {
   readonly others: number;
   readonly failed: boolean;
   /**
-   * The score that the clone's colocations give the instance's current node. It is computed lazily,
-   * and null until then.
+   * The colocation score of the node on which the instance now runs. Null until it is first needed.
    */
   attraction: number | null;
 }
@@ -77,9 +76,18 @@ const isFailed = (resource: Resource): boolean =>
   resource.failed || childrenOf(resource).some(isFailed);
 
 /**
- * Prefers, in this order, the instance that is active on fewer nodes, need not move, has the higher
- * priority, is active, is on an available node, is on an allowed node, is on a node with fewer
- * instances, has not failed, has the higher colocation score, and has the lower number.
+ * Compares two clone instances, to decide which one is assigned to a node first. The first
+ * criterion that differs decides, in favor of the instance that:
+ * 1. is active on fewer nodes, if both are active;
+ * 2. need not leave its node;
+ * 3. has the higher priority;
+ * 4. is active;
+ * 5. is on an available node;
+ * 6. is on a node that allows the clone;
+ * 7. is on a node with fewer instances;
+ * 8. has not failed;
+ * 9. has the higher colocation score;
+ * 10. has the lower instance number.
  */
 function compare(one: InstanceSortKey, other: InstanceSortKey): number {
   if (

@@ -1,4 +1,7 @@
-/** Creates each action of the graph exactly once. A new action is optional and runnable. */
+/**
+ * Finds or creates the actions of the transition graph, so that no action exists twice. As in
+ * Pacemaker, a new action has the flags `optional` and `runnable`.
+ */
 import { GraphAction, type Resource, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 

@@ -1,7 +1,7 @@
 /**
- * Parses a cluster.toml that is not valid yet, because more pcs commands are still to come. For
- * example, some nodes may lack a fence device. In an opt-in cluster, a resource may lack its
- * location constraint.
+ * Parses a cluster.toml that a series of pcs commands has only partly built, and that may not be
+ * valid yet. For example, a node may still lack a fence device. With `symmetric_cluster = false`, a
+ * resource may still lack a location constraint.
  */
 import {
   addConfigObject,

@@ -1,4 +1,7 @@
-/** Counts the engine's work with many virtual IPs. */
+/**
+ * Tests that the engine's work, such as the number of plans and file writes, stays small with many
+ * virtual IPs.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../../../src/engine/executor/mod.ts";

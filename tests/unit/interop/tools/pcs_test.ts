@@ -1,4 +1,4 @@
-/** The pcs tool, against a configuration and batch files in memory. */
+/** Tests hb's imitation of `pcs`. The configuration and the `pcs -f` files are kept in memory. */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { createHash } from "node:crypto";
 import { parseAgentMetadataXml } from "../../../../src/engine/executor/mod.ts";

@@ -68,8 +68,8 @@ Deno.test("the history of active nodes is limited to 200 time spans and 24 hours
   let seen = record([], runsOn(n1), 0);
   for (let turn = 1; turn < 500; turn++) seen = record(seen, runsOn(turn % 2 ? n2 : n1), turn * 10);
   assertEquals(seen[0]?.spans.length, 200);
-  // The recorded spans last 10 s each and end at 4990 s. At 90,000 s, the 24-hour limit drops those
-  // that ended before 3600 s.
+  // Each recorded span lasts 10 s, and the last ends at 4990 s. At 90,000 s, only the spans after
+  // 3600 s are within the 24-hour limit.
   assertEquals(spans(record(seen, runsOn(n1), 90_000))?.length, 140 + 1);
   assertEquals(spans(record(record([], runsOn(n1), 100), runsOn(n1), 50)), [[50, 50, ["n1"]]]);
 });

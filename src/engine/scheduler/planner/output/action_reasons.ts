@@ -134,8 +134,9 @@ export class ActionReasons {
   }
 
   /**
-   * Returns a reason if an administrator has stopped or restarted the resource, its group or clone,
-   * or a resource that it depends on.
+   * Explains a stop or restart that an administrator has caused, or returns null. The
+   * administrator's command may have named the resource, its group or clone, or a resource that it
+   * depends on.
    */
   #operatorReason(resource: Primitive): ClusterDecisionReason | null {
     const { targetRoles, restarting } = this.input.wishes;
