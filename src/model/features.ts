@@ -4,8 +4,8 @@
 import type { HbReleaseInfo } from "./version.ts";
 
 /**
- * The feature set number of this hb release, which rises when features are added. A node that
- * reports none has feature set 0.
+ * A number that identifies the features of this hb release. It increases when a release adds
+ * features. A node that does not report this number counts as 0.
  */
 export const CURRENT_FEATURE_SET_NUMBER = 2;
 

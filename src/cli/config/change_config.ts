@@ -53,8 +53,8 @@ export interface ConfigEditRequest {
   readonly what: string;
   readonly edit: ConfigTextTransform;
   /**
-   * The name of the file or revision that replaces the whole cluster.toml, if any. Such a
-   * replacement is not retried after a concurrent change.
+   * Set if the change replaces all of cluster.toml. It names the file or earlier revision that
+   * provides the new text. Such a change is not retried if a concurrent change commits first.
    */
   readonly file?: string;
   /** True if the caller has already printed the warnings for the new configuration. */
@@ -69,8 +69,8 @@ export interface ConfigEditRequest {
    */
   readonly forceChecks?: boolean;
   /**
-   * If true, the change may commit without quorum, to remove a majority of nodes that is lost
-   * permanently.
+   * If true, the change may be committed without quorum. This allows removing nodes from the
+   * cluster after a majority of them has been lost permanently.
    */
   readonly withoutQuorum?: boolean;
 }

@@ -216,9 +216,9 @@ async function findEnd(
 }
 
 /**
- * Returns the setup step that deletes hb's saved state from a host that used to be in this cluster.
- * Returns no step for a new host, or for one on which `hb node add` was interrupted. Aborts if the
- * host belongs to another cluster.
+ * Returns the setup steps that delete hb's old state from a former member of this cluster. The list
+ * is empty for a new host, and when an interrupted `hb node add` is repeated. Aborts if the host
+ * belongs to another cluster.
  */
 async function planReset(
   inventory: HostInspectionResult,

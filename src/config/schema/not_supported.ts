@@ -6,8 +6,8 @@
 import { getOwnProperty } from "../../base/mod.ts";
 
 /**
- * The unsupported keys of each table, indexed by the table's name in error messages. "this file" is
- * the top level.
+ * The unsupported keys of each cluster.toml table. Each table is listed under the name that error
+ * messages use for it, which is "this file" for the top level.
  */
 const NOT_SUPPORTED: Readonly<Record<string, readonly string[]>> = {
   "this file": ["ticket"],

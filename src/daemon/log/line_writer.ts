@@ -25,9 +25,9 @@ export interface LogDestinationCallbacks {
 }
 
 /**
- * How long the final flush waits for a write in progress. It sleeps for this fixed time, because it
- * cannot observe the write's completion without the event loop. A slower disk counts as hung, and
- * its lines are lost.
+ * How long the log writer waits at process exit for a write that is in progress. The wait is a
+ * fixed sleep, because detecting completion would need the event loop. If the disk takes longer,
+ * the lines are lost.
  */
 export const FINAL_FLUSH_WAIT_MS = 250;
 
@@ -110,7 +110,10 @@ export class LineWriter {
     this.#draining = null;
   }
 
-  /** Returns null, and reports the problem, if the destination cannot be opened. */
+  /**
+   * Opens the log destination if necessary, and returns it. On failure, reports the problem and
+   * returns null.
+   */
   async #open(): Promise<LogDestinationHandle | null> {
     try {
       if (this.#isStale) {

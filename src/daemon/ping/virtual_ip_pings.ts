@@ -16,8 +16,8 @@ import {
 import { PingNodeMonitor } from "./pings.ts";
 
 /**
- * The maximum number of addresses to ping. One reply is enough, and each request for an unused
- * address causes broadcasts.
+ * The maximum number of virtual IPs to ping. One reply is enough to show that the peer is still
+ * active. Each ping to an unused address causes ARP broadcasts.
  */
 const MAX_ADDRESSES = 16;
 

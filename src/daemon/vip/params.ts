@@ -58,7 +58,7 @@ export interface Ipv4Vip extends VipBase {
   readonly address: number;
   /** The prefix length. If null, hb uses that of the subnet that contains the address. */
   readonly prefix: number | null;
-  /** Null selects the interface whose subnet contains the address. */
+  /** The network interface. If null, hb uses the one whose subnet contains the address. */
   readonly interface: string | null;
 }
 

@@ -31,8 +31,8 @@ interface Planning {
 }
 
 /**
- * Plans of at least this size (resources times nodes) are computed in stages. A smaller plan takes
- * at most tens of milliseconds.
+ * The DC computes a plan in stages if the number of resources times the number of nodes reaches
+ * this value. A smaller cluster's plan takes at most tens of milliseconds.
  */
 const MIN_STAGED_SIZE = 500;
 

@@ -58,7 +58,7 @@ export interface ExecutorResourceState {
   failures: readonly OperationFailCountRecord[];
   failedAt: Instant | null;
   lastFailure: FinishedOperationReport | null;
-  /** The digest of the resource's definition at the time of its last failure. */
+  /** A hash of the configuration that the resource had when it last failed. */
   failedAs: string | null;
   backoff: RetryBackoff | null;
   /** The health check has failed, and has not passed on this node since. */
@@ -104,9 +104,11 @@ export interface ExecutorResourceState {
    * monitor operation does not clear this kind of failure.
    */
   failedByCheck: boolean;
-  /** The time of each monitor's next run, keyed by `monitorKeyOf`. */
+  /**
+   * The time of each monitor's next run. The key combines the monitor's interval, depth and role.
+   */
   readonly monitorDueAt: Map<string, Instant>;
-  /** The last result of each monitor, keyed by `monitorKeyOf`. */
+  /** The last result of each monitor. The key combines the monitor's interval, depth and role. */
   readonly lastMonitorResults: Map<string, string>;
   /**
    * The version of this node's report in which the resource last changed.
@@ -131,8 +133,8 @@ interface RunningOperation {
 }
 
 /**
- * The maximum length of a resource's operation history, which keeps the last operation of each
- * action and interval.
+ * The maximum number of entries in a resource's operation history. The history keeps only the
+ * latest operation for each combination of action and interval.
  */
 const HISTORY_LIMIT = 8;
 
@@ -227,8 +229,8 @@ export const hasResourceFinishedStopping = (record: ExecutorResourceState): bool
 /** Whether the resource is running, may be running, or is being started or stopped. */
 export function mayResourceBeActive(record: ExecutorResourceState): boolean {
   const busy = pendingActionOf(record);
-  // The state is unknown after a daemon restart. If `runningAs` is set, the resource was running
-  // before that restart.
+  // After a daemon restart, the resource's state is unknown until it is probed. If the resource was
+  // running before the restart (`runningAs` is set), it may still be running.
   if (record.state === "unknown" && record.runningAs !== null) return true;
   return record.state === "started" || record.state === "failed" ||
     record.state === "stopFailed" || (busy !== null && busy !== "probe");

@@ -53,8 +53,8 @@ export function nextFenceStep({ levels, level, step }: FenceRound): FenceLevelDe
 const NO_LEVEL: FenceLevel = { proving: [], after: [] };
 
 /**
- * Records which generation of the target node is being fenced, unless an earlier device call has
- * already recorded it.
+ * Records which run (generation) of the node's daemon is being fenced. The value from the attempt's
+ * first device call is kept.
  */
 export const withFenceTargetGeneration = (round: FenceRound, generation: number): FenceRound => ({
   ...round,

@@ -35,7 +35,10 @@ import {
 } from "./fence_round.ts";
 import type { ConfirmedFenceResult, FencerInput, NodeToFence } from "./fencer_view.ts";
 
-/** The back-off after the first failed round. It doubles with each further failure. */
+/**
+ * The delay before fencing is retried after the first failed attempt. It doubles with each further
+ * failure.
+ */
 const FIRST_BACKOFF: Millis = 2000;
 const MAX_BACKOFF: Millis = 60_000;
 /**
@@ -123,7 +126,7 @@ export class NodeFencingProcedure {
     return this.#isWanted;
   }
 
-  /** Whether the target is off and must still be powered on to complete a reboot. */
+  /** True if a reboot has powered the node off, but has not yet powered it on again. */
   get #needsPowerOn(): boolean {
     return this.#round?.passed === true && nextFenceStep(this.#round) !== null;
   }
@@ -326,10 +329,10 @@ type SelfReset =
 const WATCHDOG_MARGIN = 1.25;
 
 /**
- * Decides whether the fencing target's own watchdog must have reset it by now.
- * @param unreachableFor how long the target has been unreachable, or null if it is reachable.
- * @param after how long the watchdog takes to reset an unreachable target. Null if no watchdog
- * would reset it.
+ * Decides whether the node to be fenced has certainly been reset by its own watchdog by now.
+ * @param unreachableFor how long the node has been unreachable, or null if it is reachable.
+ * @param after how long the watchdog takes to reset the node once it is unreachable. Null if no
+ * watchdog would reset it.
  */
 function selfReset(unreachableFor: Millis | null, after: Millis | null): SelfReset {
   if (after === null) {

@@ -39,8 +39,8 @@ import { lastHeartbeatOfAlivePeer, liveEchoFor } from "./peer.ts";
 /** The DC's evidence that an unreachable node runs no resources. */
 export interface UnreachableNodeStopEvidence {
   /**
-   * True if the leases that the other nodes granted to the unreachable node have expired. That node
-   * has then lost quorum and must stop its resources.
+   * True if the unreachable node's lease has expired. That node has then lost quorum and must stop
+   * its resources.
    */
   readonly isLeaseExpired: boolean;
   /** True if the node shut down cleanly, and cannot have restarted and started a resource since. */
@@ -63,7 +63,10 @@ export class UnreachableNodeEvidenceTracker {
    * is the unreachable node, and the inner key is the member.
    */
   readonly #lostContactSince = new Map<NodeName, Map<NodeName, Instant>>();
-  /** For each unreachable node, its latest generation that any member knows of. */
+  /**
+   * For each unreachable node, the newest generation of its daemon that any cluster member has
+   * seen.
+   */
   readonly #latestGenerations = new Map<NodeName, number>();
   /**
    * For each unreachable node, the time at which a member first reported that the node's daemon had
@@ -202,9 +205,9 @@ export class UnreachableNodeEvidenceTracker {
   }
 
   /**
-   * Returns the time since which the named node is known to be cut off from at least half of all
-   * votes. Returns null if too few members have confirmed that they lost contact with it. This is
-   * time T in the diagram at the top of this file.
+   * Returns the time since which voters with at least half of all votes are known to have lost
+   * contact with the node. Returns null if too few have confirmed that. The diagram at the top of
+   * this file calls this time T.
    */
   #absentSince(name: NodeName): Instant | null {
     const off = this.#offSince.get(name);

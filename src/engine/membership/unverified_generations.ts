@@ -92,7 +92,10 @@ export class PossiblyReplayedPeerGenerations {
     this.#known.set(node, known.map((one) => one.generation === generation ? change(one) : one));
   }
 
-  /** Stops tracking a generation, because it has passed the replay check. */
+  /**
+   * Stops tracking a generation of a peer's daemon, once it has proved that its messages are not
+   * replays.
+   */
   forget(node: NodeName, generation: number): void {
     this.#keep(node, (one) => one.generation !== generation);
   }

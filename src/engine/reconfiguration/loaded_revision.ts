@@ -59,7 +59,7 @@ export const MAX_REMEMBERED_REVISIONS = 32;
 
 export class LoadedConfigRevisionTracker {
   saved: SavedConfigRevision;
-  /** Whether the loaded file is still the one that this daemon found at its start. */
+  /** True if this daemon still uses the cluster.toml that it read at startup. */
   isFromStart = true;
 
   constructor(
@@ -97,7 +97,8 @@ export class LoadedConfigRevisionTracker {
   }
 
   /**
-   * The number for a new revision, which is above that of every known revision, committed or not.
+   * The revision number for the next version of cluster.toml. It is higher than every known number,
+   * including those of files that only one node has loaded.
    */
   get nextNumber(): number {
     const { settings, loadedRecords } = this.replica;
@@ -117,8 +118,8 @@ export class LoadedConfigRevisionTracker {
   }
 
   /**
-   * Records a committed version of cluster.toml as already loaded, but does not activate it. Use
-   * this if the node loaded the same text earlier and has since loaded another file.
+   * Marks a cluster-wide version of cluster.toml as already loaded, without activating it. Use this
+   * if the node loaded the same text earlier and has since loaded a different file.
    */
   pass(entry: EncryptedConfigRevision): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };

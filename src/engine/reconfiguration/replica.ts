@@ -82,8 +82,8 @@ export class ConfigTransactionReplica {
   }
 
   /**
-   * Returns the decrypted content of a revision. Null if `entry` is null or this node cannot
-   * decrypt it.
+   * Decrypts a replicated version of cluster.toml. Returns null if `entry` is null or this node
+   * cannot decrypt it.
    */
   contentOf(entry: EncryptedConfigRevision | null): ConfigRevisionContent | null {
     const content = entry === null ? null : decryptRevisionContent(entry, this.parts.change.keys);

@@ -10,7 +10,10 @@ export interface StartupConfigState {
   readonly config: ClusterConfig;
   /** A counter that increases with each change to the settings that determine quorum. */
   readonly number: number;
-  /** The pending configuration. Null if there is none. */
+  /**
+   * The configuration that the node has loaded but not yet activated, because it changes the quorum
+   * settings. Null if there is none.
+   */
   readonly next: {
     readonly config: ClusterConfig;
     /**

@@ -13,8 +13,8 @@ const VARIABLES: readonly string[] = ["http_proxy", "https_proxy", "all_proxy", 
   .flatMap(spellings);
 
 /**
- * Creates an HTTP client that uses no proxy unless `options` names one. Deno has no option for
- * that, so the proxy variables are hidden meanwhile.
+ * Creates an HTTP client that uses a proxy only if `options` specifies one. Deno cannot be told to
+ * ignore the proxy environment variables, so they are unset while the client is created.
  */
 export function createHttpClientIgnoringProxyEnv(options: ClientOptions): Deno.HttpClient {
   const hidden = Object.entries(Deno.env.toObject()).filter(([name]) => VARIABLES.includes(name));

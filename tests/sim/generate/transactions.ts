@@ -12,7 +12,8 @@ import type { RunSpec } from "./run_spec.ts";
 const DEADTIME = 1000;
 const EPISODES = 2;
 /**
- * The length of one round of faults and configuration changes, long enough for all of them to end.
+ * The duration of one test episode. It is long enough for all of the episode's faults and
+ * configuration changes to end.
  */
 const EPISODE: Millis = 12_000;
 const MERGE_AT: Millis = 10_000;

@@ -221,8 +221,8 @@ export class BootedHost extends LabClusterNode {
   }
 
   /**
-   * Writes a file from inside the container. From outside, a symbolic link on the host's disk could
-   * lead to a file of this machine.
+   * Writes a file on the container's disk. The write runs inside the container, because from
+   * outside it could follow a symbolic link and overwrite a file of the real machine.
    *
    * @param mode permission bits.
    */

@@ -1,10 +1,11 @@
 /**
  * Pauses a daemon with SIGSTOP while its host keeps serving. Without fencing or a watchdog, this
- * can cause a split brain. hb must end it as soon as the daemon resumes, and must stop its
- * resources before it sends a message.
+ * can cause a split brain. When the daemon resumes, it must end the split brain immediately, by
+ * stopping its resources before it sends any message.
  *
- * With deadtime 1 s, the stale node may keep the address for half a second after SIGCONT on a busy
- * machine (about 20 ms on an idle one). No further split brain may follow.
+ * `deadtime` is 1 s. After SIGCONT, the resumed node may keep the virtual IP for half a second,
+ * which allows for a busy machine. An idle machine needs about 20 ms. No further split brain may
+ * follow.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import {

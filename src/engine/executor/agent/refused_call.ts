@@ -1,4 +1,7 @@
-/** A tool call by a resource agent that hb refused. Agents often discard the error message. */
+/**
+ * Describes a Pacemaker command that a resource agent ran and hb refused. hb logs such calls
+ * itself, because agents often discard the error message.
+ */
 import * as v from "valibot";
 import {
   brandedNameSchema,

@@ -1,10 +1,10 @@
 /**
- * The effect of a failed or recovered health check on the resource's record.
+ * Updates a resource's state when its health check fails or recovers.
  *
- * A check can fail on all nodes at the same time, for example while a backend is down. By default a
- * failure therefore never bans a node. It sets `hasFailedCheck`, and the DC prefers nodes without
- * that flag (`engine/scheduler/planner/rules/last_resorts.ts`). A configured `on_fail` replaces
- * this rule.
+ * A health check can fail on all nodes at the same time, for example while a backend is down. By
+ * default, a failure therefore never bans the resource from a node. It only sets `hasFailedCheck`,
+ * and the DC prefers nodes without that flag (`engine/scheduler/planner/rules/last_resorts.ts`).
+ * Setting `on_fail` overrides this default.
  */
 import {
   type ActionWithConfigurableTimeout,

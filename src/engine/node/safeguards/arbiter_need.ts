@@ -28,8 +28,8 @@ import {
 } from "../../../model/mod.ts";
 
 /**
- * This node requests the arbiter's vote early, when this fraction of its lease is left. The vote
- * then arrives before the lease expires.
+ * A node requests the arbiter's vote when only this fraction of its lease is left. This margin lets
+ * the vote arrive before the lease expires.
  */
 const MARGIN_FRACTION = 1 / 3;
 
@@ -68,8 +68,8 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if this node may share the arbiter's vote with its peers. False in a two-node cluster,
-   * where two connected nodes already have a majority without that vote.
+   * True if this node may let its peers count the arbiter's vote towards their quorum. False in a
+   * two-node cluster, because two connected nodes have a majority without that vote.
    */
   get #mayLend(): boolean {
     return this.membership.names.length > 1;
@@ -161,8 +161,8 @@ export class ArbiterVoteRequestPolicy {
   }
 
   /**
-   * True if this node has quorum, or would have it with the arbiter's vote. Otherwise it should not
-   * take the vote, which another partition may need.
+   * True if this node has quorum, or would have it with the arbiter's vote. If the vote would not
+   * give it quorum, this node should leave the vote to another partition.
    */
   #isVoteUseful(now: Instant): boolean {
     return this.leadership.lacksVote || this.membership.hasQuorumLease(now);

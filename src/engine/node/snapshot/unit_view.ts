@@ -115,7 +115,7 @@ function viewUnit(
 }
 
 /**
- * Returns the nodes on which a resource, a whole group or one clone instance is active.
+ * Returns the nodes that run a resource, whole group or clone instance (promoted, if promotable).
  *
  * @param ids the instance IDs of each group member.
  */

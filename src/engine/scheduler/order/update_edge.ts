@@ -1,4 +1,7 @@
-/** Applies each `ORDERING_FLAGS` flag of one edge to its two actions. */
+/**
+ * Applies one ordering between two actions. The ordering's flags (`ORDERING_FLAGS`) determine how
+ * each action affects the other, for example by making it required or unrunnable.
+ */
 import { ACTION_FLAG_BITS, clearActionFlag, type GraphActionFlagName } from "../graph/mod.ts";
 import { type ActionFlagPropagator, ORDERING_SIDE_CHANGED_BITS } from "./flag_propagation.ts";
 import {
@@ -151,8 +154,8 @@ const CONSEQUENCES = ORDERING_FLAGS.impliesThen | ORDERING_FLAGS.impliesFirst |
   ORDERING_FLAGS.restart;
 
 /**
- * Returns true if the ordering's first action is a stop that cannot run because its resource is
- * blocked and unmanaged. The action that is ordered after this stop cannot run either.
+ * True if the ordering's first action is a stop that cannot run, because its resource is blocked
+ * and unmanaged. In that case the ordering's second action cannot run either.
  */
 function isStuckStop(edge: IncomingEdge): boolean {
   if (!has(edge, CONSEQUENCES)) return false;

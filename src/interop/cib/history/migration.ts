@@ -121,9 +121,9 @@ function findSuccessful(
 }
 
 /**
- * Returns the ID under which other nodes record this resource's operation history. For an anonymous
- * clone instance, it returns an ID that matches nothing. This imitates Pacemaker, which searches
- * with an instance number that the history may not contain.
+ * Returns the ID with which to look up this resource in other nodes' operation histories. For an
+ * anonymous clone instance, the ID deliberately matches nothing. This imitates Pacemaker, whose
+ * lookup uses an instance number that the history may not contain.
  */
 const nameOf = ({ record, primitive }: OperationHistoryReplayState): string =>
   primitive.clone === null || primitive.clone.unique ? record.id : UNMATCHED_ID;

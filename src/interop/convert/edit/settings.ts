@@ -82,8 +82,9 @@ export function updateMetaAttributes(
 }
 
 /**
- * Warns that location preferences will not move a running resource, unless `auto_failback` is
- * enabled. The cause is hb's default stickiness, which is infinite while Pacemaker's is 0.
+ * Warns that location preferences will not move a running resource. The reason is that stickiness
+ * is infinite by default in hb, but 0 in Pacemaker. There is no warning if `auto_failback` is
+ * enabled.
  */
 export function warnOfDisabledFailback(file: ClusterTomlEditBuffer): void {
   if (asTomlTable(file.root["cluster"])["auto_failback"] === true) return;

@@ -63,8 +63,8 @@ const readOptions = (words: readonly string[], allowed: string): Attributes =>
   Object.fromEntries(parseNameValueWords(words.map(normalized), allowed.split(" ")));
 
 /**
- * Normalizes the value in NAME=VALUE, so that two spellings such as master and Promoted do not
- * conflict.
+ * Normalizes the value in NAME=VALUE, so that equivalent spellings such as `master` and `Promoted`
+ * compare as equal.
  */
 const normalized = (word: string): string =>
   word.replace(

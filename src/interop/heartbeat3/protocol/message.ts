@@ -19,7 +19,9 @@ export type HeartbeatFieldTypeCode =
 export interface HeartbeatMessageField {
   readonly name: string;
   readonly type: HeartbeatFieldTypeCode;
-  /** Latin-1, one character per byte, because a value may be binary. */
+  /**
+   * The field's value. It may be binary, so it is stored as Latin-1 with one character per byte.
+   */
   readonly value: string;
 }
 

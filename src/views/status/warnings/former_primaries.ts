@@ -1,7 +1,7 @@
 /**
- * Warns of a former PostgreSQL primary that its lock file keeps from starting, and gives the safe
- * remedy. The pgsql agent's own advice, to delete the lock file, would start the server with data
- * that may have diverged.
+ * Warns if a lock file prevents a former PostgreSQL primary from starting, and explains how to
+ * recover safely. The pgsql agent advises deleting the lock file, but the server would then start
+ * with data that may have diverged.
  */
 import { formatAgentRef } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, ResourceStatusOnNode } from "../../../engine/node/mod.ts";

@@ -15,9 +15,9 @@ export const unreachableNodeNames = ({ nodes }: ClusterStatusSnapshot): readonly
   nodes.filter((node) => !isNodeUp(node) || node.because === "unseen").map(({ name }) => name);
 
 /**
- * Returns a sentence to append to the no-quorum warning, which suggests `hb fence confirm
- * --override-quorum`. Returns "" if that command cannot help, or if the other nodes are probably
- * running.
+ * Returns a hint for the no-quorum warning that suggests running `hb fence confirm
+ * --override-quorum`. Returns "" if that command cannot help, or if the unreachable nodes are
+ * probably running.
  */
 export function quorumOverrideSuggestion(snapshot: ClusterStatusSnapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;

@@ -75,7 +75,8 @@ Deno.test("if a resource moves while its old node is scanning for strays, the re
     assertEquals(rig.sendRequest(n1, { kind: "move", unit: web, to: node }), null);
     rig.run(1000);
     assertEquals(rig.runsOn(node), ["vip", "nginx"]);
-    // Simulate a scan for services outside hb's control that began before n1 stopped the resources.
+    // Deliver an outdated scan of n1's running services. It began before the move, so it still
+    // lists the virtual IP and nginx.
     if (node === n2) scan(rig, n1, [ADDRESS, UNIT], 1);
   }
   assertEquals(logged(rig, n1), []);

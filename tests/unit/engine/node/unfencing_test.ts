@@ -18,7 +18,10 @@ const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices
 const N2_WINS = `${DISK}\ndelay = { n2 = "2s" }`;
 const POWER = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/power"]';
 
-/** Starts a cluster that checks the invariants of unfencing in every step. */
+/**
+ * Starts a simulated cluster with storage fencing. It asserts that no node starts a resource before
+ * it is unfenced, and that two nodes never write to the disk concurrently.
+ */
 function start(nodes: number, more = [DISK], cluster: string[] = [], seed = 1): Rig {
   const rig = new Rig(clusterConfig({ nodes, ...WEB, cluster, more }), seed);
   const random = new Random(seed);

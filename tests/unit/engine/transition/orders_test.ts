@@ -31,7 +31,10 @@ function plan(...texts: readonly string[]): TransitionPlan {
 const begun = (orders: InFlightActions, ...texts: readonly string[]) =>
   orders.dispatch(plan(...texts)).map(({ id }) => id);
 
-/** A node's resource report, which names the last action that the node received for vip. */
+/**
+ * Builds a node's report for the resource vip. It identifies the last action that the node received
+ * from the DC, and whether that action has finished.
+ */
 const report = (serial: number, finished: boolean, counter = 3) => ({
   [asResourceId("vip")]: {
     ...STOPPED,

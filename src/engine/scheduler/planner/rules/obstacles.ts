@@ -1,7 +1,7 @@
 /**
- * Finds the starts and promotions that must wait, regardless of scores. This prevents split brain:
- * a resource does not start while another node may be running it. It waits for pending operations,
- * unfinished probes and unclean nodes.
+ * Finds the starts and promotions that must wait, regardless of scores. To prevent split brain, a
+ * resource must not start while another node may be running it. A start therefore waits until
+ * pending operations and probes have finished and unclean nodes have been fenced.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {

@@ -31,8 +31,8 @@ function configOf(...files: readonly ConverterInputFile[]): ClusterConfig {
 }
 
 /**
- * Returns the conversion's remarks as `OUTCOME: TEXT`, except the ever-present one that a CIB does
- * not describe the cluster network.
+ * Returns the converter's remarks as `OUTCOME: TEXT`. It omits the remark that a CIB does not
+ * describe the cluster network, because every conversion produces it.
  */
 const remarksOf = (...files: readonly ConverterInputFile[]): readonly string[] =>
   made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
