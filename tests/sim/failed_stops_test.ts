@@ -1,6 +1,7 @@
 /**
- * Tests failing stops in the simulator. A random stop fault seldom coincides with a stop, so
- * failing monitors force the stops.
+ * Tests failing stop operations in the simulator. An injected stop fault seldom takes effect,
+ * because few resources stop while it lasts. These tests therefore also fail the monitors, which
+ * forces stops.
  */
 import { assert, assertEquals } from "@std/assert";
 import { executeRun } from "./run/execute.ts";

@@ -1,6 +1,6 @@
 /**
- * `hunt.ts LOAD FROM SEEDS` prints the first seed that violates safety or availability, or nothing
- * if none does.
+ * `hunt.ts LOAD FROM SEEDS` simulates the workload LOAD with SEEDS seeds, starting at seed FROM. It
+ * prints the first seed that violates safety or availability, if any.
  */
 import { SCHEDULED_LOADS } from "./generate/config.ts";
 import { executeRun } from "./run/execute.ts";

@@ -1,16 +1,18 @@
 /**
- * The simulator's command line. By default, `deno task sim` runs random seeds for a minute and
- * shrinks each failure before printing it.
+ * The simulator's command line. By default, `deno task sim` runs random seeds for a minute. It
+ * reduces each failing run to a minimal one, and prints that.
+ *
+ * LOAD is a workload from generate/config.ts. COLUMN is a cluster type from `GUARANTEE_COLUMNS`.
  *
  *     deno task sim --for SECONDS [LOAD] [--from SEED] [--hours H]
- *                                               runs many seeds, each for H simulated hours;
- *                                               generate/config.ts lists the loads
+ *                                               runs many seeds, each for H simulated hours
  *     deno task sim SEED [LOAD]                 prints the trace of one seed
  *     deno task sim SEED LOAD --shrunk          prints the smallest run with the same violation
- *     deno task sim pairs [COLUMN | all] [N]    runs permanent faults with one further event, N per
- *                                               column; COLUMN:M prints the trace of one case
+ *     deno task sim pairs [COLUMN | all] [N]    combines a permanent fault with one further event,
+ *                                               in N cases per cluster type
+ *     deno task sim pairs COLUMN:M              prints the trace of case M
  *     deno task sim enumerate [...]             runs every short sequence; see enumeration/
- *     deno task sim --planted [SEEDS]           searches SEEDS seeds for each planted bug
+ *     deno task sim --planted [SEEDS]           tries SEEDS seeds to detect each injected bug
  */
 import { formatConfigAsToml } from "../../src/config/mod.ts";
 import { runAllFaultPairs } from "./run/all_pairs.ts";

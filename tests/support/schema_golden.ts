@@ -58,9 +58,10 @@ export function breakingSchemaChanges(
 }
 
 /**
- * Returns true if data from an older hb may omit the field that this golden-file line describes.
- * The field, or an object that contains it, must have a default and be absent from the old schema
- * `before`.
+ * Returns true if a field may be missing in data from an older hb. This requires that the field, or
+ * an object that contains it, is new and has a default.
+ * @param line the field's line in the golden file.
+ * @param before the lines of the old schema.
  */
 function isOptional(line: string, before: readonly string[]): boolean {
   const path = line.split(": ")[0] ?? "";

@@ -103,8 +103,8 @@ export function digestOfQuorumConfig(config: ClusterConfig): string {
 
 /**
  * Returns a digest of a resource's agent, parameters and health check. It is a plain hash, not an
- * HMAC, so a key rotation does not change it. Because it would allow password guessing, it must
- * stay in the node's saved state, which only root can read.
+ * HMAC, so a key rotation does not change it. An attacker could use it to guess passwords in the
+ * parameters. Store it only in the node's saved state, which only root can read.
  */
 export const digestOfResourceDefinition = (resource: ResourceConfig): string =>
   getOrInsertComputed(DEFINITION_DIGEST_CACHE, resource, ({ agent, params, check }) => {

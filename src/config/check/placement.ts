@@ -118,8 +118,9 @@ const lineOf = (checking: ConfigValidationContext, path: TomlPath): string =>
   ` (line ${checking.line(path)})`;
 
 /**
- * Returns true if the negative colocation `apart` contradicts the positive colocation `together`.
- * That is so if both name the same two resources, groups or clones, in matching roles.
+ * Returns true if the two colocation constraints contradict each other. `apart` keeps two resources
+ * apart, and `together` keeps two together. They conflict if they name the same pair in matching
+ * roles.
  */
 function covers(
   apart: readonly [ColocationResourceReference, ColocationResourceReference],
@@ -146,8 +147,8 @@ function checkTogether(
   for (const [, its] of pairsByComponent) {
     const last = its.at(-1);
     if (last === undefined) continue;
-    // Collect the resources and groups that must run together. Add the clones that they are
-    // colocated with, because they can run only on nodes where those clones are allowed.
+    // Collect the resources and groups that must run together, and the clones with which they are
+    // colocated. All of these must have an allowed node in common.
     const units = [...colocated.of(last.one.unit), ...its.map(({ other }) => other.unit)];
     const allowed = [...new Set(units)].map((unit) =>
       [unit, [...places.get(unit)?.nodes ?? []]] as const
@@ -180,8 +181,8 @@ function allowedNodesByUnit(
   const ofUnit = new Map<string, ConstraintWithTomlPath<LocationConstraint>[]>();
   for (const written of constraints.locations) {
     const { resource, role } = written.it;
-    // A constraint on the promoted or unpromoted role does not prevent the unit from running on the
-    // node.
+    // Skip constraints on the promoted or unpromoted role. They do not prevent the resource from
+    // running on a node.
     if (role !== null && role !== "started") continue;
     const unit = directory.unitOf(resource);
     ofUnit.set(unit, [...ofUnit.get(unit) ?? [], written]);
@@ -205,8 +206,8 @@ function allowedNodesByUnit(
 }
 
 /**
- * Maps each group, clone or standalone resource to the nodes that its `prefer` keys name. With
- * `symmetric_cluster = false`, naming a node there allows it to run on that node.
+ * Maps each group, clone or standalone resource to the nodes in its `prefer` lists. With
+ * `symmetric_cluster = false`, listing a node in `prefer` also permits running on that node.
  */
 function preferences(
   { draft, directory }: ConfigValidationContext,

@@ -173,8 +173,9 @@ function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): str
 }
 
 /**
- * Returns a problem if a virtual IP has no interface on this host: the named one is missing, or
- * none is in the address's subnet.
+ * Checks that this host has a network interface for a virtual IP. Returns a problem if the
+ * configured interface is missing. If no interface is configured, one must be in the address's
+ * subnet.
  */
 export function explainMissingVipInterface(
   { agent, params }: ResourceConfig,

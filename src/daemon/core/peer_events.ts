@@ -1,9 +1,9 @@
 /**
- * Fetches the recent events of a peer over the cluster links, and serves this node's to its peers.
+ * Fetches a peer's recent events over the cluster links, and serves this node's events to its
+ * peers.
  *
- * A transfer is stop-and-wait: the requester asks for one datagram at a time and pauses between
- * them. It therefore cannot fill a socket's queue ahead of a heartbeat. A node runs one transfer
- * per peer at a time.
+ * The requester fetches one datagram at a time and pauses between them. A transfer therefore cannot
+ * fill a socket's queue and delay heartbeats. A node runs at most one transfer per peer at a time.
  */
 import { Buffer } from "node:buffer";
 import { deflateRawSync, inflateRawSync } from "node:zlib";

@@ -12,8 +12,8 @@ export class ConfigFileDriftWatcher {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
   /**
-   * Null unless cluster.toml differs from the loaded text. `loaded` is the loaded text, and `polls`
-   * counts the consecutive polls that saw a difference.
+   * Set while cluster.toml on disk differs from the text that the daemon has loaded. It holds the
+   * loaded text, and the number of consecutive polls that found a difference.
    */
   #difference: { readonly loaded: string; readonly polls: number } | null = null;
 

@@ -38,7 +38,10 @@ export class StatusHttpServer {
   #retry: ReturnType<typeof setTimeout> | undefined;
   #lastError = "";
 
-  /** @param logError receives the error if the port cannot be opened, once for each reason. */
+  /**
+   * @param logError called if the port cannot be opened. Retries that fail with the same error do
+   * not call it again.
+   */
   constructor(
     private readonly handler: HttpHandler,
     private readonly logError: (problem: string) => void,

@@ -162,8 +162,8 @@ class Receiver {
 }
 
 /**
- * The socket that sends on all interfaces. It stays open, and receives nothing because it has no
- * protocol.
+ * The one socket that sends frames on all interfaces. It is never closed. It is opened without a
+ * protocol number, so it receives no frames.
  */
 let sender: number | null = null;
 

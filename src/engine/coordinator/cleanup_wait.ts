@@ -67,8 +67,8 @@ const newCleanups = (
   );
 
 /**
- * Returns the IDs of the cleanup requests that the node has not performed yet. Requests that would
- * reset none of its fail counts are omitted.
+ * Returns the IDs of the cleanup requests (fail count resets) that the node has not performed yet.
+ * A request is omitted if the node has no fail count for it to reset.
  */
 const outstandingOn = (
   { name, resources }: ClusterNodeState,

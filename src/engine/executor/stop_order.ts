@@ -39,9 +39,9 @@ type Configured = Pick<ClusterConfig, "groups" | "resources" | "clones" | "order
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 
 /**
- * Returns a demote step and a stop step for each resource, in an order in which they can run. The
- * caller skips the demote step of a resource that is not promoted. It also stops virtual IPs
- * immediately, regardless of this order.
+ * Returns a demote step and a stop step for each resource, sorted by their dependencies. The caller
+ * skips the demote step if the resource is not promoted. The caller stops virtual IPs immediately,
+ * regardless of this order.
  */
 export function localStopOrder(config: Configured): readonly LocalStopOrDemoteStep[] {
   const named = stepsByName(config);

@@ -89,10 +89,11 @@ export const isFenceDeviceCalledViaAgent = ({ agent }: FenceDeviceConfig): boole
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
- * Whether one fence attempt is enough to prove that its target was fenced. The attempt must have
- * succeeded, on the only device of its level, and must need no `status` check.
+ * Whether this one fence attempt proves that the target node was fenced. The attempt must have
+ * succeeded, and its device must be the only one in its fencing level. It must also need no
+ * follow-up `status` check.
  *
- * With this proof, a new DC does not fence the target again while the target may be booting.
+ * A new DC uses this proof to avoid fencing the node again while the node may be booting.
  */
 export function doesAttemptProveNodeFenced(
   { devices }: FencingConfig,

@@ -56,7 +56,7 @@ export class WaitForAllTracker {
     this.#isOver = false;
   }
 
-  /** The nodes that are still missing. Empty if the wait is over. */
+  /** The nodes for which `wait_for_all` is still waiting. Empty once the wait is over. */
   get waitsFor(): readonly NodeName[] {
     return this.#isOver ? [] : this.#absent;
   }

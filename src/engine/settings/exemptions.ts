@@ -1,9 +1,10 @@
 /**
- * Stores each node's lease exemption in the runtime settings. A lease exemption lists the resources
- * that the node may keep running after its lease expires. See `node/safeguards/lease_exemption.ts`
- * for the protocol.
+ * Stores each node's lease exemption in the runtime settings. A lease exemption is the list of
+ * resources that the node may keep running after its lease expires.
  *
- *     exemption/n1/0 = "db vip"      a long list continues in exemption/n1/1
+ * For example, the key `exemption/n1/0` with the value `db vip` exempts db and vip on node n1. A
+ * long list continues in `exemption/n1/1`. See `node/safeguards/lease_exemption.ts` for the
+ * protocol.
  */
 import {
   MAX_NAME_LENGTH,
@@ -29,8 +30,8 @@ export function leaseExemptionOf(
 }
 
 /**
- * A string that changes whenever the node's lease exemption is written. Null if the node has no
- * exemption.
+ * Returns a string for detecting writes to the list of resources that the node may run without a
+ * lease. Every write changes the string. Returns null if the node has no such list.
  */
 export function leaseExemptionChangeToken(
   settings: RuntimeSettingsByKey,

@@ -7,8 +7,8 @@ export interface LinkedResources {
   /** The resource, and every resource, group and clone that a chain of constraints links to it. */
   readonly tied: ReadonlySet<string>;
   /**
-   * True if stickiness alone determines the resource's node. No change of scores or of other nodes
-   * can then justify a move.
+   * True if only stickiness decides where the resource runs. It then must not move when scores or
+   * other nodes change.
    */
   readonly isPinned: boolean;
 }

@@ -44,18 +44,18 @@ export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): 
 export class SequenceChecker {
   readonly #harm: HarmChecker;
   /**
-   * The nodes that hb knows to be off, because they shut down or were confirmed off. This holds
-   * only while the other nodes keep quorum.
+   * The nodes that hb knows to be off, because they shut down or were confirmed to be off. hb has
+   * this knowledge only as long as the other nodes keep quorum.
    */
   readonly #knownOff = new Set<NodeName>();
   /**
-   * The absent nodes on which the database may still run, because maintenance mode kept hb from
-   * stopping it.
+   * The absent nodes that may still run the database. hb did not stop the database there because of
+   * maintenance mode.
    */
   readonly #mayRun = new Set<NodeName>();
   /**
-   * The nodes that have not reached their peers since their daemon started afresh. `wait_for_all`
-   * may keep them from having quorum.
+   * The nodes that have not reached their peers since a cold start. With `wait_for_all`, such a
+   * node has no quorum yet.
    */
   readonly #waiting = new Set<NodeName>();
   /** The nodes that could not yet have received the administrator's last accepted change. */

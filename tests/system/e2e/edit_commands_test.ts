@@ -39,8 +39,8 @@ scenario(
     await until("n2 serves the client", EVENTUAL_TIMEOUT_MS, () => probe.last?.from === "n2");
     await awaitAllReportActive(lab, "n2", EVENTUAL_TIMEOUT_MS);
 
-    // The command runs on n1, but only n2 runs the server, so n2 must test the new health check
-    // before it is accepted.
+    // A new health check is tested before it is accepted. The command runs on n1, but the test must
+    // happen on n2, because only n2 runs the server.
     const setCheck = (port: number) =>
       lab.node(1).hb("set", "resource.server.check.tcp", `127.0.0.1:${port}`);
     assertMatch(

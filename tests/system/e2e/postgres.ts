@@ -214,7 +214,10 @@ export class RowWriter {
     await this.#done;
   }
 
-  /** Returns the committed numbers that are missing from the database at the virtual IP. */
+  /**
+   * Returns the numbers that this client inserted and committed, but that the database at the
+   * virtual IP has lost.
+   */
   async lost(): Promise<readonly number[]> {
     const committed = [...this.committed];
     const { code, output } = await this.#psql("select number from written");

@@ -1,6 +1,6 @@
 /**
- * `deno task postgresql-guide`: runs the commands of docs/operate/postgresql.md while a client
- * inserts rows. The lab replaces only names, addresses and the fence agent.
+ * `deno task postgresql-guide` runs the commands of docs/operate/postgresql.md on test hosts while
+ * a client inserts rows. It changes only the names, addresses and fence agent in those commands.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -32,9 +32,9 @@ export const buildFailCountEvent = (record: ExecutorResourceState): Event => ({
 });
 
 /**
- * Records a failure and increases the fail count, unless `on_fail` is "ignore".
- * @param final true if a retry on this node cannot succeed, which sets the count to INFINITY.
- * @param mayBan if false, the count stays below migration_threshold.
+ * Records a failed operation. It also increases the fail count, unless `on_fail` is "ignore".
+ * @param final true if a retry on this node cannot succeed. The fail count then becomes INFINITY.
+ * @param mayBan if false, the fail count is kept below `migration_threshold`.
  */
 export function recordOperationFailure(
   record: ExecutorResourceState,
@@ -99,8 +99,8 @@ export function clearFailures(record: ExecutorResourceState): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
-  // While the health check is still failing, keep the flag that records its failure. Without the
-  // flag, the DC would consider this node healthy.
+  // Keep `hasFailedCheck` set while the health check is still failing. Otherwise the DC would
+  // consider this node healthy.
   if (record.check?.state === "failing" && record.hasFailedCheck) return;
   record.hasFailedCheck = false;
   record.failedAs = null;

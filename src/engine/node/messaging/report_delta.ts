@@ -1,9 +1,9 @@
-/** Computes the difference between this node's state and its last report. */
+/** Computes what has changed in this node's state since it last sent a report to the DC. */
 import type { NodeReport } from "../../../model/mod.ts";
 import type { NodeReportDelta, ReportMessage } from "../../wire/mod.ts";
 import type { NonResourceReportFields, PublishedNodeState } from "./own_state.ts";
 
-/** The inputs of the last report, kept to detect changes. */
+/** The state from which this node built its last report to the DC. It is kept to detect changes. */
 export interface InputsOfLastNodeReport extends Pick<PublishedNodeState, "settings"> {
   readonly reported: NonResourceReportFields;
   /**

@@ -296,7 +296,10 @@ function acceptMove(
   return ok(setPendingMove(view.settings, unit.name, to, view.self, seconds));
 }
 
-/** Returns the reason if the unit cannot move to any node, otherwise null. */
+/**
+ * Returns the reason why the resource, group or clone cannot be moved at all. Returns null if there
+ * is no such reason.
+ */
 function whyImmovable({ name, clone }: Unit, { snapshot }: AdminRequestContext): string | null {
   if (clone !== null && clone.meta.promotable !== true) {
     return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +

@@ -102,8 +102,8 @@ const isMultiplyActive = (primitive: Primitive, { nodes, clean }: Activity): boo
   (needsFencing(primitive) ? nodes : clean) > 1;
 
 /**
- * Whether a resource that stays on its node needs a restart or a repeated promote, for example
- * after a failure.
+ * Decides whether a resource that stays on its node must be restarted or promoted again, for
+ * example after a failure.
  */
 function recoveryInPlace(
   working: WorkingSet,

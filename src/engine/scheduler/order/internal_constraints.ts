@@ -152,8 +152,8 @@ function orderGroup(working: WorkingSet, group: Group): void {
       orderAfter(working, previous, member);
     }
     if (member.runningOn.length > 0) {
-      // Group members stop in reverse order. If the previous member is not running, order this
-      // member's stop before that of the nearest earlier member that is running.
+      // Group members stop in reverse order. If the preceding member is not running, skip it: stop
+      // this member before the nearest earlier member that is running.
       const gap = group.ordered && previous?.runningOn.length === 0;
       if (gap && lastActive !== null) {
         addOrderingBetweenTasks(working, member, "stop", lastActive, "stop", optional);
@@ -215,8 +215,9 @@ function orderAfter(working: WorkingSet, previous: Primitive, member: Primitive)
 }
 
 /**
- * Orders the instances' actions between the clone's pseudo actions, such as `start` and `running`.
- * In an ordered clone, the instances also start and stop one after another.
+ * Adds the implicit orderings of a clone. For example, each instance starts after the clone's
+ * pseudo action `start` and before its pseudo action `running`. In an ordered clone, the instances
+ * also start and stop one after another.
  */
 function orderClone(working: WorkingSet, clone: Clone): void {
   addOrderingBetweenTasks(working, clone, "stopped", clone, "start", optional);

@@ -37,8 +37,8 @@ const DEFAULTS: ResolvedMetaAttributes = {
 };
 
 /**
- * Merges a resource's `own` meta attributes over the `inherited` ones of its parent, the configured
- * `defaults`, and Pacemaker's defaults.
+ * Merges a resource's meta attributes. From highest to lowest precedence, the sources are: the
+ * resource, its parent, the configured defaults, and Pacemaker's defaults.
  */
 export const resolveMetaAttributes = (
   own: ResourceMetaAttributes,

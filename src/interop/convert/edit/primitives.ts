@@ -110,8 +110,8 @@ export function convertHbVipToIpaddr2(file: ClusterTomlEditBuffer, id: string): 
 }
 
 /**
- * Applies IPaddr2 parameters to an hb:vip resource. Its agent changes to IPaddr2 if hb:vip lacks
- * one of the parameters.
+ * Sets IPaddr2-style parameters on an hb:vip resource. If hb:vip does not support one of them, the
+ * resource's agent is changed to IPaddr2.
  */
 function updateVip(
   file: ClusterTomlEditBuffer,

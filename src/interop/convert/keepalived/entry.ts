@@ -16,8 +16,8 @@ export interface KeepalivedDirective {
    */
   readonly source: string;
   /**
-   * The entries nested in this entry's `{ … }` block. Null if it has no block, or if the block's
-   * lines are not converted separately.
+   * The entries inside this entry's `{ … }` block. Null if the entry has no block, or if the
+   * converter treats the whole block as one statement.
    */
   readonly block: readonly KeepalivedDirective[] | null;
 }

@@ -307,8 +307,9 @@ export const pcsOpRemoveToCibChanges: PcsCommandToCibChanges = (
 };
 
 /**
- * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
- * removed from group members.
+ * Converts a pcs command that removes a meta attribute from a resource. As in pcs, the attribute is
+ * also removed from the resource's clone. For a group, `is-managed` is also removed from its
+ * members.
  */
 export const pcsConverterUnsettingMetaAttribute =
   (attribute: string): PcsCommandToCibChanges => ({ words }, { config }) =>

@@ -10,9 +10,9 @@ import { locationElement } from "./constraints.ts";
 import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elements.ts";
 
 /**
- * The agent name exported for a fence device that runs a custom command. No such agent exists, so
- * fencing fails until an administrator replaces it. If the device were omitted, Pacemaker would
- * consider its fencing level successful after only the other devices had run.
+ * The placeholder agent that the CIB export uses for a fence device with a custom command. No such
+ * agent exists, so fencing fails until an administrator replaces it. Omitting the device would be
+ * unsafe: its fencing level could then succeed without it.
  */
 export const PLACEHOLDER_FENCE_AGENT = "fence_command";
 

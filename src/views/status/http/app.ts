@@ -229,7 +229,10 @@ function footerLine(document: StatusDocument): string {
   return `generated ${at} by ${by}`;
 }
 
-/** Adds the headers common to all responses: time and node of origin, cache and security policy. */
+/**
+ * Adds the headers that every response has: when and by which node it was generated, and the
+ * caching and security policies.
+ */
 function withCommonHeaders(response: Response, document: StatusDocument): Response {
   const { at, by } = madeOf(document);
   response.headers.set("cache-control", "no-store");

@@ -96,8 +96,8 @@ const warnOfDevices = ({ fencing }: ClusterStatusSnapshot): readonly StatusWarni
   );
 
 /**
- * An unreachable arbiter is not critical, because the nodes' votes may suffice. Lost quorum has its
- * own warning.
+ * Warns if the arbiter is unreachable. The severity is only medium, because the nodes may have
+ * quorum without its vote. Loss of quorum has a separate warning.
  */
 function warnOfArbiter({ arbiter }: ClusterStatusSnapshot): readonly StatusWarning[] {
   if (arbiter === null || arbiter.problem === null) return [];

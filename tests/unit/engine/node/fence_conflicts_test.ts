@@ -1,4 +1,7 @@
-/** A running cluster whose fence devices would power off the wrong node. */
+/**
+ * Tests a running cluster whose fence devices are misconfigured so that they would power off the
+ * wrong node.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { nagiosResultOf } from "../../../../src/views/status/mod.ts";

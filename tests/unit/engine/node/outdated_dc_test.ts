@@ -1,4 +1,7 @@
-/** A node that cannot install the latest revision of cluster.toml does not plan for the cluster. */
+/**
+ * Tests that a node does not plan resource actions as DC if it cannot install the latest
+ * cluster.toml.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfConfigText } from "../../../../src/config/mod.ts";

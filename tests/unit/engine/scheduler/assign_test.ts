@@ -32,7 +32,7 @@ const places = (working: WorkingSet): readonly string[] =>
     `${id} ${assignedTo?.name ?? "nowhere"}`
   );
 
-/** The scores with which a primitive was assigned. */
+/** Returns the score that a primitive had on each node when the scheduler placed it. */
 const scores = (working: WorkingSet, id: string): readonly string[] =>
   allocationScoreLinesOf(working).filter((line) =>
     line.startsWith(`pcmk__primitive_assign: ${id} `)

@@ -1,4 +1,7 @@
-/** Tests that the stops of extra copies after a split brain follow the order constraints. */
+/**
+ * After a split brain, resources run on two nodes. Tests that hb follows the order constraints when
+ * it stops the duplicates.
+ */
 import { assertEquals } from "@std/assert";
 import { asResourceId, type OrderConstraint } from "../../../../src/model/mod.ts";
 import { computePlan } from "../../../../src/engine/scheduler/mod.ts";

@@ -186,8 +186,8 @@ export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly 
 }
 
 /**
- * The transitive and direct prerequisites of an action. Actions with the same `after` share one
- * object.
+ * The actions that must finish before an action, both directly and transitively. Actions with
+ * identical dependency lists share one such object.
  */
 interface Prerequisites {
   readonly all: ReadonlySet<PlannedActionId>;

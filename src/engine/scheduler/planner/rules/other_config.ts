@@ -2,12 +2,13 @@
  * The planner's rules for a node whose cluster.toml differs from the DC's. This happens while a new
  * file is distributed to the nodes.
  *
- * Such a node is not excluded. That would prevent restarts and failovers until all nodes have the
- * file, even if only one timeout differs. Instead, the node may run the resources that both files
- * define, using the definitions in its own file. It cannot probe or run the other resources.
+ * Such a node may run the resources that both files define, using the definitions in its own file.
+ * It cannot probe or run other resources. Excluding the node entirely would block restarts and
+ * failovers until all nodes have the new file, even if only one timeout differs.
  *
- * One exception is a node that has not installed the version that the cluster committed. It starts
- * nothing, because its definitions are known to be outdated. Its running resources keep running.
+ * A stricter rule applies if the cluster has committed a version of the file that the node has not
+ * installed. The node's definitions are then known to be outdated, so it starts nothing. Its
+ * running resources keep running.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
@@ -63,8 +64,8 @@ export const isNodeExpectedToProbeResources = (
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
 /**
- * Rewrites the resource reports of nodes whose cluster.toml differs from the DC's, so that they fit
- * the DC's file. The rest of the planner can then treat all reports alike.
+ * Adapts each node's reported resource states to the DC's cluster.toml if the node has a different
+ * file. The rest of the planner can then treat all nodes alike.
  */
 export function withReportsAdaptedToDcConfig(input: ScheduleInput): ScheduleInput {
   if (input.nodes.every(({ sameConfig }) => sameConfig)) return input;
@@ -87,9 +88,9 @@ function translate(
     const [id, report] of Object.entries(node.resources ?? {}) as [ResourceId, ResourceReport][]
   ) {
     if (Object.hasOwn(definitions, resourceIdWithoutInstanceNumber(id))) {
-      // Remove the digest of the resource's definition from the report. Otherwise the DC would see
-      // that it differs from its own and restart the resource. That is pointless, because the node
-      // would use its own definition again.
+      // Remove the digest of the resource's definition from the report. If the digest differed from
+      // the DC's, the DC would restart the resource. That would not help, because the node would
+      // start it with the same definition again.
       reports[id] = { ...report, definition: null };
       continue;
     }
@@ -113,12 +114,12 @@ function translate(
 }
 
 /**
- * Returns the resources of a group or clone that must be banned from a node whose cluster.toml
- * differs from the DC's. These are the resources that the node cannot start with its file.
+ * Returns the members of a group or clone that must be banned from a node whose cluster.toml
+ * differs from the DC's. A member is banned if the node's file does not allow the node to start it.
  *
- * A newly added resource gets no ban. A ban would move its group and its colocated resources away
- * while the nodes are still loading the file. Instead, `obstacles.ts` only prevents its start on
- * such a node.
+ * A newly added resource is not banned. Otherwise its group and colocated resources would move away
+ * while the nodes are still loading the new file. `obstacles.ts` prevents its start on such a node
+ * instead.
  */
 export function membersBannedByConfigMismatch(
   { members }: Unit,

@@ -1,13 +1,13 @@
 /**
- * A resource with `overlap = true` may run on two nodes while its unit moves. A service that starts
- * slowly is then ready on the new node before the virtual IP arrives:
+ * A resource with `overlap = true` may run on two nodes while its group moves. A service that
+ * starts slowly is then ready on the new node before the virtual IP arrives:
  *
  *     n1   vip, nginx ─────────────────── vip stops ──────────── nginx stops
  *     n2                nginx starts ─────────────── vip starts
  *
- * Such a resource is a _copy_ while it runs on a node without the rest of its unit. Like Pacemaker,
- * the scheduler expects a resource on only one node. Copies are therefore hidden from it, and it
- * plans an ordinary move, which `overlap_move.ts` reorders as shown.
+ * An instance that runs apart from the rest of its group is called a _copy_. Like Pacemaker, the
+ * scheduler expects each resource on only one node, so this module hides the copies from it. The
+ * scheduler then plans an ordinary move, and `overlap_move.ts` reorders the actions as shown above.
  */
 import {
   type ClusterNodeState,
