@@ -1,6 +1,6 @@
 /**
- * Prints the results of the test runs of new or changed health checks, which the nodes perform for
- * a configuration change.
+ * Before a configuration change, the nodes test-run its new or changed health checks. This module
+ * prints the results.
  */
 import type { ChangedHealthCheck } from "../../config/mod.ts";
 import { nodesLackingFeature } from "../../model/mod.ts";

@@ -141,8 +141,9 @@ function requireAllNodes(
 }
 
 /**
- * Returns the step that backs up the cluster.toml from an earlier `hb setup`, if it differs from
- * the new one. A corrected file can then replace it. Aborts if hb has already run on any node.
+ * Handles a different cluster.toml that an earlier `hb setup` left on the host. Returns a step that
+ * backs up the old file, so that the new one can replace it. Aborts instead if hb has already run
+ * on any node.
  */
 function planReplacement(
   inventory: HostInspectionResult,

@@ -44,9 +44,9 @@ export const canPingAddress = (from: RootShellHost, address: string): Promise<bo
   from.succeeds(sh`ping -n -c 1 -w 2 ${address}`);
 
 /**
- * A shell function that prints an IP address if it is in use. It also checks the neighbor table,
- * because a host that drops ICMP still answers ARP or neighbor solicitations. It first deletes any
- * cached neighbor entry, which may be stale.
+ * A shell function that prints an IP address if it is in use. It pings the address and then checks
+ * the neighbor (ARP) table, because a host that drops pings still answers ARP. It first deletes the
+ * cached table entry, which may be stale.
  */
 const PROBE_ADDRESS = `probe() {
   ip neighbor flush to "$1" || true

@@ -220,9 +220,9 @@ export class StateDirectoryWriter {
   }
 
   /**
-   * Reserves the next generation number on disk. The next daemon process can then send a heartbeat
-   * without writing to the disk first. If that process does not learn of the reservation, it uses a
-   * greater number. Returns the reserved number, or null on failure.
+   * Writes the next generation number to disk in advance, so that a restarted daemon can send a
+   * heartbeat without a disk write. Returns that number, or null on failure. A daemon that is not
+   * passed the number simply chooses a greater one.
    */
   async reserveNextGeneration(): Promise<number | null> {
     const next = this.generation + 1;

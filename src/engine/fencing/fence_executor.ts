@@ -154,8 +154,8 @@ export class FenceExecutor {
         now,
       );
     }
-    // Repeat the DC's safety check, because the DC may run an older hb or have another
-    // configuration.
+    // Refuse if the device could power off the wrong node. The DC checks this too, but it may run
+    // an older hb or have a different configuration.
     const refusal = reasonToRefuseFencing(this.fencing, order.device, order.target);
     if (refusal !== null) return this.#refuse(task, refusal, now);
     if (queue.waiting.length >= MAX_WAITING) {
@@ -166,8 +166,8 @@ export class FenceExecutor {
       );
     }
     queue.waiting = [...queue.waiting, task];
-    // Replace a running device monitor, because a hung monitor must not delay fencing. The daemon
-    // aborts the monitor when the fence call begins.
+    // A monitor of the fence device may be running, and may hang. Discard it so that it cannot
+    // delay fencing. The daemon aborts that monitor when the fence call begins.
     if (queue.call?.task === null) queue.call = null;
     this.#startNext(queue, now);
   }

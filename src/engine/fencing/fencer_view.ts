@@ -9,8 +9,8 @@ import type {
 } from "../../model/mod.ts";
 
 /**
- * A request to fence a node. The caller must repeat it in every call of `Fencer.want`; omitting it
- * withdraws the request.
+ * A request to fence a node. It stays in effect only as long as the caller includes it in every
+ * call of `Fencer.want`.
  */
 export interface NodeToFence {
   readonly node: NodeName;
@@ -35,7 +35,7 @@ export interface FencerInput {
   readonly fencing: FencingConfig;
   /** The members that can execute fence orders, with this node first. */
   readonly usable: readonly NodeName[];
-  /** The node's latest generation that any member knows of. */
+  /** Returns the target's newest generation that is known to any cluster member. */
   readonly generationOf: (target: NodeName) => number;
   /**
    * The time since any member last received a heartbeat from the node. Null if a member may still
@@ -43,10 +43,9 @@ export interface FencerInput {
    */
   readonly unreachableFor: (target: NodeName) => Millis | null;
   /**
-   * Returns how long after becoming unreachable the node is reset by its watchdog, according to its
-   * last report. After that time its resources are down: it has either stopped them, or stopped
-   * feeding the watchdog. Returns null if the watchdog was not armed, or if the node keeps running
-   * without quorum.
+   * Returns the time after which an unreachable node is certain to run no resources. By then it has
+   * stopped them, or its watchdog has reset it. The value comes from the node's last report. Null
+   * if its watchdog was not armed, or if it keeps running without quorum.
    */
   readonly watchdogOf: (target: NodeName) => Millis | null;
   /** The state of the node's sbd daemon, according to its last report. */
@@ -60,8 +59,8 @@ export type ConfirmedFenceResult =
     readonly kind: "fenced";
     readonly target: NodeName;
     /**
-     * The target's generation that was fenced: the latest one known when the first device was
-     * called.
+     * Identifies which run of the target's daemon was fenced. It is the newest generation that was
+     * known when fencing began.
      */
     readonly generation: number;
     readonly action: "off" | "reboot";

@@ -39,8 +39,8 @@ import {
 import { isPeerOffline, type Peer } from "./peer.ts";
 
 /**
- * The number of keepalive intervals without a heartbeat from the peer before a node sends extra
- * pings. The node always waits at least `OVERDUE_FRACTION` of deadtime.
+ * A heartbeat is overdue after this many keepalive intervals, or after `OVERDUE_FRACTION` of
+ * deadtime if that is longer. The node then sends extra pings to test its own network connection.
  */
 const OVERDUE_KEEPALIVES = 1.2;
 const OVERDUE_FRACTION = 0.25;
@@ -83,9 +83,9 @@ export class IsolationDetector {
   #isIsolated = false;
   #isPingDue = false;
   /**
-   * The waiting period after this node stops being isolated. During it, this node must not claim
-   * quorum without its peer. The peer may still be relying on earlier heartbeats in which this node
-   * declared itself isolated.
+   * The period after a network isolation ends, during which this node must not claim quorum alone.
+   * While isolated, the node's heartbeats guaranteed that it would not take over. The peer may
+   * still rely on that guarantee.
    */
   #wait: { readonly from: Instant; readonly until: Instant } | null = null;
 

@@ -244,9 +244,9 @@ export class MajorityLease {
   }
 
   /**
-   * Records which peers hold the arbiter's vote and let this node count it too. This permission
-   * ends if the peer withdraws it or declares this node dead. It survives a restart of the peer's
-   * daemon, because the new process does not release the vote early.
+   * Records which peers have the arbiter's vote and allow this node to count it too. A peer's
+   * permission ends if the peer withdraws it or declares this node dead. A restart of the peer's
+   * daemon does not end it, because the peer keeps the vote until it expires.
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
@@ -326,9 +326,9 @@ export class MajorityLease {
   }
 
   /**
-   * The generation and sequence number of the last message from each peer. They are saved across a
-   * restart of this daemon. The new process then accepts messages from those generations without
-   * repeating the replay check.
+   * The generation and sequence number of the last message from each peer. They are saved when this
+   * daemon restarts. The new daemon can then trust those peers immediately, without first proving
+   * that their messages are not replays.
    */
   get lastReceived(): InheritedLease["heard"] {
     const inherited = Object.entries(this.#lastReceived)
@@ -420,8 +420,8 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the fraction of all votes that these nodes have. During a configuration change, it is
-   * computed for both the old and the new configuration, and the smaller value is returned.
+   * Returns these nodes' share of all votes, as a fraction. During a configuration change, returns
+   * the smaller of their old and new shares.
    */
   shareOf(nodes: readonly NodeName[]): number {
     if (this.waitsFor.length > 0) return 0;
@@ -456,9 +456,9 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the leases to save, so that this node's daemon can keep them across a restart. If this
-   * node is the survivor of a two-node cluster, they never expire. While `wait_for_all` is waiting
-   * for a node, none are saved.
+   * Returns the leases that the daemon saves for use after its restart. In a two-node cluster whose
+   * other node is off, the saved leases never expire. Nothing is saved while `wait_for_all` is
+   * still waiting for a node.
    */
   inheritableLeases(): InheritedGrants {
     if (this.waitsFor.length > 0) return NO_GRANTS;

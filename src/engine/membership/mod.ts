@@ -1,23 +1,23 @@
 /**
- * Failure detection, votes and leases.
+ * Failure detection, votes and leases. A peer passes through these states:
  *
  *     unseen ──heartbeat──► alive ──warntime──► late ──deadtime──► silent ──heartbeat──► alive
  *        └──initdead──► dead  └──────── clean shutdown ───────────►┘
  *
- * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
- * that peer a lease, which starts when the peer sent the message (`echoedSentAt`). A node without
- * leases from a majority stops its resources (`hasQuorumLease`) before other nodes can declare it
- * dead. `UnreachableNodeEvidenceTracker` is the DC's side of the same rule. See
- * `docs/internals/safety.md`.
+ * Each heartbeat acknowledges ("echoes") the last message received from each peer. The
+ * acknowledgement grants that peer a lease, measured from when the peer sent the message
+ * (`echoedSentAt`). A node needs leases from a majority (`hasQuorumLease`). Without them, it stops
+ * its resources before other nodes can declare it dead. The DC relies on this rule in
+ * `UnreachableNodeEvidenceTracker`. See `docs/internals/safety.md`.
  *
- * In a two-node cluster no majority survives the loss of a node. `IsolationDetector` and
- * `UnverifiedPeerTakeoverDelay` handle a node of such a cluster that receives no packets.
+ * A two-node cluster has no majority after it loses a node. `IsolationDetector` and
+ * `UnverifiedPeerTakeoverDelay` handle the case in which one of the two nodes receives no packets.
  *
- * Invariants
- * - A peer's generation counts only after `PeerGenerationVerifier` has verified it.
- * - A message is dated by its estimated send time, not by its arrival (`message_age.ts`).
+ * Invariants:
+ * - A peer's new generation is trusted only after `PeerGenerationVerifier` has ruled out a replay.
+ * - A message's age is measured from its estimated send time, not its arrival (`message_age.ts`).
  * - A node uses the deadtime of its own configuration.
- * - A pause of this process does not count against its peers (`discountPause`).
+ * - Time during which this process was paused is not counted as a peer's silence (`discountPause`).
  * - A lease expires before the peer that granted it can declare this node dead.
  */
 export { UnreachableNodeEvidenceTracker, type UnreachableNodeStopEvidence } from "./absences.ts";

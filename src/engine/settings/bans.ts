@@ -36,12 +36,11 @@ export const bansInRuntimeSettings = (
     }));
 
 /**
- * Returns the ID and resource of a stored ban under the current configuration. Usually these are
- * the stored values.
+ * Returns a stored ban's ID and resource name, adjusted if the resource was renamed.
  *
- * The exception is a ban by a DRBD fence handler, whose ID is PREFIX-RESOURCE-CLONE. If that clone
- * was renamed, the ban applies to the clone that now manages the DRBD resource. The banned replica
- * is still outdated, whatever the clone is called.
+ * Only a ban from a DRBD fence handler is adjusted. Its ID has the form PREFIX-RESOURCE-CLONE. If
+ * that clone was renamed, the ban moves to the clone that now manages the DRBD resource. Renaming
+ * must not lift the ban, because the banned replica's data is still outdated.
  */
 function currentName(stored: BanName, config: ClusterConfig): BanName {
   const suffix = `-${stored.resource}`;

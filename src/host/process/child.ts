@@ -202,7 +202,7 @@ class Reaper {
     this.#timer = setInterval(this.#onWakeUp, POLL_INTERVAL_MS);
   }
 
-  /** Stops listening if no child is left. */
+  /** Stops the SIGCHLD listener and the polling timer if no child process is left. */
   stopIfIdle(): void {
     if (this.#waiting.size > 0) return;
     clearInterval(this.#timer);

@@ -118,7 +118,10 @@ export const healthCheckDisplayName = (
 /** Tracks a health check's consecutive results against its `rise` and `fall` thresholds. */
 export interface RiseFallCounter {
   readonly healthy: boolean;
-  /** The number of consecutive results that contradict `healthy`. */
+  /**
+   * The number of consecutive failures while `healthy` is true, or of consecutive passes while it
+   * is false.
+   */
   readonly streak: number;
 }
 

@@ -51,7 +51,8 @@ const MAX_RECORDED = 60;
 
 const ascii = new TextDecoder("latin1");
 /**
- * The number of bytes to search for the message kind, which follows the names and the signature.
+ * How many bytes at the start of a datagram are searched for the message kind. The kind comes after
+ * the header's names and signature.
  */
 const KIND_SEARCH_BYTES = 600;
 

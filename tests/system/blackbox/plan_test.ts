@@ -1,4 +1,7 @@
-/** A change to the plan generator must not silently remove cases from the seed that CI runs. */
+/**
+ * Tests that CI's fixed random seed still generates the important fault scenarios. A change to the
+ * generator could otherwise drop them unnoticed.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { FIXED_SEED, generatePlan, type NemesisStep } from "./plan.ts";
 

@@ -1,5 +1,6 @@
 /**
- * Tests `hb drill`, a standby that expires, and the incident reports of `hb why` and `hb report`.
+ * Tests `hb drill` (a trial failover), `hb standby --for`, and the incident summaries of `hb why`
+ * and `hb report`.
  *
  * The deadtime is 1 s. These tests check no durations; `crash_test.ts` checks the downtime after a
  * crash.

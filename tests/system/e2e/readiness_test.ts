@@ -1,6 +1,6 @@
 /**
- * Tests standby readiness with the real `nginx -t`. The checked file is in /run, so each node has
- * its own.
+ * Tests that hb checks, with the real `nginx -t`, whether a standby node could start the service.
+ * The nginx configuration file is in /run, so each node has its own copy.
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";

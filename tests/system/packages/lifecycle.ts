@@ -69,8 +69,8 @@ for (const manager of [RPM_PACKAGE_MANAGER, DEB_PACKAGE_MANAGER]) {
         assertEquals(probe.firstFrom("n2", began), null);
       };
 
-      // The first package replaces the standalone executable of the last release, and the second
-      // package upgrades the first.
+      // Upgrade twice: from the last release's standalone executable to package 1, and then to
+      // package 2.
       for (const release of [1, 2]) {
         await uploadPackage(n1, manager, release);
         await runAndAssertNoWarnings(n1, manager.install);
@@ -188,8 +188,8 @@ bareHostScenario(
     }
     await serves(probe, "n1");
 
-    // n2 switches from the package to the standalone executable. A later purge must not delete its
-    // configuration.
+    // On n2, replace the package with the standalone executable. Purging the removed package must
+    // then not delete the configuration.
     await runAndAssertNoWarnings(
       n2,
       `${DEB_PACKAGE_MANAGER.remove} && /root/hb install && dpkg --purge hb`,

@@ -14,8 +14,8 @@ const CONCURRENT = `# Another change.\n${BEFORE}`;
 const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
 
 /**
- * Runs a command against a fake daemon. After the command's first attempt to change the
- * configuration, the daemon simulates a concurrent change by switching to `CONCURRENT`.
+ * Runs a command against a fake daemon. To simulate a competing edit, the daemon's configuration
+ * becomes `CONCURRENT` after the command's first attempt to change it.
  * @param states the outcome of each attempt, in order.
  */
 async function run(

@@ -1,4 +1,4 @@
-/** Commands do not create a fence device that would switch the wrong node. */
+/** Tests that commands refuse to configure a fence device that would power off the wrong node. */
 import { assertEquals, assertMatch, assertNotEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";

@@ -357,8 +357,8 @@ const whole = (
       arbiter: fc.option(arbitraryArbiter),
       pings: arbitraryPings,
       alerts: ALERTS,
-      // Notify scripts are not generated, because notify_test.ts tests that they are printed and
-      // parsed back unchanged.
+      // Generate no notify scripts. notify_test.ts already tests that they survive printing and
+      // parsing.
       notifyScripts: fc.constant([]),
       runs: RUNS,
       // Heartbeat 3 mode is not generated, because it requires two nodes and no clones.

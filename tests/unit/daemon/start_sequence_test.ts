@@ -9,9 +9,9 @@ import { type AgentAction, asResourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
 
 /**
- * Creates a `SystemdUnitAdoptionPolicy` that has seen probes find the resources app and db stopped.
- * The returned function simulates one more operation, which takes a second, and returns that
- * operation's `staleBefore` time.
+ * Creates a `SystemdUnitAdoptionPolicy` and records that probes found the resources app and db
+ * stopped. Returns a function that simulates a further one-second operation. That function returns
+ * the operation's `staleBefore`: a service that was running before this time must be restarted.
  */
 function probedSequence() {
   let now = 0;

@@ -73,7 +73,10 @@ export function rescheduleMonitor(
 export const lowestDepthMonitor = (record: ExecutorResourceState): MonitorConfig | undefined =>
   enabledMonitorsForCurrentRole(record).toSorted((one, other) => one.depth - other.depth)[0];
 
-/** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
+/**
+ * Schedules a started resource's monitor to run now, or as soon as its current operation ends. If
+ * there are several monitors, the one with the lowest check depth runs.
+ */
 export function scheduleImmediateMonitor(record: ExecutorResourceState, now: Instant): void {
   const { running, state } = record;
   // If an operation is in progress, run the monitor after it ends. Skip the monitor if that
@@ -101,8 +104,8 @@ export function monitorsDueAt(record: ExecutorResourceState): Instant {
 }
 
 /**
- * Whether the resource's monitors run. A failed resource is monitored only if its failure does not
- * lead to a restart.
+ * True if the resource's recurring monitors should run. They run for a started resource. After a
+ * failed monitor, they continue only if `on_fail` is "ignore" or "block".
  */
 export function isMonitored(record: ExecutorResourceState): boolean {
   if (record.state === "started") return true;

@@ -1,9 +1,9 @@
 /**
- * Sends the DC's orders to the members, and executes the orders that this node receives.
+ * On the DC, sends resource and fencing actions to the nodes. On every node, executes the actions
+ * that it receives.
  *
- * Invariant (Obedience, in docs/internals/safety.md): a node executes orders only from the DC that
- * it follows, in the epoch that it has accepted. It rejects orders that were sent before a gap in
- * its lease.
+ * Invariant ("Obedience" in docs/internals/safety.md): a node executes actions only from its
+ * current DC and epoch. It rejects actions that were sent before it last lost its lease.
  */
 import {
   type ClusterConfig,

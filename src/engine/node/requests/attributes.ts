@@ -138,8 +138,8 @@ export class TransientAttributes {
     const oldDelay = getOwnProperty(this.#delaysOf(node), name) ?? 0;
     const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
     if ((getOwnProperty(known, name) ?? null) === value && keepsDelay) return null;
-    // If no delay is given, take the dampening delay from a pending write of the same attribute.
-    // This write replaces that one, so its delay would otherwise be lost.
+    // This write replaces any unacknowledged write of the same attribute. If it specifies no
+    // dampening delay, keep the delay from the replaced write.
     const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
     const write = { serial: this.#serial + 1, name, value, delay };
     const excess = exceededLimit(known, write);

@@ -133,7 +133,10 @@ export function warningIfOfflineNodesLackSetting(
     `stopped on ${self}, ${risk}. Start hb on ${self} first`;
 }
 
-/** True if this node wrote the setting and no reachable quorum has saved it. */
+/**
+ * True if this node changed the runtime setting, but the reachable nodes that have saved it to disk
+ * are not a quorum.
+ */
 export function isOwnSettingUnsavedByQuorum(
   parts: NodeEngineComponents,
   key: string,

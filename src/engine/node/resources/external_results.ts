@@ -11,14 +11,17 @@ export class StandbyHealthCheckResultStore {
 
   constructor(private readonly node: NodeName) {}
 
-  /** This node's external health check results. Undefined if no check fails. */
+  /**
+   * The results of the health checks that this node, as a standby, sends to virtual IPs on other
+   * nodes. Undefined if no check fails.
+   */
   get report(): StandbyHealthCheckReport | undefined {
     return this.#report;
   }
 
   /**
-   * Stores new external check results. Returns an event for each service that has become
-   * unreachable or has recovered.
+   * Stores new results of the health checks that this node runs against other nodes' virtual IPs.
+   * Returns an event for each service that has become unreachable or has recovered.
    */
   update(report: StandbyHealthCheckReport): readonly Event[] {
     const { node } = this;

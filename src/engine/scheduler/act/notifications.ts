@@ -134,8 +134,8 @@ function require({ pre, preDone, post, postDone }: NotificationPseudoActions): v
 }
 
 /**
- * The data for creating the notify actions of one clone operation: their meta attributes, and the
- * pseudo actions that they are ordered between.
+ * The data needed to create the notify actions for one clone operation. `points` are the pseudo
+ * actions between which they run, and `meta` holds their meta attributes.
  */
 interface Notice {
   readonly working: WorkingSet;

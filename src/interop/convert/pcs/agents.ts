@@ -98,8 +98,8 @@ export function defaultOperationsOfAgent(
     return [{ name: "monitor", ...builtIn }, { name: "start", timeout }, { name: "stop", timeout }];
   }
   const all = metadata?.ok ? metadata.value.actions.map(operationOf) : [];
-  // Keep the role-specific operations if the resource is promotable. Also keep them if the agent
-  // has only role-specific monitors, because the resource will then presumably be made promotable.
+  // Keep the operations that have a role if the resource is promotable. Do the same if all of the
+  // agent's monitors have a role. Such a resource will probably be made promotable later.
   const keepsRoles = isPromotable || all.every(({ name, role }) => name !== "monitor" || role);
   const advised = all.filter(({ name, role }) =>
     name === "promote" || name === "demote" ? isPromotable : keepsRoles || !role

@@ -49,9 +49,9 @@ export async function storeBanForCibadmin(
 }
 
 /**
- * The time limit for removing a ban that DRBD's fence-peer handler created. DRBD's unfence handler
- * checks that the disks are up to date, but only once, before it requests the removal. After a long
- * delay they may be outdated again, so the ban must stay.
+ * The time limit for removing a ban that DRBD's fence-peer handler created. DRBD requests the
+ * removal after checking once that the disks are up to date. If the removal takes longer than this,
+ * that check may be stale, so the ban stays.
  */
 const LIFT_TIMEOUT: Millis = 5000;
 

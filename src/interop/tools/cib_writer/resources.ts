@@ -99,8 +99,8 @@ function elementOf(tree: TopLevelResourceTree, context: Context): XmlElement {
     ...configured.globallyUnique && context.cloneMax !== null ? { cloneMax: context.cloneMax } : {},
     ...rest,
     ...context.autoFailback && stickiness ? { stickiness } : {},
-    // Omit a clone-min of 0, because in Pacemaker any clone-min overrides require-all=false in an
-    // order constraint.
+    // Omit `clone-min` if it is 0. In Pacemaker, even `clone-min=0` would override
+    // `require-all=false` in an order constraint.
     ...cloneMin ? { cloneMin } : {},
   };
   const inner: Context = {

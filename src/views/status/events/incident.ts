@@ -6,7 +6,7 @@ import type { ClusterEventTimeline } from "./merge_histories.ts";
 
 export interface LatestIncidentSummary extends IncidentSummary {
   readonly from: WallTime;
-  /** The nodes whose events during the incident are unavailable. */
+  /** The nodes whose event history is missing or incomplete for the time of the incident. */
   readonly missing: readonly NodeName[];
 }
 

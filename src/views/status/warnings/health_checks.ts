@@ -1,4 +1,6 @@
-/** Health checks in the status: a line for each, and a warning for each problem. */
+/**
+ * Shows health checks in the cluster status: one line per check, and a warning for each problem.
+ */
 import {
   formatUtcTime,
   type HealthCheckStatus,
@@ -59,8 +61,8 @@ export function warnOfFailingHealthChecks(
 }
 
 /**
- * Returns a warning if the resource's health check fails or cannot run on one node, and otherwise
- * null.
+ * Returns a warning if the resource's health check fails or cannot run on the node that `here`
+ * describes. Returns null otherwise.
  * @param all the resource's state on every online node.
  */
 function warnOfCheck(

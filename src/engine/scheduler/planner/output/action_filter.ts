@@ -101,7 +101,7 @@ export function removeUnsafePlannedActions(
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
     // Postpone the actions that wait for a health check, unless that would cause a deadlock. A
-    // deadlock occurs if it also postpones the start of the checked resource, because the check
+    // deadlock occurs if it also postpones the start of the check itself, because the check
     // could then never run.
     if (waits.every(({ start }) => start === undefined || remaining.has(start))) {
       left = delayed.left;
