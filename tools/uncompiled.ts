@@ -1,10 +1,10 @@
 /**
- * Lets the end-to-end tests run hb's JavaScript bundle on the Deno that runs this task, with the
- * flags of dist/hb. A host that can compile only with the older fallback runtime can thus test the
- * Deno version that other hosts build with.
+ * Lets the end-to-end tests run hb's JavaScript bundle directly on the installed Deno, with the
+ * same flags as dist/hb. Some hosts can compile hb only with an older Deno runtime. This module
+ * lets them test the newer version that other hosts build with.
  *
- * Tests copy the executable, link to it, replace it and look for processes named hb. A launcher
- * script therefore takes its place, and starts a copy of Deno that is named hb.
+ * The tests copy, link and replace the hb executable, and search for processes named hb. A launcher
+ * script therefore stands in for the executable. It starts a copy of Deno that is named hb.
  */
 import { quoteShellArgument } from "../src/base/mod.ts";
 import { exitWithError, runCommand } from "./command.ts";

@@ -131,9 +131,9 @@ async function readOwn(
 }
 
 /**
- * Builds the simulated cluster from the state that the running daemon uses for planning. A daemon
- * in Heartbeat 3 mode does not plan, so its status and the configuration in `file` are used
- * instead.
+ * Fetches the cluster state for the simulation from the running daemon's scheduler. In Heartbeat 3
+ * mode the daemon runs no scheduler. The state is then built from the daemon's status and the
+ * configuration in `file`.
  */
 async function fetchCluster(
   file: string,
@@ -242,8 +242,8 @@ function suppose(
 }
 
 /**
- * Finds the state entry that shows the resource running on `node`. The name is also tried without
- * its instance number, because anonymous clone instances are recorded without one.
+ * Finds the status record that shows the resource running on `node`. For a name such as `db:0`, it
+ * also tries `db`, because anonymous clone instances are recorded without a number.
  */
 const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) =>
   facts.find((fact) =>

@@ -52,7 +52,8 @@ export const addResourcesToGroup = (
       return leaving.length === 0 ? [] : [removeResourcesFromGroup(each.name, leaving)];
     }),
     ...target === undefined ? [addConfigObject("group", { name: group, members })] : [
-      // Remove the moved members first, so that the other members keep their comments.
+      // Remove the moved members from the list first. This preserves the TOML comments of the
+      // members that stay.
       ...memberNamesOfGroupOrClone(target).join() ===
           others.toSpliced(index, 0, ...members).join()
         ? []

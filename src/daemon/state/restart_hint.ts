@@ -1,10 +1,10 @@
 /**
- * The restart hint: a file in /run with which the next daemon in this boot can send a heartbeat
- * before it reads anything else (`core/early_heartbeat.ts`).
+ * The restart hint is a file in /run. It lets a restarted daemon send a heartbeat before it reads
+ * any other file (`core/early_heartbeat.ts`).
  *
- * It holds no secret. The daemon that reads it also removes it, so that no two daemons send the
- * same heartbeat. A damaged file, or one from another version, is ignored, which only delays the
- * first heartbeat.
+ * The file contains no secret. The daemon deletes it after reading it, so that no two daemons send
+ * the same heartbeat. A damaged file, or one from another hb version, is ignored. That only delays
+ * the first heartbeat.
  */
 import * as v from "valibot";
 import {

@@ -1,8 +1,8 @@
 /**
  * The state directory, which holds this node's generation and the engine's saved state.
  *
- *     /var/lib/hb/generation    the running daemon's generation, saved before it sends a message;
- *                               soon replaced by the next one, reserved for its successor
+ *     /var/lib/hb/generation    the daemon's generation, saved before it sends any message;
+ *                               later replaced by the number reserved for the next daemon
  *     /var/lib/hb/state.json    the engine's last saved state, replaced atomically
  *     /var/lib/hb/entries-valid see `entries_marker.ts`
  *
@@ -11,10 +11,10 @@
  *
  * The generation has its own file, because it must survive any damage to the state.
  *
- * The state and the configuration are also copied to /run, for a daemon that restarts in this boot.
- * The state's copy is written first, because a daemon that is killed during a slow disk write would
- * otherwise leave an old state. The copy also shows which resources still run here if the directory
- * is lost or damaged.
+ * The state and the configuration are also copied to /run, for use after a daemon restart. The
+ * state is written to /run before the disk. A daemon that is killed during a slow disk write thus
+ * still leaves its latest state. If the state directory is lost or damaged, the copy also shows
+ * which resources still run here.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";

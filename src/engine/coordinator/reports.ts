@@ -26,7 +26,9 @@ const MAX_EARLY = 8;
 export class PeerReportStore {
   readonly #known = new Map<NodeName, StoredReport>();
   readonly #last = new Map<NodeName, NodeReport>();
-  /** Deltas that arrived before the version that they build on. */
+  /**
+   * Incremental report updates that arrived out of order. They wait here for the earlier updates.
+   */
   readonly #early = new Map<NodeName, readonly ReportMessage[]>();
 
   /**

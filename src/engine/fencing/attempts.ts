@@ -52,8 +52,8 @@ export class FenceAttemptHistory {
   }
 
   /**
-   * Whether the fence order was already received, or comes from an earlier epoch than the latest
-   * order.
+   * True if the fence request should be ignored: it was already received, or a request from a later
+   * epoch has arrived.
    */
   knows({ epoch, serial }: DispatchedActionId): boolean {
     const order = compareEpochs(epoch, this.#latest?.epoch ?? null);

@@ -17,7 +17,7 @@ export interface NodeToFence {
   readonly action: FenceAction;
   /** The reason, as a clause that follows "because" in the log. */
   readonly because: string;
-  /** The delay before fencing, in addition to the delays of the first device. */
+  /** The delay before fencing starts. The first fence device's own delays are added to it. */
   readonly delay: Millis;
   /**
    * True if an administrator requested the fencing. Such a request runs without delay, and lets the
@@ -33,7 +33,7 @@ export interface NodeToFence {
 
 export interface FencerInput {
   readonly fencing: FencingConfig;
-  /** The members that can execute fence orders, with this node first. */
+  /** The cluster members that can run fence agents, with this node first. */
   readonly usable: readonly NodeName[];
   /** Returns the target's newest generation that is known to any cluster member. */
   readonly generationOf: (target: NodeName) => number;

@@ -194,7 +194,10 @@ export class IsolationDetector {
     else if (peers.every(isPeerOffline) && !this.needsPeer) this.#isSurvivor = true;
   }
 
-  /** Schedules the extra pings. Returns true once they have all gone unanswered. */
+  /**
+   * Schedules the pings that test this node's network connection when a heartbeat is overdue.
+   * Returns true once all of those pings have gone unanswered.
+   */
   #isUnanswered(pair: Pair, now: Instant): boolean {
     const { contactAt, count, nextAt } = this.#currentAttempts(pair);
     if (now < nextAt) return nextAt === NEVER;

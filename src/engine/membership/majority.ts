@@ -44,9 +44,9 @@ export type MajorityLeaseConfig =
   & Pick<ClusterConfig, "nodes" | "arbiter" | "waitForAll" | "deadtime">
   & {
     /**
-     * The sets of voters in which this node needs a majority, as in Raft's joint consensus. The
-     * first is that of the active configuration. If this field is absent, the other fields define
-     * the only set.
+     * The sets of voters in which this node needs a majority. During a configuration change there
+     * are several, as in Raft's joint consensus. The active configuration's set comes first. By
+     * default, `nodes` and `arbiter` define the only set.
      */
     readonly quorumConfigs?: readonly QuorumConfig[];
   };
@@ -88,8 +88,8 @@ export class MajorityLease {
   readonly #waiting: WaitForAllTracker;
   readonly #lastReceived: InheritedLease["heard"];
   /**
-   * The peers that hold the arbiter's vote and let this node count it too. `until` is the time at
-   * which that permission expires.
+   * The peers that have the arbiter's vote and allow this node to count it too. `until` is the
+   * expiry time of each permission.
    */
   readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
   #inherited: InheritedGrants | null;
@@ -131,8 +131,8 @@ export class MajorityLease {
   }
 
   /**
-   * Stops counting the old arbiter's vote after the configuration has changed the arbiter. The vote
-   * is dropped whether this daemon, its predecessor or a peer acquired it.
+   * Stops counting the old arbiter's vote after the configuration selects a different arbiter. This
+   * includes a vote from before the daemon's restart, and a vote that a peer shares with this node.
    */
   #loseArbiter(): void {
     this.#loans.clear();
@@ -169,8 +169,8 @@ export class MajorityLease {
   }
 
   /**
-   * Ends the effect of `--override-quorum` once this node has a majority without the votes that it
-   * casts for absent nodes.
+   * With `--override-quorum`, this node casts the votes of absent nodes. This method ends the
+   * override once the node has a majority without those votes.
    */
   reviewOverride(now: Instant): void {
     if (this.#override.nodes.length === 0) return;
@@ -223,8 +223,8 @@ export class MajorityLease {
   }
 
   /**
-   * The time until which this node has the arbiter's vote. A vote that the previous daemon process
-   * acquired counts too, because it is not released before it expires.
+   * The time until which this node has the arbiter's vote. A vote acquired before the daemon
+   * restarted still counts, because the node keeps it until it expires.
    */
   get #arbiterEnd(): Instant {
     const inherited = this.#config.arbiter === null ? null : this.#inherited?.arbiter ?? null;
@@ -262,7 +262,8 @@ export class MajorityLease {
   }
 
   /**
-   * Whether the peer has the same active quorum configuration, and therefore uses the same arbiter.
+   * True if the peer's active configuration has the same voters as this node's, and therefore the
+   * same arbiter.
    */
   #usesSameArbiter(advertised: AdvertisedQuorumConfig | null): boolean {
     const [{ digest }] = this.#quorumConfigs;
@@ -317,9 +318,9 @@ export class MajorityLease {
   }
 
   /**
-   * Returns true if the peer in a two-node cluster seems to have failed while this daemon was
-   * restarting. The peer must have been silent ever since. A single heartbeat from its last known
-   * generation makes the result false, even over a one-way link.
+   * True if the peer of a two-node cluster seems to have failed while this daemon was restarting.
+   * The result becomes false as soon as a heartbeat arrives from the peer's known generation. That
+   * holds even if the peer cannot receive this node's messages.
    */
   #hasJustFailed(name: NodeName): boolean {
     return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
@@ -487,9 +488,9 @@ export class MajorityLease {
   }
 
   /**
-   * Returns true if the two-node rule applies, which lets this node keep quorum after its peer
-   * fails. The rule is suspended while `wait_for_all` waits for the peer. It is also suspended
-   * while this node is isolated from the network, and shortly afterwards.
+   * True if this node may keep quorum after its only peer fails. That requires a two-node cluster
+   * in which `wait_for_all` is no longer waiting. The result is false while this node is cut off
+   * from the network, and shortly afterwards.
    */
   #isPair(quorumConfig: QuorumConfig): boolean {
     return isTwoNodeCluster(quorumConfig) && this.waitsFor.length === 0 &&

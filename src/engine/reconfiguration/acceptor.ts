@@ -1,6 +1,6 @@
 /**
- * Casts this node's votes in configuration transactions (Paxos: acceptor). It votes only on the
- * highest ballot that it has received.
+ * The Paxos acceptor for configuration changes: it casts this node's vote on each proposed change.
+ * It votes only on the highest ballot that it has received.
  */
 import {
   type Instant,
@@ -51,8 +51,8 @@ interface Checked {
 export class ConfigPaxosAcceptor {
   #checked: Checked | null = null;
   /**
-   * The ID of the proposed revision for which a temporary cluster.toml may have been written to
-   * disk. Null if there is none.
+   * The ID of the proposed configuration whose text may be in a temporary file on disk. Null if
+   * there is no such file.
    */
   #staged: string | null;
 

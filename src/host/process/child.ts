@@ -1,20 +1,20 @@
 /**
  * Starts a child process and reports its exit, without delaying heartbeats.
  *
- * Deno.Command blocks the calling thread until the child calls exec, and the child has normal
- * priority until then. On a busy host each start blocks for 10 to 30 ms, so a burst of starts
- * delays heartbeats. A separate spawning thread does not help: at normal priority it starves, and
- * at real-time priority its children preempt the engine.
+ * Deno.Command blocks the daemon until the child calls exec, and the child runs at normal priority.
+ * On a busy host that takes 10 to 30 ms, so a burst of starts delays heartbeats. A separate thread
+ * for spawning does not help. At normal priority that thread starves, and at real-time priority its
+ * children preempt the daemon.
  *
- *     engine's thread   posix_spawn ── blocked ─┐ gives the child its ordinary priority
+ * This module instead gives the child a real-time priority, below the daemon's, until exec. A start
+ * then blocks for about 1 ms. One child is started per turn of the event loop.
+ *
+ *     daemon's thread   posix_spawn ── blocked ─┐ gives the child its ordinary priority
  *     child             real time, until exec ──┘──► /bin/sh ─► agent
  *
- * This module gives the child a real-time priority below the engine's until exec, so a start blocks
- * for about 1 ms. It starts one child per turn of the event loop.
- *
- * The module resets the child's priority after exec. The shell may already run on another
- * processor, so it waits on a pipe until then. Sources: posix_spawn(3), sched(7), vfork(2),
- * wait(2).
+ * After exec, the daemon resets the child's priority. The child's shell waits on a pipe for that
+ * reset, so that the agent never starts at real-time priority. Sources: posix_spawn(3), sched(7),
+ * vfork(2), wait(2).
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../file/text_file.ts";

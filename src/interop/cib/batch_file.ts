@@ -47,9 +47,10 @@ export interface ExportedCibDigests {
 }
 
 /**
- * A record of what hb wrote to a `pcs -f` file, used to detect later edits. `base` is the digest of
- * the original configuration. `source` is the digest of the embedded cluster.toml, and `written` is
- * the XML.
+ * The original content of a `pcs -f` file, which hb uses to detect later edits.
+ * - `base`: the digest of the configuration that the file was created from.
+ * - `source`: the digest of the cluster.toml that is embedded in the file.
+ * - `written`: the file's XML.
  */
 export interface PcsBatchFileAsFirstWritten {
   readonly base: string;

@@ -1,4 +1,7 @@
-/** A planned move resets idle connections, so that a waiting client notices it. */
+/**
+ * Tests that a planned move of a virtual IP resets idle TCP connections, so that waiting clients
+ * notice the move.
+ */
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type DemoLab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";

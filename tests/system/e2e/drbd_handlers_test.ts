@@ -136,7 +136,8 @@ scenario(
       await allows("");
     }
 
-    // With three replicas, the second failure narrows the existing ban.
+    // With three replicas, the first failure leaves n1 and n2 allowed by the ban. The second
+    // failure must update that ban to allow only n2.
     const third = "DRBD_NODE_ID_2=n3";
     await expect(n2, "crm-fence-peer.9.sh", PEER_OUTDATED, third, "UP_TO_DATE_NODES=0x3");
     await allows("n1,n2");

@@ -35,7 +35,8 @@ scenarioServedByN1(
 
     const standby = await n1.hb("standby", "n1", "--for", "3s");
     assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
-    // The timed standby must expire even if the daemon that accepted the command is dead.
+    // The standby set with `--for` must expire even if the daemon that received the command is
+    // dead.
     await n1.killDaemon();
     await until("n1 is online for n2", EVENTUAL_TIMEOUT_MS, async () => {
       const status = await n2.status();

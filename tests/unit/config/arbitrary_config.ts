@@ -82,7 +82,8 @@ const monitoring = (promotable: boolean): fc.Arbitrary<Monitoring> =>
         ...(plain === null
           ? []
           : [{ ...plain, interval: first, depth: 0, role: null, ...failing }]),
-        // Include a monitor of the promoted role, because the parser would otherwise add one.
+        // Include a monitor for the promoted role. Without one, the parser would add a default, and
+        // the parsed configuration would differ from the generated one.
         ...(promotable
           ? [{ interval: second, depth: 0, role: "promoted" as const, onFail: "demote" as const }]
           : []),

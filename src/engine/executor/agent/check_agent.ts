@@ -1,6 +1,7 @@
 /**
- * The parameters of the built-in agent `ocf:hb:check`. It stores the result of a health check in a
- * node attribute for location rules. A failed check is not a resource failure.
+ * Handles the parameters of the built-in agent `ocf:hb:check`. That agent runs a health check and
+ * stores the result in a node attribute, which location rules can test. A failed check does not
+ * count as a resource failure.
  */
 import { type AgentRef, isBuiltIn, type Millis, type ResourceConfig } from "../../../model/mod.ts";
 import { resourceIdWithoutInstanceNumber } from "../clone_traits.ts";
@@ -14,8 +15,9 @@ export const nodeAttributeForCheckResult = ({ id, params }: ResourceConfig): str
   params["name"] || resourceIdWithoutInstanceNumber(id);
 
 /**
- * Returns the `weight` parameter of a check that reads a number from a file, or 0 for other checks.
- * With a non-zero weight, the node attribute holds a score instead of 1 (passed) or 0 (failed).
+ * Returns the `weight` parameter of an `ocf:hb:check` resource that reads a number from a file.
+ * Returns 0 if it runs a command instead. If the weight is not 0, the resulting node attribute is a
+ * score rather than 1 (passed) or 0 (failed).
  */
 export const fileCheckWeightOf = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;

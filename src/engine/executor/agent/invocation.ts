@@ -138,8 +138,8 @@ function metaOf(operation: ResourceAgentOperation, name: string): Readonly<Recor
 }
 
 /**
- * The variable for a monitor's depth. As in Pacemaker, a resource parameter with this name sets it
- * for all actions.
+ * The environment variable that passes a monitor's check depth to the agent. As in Pacemaker, a
+ * resource parameter with the same name sets the variable for all actions.
  */
 const CHECK_LEVEL = "OCF_CHECK_LEVEL";
 

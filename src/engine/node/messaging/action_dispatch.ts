@@ -122,9 +122,9 @@ export class ActionDispatcher {
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);
     for (const { serial, resource, action, meta } of orders) {
-      // Ignore a stop or demote of a resource that must keep running through this node's shutdown.
-      // The DC can request such a stop because, like Pacemaker, it stops a resource even if an
-      // unmanaged resource depends on it through an order constraint.
+      // During a shutdown, this node keeps running the resources that unmanaged resources depend
+      // on. Ignore requests to stop or demote them. The DC may send such requests because, like
+      // Pacemaker, it does not let an unmanaged dependent block an ordered stop.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
       // An action that needs storage must wait until this node is unfenced. Until then, this node
       // does not acknowledge the action, so the DC keeps resending it.

@@ -262,8 +262,8 @@ const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =
  */
 function exceededLimit(all: NodeAttributeValues, write: TransientAttributeWrite): string | null {
   if (write.value === null) return null;
-  // A lost carrier sets one attribute for every virtual IP on the interface, so carrier attributes
-  // have a separate, higher limit.
+  // When a network interface loses its carrier, hb sets one attribute for each virtual IP on it.
+  // There can be many, so these attributes have their own, higher limit.
   if (isConnectivityMark([write.name, write.value])) {
     const isWithinLimit =
       Object.keys(all).length < MAX_RESOURCE_INSTANCES + MAX_TRANSIENT_ATTRIBUTES;

@@ -69,7 +69,10 @@ export interface SettingsReplicationProgress {
   readonly savedBy: readonly NodeName[];
   /** A message that explains why no quorum has saved the changes yet. Null once a quorum has. */
   readonly problem: string | null;
-  /** True if a quorum may still save the changes, once the pending disk writes finish. */
+  /**
+   * True if the changes may still reach the disks of a quorum of nodes, because some writes are in
+   * progress.
+   */
   readonly isPending: boolean;
 }
 

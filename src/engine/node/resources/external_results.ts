@@ -1,4 +1,7 @@
-/** Stores this node's external check results for its report. The planner never reads them. */
+/**
+ * A standby node runs health checks against the virtual IPs on other nodes. This module stores the
+ * results for the node's report. They never affect where resources run.
+ */
 import type {
   Event,
   NodeName,

@@ -49,9 +49,9 @@ export class ManualStartStopRiskTracker {
   /** Maps each node in maintenance mode to the reported state of its resources. */
   #inMaintenance: ReadonlyMap<NodeName, Resources> = new Map();
   /**
-   * `#digests` caches hashes, and `#outdated` caches the resources with an outdated state in each
-   * report. Both are cleared when the configuration, the runtime settings or a relevant report
-   * changes.
+   * Two caches. `#digests` holds the hashes of maintenance conditions. `#outdated` lists, for each
+   * report, the resources that may have been started or stopped manually since. Both are cleared
+   * when the configuration, the runtime settings or a relevant report changes.
    */
   #digests = new Map<string, string>();
   #outdated = new WeakMap<NodeReport, readonly ResourceId[]>();
@@ -67,8 +67,8 @@ export class ManualStartStopRiskTracker {
   ) {}
 
   /**
-   * Updates which local resources an administrator may start manually. Probes each resource that
-   * may have been started or stopped without hb noticing.
+   * Recomputes which of this node's resources an administrator is free to start manually. Then
+   * probes the resources that may have been started or stopped without hb noticing.
    */
   update(config: ClusterConfig, now: Instant): void {
     this.#hasRival = (node, id) =>

@@ -180,8 +180,9 @@ function notifyStopOrDemote(notice: Notice, instance: Primitive): void {
 }
 
 /**
- * Sends start or promote notifications to the instance's assigned node. An instance that itself
- * starts gets no pre-start notification.
+ * Creates the notify actions that inform `instance` of a start or promote in its clone. They run on
+ * the node to which `instance` is assigned. If `instance` is itself being started, it is not
+ * notified before the start.
  */
 function notifyStartOrPromote(notice: Notice, instance: Primitive): void {
   const node = instance.assignedTo;

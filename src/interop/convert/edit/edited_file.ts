@@ -41,8 +41,8 @@ export function parseTomlRootTable(text: string): TomlTable {
 }
 
 /**
- * Strips the `.partN` suffix. An object that needs several tables is stored as ID, ID.part2,
- * ID.part3 and so on.
+ * Returns the table's name without its `.partN` suffix. A CIB object that needs several TOML tables
+ * is stored under the names ID, ID.part2, ID.part3 and so on.
  */
 const idOf = ({ name }: ConfigObjectEntry): string => name.replace(/\.part\d+$/, "");
 

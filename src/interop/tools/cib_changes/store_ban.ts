@@ -20,7 +20,10 @@ import {
 
 export interface BanCompareAndSwapRequest {
   readonly ban: ResourceBan;
-  /** The existing ban that this change replaces. Null if no ban with this ID may exist yet. */
+  /**
+   * The ban that the caller expects to replace. Null means that the caller expects no ban with this
+   * ID.
+   */
   readonly before: BanScope | null;
   /** The exit status if another request changes the ban first. */
   readonly conflict: number;

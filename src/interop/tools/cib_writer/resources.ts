@@ -39,8 +39,8 @@ interface Context {
 }
 
 /**
- * Returns the meta attributes for the CIB's `rsc_defaults`. The stickiness mirrors hb's scheduler:
- * at least 1, or INFINITY without `auto_failback`.
+ * Returns the meta attributes for the CIB's `rsc_defaults`. To match hb's scheduler, the default
+ * stickiness is 1 with `auto_failback`, and INFINITY without it.
  */
 export const cibResourceDefaultsOf = (
   { defaults, autoFailback }: ClusterConfig,

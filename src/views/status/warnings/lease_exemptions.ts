@@ -19,8 +19,9 @@ export const warnOfResourcesRunningWithoutQuorum = (
 ];
 
 /**
- * Returns a warning if a majority of nodes has not acknowledged maintenance mode yet, or else null.
- * Until they have, this node still stops its resources when it loses quorum.
+ * Returns a warning while maintenance mode has not been acknowledged by a majority of nodes, and
+ * null otherwise. Until the acknowledgement, this node still stops its resources if it loses
+ * quorum.
  */
 export const describeUnacknowledgedMaintenance = (
   { unacknowledged = [], node }: ClusterStatusSnapshot,

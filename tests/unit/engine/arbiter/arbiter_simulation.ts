@@ -48,8 +48,8 @@ export interface FaultRates {
   /** The maximum delay of a late message. */
   readonly lateBy: Millis;
   /**
-   * The number of times per thousand seconds that the store expires a lease early. The fields below
-   * are also counts per thousand seconds.
+   * How often the simulated etcd expires a lease too early, per thousand seconds. The remaining
+   * fields use the same unit.
    */
   readonly endsEarly: number;
   readonly pauses: number;
@@ -218,8 +218,8 @@ export class ArbiterSimulation {
   #send(node: Contestant, request: ArbiterRequest): void {
     const { life } = node;
     const answer = (answer: ArbiterResponse) => this.#answer(node, life, request.id, answer);
-    // Like the daemon, always deliver a timeout result, which is ignored if the response came
-    // first. Sometimes the timeout is delivered late.
+    // Always schedule a timeout for the request, as the daemon does. The node ignores the timeout
+    // if the response arrives first. Sometimes the timeout fires late.
     const givenUpAt = this.time + CONFIG.timeout * this.#random.pick([1, 1, 1.9]);
     this.#queue.push({
       at: givenUpAt,

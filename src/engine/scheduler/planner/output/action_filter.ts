@@ -1,15 +1,16 @@
 /**
- * Pacemaker's scheduler plans some actions that hb must delay or never dispatch. This stage removes
- * them and their dependent actions, so that:
+ * Filters the plan. Pacemaker's scheduling algorithm plans some actions that hb must delay or never
+ * run. This module removes them, and the actions that depend on them, to enforce these rules:
  *
- * - no resource is started or promoted while another node may be running it;
- * - no node gets more instances of a clone than clone-node-max allows;
- * - no resource is stopped while a later member of its group runs on the node;
- * - no resource is stopped while a failed stop keeps a dependent group from stopping;
- * - no healthy resource is stopped while a resource that it depends on is being probed;
- * - no resource moves before a check that its location rules use has a result;
- * - no stopped resource is promoted;
- * - no unit starts in violation of a mandatory colocation or anti-colocation.
+ * - A resource is not started or promoted while another node may be running it.
+ * - A node gets no more instances of a clone than `clone-node-max` allows.
+ * - A resource is not stopped while a later member of its group runs on the node.
+ * - A resource is not stopped while a group that depends on it is stuck after a failed stop.
+ * - A healthy resource is not stopped while a resource that it depends on is being probed.
+ * - If a resource's location rules use a health check, it does not move before the check has a
+ *   result.
+ * - A stopped resource is not promoted.
+ * - No start violates a mandatory colocation or anti-colocation.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import {
@@ -312,8 +313,9 @@ function instanceLimitBlock(
 }
 
 /**
- * Returns why the resource may be active on the node, or null if it is certainly inactive there. If
- * `promotes` is true, it asks whether the resource may be promoted instead.
+ * Returns the reason why the resource may be active on the node, or null if it is certainly
+ * inactive there. If `promotes` is true, the test is for the promoted role instead of for being
+ * active.
  */
 function activeOnNodeReason(
   id: ResourceId,
