@@ -18,8 +18,8 @@ const ENTRY = `${UNCOMPILED_DIRECTORY}/entry.js`;
 const RUNTIME_ARGUMENTS: readonly string[] = ["run", ...RUNTIME_FLAGS, ENTRY];
 
 /**
- * The command line that runs hb's bundle on Deno directly. A chroot without a shell uses it instead
- * of the `LAUNCHER` shell script.
+ * The command line that runs hb's bundle on Deno directly. It replaces the launcher script in a
+ * chroot that has no shell.
  */
 export const UNCOMPILED_COMMAND: readonly string[] = [RUNTIME, ...RUNTIME_ARGUMENTS];
 

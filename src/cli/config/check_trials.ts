@@ -41,8 +41,8 @@ export function printHealthCheckTestResults(
 }
 
 /**
- * Warns of each new or changed health check that no node could test before the configuration
- * change. Either the resource is not running, or a node has an older hb.
+ * Warns of each new or changed health check that could not be test-run before the configuration
+ * change. This happens if the resource is not running, or if a node has an older hb.
  */
 export function warnOfUntestedHealthChecks(
   changed: readonly ChangedHealthCheck[],

@@ -23,8 +23,8 @@ import { jsonLines } from "../format.ts";
 import { formatAlignedTable } from "../help/help.ts";
 
 /**
- * Describes the two command-line operands of each kind of constraint. An entry lists the TOML key
- * of each operand, and the text that joins them in the constraint's default name.
+ * For each kind of constraint: the TOML keys of its two command-line operands, and a separator. The
+ * default name of a constraint is the two operands joined by that separator.
  */
 const OPERANDS = {
   location: ["resource", "node", "-"],

@@ -178,8 +178,8 @@ const FEW = 3;
 const MAX_NAMES = 10;
 
 /**
- * Formats one line per problem. After the first few of a kind, it lists only the names of the
- * affected objects.
+ * Formats the problems in a CIB, one per line. If many problems are alike, only the first few are
+ * shown in full. One more line names the objects that the others affect.
  */
 function problemLines(file: string, problems: readonly CibProblem[]): readonly string[] {
   const kinds = Map.groupBy(problems, kindOf);

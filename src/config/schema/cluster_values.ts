@@ -151,8 +151,8 @@ const writeFenceAgent = (agent: FenceAgentRef): string =>
     : agent.kind;
 
 /**
- * Reads a fence agent. For agent = "command", `buildDevice` later fills in the program from the
- * `command` key.
+ * Parses the `agent` key of a fence device. For `agent = "command"`, the command is left empty;
+ * `buildDevice` fills it in later from the `command` key.
  */
 export const fenceAgentReader = withTomlEncoder<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
   if (tree.kind !== "string") return rejectTomlValue(tree, reading, FENCE_AGENT);

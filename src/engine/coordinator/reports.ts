@@ -1,4 +1,7 @@
-/** Stores the peers' reports, which it assembles from the deltas that they send. */
+/**
+ * Stores the peers' reports. Peers send incremental updates, which this module merges into complete
+ * reports.
+ */
 import type { Peer } from "../membership/mod.ts";
 import {
   EMPTY_FENCING_REPORT,
@@ -70,7 +73,7 @@ export class PeerReportStore {
       fencing,
       resources,
     };
-    // A partial report carries the settings only if they have changed.
+    // An incremental update includes the runtime settings only if they have changed.
     const isUnchanged = base > 0 && Object.keys(message.settings).length === 0;
     const settings = isUnchanged ? this.settingsOf(from) : message.settings;
     this.#known.set(from, { report: whole, settings, blocked, pending });

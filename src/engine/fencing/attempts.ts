@@ -1,7 +1,7 @@
 /**
- * Keeps the history of this node's fence device calls, which the node reports to the DC. A repeated
- * failure replaces the identical earlier entry, because a broken device may be called a thousand
- * times overnight. If the history is full, the oldest calls are dropped.
+ * Keeps the history of this node's fence device calls, which it reports to the DC. If the history
+ * is full, the oldest calls are dropped. A repeated failure replaces its earlier entry, so that a
+ * broken device does not flood the history.
  */
 import {
   compareEpochs,
@@ -22,8 +22,8 @@ const MAX_SERIALS = 1000;
 export class FenceAttemptHistory {
   #all: readonly FenceAttempt[];
   /**
-   * The ID of the latest fencing order that this node has received. `#serials` has the serial
-   * numbers of the orders from the same epoch.
+   * The ID of the latest fence request that this node has received. `#serials` holds the serial
+   * numbers of the requests received in that request's epoch.
    */
   #latest: DispatchedActionId | null = null;
   readonly #serials = new Set<number>();

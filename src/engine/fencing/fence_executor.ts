@@ -48,8 +48,8 @@ export class FenceExecutor {
   readonly #effects = new EffectQueue<FenceExecutorEffect>();
   readonly unfencer: Unfencer;
   /**
-   * Results of fence calls that cut a node off from shared storage. Each is withheld until this
-   * node has verified its own access to that storage.
+   * The pending results of fence calls that revoke a node's access to shared storage. A result is
+   * reported only after this node has checked that it can still access the storage itself.
    */
   readonly #unchecked: { id: DispatchedActionId; judgement: FenceCallVerdict; took: Millis }[] = [];
   #operations = 0;
@@ -137,7 +137,10 @@ export class FenceExecutor {
     if (JSON.stringify(this.#report) !== JSON.stringify(this.#newReport())) this.#report = null;
   }
 
-  /** Queues an order, which runs as soon as its device is free. Duplicates are ignored. */
+  /**
+   * Queues a fence request from the DC. It runs as soon as its fence device is free. Duplicates are
+   * ignored.
+   */
   order(order: FenceOrder, id: DispatchedActionId, wall: WallTime, now: Instant): void {
     this.#wallOffset = wall - now;
     if (this.#isKnown(id)) return;
@@ -180,8 +183,8 @@ export class FenceExecutor {
   }
 
   /**
-   * Drops the queued fence calls that a previous DC ordered. The current DC decides for itself
-   * which nodes to fence.
+   * Drops the queued fence requests from a previous DC. The current DC decides for itself which
+   * nodes to fence.
    */
   #dropEarlierEpochs({ epoch }: DispatchedActionId): void {
     for (const queue of this.#queues.values()) {

@@ -44,7 +44,10 @@ import { isPeerOffline, type Peer } from "./peer.ts";
  */
 const OVERDUE_KEEPALIVES = 1.2;
 const OVERDUE_FRACTION = 0.25;
-/** The interval between extra pings, as a fraction of deadtime. */
+/**
+ * While the peer's heartbeat is overdue, a node pings at this interval to test its own connection.
+ * The value is a fraction of deadtime.
+ */
 const PING_INTERVAL_FRACTION = 0.05;
 /**
  * A node considers itself isolated after this fraction of deadtime without a heartbeat or ping
@@ -60,7 +63,10 @@ const MIN_PINGS = 3;
 
 const LONG_AGO = -Infinity as Instant;
 
-/** The unanswered extra pings since the last heartbeat or ping reply. */
+/**
+ * Tracks the pings that this node sends while the peer's heartbeat is overdue. The count restarts
+ * with each heartbeat or ping reply.
+ */
 interface Attempts {
   readonly contactAt: Instant;
   readonly count: number;
@@ -112,8 +118,8 @@ export class IsolationDetector {
   }
 
   /**
-   * True if this node is not suspected of being isolated: a ping node has replied since the daemon
-   * started, or isolation detection is off.
+   * True if there is no reason to suspect that this node is cut off from the network. Either a ping
+   * has been answered since the daemon started, or isolation detection is off.
    */
   get isRuledOut(): boolean {
     return this.#config === null || this.#repliedAt.size > 0;
@@ -131,7 +137,10 @@ export class IsolationDetector {
     this.startedAt = now;
   }
 
-  /** Returns true if an extra ping to the ping nodes is due, and marks it as sent. */
+  /**
+   * Returns true if a ping to test this node's network connection is due, and marks that ping as
+   * sent.
+   */
   takePing(): boolean {
     const isDue = this.#isPingDue;
     this.#isPingDue = false;
@@ -139,7 +148,7 @@ export class IsolationDetector {
   }
 
   /**
-   * Schedules extra pings and updates the isolation state.
+   * Updates whether this node is cut off from the network, and schedules the pings that test this.
    * @param pingsOf returns the ping results in a node's last report.
    */
   tick(

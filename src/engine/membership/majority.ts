@@ -53,7 +53,7 @@ export type MajorityLeaseConfig =
 
 interface VoteTable extends QuorumConfig {
   readonly votesOf: ReadonlyMap<string, number>;
-  /** True if this set of voters includes the arbiter that this node currently uses. */
+  /** True if one of the voters is the arbiter from this node's active configuration. */
   readonly hasArbiterVote: boolean;
 }
 type VoteTables = readonly [VoteTable, ...VoteTable[]];
@@ -194,8 +194,8 @@ export class MajorityLease {
   }
 
   /**
-   * Returns the unreachable nodes for which this node or one of `members` votes as a proxy. An
-   * administrator enables proxy votes with `--override-quorum`.
+   * After `--override-quorum`, a node casts the votes of unreachable nodes. Returns the unreachable
+   * nodes whose votes are cast by this node or by one of `members`.
    */
   proxied(members: readonly NodeName[], now: Instant): readonly NodeName[] {
     return [...this.#peers].filter(([name, peer]) => {
@@ -303,9 +303,9 @@ export class MajorityLease {
   }
 
   /**
-   * Applies to a two-node cluster after this daemon has restarted. Returns true if a silent peer
-   * may be treated as failed, as the previous daemon process would have done. One of these must
-   * hold:
+   * True if this restarted daemon may treat its unreachable peer as failed, as it would have
+   * without the restart. This applies only to a two-node cluster, and requires one of these
+   * conditions:
    * - The peer's heartbeats were already late before the restart.
    * - The peer acknowledged a message within `deadtime` before the restart.
    */

@@ -42,7 +42,7 @@ const OTHER_FILE = "it has loaded a different cluster.toml. Make the files ident
   "reload, or overwrite them with: hb apply FILE --force";
 
 interface Checked {
-  /** The id of the proposed revision (`EncryptedConfigRevision`) that this node has validated. */
+  /** The ID of the proposed configuration that this node has validated. */
   readonly id: string;
   readonly problem: string | null;
   readonly trials?: ProposedHealthChecksReport;

@@ -65,9 +65,9 @@ export const setBan: RuntimeSettingUpdater<[name: BanName, scope: BanScope | nul
 ) => RUNTIME_SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
 
 /**
- * Updates a ban like `setBan`, but without overriding a later command from an administrator. Among
- * conflicting writes, the one with the highest counter wins. A command derives its counter from the
- * current time, whereas this function only adds 1.
+ * Updates a ban like `setBan`, but loses against a later command from an administrator. Each write
+ * carries a counter, and the highest counter wins a conflict. This function only adds 1 to the
+ * stored counter, whereas a command uses the current time, which is higher.
  */
 export function updateBanUnlessSuperseded(
   settings: RuntimeSettingsByKey,

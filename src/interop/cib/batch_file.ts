@@ -32,9 +32,8 @@ export interface PcsBatchFile {
 }
 
 /**
- * Digests that identify the configuration from which hb generated a CIB. They are used if the CIB
- * is printed to standard output. Unlike a `pcs -f` file, such output usually cannot embed a copy of
- * cluster.toml.
+ * Digests that identify the configuration from which hb generated a CIB. hb uses them when it
+ * prints the CIB to standard output, where it usually cannot embed cluster.toml itself.
  */
 export interface ExportedCibDigests {
   /**

@@ -107,9 +107,8 @@ function readAll(
   const unfencing = usesUnfencing(reading.configuration);
   const options = schedulerOptionsFromCibProperties(cib, readClusterProperties(reading), unfencing);
   const nodes = readCibNodes(reading, cib, options);
-  // Copy the nodes now, because reading the operation histories below can mark them as unclean. The
-  // scheduler needs them unmarked: it marks them itself, in the order in which it processes the
-  // failures.
+  // Copy the nodes now, before reading the operation histories can mark them as unclean. The
+  // scheduler must set those marks itself, in the order in which it processes the failures.
   const nodeInputs = nodes.map(toNodeInput);
   const resources = readCibResources(reading, options);
   const states = childElementsNamed(firstChildElementNamed(cib, "status"), "node_state");
@@ -190,8 +189,8 @@ function fencer(
 }
 
 /**
- * Returns all fail counts in the CIB. A count is marked as `lasting`, and never expires, if its
- * resource has a failure with `on-fail=block` on that node.
+ * Returns all fail counts in the CIB. If a resource failed on a node with `on-fail=block`, its
+ * count there is marked as `lasting` and never expires.
  */
 function failuresOf(
   failcounts: FailcountTotals,

@@ -51,8 +51,8 @@ export type HealthCheckResult =
   | {
     readonly verdict: "failed";
     /**
-     * The cause of the failure. `unreachable` includes a connect timeout; `timeout` means that no
-     * complete response arrived.
+     * The cause of the failure. A timeout while connecting counts as `unreachable`. A timeout while
+     * waiting for the complete response counts as `timeout`.
      */
     readonly cause:
       | "refused"

@@ -13,8 +13,9 @@ export interface ResourceMetaAttributes {
   /** If not all resources can run, those with a lower priority stop first. Default: 0. */
   readonly priority?: Score;
   /**
-   * Pacemaker's `critical` attribute. It is the default for `influence` in the colocation
-   * constraints in which this resource is the dependent. Default: true.
+   * Pacemaker's `critical` attribute: the default `influence` of the constraints that colocate this
+   * resource with another. If true, this resource can affect where the other one runs. Default:
+   * true.
    */
   readonly critical?: boolean;
   readonly targetRole?: Exclude<ResourceRole, "unknown">;

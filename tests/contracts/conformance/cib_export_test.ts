@@ -49,9 +49,10 @@ const ABOUT_SETTINGS =
   /Blind faith|fencing is disabled|Cannot interleave|Ignoring globally-unique|require-all .* is deprecated/;
 
 /**
- * Turns off `interleave` for clones in a negative colocation, because hb and Pacemaker deliberately
- * place them differently. hb keeps such a clone away from every instance of the other clone (see
- * `ensureConvergence`). Pacemaker keeps it away from only one instance.
+ * Turns off `interleave` for clones in a negative colocation, so that hb and Pacemaker produce the
+ * same plan. With `interleave`, they differ deliberately. hb keeps such a clone away from every
+ * instance of the other clone (see `ensureConvergence`), whereas Pacemaker avoids only one
+ * instance.
  */
 function withoutInterleavedAvoidance(config: ClusterConfig): ClusterConfig {
   const isNegative = ({ score }: { readonly score: number | null }): boolean => (score ?? 0) < 0;
@@ -94,8 +95,8 @@ withPacemaker(
 withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", async () => {
   for (const [name, config] of EXAMPLES) {
     assert(plannedByHb(config).length > 0, name);
-    // Skip routed.toml, whose location rule needs a node attribute that a check agent sets. hb's
-    // simulation assumes that the agent will set it, but crm_simulate does not.
+    // Skip routed.toml. Its location rule needs a node attribute that a health check agent sets.
+    // hb's simulation assumes that the attribute will be set, but crm_simulate does not.
     if (name === "routed.toml") continue;
     assertEquals(await plannedByPacemaker(config), plannedByHb(config), name);
   }

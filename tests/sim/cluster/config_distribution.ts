@@ -1,6 +1,6 @@
 /**
- * Simulates `hb apply`: the command that distributes a file, and the hosts' I/O that checks and
- * installs it.
+ * Simulates `hb apply`. This covers both the command, which distributes a cluster.toml, and each
+ * host's validation and installation of the file.
  */
 import { formatConfigAsToml, hashOfConfigText, parseConfig } from "../../../src/config/mod.ts";
 import {

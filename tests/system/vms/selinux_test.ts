@@ -35,8 +35,8 @@ scenario(
     await startHb(lab.guests);
     const active = await awaitServingGuest(lab, lab.guests);
     const standby = lab.guest(3 - active.number);
-    // The preflight `nginx -t` has passed on both nodes, and has left no PID file with a wrong
-    // label.
+    // Wait until hb's advance check of the service, `nginx -t`, has passed on both nodes. The check
+    // must not leave a PID file with the wrong SELinux label.
     await standby.until(`hb status --json | python3 -c '${IS_READY}'`);
     assertNotMatch(
       await standby.sh("ls /run; journalctl -u hb"),

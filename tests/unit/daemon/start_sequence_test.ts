@@ -1,6 +1,6 @@
 /**
- * Tests the cutoff time (`staleBefore`) of a start operation. If a systemd service was already
- * running before that time, hb restarts it. Otherwise hb takes over the running service.
+ * Tests how hb starts a systemd service that is already running. If the service was running before
+ * a cutoff time, `staleBefore`, hb restarts it. Otherwise hb adopts it without a restart.
  */
 import { assertEquals } from "@std/assert";
 import type { InterpretedAgentResult } from "../../../src/engine/executor/mod.ts";

@@ -71,7 +71,10 @@ export abstract class LabClusterNode {
     );
   }
 
-  /** Returns the node's view of the units and the end of its log, for failure messages. */
+  /**
+   * Returns text for failure messages: where each resource runs according to this node, and the end
+   * of its log.
+   */
   async diagnostics(): Promise<string> {
     const log = await this.log();
     const units = (await this.status())?.snapshot.units

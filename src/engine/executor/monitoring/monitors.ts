@@ -19,7 +19,10 @@ type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
 export const monitorKeyOf = ({ interval, depth, role }: MonitorKey): string =>
   `${interval} ${depth} ${role ?? "unpromoted"}`;
 
-/** The role that a monitor of a promotable clone must find; null for other resources. */
+/**
+ * Returns the role that a monitor expects a promotable clone instance to have. Null if the resource
+ * is not promotable.
+ */
 export const roleExpectedByMonitor = (record: ExecutorResourceState): OperationPromotionRole =>
   !isPromotable(record) ? null : record.promoted ? "promoted" : "unpromoted";
 
@@ -79,8 +82,8 @@ export const lowestDepthMonitor = (record: ExecutorResourceState): MonitorConfig
  */
 export function scheduleImmediateMonitor(record: ExecutorResourceState, now: Instant): void {
   const { running, state } = record;
-  // If an operation is in progress, run the monitor after it ends. Skip the monitor if that
-  // operation is a start, because a start launches a new process anyway.
+  // If an operation is in progress, run the monitor after it ends. After a start, no extra monitor
+  // is needed, because the service has just been launched.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
   const first = lowestDepthMonitor(record);

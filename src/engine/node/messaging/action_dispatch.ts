@@ -126,8 +126,8 @@ export class ActionDispatcher {
       // on. Ignore requests to stop or demote them. The DC may send such requests because, like
       // Pacemaker, it does not let an unmanaged dependent block an ordered stop.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
-      // An action that needs storage must wait until this node is unfenced. Until then, this node
-      // does not acknowledge the action, so the DC keeps resending it.
+      // An action that needs shared storage waits until this node's access is restored (unfenced).
+      // The node does not acknowledge the action until then, so the DC keeps resending it.
       const unfencing = NEEDS_STORAGE.includes(action) ? unfencer.report.state : "done";
       if (unfencing === "done") executor.order(resource, action, { epoch, serial }, meta);
       if (unfencing === "blocked") executor.decline(resource, { epoch, serial });

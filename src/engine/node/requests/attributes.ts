@@ -56,8 +56,8 @@ export class TransientAttributes {
   }
 
   /**
-   * Records that this node has begun a new generation. The serial numbers of attribute writes are
-   * not reset, so that peers keep accepting the writes.
+   * Records this node's new generation. Attribute writes keep their running serial number, so that
+   * peers do not discard new writes as duplicates.
    */
   begin(generation: number): void {
     this.generation = generation;
@@ -93,14 +93,18 @@ export class TransientAttributes {
     return (this.#pending.get(node) ?? []).reduce(changed, reported);
   }
 
-  /** The node's attributes after dampening, as the scheduler uses them. */
+  /**
+   * Returns the node's attributes as the scheduler sees them. A change with a dampening delay
+   * appears only after that delay.
+   */
   dampenedOf(node: NodeName): NodeAttributeValues {
     return { ...this.of(node), ...this.#dampening.published(node) };
   }
 
   /**
-   * Feeds the nodes' current attributes into the dampening timers. Values whose delay has passed
-   * become visible to the scheduler through `dampenedOf`.
+   * Applies dampening, which hides an attribute change from the scheduler until its delay has
+   * passed. This method records the nodes' current values, and publishes those that are due through
+   * `dampenedOf`.
    */
   dampen(nodes: readonly { readonly name: NodeName }[], now: Instant): void {
     for (const { name } of nodes) {

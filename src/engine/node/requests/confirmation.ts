@@ -112,9 +112,9 @@ export function settingsReplicationProgressOf(
 }
 
 /**
- * Returns a warning if offline nodes could later form a quorum that does not know of this command.
- * Only ban, start, stop, unmanage and maintenance commands are checked. Returns null if there is no
- * such risk.
+ * Returns a warning if the offline nodes could later form a quorum on their own, without this
+ * command's change. Returns null otherwise. Only the ban, start, stop, unmanage and maintenance
+ * commands are checked.
  */
 export function warningIfOfflineNodesLackSetting(
   request: AdminOrAgentRequest,
@@ -151,8 +151,8 @@ export function isOwnSettingUnsavedByQuorum(
 }
 
 /**
- * True if the given nodes are enough to confirm a command, which normally requires a quorum. With
- * `no_quorum = "ignore"`, all online nodes together are also enough.
+ * True if confirmations from these nodes are enough for a command. Normally the nodes must form a
+ * quorum. With `no_quorum = "ignore"`, it is also enough that they include every online node.
  */
 const formQuorum = (
   nodes: readonly NodeName[],

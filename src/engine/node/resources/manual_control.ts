@@ -1,21 +1,23 @@
 /**
- * Decides when a resource's reported state is outdated because an administrator may have started or
- * stopped it manually.
+ * Detects when a resource's reported state may be wrong because an administrator could have started
+ * or stopped it manually.
  *
- * No monitor runs for a stopped resource, so hb does not notice a manual start. An administrator
- * may start a resource anywhere if it is unmanaged, if the cluster is in maintenance, or if it runs
- * on a node in maintenance (a manual move). On a node in maintenance, they may start any resource.
+ * hb does not notice a manual start, because it does not monitor stopped resources. A manual start
+ * is allowed on a node in maintenance. It is allowed on any node if the resource is unmanaged or
+ * the cluster is in maintenance. The same applies if the resource runs on a node in maintenance, so
+ * that it can be moved manually.
  *
- * - Each node summarizes these conditions in a short string, the tag. It reports the tag with every
+ * - Each node hashes these conditions into a short string, the tag. It reports the tag with every
  *   stopped resource.
- * - If the tag changes, the DC may be free to start the resource, so the node probes it again.
- * - The DC may notice the change first. It computes the same tag, and treats a stopped resource
- *   with an outdated tag as being in an unknown state.
+ * - If the tag changes, the DC may now be free to start the resource. The node therefore probes it
+ *   again.
+ * - The DC computes the tag too, because it may notice the change first. If a reported tag is
+ *   outdated, the DC treats that resource's state as unknown.
  *
- * hb does not notice a manual stop either, because maintenance pauses the monitors. Such a resource
- * still counts as started until another node runs it too. Its state is then unknown until a probe
- * has distinguished a manual move from a split brain. An earlier probe would make hb start a
- * service that an administrator has stopped.
+ * hb does not notice a manual stop either, because maintenance pauses the monitors. The resource
+ * counts as started until another node reports it as running too. Its state is then unknown until a
+ * probe shows whether this is a manual move or a split brain. Probing any earlier would make hb
+ * start a service that an administrator has stopped.
  */
 import { createHash } from "node:crypto";
 import { type Executor, MANUAL_CONTROL_UNMONITORED } from "../../executor/mod.ts";

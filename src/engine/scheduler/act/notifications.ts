@@ -1,5 +1,6 @@
 /**
- * Clone notifications (notify = true): every instance is notified before and after an action.
+ * Creates the notifications of clones with `notify = true`. Every instance is notified before and
+ * after an action. The pseudo actions in this diagram enforce the order:
  *
  *     pre ─► notify … ─► confirmed-pre ─► ACTION ─► its end ─► post ─► notify … ─► confirmed-post
  */
@@ -145,9 +146,8 @@ interface Notice {
 
 function notifyAll(notice: Notice, resource: Resource, facts: CloneNotificationData): void {
   const { operation } = notice.points;
-  // Send no notifications for an operation that no clone instance performs. Stop notifications are
-  // never skipped, because fencing a node stops its instances even without a stop action in the
-  // plan.
+  // Skip the notifications if no clone instance performs the operation. Never skip them for a stop,
+  // because fencing can stop instances without a stop action in the plan.
   const needless = operation !== "stop" && facts.doing[operation].length === 0;
   for (const instance of primitivesOf(resource)) {
     for (const action of instance.actions) {

@@ -1,6 +1,6 @@
 /**
- * Simulates nodes that compete for the arbiter's vote, with drifting clocks and an unreliable path
- * to the store. It checks mutual exclusion after every event.
+ * Simulates nodes that compete for the arbiter's vote, with drifting clocks and an unreliable
+ * network to etcd. After every event, it checks that at most one node has the vote.
  */
 import {
   ArbiterLease,
@@ -212,8 +212,8 @@ export class ArbiterSimulation {
   }
 
   /**
-   * Simulates a request: it reaches the store, which updates first the lease and then the vote's
-   * record, and the response returns. Each stage has its own delay.
+   * Simulates a request to the arbiter in three stages, each with its own delay. First etcd updates
+   * the lease, then it updates the key that records the vote, and then the response arrives.
    */
   #send(node: Contestant, request: ArbiterRequest): void {
     const { life } = node;

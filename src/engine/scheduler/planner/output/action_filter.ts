@@ -216,8 +216,9 @@ function isPromotionOfStopped(
 }
 
 /**
- * The resource, group or clone that prevents a start through a colocation constraint. Either it
- * must run on the same node and does not, or it must not run there and does.
+ * The resource, group or clone whose colocation constraint blocks a start on a node. If `isThere`
+ * is true, it runs on that node but must be kept apart. If false, it is required on that node but
+ * does not run there.
  */
 interface ColocationConflict {
   readonly unit: UnitName;
