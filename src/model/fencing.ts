@@ -78,7 +78,10 @@ export interface FenceDeviceConfig {
   readonly verify: boolean;
   /** The interval between health checks of the device, or 0 for none. */
   readonly monitor: Millis;
-  /** The device revokes storage access, and each target restores its own access with `on`. */
+  /**
+   * True if the device fences by revoking access to storage. Each node must then unfence itself
+   * with the action `on`.
+   */
   readonly unfencing: boolean;
   /**
    * If true, hb accepts this device even if its configuration suggests that it would power off the
@@ -95,7 +98,7 @@ export interface FencingConfig {
   /** If false, hb never fences automatically, and only the command `hb fence` uses the devices. */
   readonly enabled: boolean;
   readonly action: "off" | "reboot";
-  /** Whether a node that has not been seen since this one started is fenced (startup-fencing). */
+  /** If true, hb fences a node that it has not seen since startup (Pacemaker: startup-fencing). */
   readonly startup: boolean;
   /**
    * An extra delay for fencing the node that runs the higher-priority resources

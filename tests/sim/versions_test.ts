@@ -1,6 +1,6 @@
 /**
- * Checks that the simulator workload `versions` really mixes two versions of hb. `spread_test.ts`
- * runs more seeds of it.
+ * Checks that the simulator workload named `versions` really runs two versions of hb in one
+ * cluster. `spread_test.ts` runs that workload with more random seeds.
  */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";

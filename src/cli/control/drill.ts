@@ -116,7 +116,8 @@ function refused(why: string, io: CliIo): ExitCode {
 }
 
 /**
- * Returns the unit to move, or an error message if the name is invalid or is required but missing.
+ * Returns the resource, group or clone that the drill moves. `name` may be omitted if there is only
+ * one candidate. Returns an error message if no candidate can be chosen.
  */
 function choose(name: string | undefined, { snapshot }: StatusDocument): UnitView | string {
   const movable = snapshot.units.filter(({ clone }) => clone === null || clone.promotable);
@@ -205,9 +206,8 @@ async function rehearse(
     interrupted.resolve(null);
   });
   /**
-   * The I/O functions that the drill passes to `hb move`. After Ctrl-C, their `pause` never
-   * returns. That keeps the interrupted move from printing anything while the drill moves the
-   * resource back.
+   * The I/O functions for the drill's `hb move`. After Ctrl-C, `pause` blocks forever. This freezes
+   * the interrupted command, so it prints nothing while the drill moves the resource back.
    */
   const interruptible: CliIo = {
     ...io,

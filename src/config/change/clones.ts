@@ -94,8 +94,9 @@ const movePrefer = (
   ]);
 
 /**
- * Removes a resource's promote, demote and role-specific operations. The monitor of the unpromoted
- * role is kept without its role if the resource has no ordinary monitor.
+ * Removes a resource's promote, demote and role-specific operations. There is one exception, so
+ * that the resource stays monitored. If it has no ordinary monitor, the monitor for the unpromoted
+ * role becomes one.
  */
 function removeRoleOperations({ path, table }: ConfigObject): ConfigTextTransform {
   const operations = arrayItemsOf(table.operation).filter(isTable);

@@ -39,8 +39,8 @@ export function selfFenceHost(
 ): void {
   const report = (problem: string | null) => problem === null || logError(problem);
   if (action !== "reboot" && action !== "off") return void power.command(action).then(report);
-  // Try SysRq first, and then reboot(2). Always make the second call: if this code is still
-  // running, SysRq has not worked, even if it reported success.
+  // Try SysRq first, then reboot(2). If the host is still running after SysRq, then SysRq has
+  // failed, even if it reported success.
   const { key, how } = METHODS[action];
   report(power.sysrq(key));
   report(power.reboot(how));
@@ -58,8 +58,8 @@ const METHODS = {
 const TRIGGER = "/proc/sysrq-trigger";
 
 /**
- * The timeout of the self-fencing command. The other nodes are waiting for this host to go down, so
- * a longer timeout would not help them.
+ * The timeout of a custom self-fencing command. Waiting longer would not help, because the other
+ * nodes need this host to go down.
  */
 const COMMAND_WITHIN: Millis = 300_000;
 

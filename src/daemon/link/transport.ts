@@ -28,8 +28,9 @@ export interface LinkTransport {
    */
   review(interfaces: NetworkInterfaces): void;
   /**
-   * Sends a datagram to `to`, or to all peers if it is null. Errors are counted. A slow link
-   * prioritizes by the kind of message.
+   * Sends a datagram to the node `to`, or to all peers if `to` is null. A send error only
+   * increments a counter.
+   * @param says the kind of message, which a slow link uses to prioritize datagrams.
    */
   send(datagram: Uint8Array, to: NodeName | null, says: OutgoingMessageKind): void;
   /** Datagrams that have arrived and were not delivered yet. */

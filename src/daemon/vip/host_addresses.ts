@@ -41,8 +41,9 @@ export const INTERFACE_NOT_READY_TEXTS: Readonly<Record<InterfaceNotReadyReason,
 };
 
 /**
- * How long to wait after an interface regains its carrier, so that it can get the host's own IP
- * address first. This applies only if the interface is not known to have such an address.
+ * How long hb waits before it adds a virtual IP to an interface that has just regained its carrier.
+ * The wait lets the host's own IP address arrive first. It applies only if hb knows of no host
+ * address for that interface.
  */
 const SETTLING_TIME: Millis = 2000;
 

@@ -36,9 +36,9 @@ const VALID_FRACTION = 0.75;
 const RENEW_FRACTION = 0.2;
 
 /**
- * How long the arbiter's store keeps a lease that is not renewed, as a fraction of `ttl`. The owner
- * may safely count the vote for longer than this, because other nodes wait a whole `ttl` after the
- * lease expires. This value only decides when that wait begins.
+ * The time after which etcd expires a lease that is not renewed, as a fraction of `ttl`. The owner
+ * counts the arbiter's vote for longer than this. That is safe, because other nodes wait a whole
+ * `ttl` after the expiry. This value only decides when their wait begins.
  */
 const STORE_TTL_FRACTION = 0.5;
 
@@ -80,7 +80,10 @@ export interface ArbiterLeaseStatus {
    * node does not have the vote.
    */
   readonly leaseFor: Millis | null;
-  /** The node that has the vote, according to the last response. Null if none is known. */
+  /**
+   * The node that has the arbiter's vote, according to the arbiter's last response. Null if no
+   * owner is known.
+   */
   readonly holder: string | null;
   /** The error of the last request. Null if it succeeded. */
   readonly problem: string | null;
@@ -105,8 +108,8 @@ export class ArbiterLease {
   #reportedHeld = false;
 
   /**
-   * @param inheritedUntil the time until which this node's previous daemon may have counted the
-   * arbiter's vote. Null if it never had the vote.
+   * @param inheritedUntil the latest time at which the arbiter's vote may have counted for this
+   * node's previous daemon. Null if that daemon never had the vote.
    */
   constructor(
     config: ArbiterConfig,
@@ -119,7 +122,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Applies a new configuration. The node keeps its vote unless the store's kind or key changes.
+   * Applies a new arbiter configuration. This node keeps the arbiter's vote unless the setting
+   * `kind` or `key` has changed.
    */
   configure(config: ArbiterConfig, now: Instant): readonly Event[] {
     const isOther = config.kind !== this.#config.kind || config.key !== this.#config.key;
@@ -144,8 +148,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Stops counting the arbiter's vote after this daemon was paused, until the store confirms the
-   * vote again.
+   * Call this after the daemon was paused. The arbiter's vote then does not count until the arbiter
+   * confirms it again.
    */
   resetAfterPause(now: Instant): readonly Event[] {
     this.#until = null;
@@ -155,8 +159,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Handles a response from the arbiter's store. A late response to an earlier request is ignored.
-   * That is safe, because the next read of the store shows whether that request took effect.
+   * Handles a response from the arbiter. Ignores a late response to an earlier request. No
+   * information is lost, because the next read shows whether that request took effect.
    */
   answered(id: number, answer: ArbiterResponse, now: Instant): readonly Event[] {
     if (this.#pending?.request.id !== id) return [];
@@ -314,8 +318,8 @@ export class ArbiterLease {
   }
 
   /**
-   * Whether the previous daemon process on this node acquired the arbiter's vote and may still rely
-   * on it.
+   * True if this node's previous daemon acquired the arbiter's vote, and that daemon's lease may
+   * not have ended yet.
    */
   #isInherited(now: Instant): boolean {
     return this.#own === null && this.inheritedUntil !== null && now <= this.inheritedUntil;
@@ -389,7 +393,7 @@ export class ArbiterLease {
   }
 }
 
-/** The reason to log if this response costs the node its vote. */
+/** Returns the reason to log if this node loses the arbiter's vote after this response. */
 function lossReasonOf(answer: ArbiterResponse): string {
   if (answer.kind === "failed") return answer.why;
   if (answer.kind === "held") return "the response arrived too late";

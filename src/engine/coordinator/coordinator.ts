@@ -334,8 +334,8 @@ export class Coordinator {
   }
 
   /**
-   * Selects the blocked resources, groups and clones to report. If the cause is temporary, it is
-   * reported only after it has lasted for the duration `patience`.
+   * Selects which blocked resources, groups and clones to report.
+   * @param patience how long a temporary block must last before it is reported.
    */
   #reportableBlocks(
     blocked: readonly BlockedUnit[],

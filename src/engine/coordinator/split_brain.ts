@@ -6,7 +6,7 @@ export interface SplitBrainWinnerCandidate {
   readonly node: NodeName;
   /** The node has no access to shared storage, because it has not been unfenced. */
   readonly lacksStorage?: boolean;
-  /** The node is in standby, so it would have to stop the unit anyway. */
+  /** True if the node is in standby, so it would have to stop the resources anyway. */
   readonly inStandby: boolean;
   readonly resources: Readonly<Record<string, ResourceReport>>;
   /**

@@ -71,8 +71,8 @@ export interface SchedulerInput {
    */
   readonly intended?: ReadonlyMap<string, PreviousPlanTargetNodes>;
   /**
-   * Marks nodes as a last resort for a resource. It maps a resource id and a node name to a rank,
-   * where 0 is normal. A node runs the resource only if no node with a lower rank can.
+   * Ranks nodes that should run a resource only as a last resort, by resource id and then by node
+   * name. The normal rank is 0. A node runs the resource only if no node with a lower rank can.
    */
   readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
   /** Whether any fence devices are configured outside of `resources`. */
@@ -142,8 +142,8 @@ export interface DeferredCloneInstanceStart {
 }
 
 /**
- * A location constraint as the scheduler receives it. `aim` is set only on temporary constraints
- * that hb adds for a single plan. It tells whether the constraint moves the resource or keeps it in
+ * A location constraint as the scheduler receives it. hb also adds temporary constraints for a
+ * single plan. Only those have `aim`, which is their purpose: to move the resource or to keep it in
  * place.
  */
 export interface PlannerLocationConstraint extends LocationConstraint {
@@ -430,7 +430,10 @@ export interface SchedulerFailCount {
 }
 
 export type SimulatedNodeOrFailureEvent =
-  /** `down` is a sudden node failure, and `up` makes the node a full member. */
+  /**
+   * A simulated node event: `down` fails the node suddenly, `up` brings it online, and `standby`
+   * puts it in standby.
+   */
   | { readonly kind: "down" | "up" | "standby"; readonly node: string }
   /** A monitor fails on this node, which increments the resource's fail count. */
   | { readonly kind: "failed"; readonly resource: string; readonly node: string };

@@ -52,7 +52,10 @@ export type SenderLifecyclePhase = Infer<typeof PHASE>;
 export const encodePhaseForWire = (phase: SenderLifecyclePhase): v.InferInput<typeof PHASE> =>
   phase === "releasing" ? "lettingGo" : phase;
 
-/** An echo: the last message that the sender received from one generation of another node. */
+/**
+ * An acknowledgement in a heartbeat. It identifies the last message that the sender received from a
+ * peer, by the peer's name, generation and sequence number.
+ */
 const PEER_ECHO = v.object({
   ...NODE_GENERATION_SCHEMA.entries,
   seq: WHOLE_NUMBER_SCHEMA,
@@ -105,9 +108,12 @@ export const toCompactEcho = (
 const duration = v.pipe(v.number(), v.minValue(0));
 
 /**
- * The schema of a heartbeat. A node sends one at every `keepalive` interval, and at once if the
- * content changes. It states the sender's role, and acknowledges the last message from each peer
- * (field `hears`). Each node thus learns which peers receive its messages, and how recently.
+ * The schema of a heartbeat. A node sends one at every `keepalive` interval, and immediately if its
+ * content changes.
+ *
+ * A heartbeat reports the sender's role. Its field `hears` acknowledges the last message from each
+ * peer. From these acknowledgements, a node learns which peers receive its messages, and how
+ * recently.
  */
 const HEARTBEAT = v.object({
   kind: v.literal("keepalive"),
@@ -141,9 +147,9 @@ const HEARTBEAT = v.object({
    */
   succeeds: v.nullable(GENERATION_SCHEMA),
   /**
-   * If the sender holds the arbiter's vote, how much longer its peers may count that vote towards
-   * their own quorum. Only peers that the sender considers alive may do so. Null if the sender does
-   * not hold the vote, or if no node needs it.
+   * The node that owns the arbiter's vote shares it with the peers that it considers alive. This is
+   * how much longer they may count the vote towards their quorum. Null if the sender does not own
+   * the vote, or if no node needs it.
    */
   lent: v.optional(v.nullable(duration), null),
   /** The sender's quorum configuration. Null if its version does not send one. */
@@ -175,15 +181,15 @@ export interface FullHeartbeatMessage extends Infer<typeof HEARTBEAT> {}
 export type DcPartitionStatus = NonNullable<FullHeartbeatMessage["leads"]>;
 
 /**
- * An abbreviated heartbeat. It refers to an earlier full heartbeat from the same daemon run, and
- * carries only the updated counters. In an idle cluster, nearly all heartbeats have this form. It
- * requires protocol level 3.
+ * A compressed heartbeat, which carries only updated counters and a reference to the sender's
+ * earlier full heartbeat. Both must come from the same daemon run. In an idle cluster, nearly all
+ * heartbeats have this form. It requires version 3 of hb's protocol (protocol level 3).
  */
 const SHORT_HEARTBEAT = v.object({
   kind: v.literal("beat"),
   /**
-   * Identifies the earlier full heartbeat that this short one repeats, by the sequence number of
-   * its first datagram.
+   * A reference to the earlier full heartbeat: the sequence number of that heartbeat's first
+   * datagram.
    */
   as: WHOLE_NUMBER_SCHEMA,
   /**
@@ -292,9 +298,9 @@ const ATTRIBUTE_WRITE = v.object({
 export interface TransientAttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
 
 /**
- * A message that sets transient attributes on the receiving node, on behalf of agents on the
- * sender. It is addressed to one run of the receiver's daemon. The sender resends it until the
- * receiver's report confirms the writes (field `written`).
+ * A request to set transient attributes on the receiving node, which an agent on the sending node
+ * has made. It is valid only for one generation of the receiver's daemon. The sender resends it
+ * until the receiver confirms the writes in the field `written` of its report.
  */
 const WRITE = v.object({
   kind: v.literal("write"),

@@ -19,9 +19,9 @@ export interface ShortHeartbeatBaseline {
 }
 
 /**
- * The longest interval between full heartbeats. Repeating them helps nodes that missed the last one
- * and cannot ask for a retransmission. A full heartbeat stays available for retransmission for the
- * same time.
+ * The longest interval between two full (uncompressed) heartbeats. A node that missed one and
+ * cannot request a retransmission recovers with the next. The sender also keeps each full heartbeat
+ * this long for retransmission.
  */
 const FULL_HEARTBEAT_INTERVAL: Millis = 5000;
 

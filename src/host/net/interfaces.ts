@@ -39,8 +39,8 @@ export function addAddressToInterface(
 }
 
 /**
- * Removes an address but keeps the other addresses in its IPv4 subnet. If the kernel deletes those
- * secondary addresses instead of promoting them, they are added again.
+ * Removes an IP address from an interface. If it is a primary IPv4 address, the kernel may also
+ * delete the secondary addresses in its subnet. This function then adds them again.
  */
 export function removeAddressFromInterface(
   from: NetworkInterface,

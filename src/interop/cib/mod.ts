@@ -2,7 +2,7 @@
  * Reads the configuration and status sections of a Pacemaker CIB as Pacemaker's scheduler does.
  *
  *     XML ─► elements ─┬─► options, nodes, resources, constraints ─────┬─► SchedulerInput
- *                      └─► histories ─► one fact per resource and node ┘
+ *                      └─► histories ─► each resource's state per node ┘
  *
  * Invariants
  * - The module makes no scheduling decisions. The same text and time give the same result.

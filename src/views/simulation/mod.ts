@@ -8,7 +8,7 @@
  * For an hb cluster, `simulateHbCluster` replaces `runScheduler` with the daemon's planner
  * (`forecast`).
  *
- * The scheduler makes all decisions, and the output keeps its order of actions. The text matches
+ * This module only prints the scheduler's actions, in the scheduler's order. The text matches
  * `crm_simulate -S` of Pacemaker 2.1.5, so Pacemaker's regression cases also test hb. `rows.ts`
  * converts nodes and resources for the `crm_mon` module.
  */

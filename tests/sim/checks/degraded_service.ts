@@ -1,6 +1,6 @@
 /**
- * Checks liveness while some faults are never repaired. The nodes that still form a connected
- * majority must run every group on exactly one host, within a time limit.
+ * Checks that the cluster recovers although some faults are permanent. If a majority of the nodes
+ * is still connected, each group must run on exactly one host within a time limit.
  */
 import type { Random } from "../../../src/base/mod.ts";
 import { type NodeName, unitsOf } from "../../../src/model/mod.ts";

@@ -115,8 +115,8 @@ export class StartOrderChecker {
   }
 
   /**
-   * Returns true if the unit is unmanaged or the cluster is in maintenance mode. The unit then
-   * counts as started.
+   * Returns true if the resource, group or clone is unmanaged, or the cluster is in maintenance
+   * mode. The order check then treats it as started.
    */
   #isUnmanaged({ name, clone, members }: Unit): boolean {
     const names = [name, clone?.of, ...members.map(({ id }) => id)];

@@ -16,7 +16,7 @@ import { slowestStopFor } from "./stop_time.ts";
  */
 export type FaultMix = "crashes" | "cuts" | "stalls";
 
-/** The cluster under test, and the expectations that the checks need. */
+/** The simulated cluster, with the expected results against which the simulator checks it. */
 export interface RunContext {
   readonly load: SimulatorLoad;
   readonly config: ClusterConfig;

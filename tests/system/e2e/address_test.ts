@@ -75,8 +75,8 @@ scenario(
 );
 
 /**
- * This happens in practice with a bond, whose MAC address changes when its first interface is
- * removed. Clients then still have the old address in their ARP caches.
+ * A bond's MAC address changes when its first interface is removed. Clients then still have the old
+ * MAC address in their ARP caches.
  */
 scenarioServedByN1(
   "hb sends gratuitous ARP immediately if the interface's MAC address changes",

@@ -9,8 +9,9 @@ import {
 
 export interface InterpretedAgentResult {
   /**
-   * A probe or monitor yields running, stopped or failed (unhealthy, and possibly still running).
-   * Every other action yields done or failed.
+   * The outcome of the action. For a probe or monitor, it is `running`, `stopped` or `failed`. A
+   * failed resource is unhealthy but may still be running. For any other action, it is `done` or
+   * `failed`.
    */
   readonly verdict: "running" | "stopped" | "done" | "failed";
   /** The agent reports the resource as promoted, healthy or not. */
@@ -300,9 +301,12 @@ const describeOcfStatus = (status: number) =>
   OCF_STATUS[status] ?? { text: "error", severity: "soft" };
 
 /**
- * Maps the exit statuses of an LSB script's `status` action to OCF statuses. They differ from the
- * statuses of start and stop. A dead program counts as stopped even if it left a PID or lock file,
- * because many scripts return 1 instead of 3. Source: Pacemaker's services_result2ocf.
+ * Maps the exit statuses of an LSB script's `status` action to OCF statuses. The actions `start`
+ * and `stop` use different statuses.
+ *
+ * Statuses 1 and 2 mean that a dead program left a PID or lock file. They count as "not running",
+ * because many scripts return 1 instead of 3 for a stopped service. Source: Pacemaker's
+ * services_result2ocf.
  */
 const LSB_STATUS: Readonly<Record<number, { like: number; reason: string }>> = {
   0: { like: OK, reason: "" },

@@ -65,8 +65,8 @@ interface Watch {
   attempt: { readonly id: number; readonly kind: "check" | "monitor" } | null;
   startup: Startup | null;
   /**
-   * The state and cause of the last health check result that was reported. The command's output is
-   * left out, so a repeated failure is reported only once even if its output varies.
+   * The state and cause of the last reported health check result, used to suppress duplicates. It
+   * excludes the check command's output, which may vary while the same failure lasts.
    */
   reported: string;
 }
@@ -329,8 +329,8 @@ export class HealthCheckScheduler {
       );
       return this.#report(watch, "pending", result);
     }
-    // A health check that cannot be run does not count as failed, because it would keep the service
-    // down on every node.
+    // A health check that could not be executed does not count as failed. Otherwise, a broken check
+    // would keep the service down on every node.
     const failed = result.verdict === "failed";
     watch.count = { healthy: !failed, streak: 0 };
     watch.startup = null;

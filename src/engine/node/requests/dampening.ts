@@ -1,13 +1,14 @@
 /**
- * Withholds changes of transient attributes from the scheduler (`attrd_updater --delay`).
+ * Delays changes of transient node attributes before the scheduler sees them (`attrd_updater
+ * --delay`).
  *
- * Nodes detect a shared fault, such as a lost gateway, at different times. If each node delayed
- * only its own value, resources would move to the node that detects the fault last. So nodes report
- * values immediately, and the receiver keeps one timer per attribute name, as pacemaker-attrd does.
- * Every node runs these timers, so that they survive a change of the DC.
+ * Nodes detect a shared fault, such as a lost gateway, at different times. With a separate delay
+ * for each node, resources would move to the node that detects the fault last. Instead, nodes
+ * report their values immediately, and all values of one attribute share one timer, as in
+ * pacemaker-attrd. Every node runs these timers, so that a new DC already has them.
  *
- * Each change restarts the timer. Unlike Pacemaker, hb withholds a change for at most twice the
- * delay, because a flapping node would otherwise hide another node's failure indefinitely.
+ * Each change restarts the timer. Unlike Pacemaker, hb limits the total wait to twice the delay.
+ * Without that limit, a flapping node could hide another node's failure indefinitely.
  */
 import { getOwnProperty } from "../../../base/mod.ts";
 import {

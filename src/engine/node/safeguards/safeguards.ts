@@ -76,8 +76,8 @@ export class SplitBrainSafeguards {
   readonly #arbiterNeed: ArbiterVoteRequestPolicy;
   #arbiter: ArbiterLease | null = null;
   /**
-   * The attempts of this node to fence other nodes, as they were when their results were last
-   * recorded.
+   * This node's fencing attempts as of the last update. Comparing with this list shows which
+   * attempts have finished since then.
    */
   #seen: readonly FenceAttempt[];
   #sbd: readonly SbdDaemonReport[] = [];
@@ -216,8 +216,9 @@ export class SplitBrainSafeguards {
   }
 
   /**
-   * Returns how long the peers may count the arbiter's vote, which this node holds, towards their
-   * own quorum. Returns null if this node does not hold the vote, or if the peers may not count it.
+   * The node that owns the arbiter's vote can share it with its peers. Returns how long the peers
+   * may count this node's arbiter vote towards their quorum. Returns null if this node does not own
+   * the vote or does not share it.
    */
   lend(config: ClusterConfig, now: Instant): Millis | null {
     return this.#arbiterNeed.lend(this.#arbiter?.until ?? null, config, now);
@@ -240,8 +241,8 @@ export class SplitBrainSafeguards {
   }
 
   /**
-   * Records the fencings that this node has executed, because the DC that ordered them may be gone
-   * by now.
+   * Records which nodes this node has fenced successfully. It does not rely on the DC to record
+   * them, because the DC that requested the fencing may have failed since.
    */
   #recordOwnFencings({ fencing }: ClusterConfig, now: Instant): void {
     const { attempts } = this.#fenceExecutor.report;

@@ -57,8 +57,8 @@ export interface OperationHistoryEntry {
   readonly key: string;
   readonly onNode: string | null;
   /**
-   * True if the entry was injected by a simulation and not read from the CIB. Such an operation is
-   * assumed to have used the configured parameters, so its digests are not compared.
+   * True if a simulation created this entry, so it is not from the CIB. The operation is assumed to
+   * have used the current parameters, and its parameter digests are not checked.
    */
   readonly current?: boolean;
 }

@@ -129,9 +129,8 @@ function dropExpired(
   if (outcome.exit === entry.expected) return false;
   if (entry.interval === 0) return true;
   if (!state.node.online || state.node.unclean !== null) return false;
-  // Restart the recurring monitor, because it reports a result only when that result changes.
-  // Without a restart, a resource that is still failing would go unnoticed once its failure has
-  // expired.
+  // The failure has expired, but the resource may still be failing. A recurring monitor reports
+  // only changes of its result, so restart the monitor to get a new result.
   state.stale.push(entry);
   return true;
 }

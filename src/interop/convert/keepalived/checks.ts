@@ -183,8 +183,8 @@ const grouped = (uses: readonly Use[], keyOf: (use: Use) => unknown): readonly U
     .flatMap(([first, ...rest]): readonly Uses[] => first ? [[first, ...rest]] : []);
 
 /**
- * Returns the location rules and scores that express one tracked keepalived check. The rules use
- * `ne` so that a node without a check result counts as failing.
+ * Converts one tracked keepalived check to location rules and scores. The rules detect a failure
+ * with the operator `ne`, which also matches a node that has no check result yet.
  */
 function conditionsOf(
   check: string,

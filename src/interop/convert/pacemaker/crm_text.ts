@@ -107,8 +107,8 @@ function cibOf(elements: readonly XmlElement[]): XmlElement {
   const children = [...elements.filter(isSection), ...sections];
   return {
     name: "cib",
-    // crm accepts setting names from every schema version. Declaring an old version makes
-    // `upgradeLegacyCibSchema` translate the legacy names.
+    // crm accepts setting names from all CIB schema versions. Declare an old version, so that hb
+    // later translates the old names to the current ones.
     attributes: { "validate-with": "pacemaker-1.2" },
     children: [{ name: "configuration", attributes: {}, children }],
   };

@@ -27,7 +27,10 @@ import {
   works,
 } from "./fencing_simulation.ts";
 
-/** A device's error for each calling node, and the duration of its calls. */
+/**
+ * How a simulated fence device behaves. `fails` maps a calling node to the error that it gets.
+ * `takes` is the duration of each call.
+ */
 interface Behaviour {
   readonly fails: Readonly<Record<string, string>>;
   readonly takes: Millis;

@@ -99,7 +99,8 @@ Deno.test("a discarded datagram does not make the engine iterate over its resour
       rig.sendInput(N1, { kind: "datagram", link: TEST_LINK, bytes });
     }
   };
-  // The first replayed datagrams cause a log event, so measure only the second replay.
+  // The first replay makes the engine log an event, which is extra work. Measure only the second
+  // replay.
   replay();
   const visits = countVisits(replay);
   assert(datagrams.length > 10);

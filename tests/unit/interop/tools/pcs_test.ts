@@ -344,8 +344,9 @@ Deno.test("pcs cluster cib prints XML without secrets", async () => {
 type Substitution = readonly [from: string | RegExp, to: string];
 
 /**
- * Saves a batch file by running the pcs command `save`, then applies text substitutions to it as
- * sed would.
+ * Returns a cluster with an edited CIB file named `f`.
+ * @param save the pcs command that saves or prints the CIB.
+ * @param edits the text substitutions to apply to the file, as with sed.
  */
 async function editedBatch(save: string, ...edits: readonly Substitution[]): Promise<Cluster> {
   const cluster = new Cluster();

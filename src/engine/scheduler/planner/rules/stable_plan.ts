@@ -23,9 +23,9 @@ const MAX_PLANS = 6;
 type PlanInStages = (input: ScheduleInput) => Generator<void, TransitionPlan>;
 
 /**
- * Checks whether the plan's moves would cause further moves forever. If so, returns placements that
- * keep the affected resources on their current nodes. Returns an empty list if the plan may
- * proceed.
+ * Detects a plan whose moves would begin an endless series of moves. Returns the placements that
+ * prevent this, by keeping the affected resources on their current nodes. Returns an empty list if
+ * the plan is safe.
  */
 export function* findPlacementsToStopMoveLoop(
   plan: TransitionPlan,
@@ -42,9 +42,11 @@ export function* findPlacementsToStopMoveLoop(
   const then = predictClusterStateAfterActions(plan.actions, untargeted);
   if (yield* converges(then, planOf)) return [];
   yield;
-  // The plans do not settle. Allow the moves anyway if they let more resources run, and if pinning
-  // the moved resources to their new nodes ends all activity. Such moves cannot repeat forever,
-  // because the number of running resources cannot grow forever.
+  // The simulated plans never reach a stable state. Allow the moves anyway if both of these hold:
+  // - More resources run after the moves.
+  // - No further action is needed if the moved resources stay on their new nodes.
+  //
+  // Such moves cannot repeat forever, because the number of running resources is limited.
   const isMore = servicesIn(then) > servicesIn(now);
   if (
     isMore &&
