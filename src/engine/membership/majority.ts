@@ -262,7 +262,7 @@ export class MajorityLease {
   }
 
   /**
-   * True if the peer's active configuration has the same voters as this node's, and therefore the
+   * True if the peer's active quorum configuration is the same as this node's, and therefore the
    * same arbiter.
    */
   #usesSameArbiter(advertised: AdvertisedQuorumConfig | null): boolean {

@@ -122,7 +122,7 @@ export class ActionDispatcher {
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
     const staysRunning = lifecycle.leftByShutdown(change.active.config);
     for (const { serial, resource, action, meta } of orders) {
-      // During a shutdown, this node keeps running the resources that unmanaged resources depend
+      // A shutdown leaves some resources running, such as those that unmanaged resources depend
       // on. Ignore requests to stop or demote them. The DC may send such requests because, like
       // Pacemaker, it does not let an unmanaged dependent block an ordered stop.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;
