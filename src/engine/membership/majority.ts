@@ -262,7 +262,7 @@ export class MajorityLease {
   }
 
   /**
-   * True if the peer's active quorum configuration is the same as this node's, and therefore the
+   * True if the peer's active quorum configuration matches this node's. Both then use the
    * same arbiter.
    */
   #usesSameArbiter(advertised: AdvertisedQuorumConfig | null): boolean {
