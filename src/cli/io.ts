@@ -69,7 +69,10 @@ export interface UnescapedCliIo {
   readonly wallClock: () => number;
   readonly pause: (length: Millis) => Promise<void>;
   readonly randomBytes: (count: number) => Uint8Array;
-  /** Reads a text file. An error is only the reason, without the path, e.g. `no such file`. */
+  /**
+   * Reads a text file. On failure, the error message gives the reason but not the path, for example
+   * `no such file`.
+   */
   readonly readFile: (path: string, largestMiB?: number) => Promise<Result<string, string>>;
   /** Like `readFile`, but for the files of other cluster software, which may not be in UTF-8. */
   readonly readOldFile: UnescapedCliIo["readFile"];

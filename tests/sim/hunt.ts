@@ -11,9 +11,9 @@ const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";
 const UNSAFE =
   /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
 /**
- * Matches the violations that show that the simulator has detected a deliberately inserted bug. The
- * workloads `outages` and `restarts` must report a needless stop or an outage. All other workloads
- * must report a safety violation.
+ * Matches the violations that count as detecting an injected bug. For the workloads `outages` and
+ * `restarts`, these are a needless stop or an outage. For all other workloads, they are safety
+ * violations.
  */
 const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
 

@@ -71,8 +71,8 @@ function parse(xml: string, isLoose: boolean): Result<XmlElement, string> {
   let at: XmlPosition = { line: 1, column: 1 };
   parser.on("opentagstart", (tag) => {
     tag.attributes = new Attributes();
-    // The parser has already consumed the character after the name. If that was a newline, the tag
-    // is on the previous line.
+    // Compute the position of the start tag. The parser has already consumed one character after
+    // the tag name. If that character was a newline, the tag is on the previous line.
     const column = parser.columnIndex - tag.name.length - 1;
     at = column > 0 ? { line: parser.line, column } : { line: parser.line - 1, column: 1 };
   });

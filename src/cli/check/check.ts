@@ -129,8 +129,8 @@ function nodeOf(given: ParsedArgs, config: ClusterConfig | null, io: CliIo): Nod
 }
 
 /**
- * If the host name has changed since boot, returns the node name that hb recorded earlier and a
- * warning about the change. Otherwise returns null.
+ * Handles a host whose name has changed since boot. Returns the node name that the daemon saved in
+ * /run/hb, with a warning about the change. Returns null if no configured node has the saved name.
  */
 async function formerName(
   { config, locate }: ConfigParseResult,
@@ -216,8 +216,8 @@ async function timeLines(
 }
 
 /**
- * Returns the syntax errors in the keys file. An unreadable keys file is left to
- * `checkConfigAgainstHost`, which reports it at the line of cluster.toml that names the file.
+ * Returns the syntax errors in the keys file. Returns none if the file is unreadable, because
+ * `checkConfigAgainstHost` reports that problem.
  */
 async function keyProblems(keysFile: string, io: CliIo): Promise<readonly ConfigProblem[]> {
   const text = await io.readFile(keysFile);

@@ -29,8 +29,8 @@ import {
 const MAX_KEYS = 15;
 
 /**
- * A domain separation label for key derivation, so that a digest can never be a valid message
- * signature.
+ * The label with which the digest keys are derived from the cluster keys. Because digests use their
+ * own keys, a digest can never be a valid message signature.
  */
 const PURPOSE = "hb: digests of the configuration";
 
@@ -115,8 +115,8 @@ export const digestOfResourceDefinition = (resource: ResourceConfig): string =>
 const DEFINITION_DIGEST_CACHE = new WeakMap<ResourceConfig, string>();
 
 /**
- * Caches the digest of the quorum configuration, which is sent in every heartbeat and compared with
- * every heartbeat received.
+ * Caches the digest of the settings that determine quorum. The digest is needed for every heartbeat
+ * that is sent or received.
  */
 const QUORUM_DIGEST_CACHE = new WeakMap<ClusterConfig, string>();
 

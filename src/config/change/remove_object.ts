@@ -103,7 +103,8 @@ function removeNames(
   if (emptied.length > 0) {
     return removeNames(objects, new Set([...names, ...emptied.map(({ name }) => name)]));
   }
-  // Editing from the end keeps the indices of the remaining objects valid.
+  // Edit the objects from last to first, so that a removal does not shift the indices of those
+  // still to be edited.
   return composeTomlEdits(
     objects.toReversed().map((object) => {
       const { kind, name, path, table } = object;

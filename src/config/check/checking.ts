@@ -74,8 +74,8 @@ export class ConfigValidationContext {
   }
 
   /**
-   * Returns the TOML path at which to report a problem, so that it points to an existing line. This
-   * is the first of `keys` that the file sets. If it sets none of them, it is the table itself.
+   * Chooses where in the file to report a problem. Returns the path of the first of `keys` that is
+   * set in `table`. If none is set, returns the path of the table itself.
    */
   firstSetPath(table: string, ...keys: readonly string[]): TomlPath {
     const entries = this.#root.entries.get(table)?.value;

@@ -170,7 +170,7 @@ function checkTogether(
 /** The nodes on which a unit may run. */
 export interface AllowedNodesAndBans {
   readonly nodes: ReadonlySet<string>;
-  /** The location constraints that keep the unit off the other nodes. */
+  /** The location constraints that ban the resource, group or clone from the remaining nodes. */
   readonly bans: readonly ConstraintWithTomlPath<LocationConstraint>[];
 }
 

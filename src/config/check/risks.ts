@@ -83,8 +83,8 @@ const warnOfSingleLink: ConfigValidationRule = (checking) => {
 
 /**
  * Message sizes in bytes, measured on a serial line:
- * - `SHORT`: a short heartbeat in a two-node cluster.
- * - `LONG`: a full heartbeat, plus one command from the DC that is sent before it.
+ * - `SHORT`: an abbreviated heartbeat in a two-node cluster.
+ * - `LONG`: a complete heartbeat together with one command from the DC.
  */
 const [SHORT, LONG] = [130, 370];
 

@@ -1,6 +1,6 @@
 /**
- * Checks templates and tags: references must resolve, and a resource merged with its template must
- * be complete and consistent.
+ * Checks resource templates and tags (named sets of resources). Every reference must resolve. A
+ * resource must be complete and consistent after it is merged with its template.
  */
 import { formatSpellingSuggestion } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
@@ -33,7 +33,10 @@ export const checkResourceTemplates: ConfigValidationRule = (checking) => {
   }
 };
 
-/** Rejects a monitor interval that a monitor from the resource's template already uses. */
+/**
+ * Reports an error if a resource's monitor has the same interval as a monitor in the resource's
+ * template.
+ */
 function checkIntervals(checking: ConfigValidationContext, index: number): void {
   const { operation: own, monitor, template } = checking.draft.resource?.[index] ?? {};
   const whole = checking.directory.resources[index];

@@ -16,8 +16,8 @@ const POLL_INTERVAL: Millis = 1000;
  */
 const PAUSE_FACTOR = 4;
 /**
- * The largest cluster size (resources times nodes) for which failover readiness is assessed
- * synchronously. Such an assessment takes a few milliseconds.
+ * Up to this cluster size (resources times nodes), the check of whether a failover would succeed
+ * runs synchronously. It then takes a few milliseconds.
  */
 const MAX_IMMEDIATE_SIZE = 100;
 

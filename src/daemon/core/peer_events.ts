@@ -52,8 +52,8 @@ interface Reply {
 
 export class EventHistoryTransfers {
   /**
-   * The compressed history that was last sent to each peer, kept for the requests of its remaining
-   * chunks.
+   * The compressed event history that is being sent to each peer. It is kept because the peer
+   * requests it one chunk at a time.
    */
   readonly #served = new Map<NodeName, { readonly id: number; readonly packed: Promise<Packed> }>();
   readonly #awaited = new Map<NodeName, (chunk: EventChunk) => void>();

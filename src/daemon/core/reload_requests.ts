@@ -25,9 +25,9 @@ export class SystemdReloadResponder {
   }
 
   /**
-   * Removes all request directories, which tells every waiting `systemctl reload` that it
-   * succeeded. Call this before executing another hb binary, because an older version would leave
-   * the requests unanswered.
+   * Removes the directories that represent pending reload requests. Every waiting `systemctl
+   * reload` takes this as success. Call this before executing another hb binary, because an older
+   * version would never answer the requests.
    */
   close(): void {
     this.#attempt(() => Deno.removeSync(this.#root, { recursive: true }));

@@ -19,7 +19,10 @@ export interface ReloadableDaemon {
    * if there is no update, or the reason if the upgrade fails.
    */
   upgrade(beforeExec: () => void): Promise<string | null>;
-  /** Passes valid files to the engine. Returns null, or the reason why the engine refused them. */
+  /**
+   * Passes the validated configuration and keys to the engine. Returns null on success, or the
+   * reason why the engine refused them.
+   */
   load(files: LoadedConfigAndKeys): Promise<string | null>;
 }
 
@@ -73,9 +76,9 @@ export class ConfigReloader {
   }
 
   /**
-   * Warns if a reload has changed health checks, because the new checks were not tested beforehand.
-   * A reload cannot test them first: each node loads the file separately, so one node could not
-   * reject it for all.
+   * Warns that the health checks that a reload has changed are untested. A reload does not test
+   * them, because each node reloads on its own. One node could not reject the file for the whole
+   * cluster.
    */
   #warnOfUntriedChecks(before: ClusterConfig | null): void {
     const changed = before && this.#loaded ? changedHealthChecks(before, this.#loaded) : [];
@@ -119,8 +122,8 @@ export class ConfigReloader {
   async #load(): Promise<string | null> {
     const { config: path, node } = this.options;
     const files = await readConfigAndKeys(path, node, "reload");
-    // Apply the configuration in a separate task of the work queue. Parsing a large file is slow,
-    // and this lets a heartbeat be sent in between.
+    // Parsing a large file is slow. Apply the configuration in a separate task, so that a heartbeat
+    // can be sent between parsing and applying.
     if (files.ok) {
       const problem = await workQueue.run("change", () => this.target.load(files.value));
       if (problem === null) this.#loaded = files.value.config;

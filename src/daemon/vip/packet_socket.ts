@@ -132,9 +132,9 @@ class Receiver {
    */
   subscribe(address: FfiByteBuffer, listener: Listener): () => void {
     clearTimeout(this.#closing);
-    // Empty the socket's queue before listening, because an old frame may come from a host that no
-    // longer has the address. Read SO_ERROR first to clear a pending ENETDOWN, which would abort
-    // the reading.
+    // Drain the socket before adding the listener, because an old frame may come from a host that
+    // no longer has the address. A pending ENETDOWN error would abort the draining, so clear it
+    // first by reading SO_ERROR.
     readSocketOption(this.socket, SO_ERROR, 4);
     this.deliver();
     const key = String(address);

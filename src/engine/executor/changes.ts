@@ -33,7 +33,10 @@ export class ResourceReportDeltaTracker {
     this.#gone.delete(id);
   }
 
-  /** Returns the changes since version `base`, or all records if `base` is 0. */
+  /**
+   * Returns the resources that changed or were removed since version `base`. If `base` is 0, every
+   * resource counts as changed.
+   */
   since(base: number, records: Iterable<ExecutorResourceState>): Changed {
     return {
       records: [...records].filter(({ changedIn }) => base === 0 || changedIn > base),

@@ -48,8 +48,8 @@ export function localStopOrder(config: Configured): readonly LocalStopOrDemoteSt
   const stepsOf = (name: string, action: OrderConstraintAction): readonly Step[] =>
     action === "stop" || action === "demote" ? named.get(name)?.[action] ?? [] : [];
   const orders = [...config.orders, ...config.orderSets.flatMap(ordersInSets)];
-  // Optional order constraints apply too, because both resources are stopping. They may form
-  // cycles, so the mandatory constraints are added first.
+  // An optional order constraint applies if both of its resources stop, which is the case here. Add
+  // the mandatory constraints first, because optional ones may form cycles.
   for (const kind of ["mandatory", "optional", "serialize"]) {
     for (const order of orders.filter((each) => each.kind === kind)) {
       const { first, firstAction, then, thenAction } = order;

@@ -12,16 +12,17 @@ export class WaitForAllTracker {
   #assumedOff: readonly NodeName[] = [];
 
   /**
-   * @param isSatisfied whether the previous daemon process on this node had already completed the
-   * wait.
+   * @param isSatisfied true if this node had already finished waiting for all nodes before its
+   * daemon restarted.
    */
   constructor(isSatisfied: boolean) {
     this.#isOver = isSatisfied;
   }
 
   /**
-   * Ends the wait once this node exchanges heartbeats with all peers. A DC that has quorum is
-   * enough too, because its partition has already completed the wait.
+   * Ends the `wait_for_all` wait once this node exchanges heartbeats with all peers. The wait also
+   * ends if this node reaches a DC that has quorum, because that DC's partition has already
+   * finished waiting.
    */
   settle(isEnabled: boolean, peers: ReadonlyMap<NodeName, Peer>): void {
     if (this.#isOver) return;

@@ -1,7 +1,7 @@
 /**
- * Stores one JSON value in the replicated runtime settings, split over several settings if it is
- * long. The write with the highest logical timestamp (`stamp`) wins. The caller supplies that
- * timestamp, so that Paxos orders the writes instead of the wall clock.
+ * Stores one JSON value in the replicated runtime settings. A long value is split over several
+ * settings. The write with the highest logical timestamp wins. The caller supplies the timestamp,
+ * so that the order of writes follows the Paxos protocol and not the wall clock.
  */
 import * as v from "valibot";
 import {

@@ -65,8 +65,8 @@ export function withLeaseExemptResources(
 }
 
 /**
- * Stores in the runtime settings which resources this node may keep running without a lease,
- * together with the node's current generation.
+ * Stores the list of resources that this node may keep running without a lease. It also stores the
+ * node's generation, which shows which run of the daemon wrote the list.
  */
 export const withLeaseExemptionAndGeneration = (
   settings: RuntimeSettingsByKey,

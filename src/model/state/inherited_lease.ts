@@ -39,8 +39,8 @@ export const INHERITED_LEASE_SCHEMA = v.object({
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(EXPIRY),
   /**
-   * The time until which this node may count the arbiter's vote that a peer shares with it. Null if
-   * no peer shared the vote.
+   * A peer that has the arbiter's vote can let this node count that vote too. This is the time at
+   * which that permission expires, or null if no peer gave it.
    */
   lent: v.optional(v.nullable(EXPIRY), null),
   /**
@@ -54,9 +54,9 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    */
   proxyFor: v.optional(v.array(brandedNameSchema<NodeName>())),
   /**
-   * The generation and sequence number of the last message from each peer. A later message of the
-   * same generation has a higher number, which proves that it is not a replay. The restarted daemon
-   * can therefore trust it, even if the peer cannot hear this node.
+   * The generation and sequence number of the last message received from each peer. A message with
+   * the same generation and a higher sequence number cannot be a replay. The restarted daemon can
+   * therefore accept such a message, even if the peer receives nothing from this node.
    */
   heard: nameKeyedRecordSchema(
     v.object({ generation: GENERATION_SCHEMA, seq: WHOLE_NUMBER_SCHEMA }),

@@ -15,7 +15,8 @@ import { scriptCommand } from "./script_command.ts";
 const INTERVAL = 10;
 
 /**
- * A change of a node's addresses, which happened between the previous poll (`lastLook`) and `at`.
+ * A change of a node's IP addresses. It happened between two polls, at the times `lastLook` and
+ * `at`.
  */
 interface Addresses {
   readonly at: number;

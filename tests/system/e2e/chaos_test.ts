@@ -28,7 +28,7 @@ const TC = { tc: "iproute2" };
 
 interface Stage extends ScenarioOptions {
   readonly faults: readonly FaultName[];
-  /** The number of the lab's nodes that belong to the cluster. The default is all of them. */
+  /** How many of the test hosts are cluster nodes. By default, all of them are. */
   readonly members?: number;
   /** Derives the test's cluster.toml from the default file. */
   readonly file: (plain: string, lab: DemoLab) => Promise<string> | string;

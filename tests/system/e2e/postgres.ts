@@ -24,8 +24,8 @@ export const POSTGRES_DATA_DIRECTORY = `${POSTGRES_HOME}/data`;
 export const POSTGRES_CLONE_NAME = "db-clone";
 
 /**
- * Returns the cluster.toml. The agent checks the standbys' replication state during the monitor of
- * the promoted role.
+ * Returns the cluster.toml for the PostgreSQL tests. The pgsql agent checks the standbys'
+ * replication state when it monitors the promoted instance.
  */
 export const postgresClusterToml = (lab: DemoLab): string => `
 [cluster]

@@ -83,8 +83,8 @@ interface Stage {
 }
 
 /**
- * Defines a test that begins once all three instances run and n1 is promoted. It asserts that two
- * are never promoted together.
+ * Defines a test that begins once all three clone instances run and n1 is promoted. The test fails
+ * if two instances are ever promoted at the same time.
  */
 function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void {
   scenario(

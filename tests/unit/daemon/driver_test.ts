@@ -77,7 +77,10 @@ class DriverFixture {
     this.driver = new Driver(engine, handlers);
   }
 
-  /** Starts the driver, and clears the log so that tests do not see the initial wake input. */
+  /**
+   * Starts the driver. It then clears the log, so that tests do not see the `wake` input that the
+   * driver sends to the engine at startup.
+   */
   begin(): this {
     this.driver.start();
     this.log.length = 0;

@@ -16,8 +16,8 @@ export interface InputsOfLastNodeReport extends Pick<PublishedNodeState, "settin
 }
 
 /**
- * The parts of a node's report that are sent only as changes. `base` is the version of the earlier
- * report to which the changes apply.
+ * The changes since an earlier report that this node sent to the DC. It covers only the fields that
+ * are sent incrementally. `base` is the version of that earlier report.
  */
 export interface ReportDelta
   extends

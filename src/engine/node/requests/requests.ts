@@ -474,8 +474,8 @@ function acceptConfirmation(
 }
 
 /**
- * Confirms that all `nodes` are off and overrides quorum. If any node is refused, no confirmation
- * is stored.
+ * Handles an administrator's request to force quorum. It records that all `nodes` are confirmed to
+ * be off, and then grants quorum. If any confirmation is refused, none is stored.
  */
 function acceptQuorumOverride(
   nodes: readonly NodeName[],

@@ -24,8 +24,8 @@ export function scheduleHistoryDeletion(
 ): void {
   if (resource.failed || node.unclean || !node.online) return;
   findOrCreateResourceAction(working, { resource, node, task: "delete", optional });
-  // The order is stop, history deletion, start. If the deletion is optional, the orderings also
-  // propagate: a required stop makes the deletion required, which makes the start required.
+  // Delete the history after the stop and before the start. An optional deletion becomes required
+  // if the stop is required. The start then becomes required too.
   const flags = optional ? ORDERING_FLAGS.impliesThen : ORDERING_FLAGS.optional;
   addActionOrdering(working, { resource, task: "stop" }, { resource, task: "delete" }, flags);
   addActionOrdering(working, { resource, task: "delete" }, { resource, task: "start" }, flags);

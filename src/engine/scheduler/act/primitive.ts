@@ -75,8 +75,8 @@ function activityOf(primitive: Primitive): Activity {
 }
 
 /**
- * Whether a live migration may proceed. If one is already half finished, it may continue only with
- * the same source and target. The resource must then also be inactive on all other nodes.
+ * Whether a live migration may proceed. A half-finished migration may continue only if its source
+ * and target are unchanged, and the resource runs on no third node.
  */
 function keepsMigration(primitive: Primitive, current: SchedulerNode, nodes: number): boolean {
   const under = primitive.partialMigration;

@@ -64,8 +64,8 @@ const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
 
 /**
  * Parses keepalived.conf separately for each host. It also collects the file's statements, so that
- * the converter can report what became of each. A line that applies to several hosts is collected
- * once.
+ * the converter can report whether each was converted. A line that applies to several hosts is
+ * collected only once.
  */
 export class KeepalivedParser {
   readonly #statements = new Map<string, SourceStatement>();
@@ -239,9 +239,9 @@ const textOf = ({ first, words }: Header): string =>
   SECRET.has(first.text) ? `${first.text} …` : words.map(({ raw }) => raw).join(" ");
 
 /**
- * Matches one token of keepalived.conf. A brace is normally a separate token. However, `${…}` and
- * unrendered Jinja or ERB placeholders are kept whole. The converter can then report such
- * placeholders, on which keepalived would fail.
+ * Matches one token of keepalived.conf. A brace is a separate token, except in `${…}` and in
+ * unrendered Jinja or ERB placeholders. keepalived would fail on such placeholders, so they are
+ * kept whole for the converter to report.
  */
 const WORDS =
   /(\{\{.*?\}\}|\{%.*?%\}|<%.*?%>|\$\{[^}]*\}|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^\s{}])+|[{}]/g;

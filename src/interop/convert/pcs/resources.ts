@@ -94,9 +94,8 @@ export function agentOfPcsCommand(
 }
 
 /**
- * Returns true if the clone's options include `notify=true`. Only such a clone gets the agent's
- * default `notify` operation. In other clones that operation would never run, and hb would warn
- * about it.
+ * Returns true if a clone's options include `notify=true`. The agent's default `notify` operation
+ * is added only in that case. Otherwise the operation would never run, and hb would warn about it.
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
@@ -119,8 +118,8 @@ export const pcsResourceCreateToCibChanges: PcsCommandToCibChanges = (
     throwPcsError("specify only one of clone, promotable and --group");
   }
   const isCloned = parent !== undefined && parent.keyword !== "group";
-  // Without --future, pcs 0.10 and 0.11 apply every `meta` clause to the primitive, even one that
-  // follows `clone`.
+  // Find the last clause whose `meta` options belong to the primitive. With --future, those after
+  // `clone` belong to the clone. Without it, pcs 0.10 and 0.11 apply them all to the primitive.
   const end = isCloned && options.has("--future") ? clauses.indexOf(parent) : clauses.length;
   const disabled = options.has("--disabled") ? ["target-role=Stopped"] : [];
   const meta = [...wordsOfPcsClause(clauses.slice(0, end), "meta"), ...isCloned ? [] : disabled];

@@ -78,9 +78,8 @@ export class Heartbeat3PeerLivenessTracker {
   }
 
   /**
-   * Whether the peer wants to stay in Heartbeat 3 mode or is ready for hb's own protocol, according
-   * to its latest `status` message. Null if the peer runs Heartbeat instead of hb, or has sent no
-   * status yet.
+   * The peer's intent in its latest `status` message: to stay in Heartbeat 3 mode, or to switch to
+   * hb's own protocol. Null if the peer runs Heartbeat instead of hb, or has sent no status yet.
    */
   get hb(): NativeProtocolSwitchIntent | null {
     return this.#hb;

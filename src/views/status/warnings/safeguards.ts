@@ -58,8 +58,8 @@ const warnOfConflicts = ({ fencing }: ClusterStatusSnapshot): readonly StatusWar
   );
 
 /**
- * Returns a notice for each node that has only manual fencing while others have a fence device,
- * because its device was probably forgotten.
+ * Warns of each node that has only manual fencing, if other nodes have a fence device. The
+ * administrator probably forgot to configure a device for that node.
  */
 function warnOfManualFencing(
   { fencing: { enabled, devices } }: ClusterStatusSnapshot,

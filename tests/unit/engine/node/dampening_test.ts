@@ -1,4 +1,7 @@
-/** `attrd_updater --delay`: the scheduler receives a changed attribute only after the delay. */
+/**
+ * Tests attribute dampening (`attrd_updater --delay`): the scheduler receives a changed attribute
+ * only after the delay.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { asNodeName, type Millis, type NodeName } from "../../../../src/model/mod.ts";

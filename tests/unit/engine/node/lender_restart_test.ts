@@ -1,7 +1,7 @@
 /**
- * Tests a cluster of three nodes and an arbiter while one node is down. Both surviving nodes need
- * the arbiter's vote for quorum. One of them (the lender) acquires the vote, and lets the other
- * (the borrower) count it too.
+ * Tests daemon restarts in a cluster of three nodes and an arbiter, while one node is down. Both
+ * surviving nodes then need the arbiter's vote for quorum. One node, the "lender", acquires the
+ * vote. It lets the other node, the "borrower", count the vote too.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

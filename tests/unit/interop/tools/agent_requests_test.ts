@@ -1,4 +1,4 @@
-/** Tool calls on which the PAF, pgsql and ping resource agents depend. */
+/** Tests the Pacemaker commands that the PAF, pgsql and ping resource agents call. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { asNodeName } from "../../../../src/model/mod.ts";
 import { callTool, TOOL_CONFIG, TOOL_SNAPSHOT, type ToolTestOptions } from "./call_tool.ts";

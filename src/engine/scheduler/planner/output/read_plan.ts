@@ -30,9 +30,10 @@ const KINDS: ReadonlyMap<string, DispatchedActionName> = new Map([
 ]);
 
 /**
- * Tells whether a planned action must wait, because an operation of `resource` is running on `node`
- * or has been sent there. `wanted` is the planned action's task, such as "stop". It is null if the
- * planned action is for a different resource.
+ * Returns true if a planned action must wait for a pending operation of `resource` on `node`. An
+ * operation is pending if it is running or has been sent to the node.
+ * @param wanted the planned action's task, such as "stop", or null if that action is for a
+ * different resource.
  */
 export type PendingOperationWaitPredicate = (
   resource: ResourceId,
@@ -43,11 +44,14 @@ export type PendingOperationWaitPredicate = (
 export interface PlanExtractedFromActionGraph {
   /** The actions in topological order. */
   readonly actions: readonly PlannedAction[];
-  /** The actions that wait for fencing. They and their dependents are not in `actions`. */
+  /**
+   * The actions that must wait until a node is fenced. The field `actions` omits them and all
+   * actions that depend on them.
+   */
   readonly postponed: readonly ActionAwaitingFencing[];
   /**
-   * The planned stops and demotions that must not run, each with the reason. Each would have to
-   * wait for a dependent resource that cannot be stopped.
+   * The planned stops and demotions that cannot run, because a dependent resource must stop first
+   * and cannot be stopped. The value is the reason.
    */
   readonly stalled: ReadonlyMap<PlannedActionId, ClusterDecisionReason>;
 }
@@ -209,8 +213,8 @@ class PrerequisiteCollector {
   /** A node that must be fenced first, or null. */
   fenced: NodeName | null = null;
   /**
-   * The failed, blocked resources that keep this action from running. The action waits for their
-   * group or clone to stop, and they prevent that stop.
+   * The failed, blocked resources that prevent this action. They keep their group or clone from
+   * stopping, and this action must wait for that stop.
    */
   readonly unstoppable: Primitive[] = [];
   /**

@@ -31,8 +31,8 @@ export const doesNodeConfigLackResource = (
 ): boolean => !sameConfig && resources?.[id] === undefined;
 
 /**
- * Whether the node's cluster.toml keeps it from starting the resource until an administrator acts.
- * Either the file lacks the resource, or the node failed to install the cluster's current version
+ * Whether the node cannot start the resource until an administrator fixes the node's cluster.toml.
+ * This is so if the file lacks the resource, or if the node failed to install the current version
  * of the file.
  */
 export const doesNodeConfigPreventStart = (node: ClusterNodeState, id: ResourceId): boolean =>
@@ -95,16 +95,16 @@ function translate(
       continue;
     }
     if (report.definition !== null) foreign.push(report.definition);
-    // The node reports a resource that the DC's cluster.toml lacks. The node may have a newer file
-    // that adds an already running service. In that case omit the resource from the report, so that
-    // the DC does not stop it as an orphan.
+    // The node reports a resource that the DC's cluster.toml lacks. The node's file may be newer
+    // and add a service that is already running. If that is possible, hide the resource from the
+    // DC, which would otherwise stop it as an orphan.
     const mayBeNew = node.standing === "online" &&
       lastActiveNodeOfResource(id, input) === undefined;
     if (!mayBeNew) reports[id] = report;
   }
-  // A resource that the node does not report may exist in its cluster.toml under another name. If
-  // the node reports an identical definition, mark the resource's state as unknown. Otherwise the
-  // resource would seem absent, and its group would move.
+  // A resource from the DC's cluster.toml may have a different name in this node's file. If the
+  // node reports an identical definition under another name, set the resource's state to unknown.
+  // Otherwise the resource would seem to be missing there, and its group would move.
   for (const [id, digest] of Object.entries(definitions) as [ResourceId, string][]) {
     if (!Object.hasOwn(reports, id) && foreign.some((other) => digestListsOverlap(digest, other))) {
       reports[id] = { ...STOPPED_RESOURCE_REPORT, state: "unknown" };

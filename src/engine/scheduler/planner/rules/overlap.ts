@@ -54,8 +54,8 @@ export const unitsAllowingMoveOverlap = (
 ): readonly UnitAllowingMoveOverlap[] =>
   !quorum ? [] : units.flatMap((unit) => {
     const members = membersAllowedToOverlapInMove(unit, config);
-    // Skip a unit that is recovering from a split brain. One node keeps it, and the other nodes
-    // stop all its members, even those that allow overlap.
+    // Skip a group that is recovering from a split brain. It stays on one node. The other nodes
+    // must stop all its members, even those with `overlap = true`.
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
   });
 
