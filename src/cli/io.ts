@@ -88,8 +88,8 @@ export interface UnescapedCliIo {
     replace: boolean,
   ) => Promise<{ readonly why: string; readonly exists: boolean } | null>;
   /**
-   * Reports whether a file that hb installs is absent, identical or different on disk. An error is
-   * only the reason, without the path.
+   * Compares a file that hb would install with the file on disk, which may be absent, identical or
+   * different. On failure, the error message gives the reason but not the path.
    */
   readonly whatIsInPlace: (file: FileToInstall) => Promise<Result<FileOnDiskComparison, string>>;
   /** Installs a file. Returns the reason for a failure, or null. */

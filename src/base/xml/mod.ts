@@ -1,7 +1,6 @@
 /**
- * Parses CIBs and resource agent meta-data into elements with source positions.
- *
- *     text ─ saxes ─► Element (name, attributes, children, place) ─► childOf, childrenOf
+ * Parses CIBs and resource agent meta-data with the `saxes` library. The result is a tree of
+ * `XmlElement`s with their source positions.
  *
  * The parser reads no files, expands no entities that a document declares, and limits the nesting
  * depth. Errors have a line and a column.
@@ -18,8 +17,8 @@ export interface XmlPosition {
 export interface XmlElement {
   readonly name: string;
   /**
-   * Absent if the element was not parsed from a file. A modified copy keeps the original's
-   * position.
+   * The element's position in the source file. Absent if the element was not parsed from a file. A
+   * modified copy of an element keeps the original's position.
    */
   readonly at?: XmlPosition;
   readonly attributes: Readonly<Record<string, string>>;

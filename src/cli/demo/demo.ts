@@ -25,8 +25,8 @@ const UNIT = "web";
 /** The timeout of each step of the demo. */
 const STEP_TIMEOUT = 30_000;
 /**
- * The pause before and after each failure or move, so that the demo's timeline of responses shows
- * the state before and after it.
+ * The pause before and after each failure or move, in milliseconds. It lets the demo's timeline
+ * show which node was responding before and after.
  */
 const OBSERVATION_TIME = 1200;
 

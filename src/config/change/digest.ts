@@ -1,11 +1,13 @@
 /**
  * Digests by which nodes compare their configurations.
  *
- * Anyone who captures traffic on a link can read the digests, and their input includes passwords.
- * An unkeyed hash would allow offline password guessing, so each digest is an HMAC with a cluster
- * key. A node sends one digest for each of its keys. During a key rotation, any two nodes share at
- * least one key and compare that key's digest. Keyed digests are never saved to disk, so a key
- * rotation restarts no resource.
+ * A configuration can contain passwords, and anyone who captures traffic on a link can read the
+ * digests. A plain hash would allow offline password guessing, so each digest is an HMAC with a
+ * cluster key.
+ *
+ * A node sends one digest for each of its keys. During a key rotation, any two nodes share at least
+ * one key and compare that key's digest. These digests are never saved to disk, so a key rotation
+ * does not look like a configuration change and restarts no resource.
  */
 import { Buffer } from "node:buffer";
 import { createHash, createHmac } from "node:crypto";
@@ -91,8 +93,9 @@ export class ConfigDigests {
 }
 
 /**
- * Returns a digest of the quorum configuration, which contains no secret. The digest is unkeyed, so
- * nodes keep counting each other's votes during a key rotation.
+ * Returns a digest of the settings that determine quorum. These contain no secret, so the digest is
+ * a plain hash. It therefore stays the same during a key rotation, and nodes keep counting each
+ * other's votes.
  */
 export function digestOfQuorumConfig(config: ClusterConfig): string {
   return getOrInsertComputed(QUORUM_DIGEST_CACHE, config, () => {

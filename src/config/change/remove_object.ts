@@ -78,9 +78,9 @@ export const dissolveGroupOrClone =
   };
 
 /**
- * Returns an edit that preserves the names of the remaining constraints after a removal. hb
- * generates names for unnamed constraints and numbers similar ones, so removing one can rename
- * others. The edit prevents that by writing the old name into each affected table.
+ * Returns an edit that keeps constraint names stable after a removal. hb generates numbered names
+ * for unnamed constraints, so removing one constraint can renumber others. The edit writes the old
+ * name into each constraint that would be renamed.
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigTextTransform => (text) =>
   composeTomlEdits(

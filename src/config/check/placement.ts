@@ -134,8 +134,8 @@ function covers(
 }
 
 /**
- * Checks that colocated units have an allowed node in common. It reports one error for each set of
- * colocated units, at the line of the set's last constraint.
+ * Checks that colocated resources, groups and clones have an allowed node in common. For each
+ * colocated set that has none, it reports one error, at the set's last constraint.
  */
 function checkTogether(
   checking: ConfigValidationContext,

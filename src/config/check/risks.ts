@@ -241,8 +241,8 @@ function warnOfUnusedOperations(checking: ConfigValidationContext): void {
 }
 
 /**
- * Warns if the status port is reachable from other hosts and either has no access control or
- * receives its token unencrypted.
+ * Warns if other hosts can reach the status port and it is insecure. It is insecure if it has no
+ * access control, or if it uses a token without TLS.
  */
 const warnOfOpenStatusPort: ConfigValidationRule = (checking) => {
   const { listen, allow, tls, token_file: token } = checking.draft.status ?? {};

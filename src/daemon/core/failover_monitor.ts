@@ -1,4 +1,7 @@
-/** Runs the assessment of failover readiness in the background, and reports its changes. */
+/**
+ * Checks in the background whether a failover would succeed (failover readiness), and emits an
+ * event when the result changes.
+ */
 import { describeBug } from "../../base/mod.ts";
 import { type Event, type Millis, millisBetween } from "../../model/mod.ts";
 import {
@@ -24,8 +27,8 @@ const MAX_IMMEDIATE_SIZE = 100;
 export interface FailoverReadinessMonitorCallbacks {
   readonly input: () => FailoverPredictionInput;
   /**
-   * Reports a change of failover readiness. It is called only on the DC, so that the cluster sends
-   * each alert once.
+   * Emits an event when the prediction of whether a failover would succeed changes. It is called
+   * only on the DC, so that the cluster sends each alert once.
    */
   readonly report: (event: Event) => void;
   readonly warn: (text: string) => void;
@@ -51,8 +54,8 @@ export class FailoverReadinessMonitor {
   }
 
   /**
-   * Reassesses failover readiness immediately if the cluster is small, so that `hb status` reflects
-   * the last command.
+   * Immediately rechecks whether a failover would succeed, so that `hb status` reflects the last
+   * command. It does nothing in a large cluster.
    */
   refresh(): void {
     const input = this.host.input();

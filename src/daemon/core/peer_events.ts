@@ -78,9 +78,8 @@ export class EventHistoryTransfers {
   async #serve(to: NodeName, { id, bytes, offset }: GetEventsRequest): Promise<void> {
     let served = this.#served.get(to);
     if (served?.id !== id) {
-      // This node no longer has the data of this transfer, so it ignores a request for any chunk
-      // but the first. A newly compressed history would not match the chunks that the peer already
-      // has.
+      // The data of this transfer is not cached, so serve only a request for its first chunk. A
+      // later chunk of newly compressed data would not match the chunks that the peer already has.
       if (offset > 0) return;
       served = {
         id,
@@ -155,8 +154,9 @@ const pack = ({ lines, truncated }: EventHistoryTail): Packed => ({
 
 function unpack(data: string): readonly string[] | null {
   try {
-    // Allow three times `MAX_EVENT_HISTORY_TRANSFER_BYTES`. The sender counts UTF-16 code units
-    // against that limit, and one code unit can take three bytes in UTF-8.
+    // The decompressed history may be three times as large as `MAX_EVENT_HISTORY_TRANSFER_BYTES`.
+    // The sender applies that limit to UTF-16 code units, each of which can take three bytes in
+    // UTF-8.
     const options = { maxOutputLength: 3 * MAX_EVENT_HISTORY_TRANSFER_BYTES };
     return inflateRawSync(Buffer.from(data, "base64"), options).toString().split("\n");
   } catch {

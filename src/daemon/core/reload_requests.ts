@@ -1,12 +1,15 @@
 /**
- * Returns the result of a reload to `systemctl reload hb` (ExecReload= in `config/hb.service`).
+ * Reports the result of a reload to `systemctl reload hb`. The client is the ExecReload= command in
+ * `config/hb.service`.
  *
  * The client creates the directory RUNTIME/reload/DAEMON_PID/NAME, sends SIGHUP and waits until the
- * directory is gone. The daemon removes it after a successful reload, and renames it to NAME.failed
- * after a refused one. If the parent directory is missing, the client only sends the signal.
+ * directory is gone. After a successful reload, the daemon removes the directory. After a refused
+ * reload, it renames the directory to NAME.failed. If the parent directory is missing, the client
+ * only sends the signal.
  *
- * The client is a shell command because the installed executable may be the reason for the refusal.
- * Empty directories can be created even if /run is full.
+ * The client is a shell command and not hb, because the reload may fail precisely because the
+ * installed hb executable is broken. The protocol uses empty directories, because they can be
+ * created even if /run is full.
  */
 const FAILED = ".failed";
 

@@ -136,7 +136,8 @@ export class StatusHttpServer {
    */
   #refusal(request: Request): Response | null {
     const host = request.headers.get("host");
-    // Browsers always send a host. Load balancers with HTTP/1.0 do not.
+    // Accept a request without a Host header. HTTP/1.0 load balancers omit the header, but
+    // browsers, which DNS rebinding requires, always send it.
     if (host === null || isAllowedHostHeader(host, this.#names)) return null;
     const text =
       `Unknown host name ${

@@ -99,8 +99,8 @@ export async function probeForDuplicateAddress(
 type Listener = (frame: FfiByteBuffer) => void;
 
 /**
- * A receiving socket that all probes of an interface and protocol share, because every socket gets
- * a copy of every frame.
+ * A socket that receives the replies to duplicate address probes. All probes on one interface and
+ * protocol share it, because the kernel would copy every frame to each separate socket.
  */
 class Receiver {
   static readonly #open = new Map<string, Receiver>();

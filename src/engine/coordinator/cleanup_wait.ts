@@ -42,7 +42,10 @@ export class FailcountCleanupBarrier {
     return this.#awaited.size > 0 && this.#until > now ? this.#until : NEVER;
   }
 
-  /** Whether planning must wait. Each cleanup delays it for at most `timeout`. */
+  /**
+   * Whether the DC must delay planning, because a node has not yet reset its fail counts as
+   * requested. Each such cleanup request delays planning by at most `timeout`.
+   */
   mustWait(
     view: FailcountCleanupBarrierInput,
     nodes: readonly ClusterNodeState[],

@@ -12,7 +12,10 @@ interface Changed {
 }
 
 export class ResourceReportDeltaTracker {
-  /** The change counter. It starts at 1, because `since(0)` requests the full report. */
+  /**
+   * Counts the changes to local resources. It starts at 1, because version 0 is reserved for
+   * requesting the state of all resources.
+   */
   #version = 1;
   readonly #gone = new Map<ResourceId, number>();
 

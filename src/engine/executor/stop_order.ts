@@ -21,8 +21,8 @@ export interface LocalStopOrDemoteStep {
   readonly resource: ResourceId;
   readonly action: "demote" | "stop";
   /**
-   * The steps that must finish before this one. The order is transitive: the steps that those wait
-   * for must have finished too.
+   * The steps that must finish before this one. Their own prerequisites must have finished too,
+   * transitively.
    */
   readonly after: readonly LocalStopOrDemoteStep[];
 }

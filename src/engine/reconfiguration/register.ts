@@ -64,9 +64,10 @@ export class ReplicatedJsonRegister<Value> {
   }
 
   /**
-   * Removes the value that was written with the given logical timestamp. It writes null with a
-   * slightly higher timestamp, made by appending "!" to the writer's name. Any later write still
-   * wins, because "!" sorts before every character that a name can contain.
+   * Removes the value that was written with the given logical timestamp, by overwriting it with
+   * null. The null needs a slightly higher timestamp, so "!" is appended to the writer's name in
+   * the timestamp. Later writes still win, because "!" sorts before every character that a name can
+   * contain.
    */
   clear(
     settings: RuntimeSettingsByKey,

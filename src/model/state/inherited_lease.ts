@@ -36,7 +36,10 @@ export const INHERITED_LEASE_SCHEMA = v.object({
    * omitted.
    */
   peers: nameKeyedRecordSchema(EXPIRY, brandedNameSchema<NodeName>()),
-  /** The expiry of the arbiter's vote, or null if this node did not have it. */
+  /**
+   * The time until which this node may count the arbiter's vote. Null if this node did not have
+   * that vote.
+   */
   arbiter: v.nullable(EXPIRY),
   /**
    * A peer that has the arbiter's vote can let this node count that vote too. This is the time at

@@ -1,10 +1,14 @@
 /**
- * Finds the resources whose placement or order depends on each other, without using the scheduler.
+ * Finds the resources that depend on each other for their placement or order. It does so without
+ * using hb's scheduler.
  */
 import { type ClusterConfig, unitsOf } from "../../../src/model/mod.ts";
 
 export interface LinkedResources {
-  /** The resource, and every resource, group and clone that a chain of constraints links to it. */
+  /**
+   * The names of this resource and of all resources, groups and clones that are linked to it,
+   * directly or through a chain of constraints.
+   */
   readonly tied: ReadonlySet<string>;
   /**
    * True if only stickiness decides where the resource runs. It then must not move when scores or

@@ -113,8 +113,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Prepares for the next fault or command. Past faults and settings stop being valid reasons for
-   * hb to stop a resource, unless they are still in effect.
+   * Prepares for the next fault or command. From now on, only faults and settings that are still in
+   * effect justify hb stopping a resource.
    */
   beforeStep(): void {
     const { site, admin } = this;
@@ -151,8 +151,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Throws if a node lacks an acknowledged setting or configuration. Must be called after all
-   * faults are repaired.
+   * Throws if a node lacks a setting or configuration change that hb had confirmed to the
+   * administrator. Call it only after all faults are repaired.
    */
   checkChanges(): void {
     if (this.site.waitUntil(() => this.#lostChange() === null, GRACE_PERIOD)) return;
@@ -160,8 +160,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Throws if the database stays on two hosts, or on a banned or standby node. Must be called after
-   * all maintenance has ended.
+   * Throws if the database keeps running on two hosts, or on a node that is banned or in standby.
+   * Call it only after maintenance mode has ended everywhere.
    */
   checkPlacement(): void {
     const { site } = this;
@@ -183,9 +183,9 @@ export class SequenceChecker {
   }
 
   /**
-   * Handles the start of a node while an administrator has forced quorum on one node. The forced
-   * quorum ends if that same node restarts. If another node starts and may be unable to reach it,
-   * hb no longer guarantees to prevent a split brain.
+   * Handles a node's start while an administrator has forced quorum. If the starting node is the
+   * one with forced quorum, the override ends. Otherwise, if the two nodes may be unable to
+   * communicate, hb no longer guarantees to prevent a split brain.
    */
   #checkOverride(starting: NodeName): void {
     const { site } = this;
@@ -220,8 +220,9 @@ export class SequenceChecker {
   }
 
   /**
-   * Forgets which nodes are known to be off. Call it when one more node fails or shuts down. After
-   * that, an absent node could restart and gain quorum without the others noticing.
+   * Clears the set of nodes that are known to be off. Call it when another node fails or shuts
+   * down. One of the off nodes could then restart and gain quorum without the remaining nodes
+   * noticing.
    */
   forgetOffNodes(): void {
     this.#knownOff.clear();

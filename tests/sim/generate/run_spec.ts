@@ -116,8 +116,8 @@ function drawCluster(random: Random): ClusterConfig {
 
 /**
  * Returns true if hb guarantees that no fault of this simulator run causes a split brain. Every
- * version of cluster.toml in the run must give that guarantee. Any of them can be active, and two
- * can be during joint consensus.
+ * version of cluster.toml in the run must give that guarantee, because any version may be active.
+ * During a membership change (joint consensus), two versions are active together.
  */
 export function forbidsSplitBrain(spec: RunSpec): boolean {
   const { config, files = [config] } = spec;

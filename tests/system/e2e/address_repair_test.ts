@@ -106,7 +106,8 @@ scenario(
     await n1.shell(`ip address add ${own}`);
     await shows(secondary);
 
-    // A DHCP lease expires and is granted again. The new lease must keep its lifetime.
+    // Simulate a DHCP lease that expires and is granted again. hb must preserve the limited
+    // lifetime of the host's new address.
     await n1.shell(`echo 1 >${promotion}; ip address del ${own}; echo 0 >${promotion}
     ip address add ${own} valid_lft 600 preferred_lft 600`);
     await shows(secondary);

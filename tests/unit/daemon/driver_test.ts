@@ -189,8 +189,8 @@ Deno.test("the driver drops an outgoing datagram if the daemon stalls before sen
   }));
 
 /**
- * Simulates a one-minute daemon stall between the engine returning effects and the driver executing
- * them.
+ * Simulates a one-minute stall of the daemon. The stall occurs after the engine has returned its
+ * effects, but before the driver executes them.
  * @param before the effects that the engine returns before the stall.
  * @param woken the effects that the engine returns when it is woken after the stall.
  */

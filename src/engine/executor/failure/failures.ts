@@ -82,9 +82,8 @@ export const hasDefinitionChangedSinceFailure = (
   failedAs !== null && config !== null && failedAs !== digestOfResourceDefinition(config);
 
 /**
- * The actions for which a recoverable failure (Pacemaker: soft error) increases the fail count. As
- * in Pacemaker, a failed migration or reload does not count, because the resource is then
- * restarted.
+ * The actions whose recoverable failure (Pacemaker: soft error) increases the fail count. As in
+ * Pacemaker, migration and reload are not listed: if they fail, the resource is restarted instead.
  */
 const COUNTED: ReadonlySet<string> = new Set([
   "probe",

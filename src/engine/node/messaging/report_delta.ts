@@ -25,8 +25,8 @@ export interface ReportDelta
     Pick<ReportMessage, "settings"> {
   readonly base: number;
   /**
-   * The executor counts the changes to local resources. This is the value of that counter in the
-   * earlier report to which this delta applies.
+   * The value that the counter of local resource changes had in the report on which this delta is
+   * based.
    */
   readonly executor: number;
 }

@@ -184,8 +184,8 @@ function restart(
 }
 
 /**
- * Returns the nodes on which any resource of this resource, group or clone is not known to be
- * stopped.
+ * Returns the nodes on which a resource, group or clone may be running. A node counts if a resource
+ * or member has any state there other than `stopped`.
  */
 const nodesRunning = (
   part: ResourceHierarchyEntry,
@@ -205,11 +205,11 @@ const metaIn = (
   effectiveMetaAttributes(part, config.defaults, runtimeOverridesIn(settings));
 
 /**
- * Lists a resource, group or clone and its members. Each entry has the meta attributes that
- * cluster.toml sets for it, which a command such as `hb start` may override:
- * - The first entry, `part` itself, has its own and its inherited attributes.
- * - The resource or group directly inside a clone has only its own attributes.
- * - Any other member has no attributes.
+ * Lists a resource, group or clone (`part`), followed by its members. Each entry has meta
+ * attributes from cluster.toml, which a command such as `hb start` may override:
+ * - `part` has its own attributes and those that it inherits.
+ * - If `part` is a clone, the cloned resource or group has only its own attributes.
+ * - All other members are listed without attributes.
  */
 function partWithMembers(
   part: ResourceHierarchyEntry,

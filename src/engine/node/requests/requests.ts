@@ -95,7 +95,10 @@ const transientValue = (
 ): string | undefined =>
   request.kind === "attribute" ? attributes.of(request.node)[request.name] : undefined;
 
-/** The event for a change of a transient attribute, worded like that of a permanent one. */
+/**
+ * Builds the event that logs a change of a transient node attribute. It uses the same wording as
+ * for a permanent attribute.
+ */
 function attributeSet(
   { node, name }: AttributeRequest,
   value: string | null,

@@ -15,8 +15,8 @@ import { createRoleChangeActions, nextRoleTowards, type RoleChangeContext } from
 import { scheduleRecurringOperations } from "./recurring.ts";
 
 /**
- * Creates every action that the primitive may need. Unneeded actions stay optional. Source:
- * pcmk__primitive_create_actions.
+ * Creates every action that the primitive might need, and marks the unneeded ones as optional.
+ * Source: pcmk__primitive_create_actions.
  */
 export function createPrimitiveActions(working: WorkingSet, primitive: Primitive): void {
   if (primitive.nextRole === "unknown") {

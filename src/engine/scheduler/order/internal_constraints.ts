@@ -1,6 +1,7 @@
 /**
- * Implicit orderings and colocations: between a resource's own actions, inside groups and clones,
- * and with a container. Source: pcmk__create_internal_constraints.
+ * Adds the orderings and colocations that are implicit in the configuration. They apply between a
+ * resource's own actions, inside groups and clones, and between a resource and its container.
+ * Source: pcmk__create_internal_constraints.
  */
 import {
   type ChildResource,
@@ -134,8 +135,9 @@ function tieToContainer(working: WorkingSet, resource: Primitive): void {
 }
 
 /**
- * Orders the members between the group's pseudo actions, and each member's start after that of the
- * previous member.
+ * Adds the implicit orderings of a group. Members start after the group's pseudo action `start` and
+ * before its pseudo action `running`. In an ordered group, each member starts after the previous
+ * one.
  */
 function orderGroup(working: WorkingSet, group: Group): void {
   addOrderingBetweenTasks(working, group, "stop", group, "stopped", needsFirst);

@@ -61,7 +61,10 @@ export function primitiveToTomlKeys(file: ClusterTomlEditBuffer, element: XmlEle
   });
 }
 
-/** Converts the agent, if the element has one, the parameters and the utilization. */
+/**
+ * Converts a CIB element's agent, parameters and utilization to the keys of a [[resource]] table.
+ * The element may omit the agent.
+ */
 function agentKeys(file: ClusterTomlEditBuffer, element: XmlElement, mayBeVip: boolean): TomlTable {
   const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
     const table = configuration.task.draft.table("[[resource]]");

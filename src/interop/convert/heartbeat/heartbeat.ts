@@ -118,9 +118,9 @@ function resourceSourceOf(
 }
 
 /**
- * Converts the lines of haresources. If ha.cf sets `crm on`, Heartbeat ignores those lines and uses
- * the CIB. They are then skipped if a CIB is among the input files. Without a CIB they are
- * converted anyway, as the only source of resources.
+ * Converts the lines of haresources. If ha.cf sets `crm on`, Heartbeat ignores haresources and uses
+ * the CIB, so the lines are skipped. If no CIB was given, however, the lines are converted anyway,
+ * because nothing else defines resources.
  */
 function convertLines(
   lines: readonly HaresourcesLine[],

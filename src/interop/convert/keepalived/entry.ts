@@ -169,8 +169,8 @@ export class KeepalivedParser {
     text: string,
     block: readonly KeepalivedDirective[] | null,
   ): KeepalivedDirective {
-    // A block header without arguments, such as `global_defs {`, carries no setting. It is
-    // therefore left out of the list of statements to convert.
+    // A block header without arguments, such as `global_defs {`, sets nothing. Do not add it to the
+    // statements that must be converted.
     const isBareHeader = block !== null && block.length > 0 && words.length === 1;
     const statement = isBareHeader
       ? { file: this.file.name, ...placeOf(first), text }

@@ -26,9 +26,9 @@ const CHECKER_ONLY =
   /^(lvs_(?!sync_daemon)|checker_|nftables_ipvs|smtp_alert_checker$|no_checker_emails$|rs_init_notifies$)/;
 
 /**
- * Matches the `global_defs` settings that both keepalived's LVS health checker and VRRP use. The
- * converter copies them to the checker's configuration file. For VRRP, it must still convert them
- * or report them to the user.
+ * Matches the `global_defs` settings that keepalived uses for both LVS health checks and VRRP. They
+ * are copied to the health checker's configuration file. The converter must also convert or report
+ * their effect on VRRP.
  */
 const SHARED =
   /^(notification_email|smtp_(?!alert_vrrp)|(router_id|script_user|enable_script_security|umask)$)/;

@@ -231,8 +231,8 @@ export const pcsResourceCloneToCibChanges: PcsCommandToCibChanges = (command, co
   const agent = currentAgent(command, context);
   const { timeouts = {}, onFail = {} } = config.resources.find((resource) => resource.id === id) ??
     {};
-  // Add the agent's default promote, demote and notify operations. `pcs resource create` left them
-  // out, because the resource was not yet a clone at that time.
+  // Add the agent's default promote, demote and notify operations. `pcs resource create` omitted
+  // them, because the resource was not yet a clone.
   const missing = (agent === undefined ? [] : defaultOperationsOfAgent(agent, true)).filter((
     { name = "" },
   ) =>

@@ -123,9 +123,9 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly StatusWarning
   );
 
 /**
- * Warns of unreachable ping nodes. If a cluster node reaches no ping node at all, the warning says
- * that this cluster node has lost connectivity. Otherwise it names the ping nodes that are
- * unreachable.
+ * Warns of unreachable ping nodes, the external hosts that hb pings to test connectivity. A cluster
+ * node that reaches none of them gets a "Connectivity lost" warning. For the other cluster nodes,
+ * there is one warning per unreachable ping node.
  */
 function warnOfPings(up: readonly NodeView[]): readonly StatusWarning[] {
   const lost = up.filter((node) =>

@@ -107,8 +107,8 @@ Deno.test("repeating a standby or maintenance command replaces or removes the ti
 });
 
 /**
- * Creates the object that expires timed runtime settings on the DC, n2. The clock of n2 is `ahead`
- * milliseconds ahead of n1, where the setting was made.
+ * Creates a `RuntimeSettingExpirer` that runs on n2 as the DC. The settings were made on n1.
+ * @param ahead the milliseconds by which n2's clock is ahead of n1's.
  */
 function follower(settings: RuntimeSettingsByKey, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };

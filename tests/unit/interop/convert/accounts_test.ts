@@ -76,7 +76,8 @@ Deno.test("randomly mutated Heartbeat files convert to well-formed TOML, and eve
       const made = converted(files);
       assertEquals([lost(files, made), unknown(made)], [[], []]);
       const { problems, config } = parseConfig(made.config, "cluster.toml");
-      // Input text must not break out of its comment or quotes.
+      // Check that the generated TOML is well-formed. Text copied from the input must stay inside
+      // its TOML comment or string.
       const broken = problems.filter(({ message }) =>
         /Cannot read|no such (key|table)/.test(message)
       );

@@ -1,7 +1,7 @@
 /**
- * Extracts the actions for the nodes from the scheduler's graph. The graph contains many pseudo
- * actions, such as "group web is running". The result has only real operations, each with its
- * prerequisites.
+ * Extracts the actions that nodes must execute from the scheduler's graph. The graph also contains
+ * pseudo actions, which only mark a state such as "group web is running". The result has only real
+ * operations, each with its prerequisites.
  */
 import { assert } from "../../../../base/mod.ts";
 import type {
@@ -171,8 +171,8 @@ export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly 
     return { all, direct };
   };
   const place = (action: PlannedAction): void => {
-    // Skip an action that was already visited, which also breaks dependency cycles. It does not
-    // matter where a cycle is broken, because its actions never run.
+    // Skip an action that was already visited. This also breaks dependency cycles. The order within
+    // a cycle is irrelevant, because actions in a cycle never run.
     if (begun.has(action.id)) return;
     begun.add(action.id);
     for (const id of action.after) {
@@ -258,9 +258,9 @@ class PrerequisiteCollector {
 }
 
 /**
- * Returns the failed, blocked resources that keep a group or clone from stopping. They make its
- * `stopped` pseudo action unrunnable. Pacemaker leaves the actions that depend on that pseudo
- * action in the graph, where they wait forever.
+ * Returns the failed, blocked resources that prevent a group or clone from stopping. Returns none
+ * unless the action is an unrunnable `stopped` pseudo action. In Pacemaker, the actions that depend
+ * on such a pseudo action wait forever.
  */
 const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primitive[] =>
   task === "stopped" && !runnable && resource !== null

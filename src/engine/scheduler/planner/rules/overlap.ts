@@ -93,9 +93,9 @@ function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: Schedul
 }
 
 /**
- * Chooses the main node of a group whose only running members have `overlap = true`. Among the
- * nodes that run those members, it prefers the destination of the current move, then the last
- * active node.
+ * Chooses the node that counts as a group's location if only members with `overlap = true` are
+ * running. It must be a node that runs such a member. The destination of the current move is
+ * preferred, then the node on which the group last ran.
  */
 function primaryNodeOf(
   unit: Unit,
