@@ -11,8 +11,8 @@ export const getOwnProperty = <Value>(
 
 /**
  * True if every JavaScript object inherits a property of this name, which makes the name unsafe as
- * a key. In some versions of Deno, objects have no `__proto__`, but assigning to it still has an
- * effect.
+ * a key. `__proto__` is tested separately: some versions of Deno hide it, although assigning to it
+ * still has an effect.
  */
 export const isObjectPrototypeProperty = (name: string): boolean =>
   name === "__proto__" || name in {};

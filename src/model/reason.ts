@@ -26,7 +26,7 @@ interface UncleanReasons {
   unheard: null;
   /** The node shut down after failing to stop the resource. */
   leftRunning: { resource: ResourceId };
-  /** The node is unreachable, but the DC has not yet concluded that it is gone. */
+  /** The node is unreachable, and will be fenced unless it returns soon. */
   notFencedYet: null;
   /** The partition has lost quorum, and `no_quorum` is "fence". */
   quorumLost: null;
@@ -71,7 +71,10 @@ interface WaitingReasons {
   before: { action: string };
   stopAll: null;
   nowhere: { what: string; objections: readonly ClusterDecisionReason[] };
-  /** The resource is assigned to a node, but a prerequisite action is unrunnable. */
+  /**
+   * The resource is assigned to a node, but cannot start or be promoted there, because an action
+   * that must come first cannot run.
+   */
   unrunnable: {
     resource: string;
     role: "started" | "promoted";

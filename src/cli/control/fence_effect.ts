@@ -36,8 +36,8 @@ export const hasCallableFenceAgent = ({ agent }: { readonly agent: FenceAgentRef
 const DISPATCH_TIMEOUT: Millis = 3000;
 
 /**
- * Returns a function that tracks a fencing request. The request stays pending until it succeeds or
- * all devices have failed.
+ * Returns a function that derives the progress of a fencing request from the cluster status. The
+ * request stays pending until it succeeds or all devices have failed.
  */
 export function trackFenceRequestProgress(
   node: NodeName,
@@ -140,7 +140,7 @@ function obstacleTo(node: NodeName, { snapshot }: StatusDocument): ControlReques
   }
   const isUnclean = view.standing === "unclean" || view.unclean !== null ||
     view.mayRun !== undefined;
-  // If the cluster has no quorum, do not wait for the DC to accept the fence confirmation. The
+  // Without quorum, do not wait for the DC to accept the administrator's `hb fence confirm`. The
   // confirmation stays stored, because a later `hb apply --without-quorum` needs it.
   if (!snapshot.quorum.held) {
     return isUnclean

@@ -44,7 +44,10 @@ export function listConfigObjects(text: string): readonly ConfigObject[] {
   );
 }
 
-/** Maps each table's path to the name of the first constraint that it produces. */
+/**
+ * Maps the TOML path of each constraint table to its constraint's name. If a table defines several
+ * constraints, the first name is used.
+ */
 function constraintNames(text: string): ReadonlyMap<string, string> {
   const problems = new ConfigProblemList("");
   const tree = parseTomlWithRecovery(text, problems);

@@ -54,8 +54,8 @@ function checkEach(checking: ConfigValidationContext, path: TomlPath, owner: Own
       continue;
     }
     rememberLine(checking, operation, here, lines);
-    // A promotion-related operation outside a promotable clone is only a warning, because pcs and
-    // crmsh create a resource with one command and its clone with the next.
+    // Only warn if an operation needs a promotable clone and its resource is not in one. pcs and
+    // crmsh create the resource with one command and its clone with the next.
     const unused = explainRole(checking, operation, owner);
     if (unused !== null) {
       checking.warning(here, `Operation "${operation.name}" has no effect: ${unused}`);
@@ -115,8 +115,9 @@ function explainMonitor(operation: ParsedOperationTable, owner: Owner): string |
 }
 
 /**
- * Returns a message if the operation needs a promotable clone and its resource is not in one.
- * Templates are exempt, because promotable and ordinary resources may share them.
+ * Returns a message if the operation needs a promotable clone, but its resource is not in one.
+ * Resource templates are not checked, because promotable and ordinary resources may share a
+ * template.
  */
 function explainRole(
   { directory }: ConfigValidationContext,

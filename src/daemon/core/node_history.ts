@@ -35,7 +35,7 @@ export class LocalEventAndStatusStore {
     this.#last = new LastStatusFile(runtime, document);
   }
 
-  /** Starts recording which nodes are active. */
+  /** Starts recording on which nodes the resources run over time. */
   follow(snapshot: () => ClusterStatusSnapshot): void {
     this.#activity.follow(snapshot);
   }

@@ -78,8 +78,8 @@ export class LastActiveNodeTracker {
       const unconfirmed: NodeName[] = [];
       for (const node of nodes) {
         const report = node.resources?.[id];
-        // A failed resource normally counts as active on this node. It does not count if only its
-        // probe failed, or if an administrator may have moved it manually.
+        // A failed resource counts as active on this node, with two exceptions: the failed
+        // operation was a probe, or an administrator may have moved the resource manually.
         const active = (report?.state === "started" ||
           (report?.state === "failed" && report.lastFailure?.action !== "probe" &&
             !exempt.has(id))) &&
@@ -109,8 +109,8 @@ export class LastActiveNodeTracker {
   }
 
   /**
-   * Forgets the last active node of a resource that stopped there outside the cluster's control. An
-   * administrator may have moved it to a node that is now unreachable.
+   * Forgets a resource's last active node if the resource stopped there outside of hb's control. An
+   * administrator may have moved the resource to a node that is now unreachable.
    */
   forgetMovedManually(
     exempt: ReadonlySet<ResourceId>,
@@ -167,7 +167,9 @@ export class LastActiveNodeTracker {
 
 interface UnitLocation {
   readonly node: NodeName | null;
-  /** False if the node has reported that it no longer runs the unit. */
+  /**
+   * False if the node has reported that it no longer runs the resource, group or promoted instance.
+   */
   readonly holds: boolean;
 }
 
@@ -241,7 +243,10 @@ export class SplitBrainResolver {
     return this.#kept;
   }
 
-  /** The units for which the node that won a split brain must still send gratuitous ARP. */
+  /**
+   * The resources, groups and clones that need gratuitous ARP after a split brain. The node that
+   * kept them must send it.
+   */
   get announce(): ReadonlySet<UnitName> {
     return this.#announce;
   }

@@ -35,8 +35,8 @@ export interface ClusterStateInputs {
 }
 
 /**
- * The state that only the DC tracks, such as each resource's last active node. The DC builds it up
- * during its epoch, and the nodes' reports do not contain it. See `active_nodes.ts`.
+ * State that the DC collects while it is the DC, such as each resource's last active node. The
+ * nodes' reports do not contain it. See `active_nodes.ts`.
  */
 export interface CoordinatorEpochState {
   readonly kept: ReadonlyMap<UnitName, { readonly node: NodeName }>;

@@ -27,8 +27,8 @@ interface Wait {
   readonly since: Instant;
   readonly generation: number;
   /**
-   * The version of the last report received from the peer. Each newer report restarts the wait,
-   * even if that report is already outdated when it arrives.
+   * The version of the last report received from the peer. Any newer report resets the overdue
+   * timer, even if it is not the peer's latest.
    */
   readonly version: number | undefined;
 }
@@ -54,8 +54,8 @@ export class OverduePeerReportDetector {
   }
 
   /**
-   * Updates the list of peers that send heartbeats but whose reports are overdue. It needs no
-   * timer, because each of those heartbeats triggers a call.
+   * Updates the list of peers whose heartbeats arrive but whose reports are overdue. No timer is
+   * needed, because this method is called for each heartbeat.
    */
   update(now: Instant): readonly Event[] {
     const { names, deadtime } = this.membership;

@@ -1,7 +1,7 @@
 /**
- * Completes the moves and restarts that administrators requested. A move ends once the unit and the
- * resources colocated with it run on the new node. A restart stops the resource everywhere, then
- * starts it on its previous node.
+ * Completes the moves and restarts that administrators requested. A move ends once the resource,
+ * and all resources colocated with it, run on the new node. A restart stops the resource
+ * everywhere, then starts it on its previous node.
  */
 import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import {
@@ -54,7 +54,7 @@ const hasArrived = ({ members, clone }: Unit, target: ClusterNodeState | undefin
     clone?.meta.promotable === true,
   );
 
-/** Whether the plan promotes an instance on a node that does not have the promoted role now. */
+/** Whether the plan promotes a clone instance on the target node that is not promoted there now. */
 const gainsPromotedRole = (
   { members }: Unit,
   target: ClusterNodeState | undefined,
@@ -108,8 +108,8 @@ export const updateRequestedMoves = (
   }, settings);
 
 /**
- * Completes each requested restart whose resources have stopped on all nodes. It allows them to
- * start again, and requests a move back to their previous node. A restart is dropped if its
+ * Ends the stop phase of each requested restart once its resources have stopped on all nodes. The
+ * resources may then start again, on their previous node if possible. A restart is dropped if its
  * resources are no longer configured.
  */
 export function advanceRestartsToStartPhase(

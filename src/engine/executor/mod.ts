@@ -4,13 +4,13 @@
  *     Operation ─► invocationOf ─► (daemon runs it) ─► Outcome ─► interpretAgentOutcome
  *     meta-data ─► parseAgentMetadataXml ─► agentTraitsFromMetadata ─► actionTimeoutOf, canReloadDefinition
  *
- *     order, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
+ *     DC action, monitor due ─► Executor ─► Operation …   Outcome ─► Executor ─► ResourceReport
  *
  * Layout:
  * - `agent/`: command lines, environments, meta-data, exit statuses and output of agents.
  * - `monitoring/`: recurring monitors and health checks.
  * - `failure/`: fail counts, back-off and retries.
- * - The top level: the executor, its records and reports, and stops without a DC.
+ * - The top level: the executor, its records and reports, and stopping resources without a DC.
  *
  * Invariants:
  * - A resource has one operation at a time.

@@ -188,8 +188,8 @@ export const lastHeartbeatOfAlivePeer = (peer: Peer): FullHeartbeatMessage | nul
   peer.kind === "alive" ? peer.keepalive : null;
 
 /**
- * Returns the entry in which a heartbeat acknowledges the messages of node `name`. Returns
- * undefined if the heartbeat's sender does not consider that node alive.
+ * A heartbeat has entries that acknowledge messages from other nodes. Returns the entry for node
+ * `name`, or undefined if the sender does not consider that node alive.
  */
 export const liveEchoFor = (
   { hears }: FullHeartbeatMessage,

@@ -39,7 +39,10 @@ const MAX_OVERTAKEN_BYTES = 2000;
 
 export class PeerLinks {
   readonly #links = new Map<NodeName, Map<LinkName, LinkRecord>>();
-  /** For each link, how much later a report may arrive than the heartbeat that announced it. */
+  /**
+   * For each link, the longest time by which a heartbeat can overtake a report that was sent before
+   * it. It is 0 except on serial links.
+   */
   #delays: ReadonlyMap<LinkName, Millis> = new Map();
 
   /** Applies a new configuration. Peers and links that remain in it keep their state. */

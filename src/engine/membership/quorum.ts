@@ -10,8 +10,8 @@ export interface VoteCount {
   /** The total of the configured votes, including the arbiter's. */
   readonly of: number;
   /**
-   * Whether this node is the survivor of a two-node cluster: its peer is dead, shut down or
-   * isolated.
+   * Whether this node is the survivor of a two-node cluster. That is the case if its peer is dead,
+   * has shut down, or has reported that it is cut off from the network.
    */
   readonly survivor: boolean;
 }

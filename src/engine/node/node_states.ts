@@ -183,8 +183,8 @@ function peerResources(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * True if the node's daemon has restarted, but so far only another member has seen the new
- * generation. Heartbeats from the restarted daemon should soon reach this node too.
+ * True if the node's daemon has restarted, and another member has seen this before the local node.
+ * Heartbeats from the restarted daemon should soon reach the local node too.
  */
 const hasReturnedElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
   leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
@@ -237,11 +237,11 @@ const hasFinalReport = (
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
 /**
- * Returns the state of a reachable peer. The peer's report is used only in these cases:
- * - The peer is a member, and wrote the report under the current DC in the current epoch.
- * - The peer follows no DC, and the report is its latest.
+ * Returns the state of a reachable peer. The peer's report is trusted only in these cases:
+ * - The peer is a member, and wrote the report in the current DC's epoch.
+ * - The peer has accepted no DC, and the report is its latest.
  *
- * In both cases, only the current DC's own actions can have made the report outdated. See "Current
+ * In both cases, no other DC can have changed the peer's resources since the report. See "Current
  * reports" in docs/internals/safety.md.
  */
 function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
@@ -305,8 +305,9 @@ const isFollower = (
     : membership.isMutual(name) && doesSenderFollowDcInEpoch(keepalive, self, coordinating.epoch);
 
 /**
- * Returns two facts about an absent node: whether its lease has expired, and whether its shutdown
- * is final. Only the DC tracks them. Any other node treats both as true while it has quorum.
+ * Returns whether an unreachable node's lease has expired, and whether its shutdown can be relied
+ * on. Only the DC tracks these two facts. Other nodes assume that both are true while they have
+ * quorum.
  */
 function absenceOf(name: NodeName, { leadership, now }: Sources): UnreachableNodeStopEvidence {
   const { coordinating, absences, quorum } = leadership;
@@ -414,8 +415,8 @@ function departed(
 }
 
 /**
- * Returns the state of a node for which it is unknown which resources are running. A witness is the
- * exception: it is known to run no resources.
+ * Returns the state of a node that may be running any resource, as far as this node knows. A
+ * witness is the exception, because it never runs resources.
  */
 function unknown(name: NodeName, sources: Sources): SeenResources {
   const peer = sources.membership.peer(name);

@@ -1,11 +1,11 @@
 /**
- * Runs one Paxos round as the proposer of a new cluster.toml, and cleans up after proposers that
- * have failed.
+ * Proposes a new revision of cluster.toml in one Paxos round. It also cleans up after proposers
+ * that have failed.
  *
  *     proposal ─ all online nodes prepared ─► accepted ─ a quorum has saved it ─► committed
  *
- * A round that ends before the revision is accepted has no effect. If it ends later, the outcome is
- * unknown until a revision is committed.
+ * A round that is aborted before the "accepted" step has no effect. If it is aborted after that
+ * step, its outcome is unknown until some revision is committed.
  */
 import { isAcknowledgementQuorum } from "../coordinator/mod.ts";
 import {

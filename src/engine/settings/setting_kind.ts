@@ -60,9 +60,9 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
   readonly #pattern: RegExp;
 
   /**
-   * @param form the key pattern, `prefix/NAME/NAME`. Only the last name may contain slashes.
-   * @param describeChange describes a new value for the log, or returns null for an internal
-   * setting.
+   * @param form the pattern of the setting's keys, such as `prefix/NAME/NAME`. Only the last NAME
+   * may contain slashes.
+   * @param describeChange returns the log text for a new value, or null if the setting is internal.
    */
   constructor(
     form: string,
@@ -95,8 +95,8 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
   }
 
   /**
-   * Returns all parsable settings of this kind. If `first` is given, only keys that begin with
-   * those names are included: `db` selects `cleanup/db/n1`, for example.
+   * Returns all settings of this kind that can be parsed. `first` filters them by the leading names
+   * in their keys. For example, `db` selects `cleanup/db/n1`.
    */
   entriesIn(
     settings: RuntimeSettingsByKey,

@@ -139,7 +139,7 @@ export class MessageCodec {
     | null = null;
   readonly #common: ProtocolLevelNegotiation;
   #retransmitBuffer = new RetransmitBuffer();
-  /** The last full heartbeat that this generation sent, or null. */
+  /** The last unabbreviated heartbeat that this node sent in its current generation, or null. */
   #lastFullHeartbeat: ShortHeartbeatBaseline | null = null;
   #wasShortHeartbeat = false;
 
@@ -318,8 +318,8 @@ export class MessageCodec {
     }
     const sender = this.#senders.get(from);
     if (sender?.generation !== generation) return this.#readUnverified(envelope, hops);
-    // Reject a datagram that is not newer than the one that proved its sender to be live. It is
-    // either delayed or a replay.
+    // The sender is trusted only from the datagram that passed its replay check. Reject that
+    // datagram and all earlier ones, because they are delayed or replayed.
     if (seq <= sender.from) return refuse("unproven");
     if (sender.window.conflictsWithSeen(seq, envelope.mark)) {
       return ok({ ...NOTHING, from, generation, seq, hops, verified: true, isTwin: true });

@@ -66,9 +66,9 @@ export function clearResourceBans(
   ];
   const lift = () =>
     sendToolControlRequest(call, "/control/clear", { resource, node: node ?? null, promoted });
-  // If a resource agent calls this tool, the tool runs inside the daemon, and `call.config` is
-  // null. It must not parse the configuration there. So it clears only the ban in the runtime
-  // settings, and leaves the location constraints alone.
+  // `call.config` is null if a resource agent called this tool. The tool then runs inside the
+  // daemon, where parsing the configuration would delay heartbeats. In that case, clear only the
+  // runtime ban, and keep any location constraints.
   return call.config === null ? lift() : clearMovesAndBans(resource, node, promoted, call, lift);
 }
 

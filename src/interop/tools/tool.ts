@@ -1,6 +1,6 @@
 /**
- * The types that all tools share (I/O dependencies, invocation and outcome), and helpers for common
- * steps.
+ * Types and helpers shared by hb's imitations of Pacemaker and Heartbeat commands. The types
+ * describe a command's I/O, invocation and outcome.
  */
 import {
   type AgentMetadataByName,

@@ -96,7 +96,7 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
     case "ask":
       return causeOfRequest(fault.request);
     // A configuration change can redefine any resource or node, and takes effect at an unknown
-    // time. So it justifies disruption on all nodes, without a time limit.
+    // time. So the checker accepts resource stops and fencing on any node from then on.
     case "set":
     case "edit":
     case "merge":

@@ -39,8 +39,8 @@ export class StrayCandidateScanner {
   #watched: ReadonlySet<ResourceId> = new Set();
   #owners: ResourcesByVirtualIp = new Map();
   /**
-   * The systemd units and virtual IPs that the last successful search of this host found. A failed
-   * search leaves them unchanged, because it does not prove that they have stopped.
+   * The systemd units and virtual IPs found by the last successful scan of this host. A failed scan
+   * keeps the previous result, because it does not prove that anything has stopped.
    */
   #found: Record<"units" | "addresses", readonly StrayResource[]> = { units: [], addresses: [] };
   #lastReport = "[]";

@@ -8,7 +8,10 @@
 import { type Instant, type Millis, millisBetween, type WallTime } from "../../../model/mod.ts";
 
 export interface RetryBackoff {
-  /** The number of failures in the series. Unlike the fail count, it is not reset by a retry. */
+  /**
+   * The number of failures since the back-off began. A retry resets the fail count, but not this
+   * number.
+   */
   readonly failures: number;
   /** The time of the last failure. */
   readonly at: Instant;

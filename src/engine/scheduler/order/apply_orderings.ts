@@ -20,8 +20,8 @@ import { addProbeOrderings } from "./probe_order.ts";
 import { breakUtilizationOrderingCycles } from "./plan.ts";
 
 /**
- * Resolves all orderings and propagates flags to a fixed point. All actions must already exist
- * (pcmk__apply_orderings).
+ * Turns all orderings into edges between actions. Then propagates action flags along the edges
+ * until nothing changes. All actions must already exist. Source: pcmk__apply_orderings.
  */
 export function resolveAndPropagateOrderings(working: WorkingSet): void {
   // Resolve the orderings in creation order, because resolving one may create a missing action that

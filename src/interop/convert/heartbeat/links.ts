@@ -131,7 +131,7 @@ function write(
   table.set("kind", kind, from).set("interface", interfaceName, from);
 }
 
-/** The hb link that the converter has chosen for the `ucast` lines of one interface in ha.cf. */
+/** The kind and addresses of the [[link]] that replaces one interface's `ucast` lines in ha.cf. */
 interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
@@ -193,8 +193,8 @@ function choose(
       `the peer, set kind = "ucast" and ${wanted(nodes)}`;
     return { kind: "bcast", fate: "left", text };
   }
-  // Running `hb convert` on a node detects only that node's address. That is enough for two nodes,
-  // so suggest it only for them.
+  // Suggest running `hb convert` on a node only if there are at most two nodes. It can detect the
+  // local address and read one peer's address from ha.cf, but no more.
   const finder = nodes.length > 2
     ? ""
     : ", or run hb convert on one of the nodes to detect the addresses";

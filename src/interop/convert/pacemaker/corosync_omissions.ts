@@ -1,7 +1,6 @@
 /**
- * Reports the corosync.conf settings that have no key in cluster.toml. A setting counts as safe to
- * omit only if an entry in `RULES` says so. `hb convert` reports a setting without an entry as
- * unrecognized.
+ * Reports the corosync.conf settings that have no equivalent in cluster.toml. `RULES` lists the
+ * known ones, and whether each is safe to omit. `hb convert` reports all others as unrecognized.
  */
 import {
   type SettingOmissionReason,

@@ -60,7 +60,8 @@ type Stage = "waiting" | "starting" | "undecided" | "settled" | "leaving" | "lef
 
 /**
  * The state of a handover of resource groups from one node (the giver) to the other (the taker).
- * `what` is the set of groups, in which "local" and "foreign" are relative to the giver.
+ * `what` selects the groups, as seen from the giver: Heartbeat's "local" groups are those whose
+ * preferred node is the giver.
  */
 type Handover =
   | {
@@ -272,7 +273,7 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
     const wasSettled = this.#isPartnerSettled;
     this.#isPartnerSettled = true;
     if (this.#stage === "starting" || this.#stage === "undecided") {
-      // Drop the groups that the peer has taken over in the meantime.
+      // Give up the resource groups that the peer now reports as its own.
       this.#hold(this.#held & ~ownershipMaskFromOtherNodesView(this.#theirs));
       return this.#decide();
     }
@@ -347,8 +348,9 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
   }
 
   /**
-   * Repairs two kinds of disagreement with the peer. If neither node owns the groups that prefer
-   * this node, this node starts them. If both nodes own a group, this node stops it.
+   * Repairs conflicts with the peer about who runs a resource group. If neither node runs the
+   * groups whose preferred node is this one, this node starts them. If both nodes run a group, this
+   * node stops it.
    */
   #resolveOwnershipConflict(isCalm: boolean, now: Instant): void {
     const both = this.#held & ownershipMaskFromOtherNodesView(this.#theirs);

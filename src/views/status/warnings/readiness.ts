@@ -49,15 +49,15 @@ const listed = (
 ];
 
 /**
- * Whether the daemon supports readiness verification. An older daemon does not, and rejects
- * requests that refer to it.
+ * Whether the daemon can check in advance that a node could start its resources. An older daemon
+ * cannot, and rejects requests that refer to this check.
  */
 export const daemonCanCheckStandbyReadiness = (snapshot: ClusterStatusSnapshot): boolean =>
   snapshot.nodes.some(({ readiness }) => readiness !== undefined);
 
 /**
- * Returns the `force` field for a request, which allows a move to a node that failed its readiness
- * verification. The field is omitted for an older daemon, which would reject it.
+ * Returns the `force` field of a request. It allows a move to a node whose advance check found that
+ * it cannot start the resources. The field is omitted for an older daemon, which would reject it.
  */
 export const forceFieldIfDaemonSupportsIt = (
   isForced: boolean,

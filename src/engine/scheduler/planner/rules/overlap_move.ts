@@ -143,11 +143,11 @@ function inNewOrder(
 }
 
 /**
- * Adds stop actions for the unneeded extra copies of resources with `overlap = true`. Such
- * resources may run on two nodes during a move.
+ * Adds stop actions for surplus copies of resources with `overlap = true`. Such resources may run
+ * on two nodes during a move.
  *
- * A healthy copy normally stops only after the starts on the other node. It does not wait for them
- * if the plan already stops part of its group on its node.
+ * A healthy copy stops only after the planned starts on other nodes. The exception is a copy whose
+ * group the plan already stops, at least partly, on the same node.
  */
 function withStops(
   plan: readonly PlannedAction[],
@@ -201,8 +201,8 @@ function stopOf(
 ): PlannedAction {
   const mine = plan.filter((one) => unit.members.some(({ id }) => id === one.resource));
   const isLeft = mine.some((one) => one.kind === "stop" && one.node === node.name);
-  // If this copy of the resource still provides the service, its stop must wait for the planned
-  // starts on other nodes.
+  // If the resource still provides the service on this node, stop it only after the planned starts
+  // on other nodes.
   const elsewhere = isGood && !isLeft
     ? mine.filter((one) => one.kind === "start" && one.node !== node.name)
     : [];
