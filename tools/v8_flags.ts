@@ -5,12 +5,16 @@
  * conversion needs a large heap.
  */
 const FLAGS: readonly string[] = [
-  // At real-time priority, the main thread would otherwise wait for V8's background threads, which
-  // have normal priority. It waited 0.95 s for marking, until the kernel throttled it. With 20 busy
-  // processes, each scavenge waited 100 to 150 ms for a compiler thread to reach a safepoint.
+  // Turn off V8's background garbage collection and compilation. V8's background threads have
+  // normal priority, so they would delay the real-time main thread.
   //
-  // `--single-threaded` implies these flags, but with it Deno 2.9.6 never runs V8's marking tasks.
-  // Garbage then accumulates during marking, and each major collection pauses for about 45 ms.
+  // In one measurement, the main thread waited 0.95 s for heap marking, until the kernel throttled
+  // it. With 20 busy processes, each minor collection waited 100 to 150 ms for a compiler thread to
+  // pause.
+  //
+  // Do not use `--single-threaded`, although it implies these flags. With it, Deno 2.9.6 never runs
+  // V8's marking tasks. Garbage then accumulates during marking, and each major collection pauses
+  // for about 45 ms.
   "--single-threaded-gc",
   "--no-concurrent-recompilation",
   "--no-concurrent-sparkplug",
@@ -18,8 +22,9 @@ const FLAGS: readonly string[] = [
   // repeatedly in a busy daemon, beyond 100 MB, and each scavenge takes longer. Objects that do not
   // fit move to the old generation.
   "--max-semi-space-size=1",
-  // Optimized code accumulates as functions become hot, and each compilation pauses the main
-  // thread. Maglev without inlining produces less code, in shorter pauses.
+  // Use only V8's mid-tier compiler, Maglev, and turn off its inlining. This produces less machine
+  // code, which would otherwise accumulate in memory. It also shortens the main thread's pause
+  // during each compilation.
   "--no-turbofan",
   "--no-maglev-inlining",
 ];

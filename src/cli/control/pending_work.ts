@@ -103,9 +103,9 @@ const isMembershipChanging = ({ document: { snapshot } }: StatusAndPlannerInput)
   );
 
 /**
- * Returns how much longer to wait for a promotion. If a running promotable clone has no promoted
- * instance, this is two monitor intervals, because its agent may still set a promotion score.
- * Otherwise it is 0.
+ * Returns the extra time to wait for a promotion, or 0 if no running promotable clone lacks a
+ * promoted instance. The extra time is two monitor intervals, because the clone's agent may still
+ * set a promotion score.
  */
 function promotionDelay(
   { document: { snapshot }, state: picture }: StatusAndPlannerInput,

@@ -1,6 +1,6 @@
 /**
- * Converts the parsed tables of an error-free cluster.toml to parts of `ClusterConfig`: narrows
- * their types, and renames the file's keys to field names.
+ * Converts the parsed tables of a valid cluster.toml to parts of `ClusterConfig`. It narrows the
+ * tables' types, and renames the TOML keys to field names.
  */
 import { assert } from "../../base/mod.ts";
 import type { ConfigKeySchema, TomlTableSchema } from "../schema/decode.ts";

@@ -4,8 +4,8 @@
  */
 
 /**
- * The directory for the script that gives resource agents commands such as `crm_attribute`. It is
- * used only if /run is mounted `noexec`. /var would not work, because hardened hosts mount it
- * `noexec` too.
+ * The fallback directory for the script that provides `crm_attribute` and similar commands to
+ * resource agents. It is used only if /run is mounted `noexec`. It is not under /var, because
+ * hardened hosts mount /var `noexec` too.
  */
 export const CRM_COMMANDS_FALLBACK_DIRECTORY = "/usr/local/libexec/hb";

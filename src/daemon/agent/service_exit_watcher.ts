@@ -36,7 +36,7 @@ export class ServiceExitWatcher {
   ): Promise<void> {
     const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
-    // If a systemd service has no MainPID right after its start, its main process has already
+    // A PID of 0 right after the start of a systemd service means that its main process has already
     // exited.
     const isStartedUnit = agent.class === "systemd" && operation.action === "start";
     if (isStartedUnit && pid === 0) return this.died(id);

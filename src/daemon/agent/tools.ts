@@ -71,8 +71,8 @@ export function installPacemakerToolsForAgents(
 
 /** Writes the script to the first directory in which it can be executed, and returns its path. */
 function installClient(script: string, directories: readonly string[]): Result<string, string> {
-  // The file name contains a hash of the script, because several clusters on one host share the
-  // fallback directory and their scripts differ.
+  // Put a hash of the script in the file name. Several clusters on one host may install different
+  // scripts in the same directory.
   const name = `client-${createHash("sha256").update(script).digest("hex").slice(0, 16)}`;
   const problems: string[] = [];
   for (const directory of directories) {

@@ -32,8 +32,8 @@ export class SummarizingEventLog {
   constructor(private readonly write: (level: LogLevel, text: string) => void) {}
 
   /**
-   * Logs a line. If many resources have just logged the same topic, the line is written at debug
-   * level instead and counted for a summary.
+   * Logs a line. If the same kind of event has just been logged for many other resources, the line
+   * is demoted to debug level. A summary line counts the demoted lines later.
    */
   log(level: LogLevel, text: string, subject: LogLineTopicAndResource | null): void {
     if (subject === null || level === "debug") return this.write(level, text);

@@ -123,7 +123,9 @@ export class MissingVipRestorer {
     this.#track(resource, { ...wanted, prefix, interface: place.name }, "removed");
   }
 
-  /** Adds a starting resource's address later, as soon as its interface is ready. */
+  /**
+   * Postpones adding the virtual IP of a starting resource until its network interface is ready.
+   */
   defer(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
     void this.#begin(this.#track(resource, { ...wanted, interface: place.name }, "deferred"));
   }
@@ -143,8 +145,8 @@ export class MissingVipRestorer {
   }
 
   /**
-   * Stops tracking the address, and cancels a pending repair. Call it before every intended
-   * removal.
+   * Stops tracking a virtual IP, and cancels any pending attempt to restore it. Call this before hb
+   * removes the address on purpose.
    */
   forget(resource: ResourceId, vip: VipParams): void {
     const key = keyOf(resource, vip);
@@ -154,9 +156,12 @@ export class MissingVipRestorer {
   }
 
   /**
-   * Checks all tracked virtual IPs against the current interfaces. Starts to restore those that are
-   * missing, and corrects those that displace the host's own address or hide that the node is
-   * isolated.
+   * Checks each tracked virtual IP against the current interfaces, and corrects three problems:
+   * - A missing virtual IP is restored.
+   * - A virtual IP that has displaced the host's own address as the primary address is added again
+   *   as a secondary address.
+   * - A virtual IP is removed if its interface has lost the address of the node's only cluster
+   *   link. Otherwise the isolated node would keep sending heartbeats from the virtual IP.
    */
   review(interfaces: NetworkInterfaces): void {
     const { supervisor, host } = this;

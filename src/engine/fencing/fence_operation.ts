@@ -36,7 +36,8 @@ export interface FenceCallVerdict {
 }
 
 /**
- * Decides whether a call achieved its purpose. A `status` call succeeds only if the target is off.
+ * Decides whether a fence agent call succeeded. A `status` call counts as successful only if it
+ * shows that the target node is off.
  */
 export function verdictOfFenceAgentResult(
   action: FenceAgentOperation["action"],

@@ -83,7 +83,8 @@ export class IdleNodeStepFastPath {
   }
 
   /**
-   * Notes whether a message carries new information. @param last the sender's previous heartbeat.
+   * Records whether a received message contains new information, or only repeats an earlier one.
+   * @param last the sender's previous heartbeat.
    */
   noteMessage(message: ReceivedDatagram, last: FullHeartbeatMessage | null): void {
     this.#hasNews ||= !isRepetition(message, last);
@@ -98,10 +99,11 @@ export class IdleNodeStepFastPath {
   }
 
   /**
-   * True if this `Node.step` call received nothing that needs a full update of the node. That is
-   * the case for fragments of an incomplete message, transfers of logged events, and discarded
-   * datagrams. A report of 1,000 resources has 300 fragments, and a full update for each would
-   * delay the heartbeats behind them.
+   * True if the input of this `Node.step` call needs no update of the node's state. Such inputs are
+   * fragments of an incomplete message, transfers of the event history, and discarded datagrams.
+   *
+   * Skipping the update matters because a report of 1,000 resources has 300 fragments. An update
+   * for each fragment would delay the heartbeats that are queued behind them.
    */
   get hasNoMessage(): boolean {
     return this.#hasNoMessage === true;
@@ -116,9 +118,10 @@ export class IdleNodeStepFastPath {
   }
 
   /**
-   * True if the current `Node.step` call can skip the full update. An idle node still runs a full
-   * update periodically, but only when a heartbeat is due. A full update that sends no heartbeat
-   * would take the node out of the fast path.
+   * True if this `Node.step` call can take the fast path, which skips updating the node's state.
+   *
+   * An idle node still runs the full update periodically. That update waits until a heartbeat is
+   * due, because the node counts as idle only after an update that sent a heartbeat.
    */
   canSkipFullStep(now: Instant): boolean {
     return !this.hasNews && this.#fullStepAt !== null && now < this.#due &&
@@ -126,9 +129,11 @@ export class IdleNodeStepFastPath {
   }
 
   /**
-   * Records whether the node is idle at the end of `Node.step`, and returns the next deadline.
+   * Call this at the end of `Node.step`. It records whether the node is idle, and returns the time
+   * of the next deadline.
    *
-   * @param effects the effects of the full update, or null if the fast path skipped it.
+   * @param effects the output of the step, such as datagrams to send. Null if the step took the
+   * idle fast path.
    */
   end(effects: readonly Effect[] | null, deadlines: ComponentDeadlines, now: Instant): Instant {
     if (effects !== null) {

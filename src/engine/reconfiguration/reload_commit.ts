@@ -60,8 +60,7 @@ export class ReloadedConfigCommitter {
 
   settle(now: Instant): void {
     const { replica, loaded } = this;
-    // There is nothing to tell the peers until some node has loaded a changed cluster.toml from
-    // disk.
+    // Do nothing until this node or a peer has loaded a changed cluster.toml from disk.
     if (!loaded.isUncommitted && replica.loadedRecords.length === 0) return;
     const { self } = replica.parts;
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();

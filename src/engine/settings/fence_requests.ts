@@ -1,7 +1,7 @@
 /**
- * Stores two kinds of administrator input in the runtime settings: requests to fence a node, and
- * confirmations that a node is off. Each expires when the daemon that accepted it exits, because it
- * may be outdated by then.
+ * Stores an administrator's fence requests, and confirmations that a node is off, in the runtime
+ * settings. An entry expires when the daemon that accepted it exits, because the entry may be
+ * outdated by then.
  */
 import type { FenceAction, NodeName, RuntimeSettingsByKey } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";

@@ -48,8 +48,8 @@ export const haveCommonProtocolLevel = (
 ): boolean => one.lowest <= other.highest && other.lowest <= one.highest;
 
 /**
- * Negotiates the protocol level that this node writes: the highest that all peers are known to
- * read.
+ * Chooses the protocol version (level) in which this node sends messages. It is the highest version
+ * that all peers are known to support.
  */
 export class ProtocolLevelNegotiation {
   readonly #highest = new Map<NodeName, number>();

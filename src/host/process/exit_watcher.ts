@@ -53,8 +53,9 @@ export class ProcessExitWatcher {
       const process = new DataView(event.buffer).getInt32(EPOLL_EVENT.dataOffset, true);
       const ended = this.#watched.get(process);
       this.#watched.delete(process);
-      // Closing the pidfd is not enough, because a child that has not called exec yet shares it.
-      // epoll would keep reporting it, under a descriptor number that may have been reused.
+      // Remove the pidfd from epoll explicitly. Closing it is not enough, because a forked child
+      // keeps a copy open until it calls exec. epoll would then keep reporting a descriptor number
+      // that may have been reused.
       libc().epoll_ctl(this.#epoll, EPOLL_CTL_DEL, process, event);
       if (ended === undefined) continue;
       libc().close(process);

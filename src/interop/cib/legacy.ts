@@ -110,8 +110,8 @@ const UNDERSCORED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Adds legacy cluster properties to `rsc_defaults` or `op_defaults` as a new `meta_attributes` set.
- * The set has the lowest score, so existing defaults take precedence over it.
+ * Adds obsolete cluster properties to `rsc_defaults` or `op_defaults`, as a new `meta_attributes`
+ * set. The new set gets the lowest score, so that existing defaults override it.
  */
 function addDefaults(
   configuration: XmlElement,

@@ -1,6 +1,6 @@
 /**
- * crm_attribute: reads and writes node attributes and cluster properties. crm_master, crm_failcount
- * and crm_standby, which are wrapper scripts in Pacemaker, are also here.
+ * Implements crm_attribute, which reads and writes node attributes and cluster properties. Also
+ * implements crm_master, crm_failcount and crm_standby, which are wrapper scripts in Pacemaker.
  */
 import { equivalentConfigKeyHint } from "../../config/mod.ts";
 import { getOwnProperty } from "../../base/mod.ts";
@@ -107,8 +107,7 @@ function promotionOf(options: Options, instance: string | undefined): string | n
 /**
  * Returns the CIB section that `--lifetime` or `--type` selects, or null if the option's value is
  * unknown. Source: crm_attribute(8).
- * @param node decides the section if neither option is given: true for node attributes, false for
- * cluster properties.
+ * @param node selects the default section: true for node attributes, false for cluster properties.
  */
 function scopeOf(options: Options, node: boolean): Scope | null {
   const lifetime = lastValueOfToolOption(options, "lifetime") ??

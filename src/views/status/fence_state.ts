@@ -36,8 +36,9 @@ export function describeLastFenceFailure(
 }
 
 /**
- * Returns the failed fencing attempts that still matter: no later attempt succeeded, and the target
- * node is still unclean or has not restarted hb since.
+ * Returns the failed fencing attempts that are unresolved. A failure is resolved once a later
+ * attempt has succeeded. It is also resolved if the target node is no longer unclean and its hb
+ * daemon has since stopped or restarted.
  */
 export function unresolvedFenceFailures(snapshot: ClusterStatusSnapshot): readonly FenceAttempt[] {
   const { history } = snapshot.fencing;

@@ -1,4 +1,7 @@
-/** Runs one incident against one cluster manager, on a new pair of booted hosts. */
+/**
+ * Benchmarks one failure scenario (an incident) with one cluster manager, on two newly booted
+ * hosts.
+ */
 import { type LabHttpPoller, labNow, sleepMillis, until } from "../../../src/cli/demo/lab/mod.ts";
 import { enableSsh } from "../../system/hosts/ssh_access.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";

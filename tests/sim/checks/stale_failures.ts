@@ -38,8 +38,8 @@ export function checkStaleFailures(
   checker.operator.cleanUpAll();
   settle();
   const started = [...servicesOf(cluster).difference(before)];
-  // It is not a violation if the cleanup also moved a running resource. That retry is disruptive,
-  // so hb deliberately waits much longer before it does the same automatically.
+  // The check passes if the cleanup also moved a resource that was running. hb deliberately waits
+  // much longer before it clears such a failure automatically, because the move disrupts a service.
   if (started.length === 0 || !instances.isSubsetOf(instancesOf(cluster))) return;
   throw new Violation(`unavailable: ${started.join(", ")} needed a cleanup`);
 }

@@ -1,4 +1,7 @@
-/** Permanent network faults, and the part of the cluster that must keep running despite them. */
+/**
+ * Injects network faults that are never repaired, and determines which nodes must keep running
+ * despite them.
+ */
 import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import { guaranteesOf } from "../../../src/config/mod.ts";
@@ -50,8 +53,9 @@ export function quorateCoreOf(
     const names = part.map(({ name }) => name);
     if (names.some((one) => names.some((other) => broken.has(`${one}>${other}`)))) continue;
     if (!part.some(({ name, witness }) => !witness && !unfit.includes(name))) continue;
-    // The arbiter may give its vote to a node that cannot run resources (`unfit`). The candidate
-    // set `names` can therefore rely on that vote only if each such node is dead or in the set.
+    // `unfit` lists the nodes that cannot run resources. Such a node could still win the arbiter's
+    // vote. The partition `names` can therefore count on that vote only if every unfit node is dead
+    // or inside the partition.
     const isFree = unfit.every((name) => names.includes(name) || lasting.dead.includes(name));
     const reached = names.some((name) => !lasting.withoutArbiter.includes(name));
     const lent = isFree && reached ? arbiter : 0;

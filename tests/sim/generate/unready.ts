@@ -1,6 +1,6 @@
 /**
- * Adds one extra fault shortly before each fault of a simulation run. The extra fault makes a node
- * fail its check of whether it could start a resource (the preflight command).
+ * Makes a random node fail its preflight check shortly before each fault of a simulation run. The
+ * preflight check tests whether the node could start a resource.
  */
 import { Random } from "../../../src/base/mod.ts";
 import type { ScheduledFault } from "../faults/fault.ts";

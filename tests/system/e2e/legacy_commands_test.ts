@@ -47,9 +47,9 @@ scenarioServedByN1(
     assertEquals(await runInShell(n1, "cl_status rscstatus"), "local\n[0]\n");
     assertEquals(await runInShell(n2, "cl_status nodestatus n1"), "active\n[0]\n");
 
-    // hb_standby moves the group to n2 without banning it from n1. Heartbeat's commands then treat
-    // the group as a "foreign" resource of n1. So `hb_takeover local` moves nothing, and
-    // `hb_takeover foreign` moves the group back.
+    // hb_standby moves the group to n2, and does not ban it from n1. In Heartbeat's terms, the
+    // group is now "foreign" to n1 and no longer "local". On n1, `hb_takeover local` therefore
+    // moves nothing, and `hb_takeover foreign` moves the group back.
     assertMatch(await runInShell(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
     await awaitSoleActiveNode(holding, "n2", TIMING_SLACK);
     assertMatch(await runInShell(n1, "hb_takeover local"), /There are no resources to move/);
@@ -73,8 +73,8 @@ scenarioServedByN1(
     assertMatch(planned, /web-vip +\( +n1 \)/);
     assertMatch(await runInShell(n1, `crm_resource --why -r ${GROUP_NAME}`), /is running\n\[0\]/);
 
-    // The Pacemaker commands that hb puts on the agents' PATH must work too. They query the daemon,
-    // or run the hb executable if the daemon cannot answer by itself.
+    // hb gives resource agents their own versions of the Pacemaker commands. Test those too. Each
+    // queries the daemon, and runs the hb executable if the daemon cannot handle the command.
     const agents = n1.socket.replace(/[^/]+$/, "bin");
     assertMatch(
       await runInShell(n1, `${agents}/crmadmin -D`),

@@ -18,7 +18,10 @@ interface CheckFixture {
    * the reason, for example "failed command is missing".
    */
   readonly act: (action: AgentAction, params?: Readonly<Record<string, string>>) => Promise<string>;
-  /** Returns every value that the check has given its node attribute, separated by spaces. */
+  /**
+   * Returns all values that the check agent has written to its node attribute so far, separated by
+   * spaces.
+   */
   readonly told: () => string;
   readonly dir: string;
 }

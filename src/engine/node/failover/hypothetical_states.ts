@@ -21,7 +21,7 @@ export interface FailoverPredictionInput {
   readonly cluster: ClusterState;
   /** The version number of each node's resource report. */
   readonly versions: readonly NodeStateWithoutDcOrders["version"][];
-  /** False if there is no arbiter, or if it could not grant its vote now. */
+  /** True if an arbiter is configured and could grant its vote now. */
   readonly hasArbiter: boolean;
 }
 

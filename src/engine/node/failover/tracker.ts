@@ -27,8 +27,8 @@ import type { FailoverReadinessView, UnitFailoverPrediction } from "./view.ts";
  */
 const MAX_POSTPONEMENT: Millis = 5000;
 /**
- * A change in failover readiness is logged only after it has lasted this long, so that a daemon
- * restart raises no alert.
+ * How long a change in which resources can fail over must last before it is logged. The delay keeps
+ * a daemon restart from raising an alert.
  */
 const REPORT_AFTER: Millis = 10_000;
 

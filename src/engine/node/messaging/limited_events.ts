@@ -21,8 +21,8 @@ import {
 const LOG_INTERVAL: Millis = 60_000;
 
 /**
- * The warning text for each reason to reject a datagram that suggests different cluster.toml or
- * keys files on the nodes.
+ * The warnings for rejected datagrams, by rejection reason. Each reason here suggests that the
+ * nodes have different cluster.toml or keys files.
  */
 const DIFFERENT_FILES = {
   unknownKey: "are signed with an unknown key. Use the same keys file",

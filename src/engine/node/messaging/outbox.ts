@@ -150,8 +150,8 @@ export class Outbox {
   }
 
   /**
-   * Sends everything that is due: report changes, attributes that local agents set for peers, and a
-   * heartbeat.
+   * Sends the messages that are due. These are changes to this node's report, node attributes that
+   * local agents have set for other nodes, and a heartbeat.
    */
   sendDue(
     ownState: PublishedNodeState,
@@ -208,7 +208,8 @@ export class Outbox {
     const changes: ReportDelta = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
-      // Send all runtime settings or none, so that no node acts on a partial set.
+      // If any runtime setting has changed, send all of them, so that no node acts on a partial
+      // set.
       settings: last?.settings === settings ? {} : settings,
       attributes: diffNodeAttributes(last?.reported.attributes ?? {}, attributes),
       delays: last?.reported.delays === delays ? undefined : delays,
@@ -271,8 +272,8 @@ export class Outbox {
   }
 
   /**
-   * Repeats the last heartbeat with fresh acknowledgements of the peers' messages. Call this only
-   * if nothing else in the heartbeat has changed.
+   * Sends the previous heartbeat again, with updated acknowledgements of the peers' messages. Use
+   * it only if the rest of the heartbeat is unchanged.
    */
   repeatHeartbeat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
     if (this.#lastHeartbeat === null) return [];
@@ -357,12 +358,12 @@ export class Outbox {
   }
 
   /**
-   * Resends the datagrams that a peer has lost. If they are no longer buffered, sends this node's
-   * full report instead. A large cluster broadcasts that report, because all peers request it at a
-   * cold start.
+   * Handles a peer's request for lost datagrams by sending them again. If they are no longer
+   * buffered, this node sends its full report instead. In a large cluster the report is broadcast,
+   * because all peers request it when the cluster starts.
    *
-   * No new report is sent if the peer made its request before the latest full report reached it. If
-   * that report is lost too, the next heartbeat makes the peer ask again.
+   * The report is not sent again if the previous copy had not yet reached the peer when it made the
+   * request. If that copy is lost too, the peer repeats its request after the next heartbeat.
    */
   answer(
     { lost, heartbeat, received }: PeerRetransmitRequest,
@@ -387,8 +388,8 @@ export class Outbox {
   }
 
   /**
-   * Asks every peer to send a heartbeat. This node sends its own heartbeat too, once it has
-   * processed the current input.
+   * Requests a heartbeat from every peer. This node also sends a heartbeat, at the end of the
+   * current engine step.
    */
   exchangeHeartbeats(now: Instant): readonly Effect[] {
     this.#lastHeartbeatKey = null;
@@ -413,8 +414,9 @@ export class Outbox {
     if (before !== undefined && millisBetween(before, now) < pause) return [];
     const lost = this.codec.lostFrom(from);
     if (lost === null) return [];
-    // In a large cluster, ask all nodes at once if another report was requested a moment ago. Two
-    // missing reports suggest a cold start, when every node's report is missing.
+    // In a large cluster, request the reports of all nodes with one broadcast if another report was
+    // just requested. Two missing reports suggest that the whole cluster is starting, so the other
+    // reports are probably missing too.
     const isForAll = lost.length === 0 && this.membership.names.length >= MAX_UNBATCHED_NODES &&
       [...this.#requestedAt.values()].some((at) => millisBetween(at, now) < REQUEST_BATCH_WINDOW);
     const asked = isForAll ? this.membership.names : [from];
@@ -482,8 +484,8 @@ export class Outbox {
   }
 
   /**
-   * Sends a message, addressed to the recipient's current generation. Returns null if it is too
-   * large.
+   * Sends a message to the daemon process that currently runs on the node `to`, or to all nodes if
+   * `to` is null. Returns null if the message is too large.
    */
   #trySend(
     message: DecodedPeerMessage,

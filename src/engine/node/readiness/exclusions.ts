@@ -1,6 +1,6 @@
 /**
- * Finds the resources that a node is not expected to run, so that the node need not be ready to
- * start them.
+ * Finds the resources that must not run on a node. The node does not have to be ready to start
+ * them.
  */
 import {
   banAppliesToNode,

@@ -140,9 +140,11 @@ function assignInstance(
 }
 
 /**
- * Undoes the assignment of one instance of a cloned group. This is needed if the instance should
- * stay on its current node but was assigned to another. Pacemaker 2.1.5 omits this step. A node can
- * then get two instances, and the placement never becomes stable.
+ * Undoes the node assignment of one instance of a cloned group. This is needed if the instance
+ * should stay on its current node but was assigned to another node.
+ *
+ * Pacemaker 2.1.5 omits this step. Without it, a node can get two instances, and the placement
+ * never becomes stable.
  */
 function unassignGroupInstance(
   group: Group,

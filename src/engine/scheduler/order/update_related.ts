@@ -29,8 +29,8 @@ export interface OrderingFlagPropagationStep {
   /** Limits the update to instances on this node. Null for all nodes. */
   readonly node: SchedulerNode | null;
   /**
-   * The effective state of the action `first`, such as optional or runnable, as a mask of
-   * `ACTION_FLAG_BITS`.
+   * The flags, such as optional and runnable, that apply to the earlier action (`first`). It is a
+   * mask of `ACTION_FLAG_BITS`.
    */
   readonly flags: number;
   /**
@@ -144,8 +144,8 @@ function updateInterleaved(s: ActionFlagPropagator, relation: OrderingFlagPropag
 }
 
 /**
- * Applies the ordering flag to the two given actions only, and not to the actions of group members
- * or clone instances.
+ * Applies an ordering to the actions `first` and `then` themselves. It does not recurse into the
+ * actions of group members or clone instances.
  */
 function updatePair(
   s: ActionFlagPropagator,

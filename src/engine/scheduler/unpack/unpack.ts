@@ -35,8 +35,8 @@ export function unpackWorkingSet(input: SchedulerInput, collectScores = false): 
 }
 
 /**
- * Creates optional fencing actions for unclean nodes. It skips nodes that have not been seen since
- * the cluster started; their fencing (startup-fencing) is scheduled later.
+ * Adds an optional fencing action for each unclean node. Nodes that have not been seen since the
+ * cluster started are skipped, because a later step schedules their startup fencing.
  */
 function noteUnclean(working: WorkingSet): void {
   for (const node of working.nodes) {

@@ -12,7 +12,7 @@ import type { StatusRenderInput } from "../text/section.ts";
 /** The time axis advances in steps of this length, so that the page does not change constantly. */
 const STEP = 120_000;
 
-/** Limits the number of bars, to keep the section readable. */
+/** The maximum number of timeline bars shown. More would make the section hard to read. */
 const MAX_STRIPS = 12;
 
 export function ActiveNodeHistorySection({ screen: { document } }: { screen: StatusRenderInput }) {
@@ -103,7 +103,10 @@ function SpanBar({ span: { from, to, on }, next, end, unit, snapshot }: SpanBarP
 const maxActiveNodes = (name: string, { units }: ClusterStatusSnapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
-/** The text alternative for screen readers, with the latest span first. */
+/**
+ * Describes a timeline bar for screen readers: which nodes were active and for how long, most
+ * recent first.
+ */
 const ariaLabelOf = (unit: string, spans: readonly ActiveNodesTimeSpan[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>

@@ -1,4 +1,7 @@
-/** The Links section, and advice on deadtime from the measured heartbeat gaps. */
+/**
+ * Renders the Links section of the status, including advice on `deadtime` that is based on the
+ * measured gaps between heartbeats.
+ */
 import type { Millis } from "../../../model/mod.ts";
 import type { ClusterStatusSnapshot, NodeView } from "../../../engine/node/mod.ts";
 import { formatElapsedTime } from "../format.ts";

@@ -13,10 +13,7 @@ import {
   TTL,
 } from "./arbiter_simulation.ts";
 
-/**
- * The time in milliseconds for two requests to the arbiter, rounded up to the simulation's clock
- * ticks.
- */
+/** The milliseconds that two requests to the arbiter take, rounded up to whole simulation ticks. */
 const SOON = 100;
 
 /** A simulation of two nodes in which n1 has the arbiter's vote and n2 has read the store. */

@@ -14,7 +14,10 @@ import { STOPPED } from "../scheduler/story.ts";
 
 const N1 = asNodeName("n1");
 
-/** A delta of n1's report from `base` to `version`. `resources` maps IDs to fail counts. */
+/**
+ * Builds a message with the changes to n1's report between the versions `base` and `version`.
+ * `resources` maps resource IDs to fail counts.
+ */
 const message = (
   base: number,
   version: number,

@@ -116,7 +116,10 @@ export class SkewedCluster {
     }
   }
 
-  /** Starts resources on every node that has a lease. Each runs them until it loses that lease. */
+  /**
+   * Starts resources on every node that has a lease. A node keeps running them until it loses its
+   * lease.
+   */
   begin(): void {
     for (const one of this.#nodes.values()) {
       one.holds = one.membership.hasQuorumLease(this.#now(one));

@@ -85,7 +85,7 @@ for (const [mode, begin, end] of MODES) {
       command(rig, N2, end, LONG);
       assertEquals(hostsOf(rig), [N1]);
       assertEquals(snapshot(rig, N3).units[0]?.unsureOf, N1);
-      // After the partition, a crash of the same node fails over as usual.
+      // Once the network partition has ended, a crash of n1 causes a normal failover.
       rig.network.heal();
       rig.run(LONG);
       assertEquals(hostsOf(rig), [N1]);

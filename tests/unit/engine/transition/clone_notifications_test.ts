@@ -1,6 +1,6 @@
 /**
- * Tests that clone notifications are sent correctly although the DC computes each plan from
- * scratch.
+ * Tests that the DC sends clone notifications correctly across several plans, each of which it
+ * computes from scratch.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";

@@ -101,8 +101,8 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
 }
 
 /**
- * Marks each resource state that no node has reported as `assumed`. The prediction treats such a
- * resource as stopped, but no probe has confirmed that.
+ * Sets `assumed` on each resource state that its node has not reported. The prediction treats such
+ * a resource as stopped, although no probe has confirmed it.
  */
 function withProbes(
   live: LiveClusterSchedulerInput,
