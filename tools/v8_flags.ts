@@ -1,8 +1,8 @@
 /**
- * The V8 flags of the executable. `deno task bench memory` measures their effect.
+ * The V8 flags that the hb executable runs with. `deno task bench memory` measures their effect.
  *
- * No flag limits the whole heap, because V8 aborts at such a limit, and a large cluster or
- * conversion needs a large heap.
+ * The total heap size is deliberately unlimited. V8 aborts when it reaches a limit, and a large
+ * cluster or a large `hb convert` input needs a large heap.
  */
 const FLAGS: readonly string[] = [
   // Turn off V8's background garbage collection and compilation. V8's background threads have
@@ -18,9 +18,9 @@ const FLAGS: readonly string[] = [
   "--single-threaded-gc",
   "--no-concurrent-recompilation",
   "--no-concurrent-sparkplug",
-  // Limit each semi-space of the young generation to 1 MB. By default the young generation doubles
-  // repeatedly in a busy daemon, beyond 100 MB, and each scavenge takes longer. Objects that do not
-  // fit move to the old generation.
+  // Keep V8's young generation small, at 1 MB per semi-space. By default it grows beyond 100 MB in
+  // a busy daemon, which makes each minor garbage collection slower. Objects that do not fit move
+  // to the old generation.
   "--max-semi-space-size=1",
   // Use only V8's mid-tier compiler, Maglev, and turn off its inlining. This produces less machine
   // code, which would otherwise accumulate in memory. It also shortens the main thread's pause

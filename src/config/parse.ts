@@ -104,8 +104,8 @@ export function parseConfig(text: string, file: string): ConfigParseResult {
     : null;
   if (built !== null) validateHealthCheckConfigs(checking, built);
   const config = list.hasErrors ? null : built;
-  // Report risks only for a file without errors, because a misspelled key may be the setting that
-  // removes the risk.
+  // Warn about risky settings only if the file has no errors. A misspelled key could be the very
+  // setting that would make the configuration safe.
   if (config !== null) {
     checkFenceConflicts(checking, config);
     warnOfRiskySettings(checking, config);

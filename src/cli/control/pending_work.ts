@@ -25,11 +25,11 @@ export interface StatusAndPlannerInput {
 }
 
 /**
- * Describes the first operation, fencing or action that is running or planned, or returns null if
- * there is none. A retry after a back-off does not count, because the first attempt has already
- * failed.
+ * Describes the first resource operation or fencing action that is running or planned. Returns null
+ * if there is none. A delayed retry does not count as pending, because its first attempt has
+ * already failed.
  *
- * @param related the resources and units to consider (default: all).
+ * @param related the resources, groups and clones to consider (default: all).
  */
 export function describeFirstPendingOperation(
   { document, state: picture }: StatusAndPlannerInput,

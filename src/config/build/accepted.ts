@@ -51,7 +51,9 @@ export const tomlTableToConfigFields = <S extends TomlTableSchema>(
     Object.keys(schema).map((key) => [configFieldOfTomlKey(key), draft[key as keyof S]]),
   ) as Built<S>;
 
-/** Like `tomlTableToConfigFields`, but omits the keys that are unset (null). */
+/**
+ * Converts a parsed TOML table to configuration fields, and omits the keys that are unset (null).
+ */
 export const toConfigFieldsOmittingUnset = <S extends TomlTableSchema>(
   schema: S,
   draft: Table<S>,

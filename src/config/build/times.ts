@@ -19,9 +19,10 @@ export interface HeartbeatTimingSettings {
 const MIN_INITDEAD: Millis = 12_000;
 
 /**
- * The minimum ratio of deadtime to keepalive. A node's lease expires ¾ of deadtime after it sent
- * its last acknowledged heartbeat. An acknowledgement can take two keepalive intervals to arrive.
- * The remaining time is a margin for delayed datagrams.
+ * The minimum ratio of deadtime to keepalive. The acknowledgement of a heartbeat can take two
+ * keepalive intervals, and must arrive before the sender's lease expires. A lease lasts ¾ of
+ * deadtime from the last acknowledged heartbeat. A ratio of 3 leaves a small margin for delayed
+ * datagrams.
  */
 export const MIN_KEEPALIVES_PER_DEADTIME = 3;
 

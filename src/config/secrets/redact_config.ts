@@ -53,8 +53,9 @@ export function redactAgentArguments(agent: AgentRef): AgentRef {
 }
 
 /**
- * Creates a rewriter for the sensitive values of one configuration object, such as a resource.
- * `agent` is the name of that object's agent, or an empty string if it has none.
+ * Given the sensitive values of one configuration object, such as a resource, returns a function
+ * that rewrites each value. `agent` is the name of the object's agent, or an empty string if it has
+ * none.
  */
 type RewriteFor = (
   values: readonly SensitiveConfigValue[],

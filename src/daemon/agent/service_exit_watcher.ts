@@ -62,9 +62,9 @@ async function mainProcess(
   if (outcome.kind !== "exited") return 0;
   if (agent.class !== "systemd") {
     const pids = pidFiles.map(readPidFile).filter((pid) => pid > 1);
-    // Prefer a PID whose process is running. If there is none, return the PID of the exited
-    // process. Do not do that right after a start, because the PID file may still be from an
-    // earlier run.
+    // Prefer the PID of a running process. If no listed process is running, return the first PID,
+    // so that its exit is reported. Right after a start, return 0 instead, because the PID file may
+    // be left from an earlier run.
     const exited = action === "start" ? undefined : pids[0];
     return pids.find((pid) => processStartTimeOf(pid) !== null) ?? exited ?? 0;
   }

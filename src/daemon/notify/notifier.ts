@@ -26,8 +26,8 @@ import { wallNow } from "../../host/system/clock.ts";
 import { type NotifyScriptLogger, NotifyScriptQueue } from "./script_queue.ts";
 
 /**
- * The resource states are also polled this often, because node attributes can change them without
- * an event.
+ * The interval at which resource states are polled. Polling is needed because a node attribute can
+ * change a state without causing an event.
  */
 const POLL_INTERVAL: Millis = 1000;
 /**
@@ -83,8 +83,9 @@ export class NotifyScriptDispatcher {
   }
 
   onEvent(event: Event): void {
-    // Assign the notify state INIT to a resource that starts before it has any notify state. A fast
-    // first start can finish before any status snapshot has shown the resource as stopped.
+    // If a resource starts and no state has been recorded for its notify scripts yet, record INIT.
+    // This is needed because a fast first start can finish before this class has seen the resource
+    // as stopped.
     const isStart = event.kind === "operation" && event.action === "start";
     const part = isStart ? this.#parts.get(event.resource) : undefined;
     for (const { name } of part === undefined ? [] : [part, ...part.parents]) {

@@ -1,14 +1,15 @@
 /**
  * Restores virtual IPs that another program, such as NetworkManager, has removed.
  *
- * While an interface is not ready (`host_addresses.ts`), restoring or starting an address on it
- * waits without a time limit. The resource does not fail, because a switch reboot would then ban it
- * from all nodes. The scheduler moves it if another node has better connectivity.
+ * If the interface is not ready (see `host_addresses.ts`), hb waits indefinitely before it adds the
+ * address. It does not fail the resource, because a reboot of the network switch would then ban the
+ * resource from all nodes. The scheduler moves the resource if another node has better
+ * connectivity.
  *
- * An address is restored only if this process has started it or seen it on its interface, and has
- * not stopped it since. The engine must approve immediately before the system call. If it refuses,
- * the repair is abandoned, because the address may move to another node. A monitor then reports the
- * missing address.
+ * This process restores only the addresses that it has started or seen on their interface, and has
+ * not stopped since. Immediately before it adds an address, it checks that the engine still allows
+ * it. If not, the repair is abandoned, because the address may be moving to another node. A monitor
+ * then reports the address as missing.
  */
 import { type Instant, type Millis, millisBetween, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
@@ -38,8 +39,8 @@ import {
 } from "./params.ts";
 
 /**
- * The daemon's callbacks for restoring removed virtual IPs. A process without them, such as a CLI
- * command, restores nothing.
+ * The callbacks that are needed to restore a removed virtual IP. Only the daemon provides them, so
+ * a CLI command never restores an address.
  */
 export interface VipRestoreCallbacks {
   /**
@@ -65,9 +66,9 @@ interface StartSteps {
 interface Tracked {
   readonly resource: ResourceId;
   /**
-   * The virtual IP's parameters, with the interface and prefix length that were actually used. hb
-   * may have derived these two from a subnet of the host. They are stored because that subnet can
-   * disappear.
+   * The virtual IP's parameters, including the interface and prefix length in use. hb may have
+   * derived both from one of the host's subnets. They are stored here because that subnet can
+   * disappear later.
    */
   readonly vip: VipParams & { readonly interface: string };
   /** The cause to report if the address turns out to be missing from its interface. */

@@ -32,7 +32,10 @@ import type { NodeEngineComponents } from "./node_parts.ts";
  */
 const FULL_STEP_INTERVAL: Millis = 1000;
 const FULL_STEP_HEARTBEATS = 5;
-/** The timers that an idle node can serve without running the full update of `Node.step`. */
+/**
+ * The names of the timers that an idle node handles on the fast path of `Node.step`, without
+ * updating all its state.
+ */
 const ROUTINE = ["keepalive", "agents"];
 /** The names of the deadlines that move later whenever a peer's message arrives. */
 const PEER_TIMEOUTS = ["membership"];

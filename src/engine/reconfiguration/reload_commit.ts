@@ -27,8 +27,9 @@ import {
 import type { ConfigTransactionReplica } from "./replica.ts";
 
 /**
- * The delay before a refused commit is retried. It is long, because each attempt sends the whole
- * cluster.toml and a full disk can cause refusals for days.
+ * The delay before this node proposes a reloaded cluster.toml again after the commit was refused.
+ * The delay is long because each attempt sends the whole file, and a full disk can cause refusals
+ * for days.
  */
 const RETRY_AFTER_REFUSAL: Millis = 30_000;
 const RETRY_AFTER_CONFLICT: Millis = 1000;
@@ -126,7 +127,10 @@ export class ReloadedConfigCommitter {
     else this.proposer.begin({ ...draft, onEnd }, now);
   }
 
-  /** The online nodes, sorted so that all nodes choose the same proposer. */
+  /**
+   * The online nodes, sorted by name. The fixed order lets all nodes agree on which node proposes
+   * the configuration change.
+   */
   get #online(): readonly NodeName[] {
     return [this.replica.parts.self, ...this.replica.onlinePeers].toSorted();
   }

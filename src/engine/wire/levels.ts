@@ -1,6 +1,6 @@
 /**
- * Protocol version negotiation. Each node advertises in its heartbeats the protocol levels that
- * it reads, and writes the highest level that all nodes are known to read.
+ * Negotiates the protocol version (level). Each node lists the versions that it supports in its
+ * heartbeats. It sends messages in the highest version that all nodes are known to support.
  *
  * docs/internals/protocol-versions.md lists the changes that need a new level.
  */

@@ -1,7 +1,7 @@
 /**
- * Explains why a program cannot be executed, and how to fix that. It is used after a failed run,
- * and to verify readiness. Sources: execve(2), "Interpreter scripts" and ERRORS; proc(5),
- * mountinfo.
+ * Explains why a program cannot be executed, and how to fix it. hb uses this after a failed run,
+ * and when it checks whether a node could start a resource. Sources: execve(2), "Interpreter
+ * scripts" and ERRORS; proc(5), mountinfo.
  */
 import type { RawAgentRunResult } from "../../engine/executor/mod.ts";
 

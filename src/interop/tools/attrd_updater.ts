@@ -96,8 +96,8 @@ async function write(
 }
 
 /**
- * Parses `--delay`. An invalid delay only causes a warning and the attribute is still written,
- * because location rules may depend on it.
+ * Parses `--delay`. An invalid delay causes only a warning. The attribute is still written, because
+ * location rules may depend on the attribute.
  */
 async function delayOf(
   options: Options,

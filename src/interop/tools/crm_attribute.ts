@@ -153,9 +153,9 @@ async function write(
 }
 
 /**
- * Sets or deletes a cluster property. Pacemaker's built-in options are stored in cluster.toml.
- * `maintenance-mode` is an exception and becomes a runtime setting. So do the custom properties in
- * which agents store data.
+ * Sets or deletes a cluster property. Pacemaker's built-in options are stored in cluster.toml,
+ * except `maintenance-mode`. That option and the custom properties of resource agents are stored as
+ * runtime settings.
  */
 async function writeProperty(
   name: string,

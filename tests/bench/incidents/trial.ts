@@ -23,8 +23,8 @@ const SET_UP_LIMIT = 120_000;
  */
 const SETTLED_AFTER = 3000;
 /**
- * The service counts as recovered after it has responded for this many milliseconds, so that a
- * delayed or second outage is also measured.
+ * The service counts as recovered once it has responded for this many milliseconds. The wait lets
+ * the benchmark also measure an outage that begins late or recurs.
  */
 const RECOVERED_AFTER = 10_000;
 /** The milliseconds allowed for the HTTP client to start before the fault is injected. */

@@ -1,4 +1,7 @@
-/** Shrinks a CIB to a minimal one that still reproduces a mismatch. */
+/**
+ * Shrinks a CIB on which hb and Pacemaker disagree to a minimal CIB that still shows the
+ * difference.
+ */
 import { walkXmlTree, type XmlTree } from "./tree.ts";
 
 /**

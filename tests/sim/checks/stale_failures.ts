@@ -1,9 +1,9 @@
 /**
- * Checks that no resource stays down because of an old failure after all faults have been repaired.
+ * Checks that an old failure does not keep a resource stopped after all simulated faults have been
+ * repaired.
  *
- * Constraints may keep a resource down for good reasons, and the check cannot trust the reasons
- * that hb itself gives. So the simulator runs an experiment: `hb cleanup` must not start anything
- * that was down.
+ * A constraint can also keep a resource stopped, and the check cannot rely on hb's own explanation.
+ * It therefore runs `hb cleanup`, which must not start any stopped resource.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../src/engine/executor/mod.ts";
 import type { InvariantChecker } from "./invariants.ts";

@@ -243,8 +243,8 @@ function injectAgentFault(
   agentFaults.set(key, how);
   after(cluster, wait, () => {
     agentFaults.delete(key);
-    // If the fault affected a start, then in half of the cases tell the daemon that the resource's
-    // network interface is up again.
+    // When a fault in a start action ends, sometimes notify the daemon that the resource's network
+    // interface is up again. This happens in half of the cases.
     if (action !== "start" || Math.trunc(wait) % 2 === 1) return;
     notifyDaemon(cluster, node, {
       kind: "addressInterface",

@@ -79,8 +79,8 @@ function hasLostPeer(
 }
 
 /**
- * Returns which of two guarantees hold under these faults: a resource runs on at most one node, and
- * it runs on at least one node.
+ * Returns the guarantees that hold under these faults. `atMostOne` means that a resource never runs
+ * on two nodes. `atLeastOne` means that some node runs it.
  * @param boots true if hosts may also reboot.
  */
 export function guaranteesUnder(

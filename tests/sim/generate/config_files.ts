@@ -10,12 +10,12 @@ interface RunWithFiles {
 }
 
 /**
- * Returns true if no node in this simulation run could form a second cluster next to the running
+ * Returns true if no node in this simulation run could form a second cluster beside the running
  * one.
  *
- * A node is unaware of the running cluster if it has lost /var, was just installed, is being
- * removed, or has another cluster's file. It then follows its own cluster.toml. While it is
- * isolated, only a lack of votes prevents it from starting resources.
+ * The risk comes from nodes that do not know about the running cluster. Such a node has lost /var,
+ * was just installed, is being removed, or has another cluster's file. It follows its own
+ * cluster.toml. If it is isolated, only a lack of votes keeps it from starting resources.
  */
 export function staysOneCluster({ config, files, faults }: RunWithFiles): boolean {
   if (files === undefined) return true;

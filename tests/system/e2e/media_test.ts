@@ -1,9 +1,9 @@
 /**
- * Tests each kind of link, both as a cluster's only link and as the last of several links that
- * still works.
+ * Tests each kind of link in two setups: as the cluster's only link, and as the last working link
+ * of several.
  *
- * The time limits are the same as in the network partition tests. A serial line at 38400 baud
- * carries twenty heartbeats per second.
+ * Serial links get the same time limits as the network partition tests. At 38400 baud, a serial
+ * line carries twenty heartbeats per second.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type DemoLab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";

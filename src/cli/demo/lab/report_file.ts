@@ -42,8 +42,8 @@ export class JsonLinesOutputFile<Report> {
     this.#decoder.decode();
     this.#file?.close();
     this.#file = null;
-    // The process normally unlinks the file when it starts, but it may have been killed before
-    // that.
+    // The child process normally deletes the file when it starts. Delete it here in case the child
+    // was killed first.
     await Deno.remove(this.#path).catch(() => {});
   }
 }

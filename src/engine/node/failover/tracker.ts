@@ -33,8 +33,8 @@ const MAX_POSTPONEMENT: Millis = 5000;
 const REPORT_AFTER: Millis = 10_000;
 
 /**
- * The input values of a failover prediction. Two such lists are compared element by element to
- * decide if the prediction must be recomputed.
+ * The inputs from which a failover prediction was computed. If any element changes, the prediction
+ * must be recomputed.
  */
 type Basis = readonly unknown[];
 

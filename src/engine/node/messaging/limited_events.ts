@@ -1,6 +1,6 @@
 /**
- * Rate-limits the events that a remote host can trigger in floods: rejected datagrams, incompatible
- * releases and oversized values. Each is logged at most once a minute.
+ * Keeps a remote host from flooding the log. Events about rejected datagrams, incompatible hb
+ * versions and oversized values are each logged at most once a minute.
  */
 import { getOwnProperty } from "../../../base/mod.ts";
 import {

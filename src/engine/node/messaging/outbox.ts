@@ -53,9 +53,9 @@ const REQUEST_INTERVAL_FRACTION = 0.25;
 const MAX_UNBATCHED_NODES = 8;
 
 /**
- * When an operation begins, the report waits this long for its result. A fast operation, such as
- * adding an address, then reaches the DC in one report, instead of two of which the first delays
- * the second.
+ * How long a node delays its report after an operation begins, so that the report can include the
+ * result. A fast operation, such as adding an address, then needs only one report to the DC. With
+ * two reports, the first would delay the second.
  */
 const RESULT_WITHIN: Millis = 5;
 /**
@@ -65,7 +65,7 @@ const RESULT_WITHIN: Millis = 5;
  */
 const WAIT_PER_CHANGE: Millis = 0.1;
 
-/** Requests for a report that arrive within this window share one answer. */
+/** A node answers only once if several peers request its report within this time. */
 const REQUEST_BATCH_WINDOW: Millis = 20;
 
 /** The number of heartbeats between unrequested broadcasts of the full report. */
@@ -73,12 +73,15 @@ const REPEAT_AFTER = 5;
 
 export class Outbox {
   /**
-   * The number of changes to this node's report, not counting changes of resource states.
-   * `Executor.version` counts those.
+   * Counts the changes to this node's report, except for changes of resource states, which
+   * `Executor.version` counts.
    */
   #otherChanges = 0;
   #lastReport: InputsOfLastNodeReport | null = null;
-  /** When the oldest unreported operation began, or null if there is none. */
+  /**
+   * The start time of the oldest resource operation that is not yet in a sent report, or null if
+   * there is none.
+   */
   #begunAt: Instant | null = null;
   #lastHeartbeatKey: string | null = null;
   #lastHeartbeat: FullHeartbeatMessage | null = null;
@@ -90,7 +93,8 @@ export class Outbox {
   /** When the full report was last broadcast in response to a request. */
   #answeredAllAt = -Infinity as Instant;
   /**
-   * For each node, the sequence number of the last datagram of the latest full report sent to it.
+   * For each peer, the sequence number of the datagram that ended the last full report sent to that
+   * peer.
    */
   readonly #fullReportEnd = new Map<NodeName, number>();
   /**
@@ -163,8 +167,8 @@ export class Outbox {
     const isDue = this.#shouldSendHeartbeat(message, now);
     this.#mayBeVerified ||= ownState.succeeds !== null;
     const reports = this.#reportChanges(ownState, isDue, now);
-    // Peers accept this daemon's reports only after one of its heartbeats has acknowledged their
-    // messages. The heartbeat is sent after the reports above, so update the flag only now.
+    // Peers discard this daemon's reports until it has acknowledged their messages in a heartbeat.
+    // Set the flag only after building `reports`, because they are sent before this heartbeat.
     this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
       ...reports,
@@ -306,7 +310,8 @@ export class Outbox {
   #sendHeartbeat(message: FullHeartbeatMessage, interval: Millis, now: Instant): readonly Effect[] {
     this.#lastHeartbeat = message;
     this.#lastHeartbeatAt = now;
-    // Heartbeats keep a fixed schedule, so a late one does not delay the following ones.
+    // Compute the next heartbeat from the scheduled time, so that one late heartbeat does not delay
+    // the following ones.
     const beat = instantAfter(this.#nextHeartbeatAt, interval);
     this.#nextHeartbeatAt = this.isDue(now)
       ? (beat > now ? beat : instantAfter(now, interval))
@@ -457,8 +462,8 @@ export class Outbox {
   }
 
   /**
-   * Sends orders, split over several messages if necessary. The orders are independent of each
-   * other.
+   * Sends a node the resource or fencing actions that it must run. If they do not fit in one
+   * message, they are split over several. That is safe because they do not depend on each other.
    */
   sendOrders(
     message: ActionDispatchMessage | FenceRequestMessage,

@@ -9,8 +9,8 @@ import type { Executor } from "../../executor/mod.ts";
 import { carrierLossAttributeName, type ClusterConfig } from "../../../model/mod.ts";
 
 /**
- * Lets a group's failed services be retried when the interface of its virtual IP regains its
- * carrier. It clears the failed starts of the members that follow the virtual IP.
+ * Clears a group's start failures when the network interface of its virtual IP has a carrier again,
+ * so that the starts are retried. Only the members after the virtual IP are cleared.
  *
  * @param attribute a transient attribute of this node that has just been deleted.
  */

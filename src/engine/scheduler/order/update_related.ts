@@ -26,7 +26,9 @@ import { findCompatibleCloneInstance, unassignAndStop } from "../assign/mod.ts";
 export interface OrderingFlagPropagationStep {
   readonly first: GraphAction;
   readonly then: GraphAction;
-  /** Limits the update to instances on this node. Null for all nodes. */
+  /**
+   * If set, the ordering applies only to the clone instances on this node. Null means all nodes.
+   */
   readonly node: SchedulerNode | null;
   /**
    * The flags, such as optional and runnable, that apply to the earlier action (`first`). It is a
@@ -95,9 +97,9 @@ function updateClone(s: ActionFlagPropagator, relation: OrderingFlagPropagationS
 }
 
 /**
- * True if an ordering between two clones is interleaved: each instance waits only for the other
- * clone's instance on the same node. For a stop or demotion, the `interleave` setting of the first
- * clone decides. For other actions, that of the second clone does.
+ * True if an ordering between two clones is interleaved, so that each instance waits only for the
+ * other clone's instance on the same node. Stops and demotions use the first clone's `interleave`
+ * setting. Other actions use the second clone's setting.
  */
 export function isInterleavedOrdering(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
@@ -213,9 +215,9 @@ const stateOf = (action: GraphAction): number =>
   actionFlagsAsBitmask(action) | (action.pseudo ? 8 : 0);
 
 /**
- * Applies an asymmetrical ordering. If the action `first` is unrunnable, the action `then` becomes
- * unrunnable too. The exception is an optional start or stop whose resource is already in that
- * state.
+ * Applies an asymmetrical ordering: if the action `first` is unrunnable, the action `then` becomes
+ * unrunnable too. This does not apply if `then` is an optional start of a started resource, or an
+ * optional stop of a stopped one.
  */
 function blockAfterUnrunnable(
   s: ActionFlagPropagator,

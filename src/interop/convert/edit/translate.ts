@@ -47,8 +47,8 @@ export function convertCibFragment(
   rejectInvalidCibValues(element);
   const account = new StatementConversionTracker();
   const draft = new ConvertedConfigBuilder(account);
-  // Declaring an old schema version makes `upgradeLegacyCibSchema` translate legacy names, as `hb
-  // convert` does for crm scripts.
+  // Declare an old schema version, so that `upgradeLegacyCibSchema` translates obsolete setting
+  // names. `hb convert` does the same for crm scripts.
   const cib = numbered(xmlElement("cib", { "validate-with": "pacemaker-1.2" }, [
     xmlElement("configuration", {}, [xmlElement(section, {}, [element])]),
   ]));

@@ -16,7 +16,10 @@ import {
 /** The milliseconds that two requests to the arbiter take, rounded up to whole simulation ticks. */
 const SOON = 100;
 
-/** A simulation of two nodes in which n1 has the arbiter's vote and n2 has read the store. */
+/**
+ * Creates a two-node simulation in which n1 has the arbiter's vote, and n2 has already read that
+ * from the arbiter.
+ */
 function wonByFirst(): ArbiterSimulation {
   const contest = new ArbiterSimulation(2, 1, NO_FAULTS);
   const [n1] = contest.nodes;

@@ -150,9 +150,9 @@ Deno.test("a node keeps its lease after a peer restarts, until that peer reports
   receiveFromSuccessor(1, 10, 1300);
   assertEquals(node.membership.hasQuorumLease(asInstant(1000 + LEASE)), true);
   assertEquals(node.membership.hasQuorumLease(asInstant(1001 + LEASE)), false);
-  // Simulate a pause of this host, during which its clock also stopped. By that clock the lease is
-  // still valid. However, the restarted peer has by now waited a whole lease without acknowledging
-  // this node.
+  // Simulate a pause of this host that also stopped its clock, so that its lease still appears
+  // valid. The restarted peer, however, reports that it has run for a whole lease without
+  // acknowledging this node. The lease must therefore count as expired.
   receiveFromSuccessor(2, LEASE, 1400);
   assertEquals(node.membership.hasQuorumLease(asInstant(1400)), false);
 });

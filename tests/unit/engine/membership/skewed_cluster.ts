@@ -200,8 +200,8 @@ export class SkewedCluster {
   }
 
   /**
-   * Runs a node for one tick of the simulation. Like the real engine, the node checks whether it
-   * was paused before it reads messages.
+   * Runs a node for one tick of the simulation. Like the real engine, the node first checks whether
+   * it was paused, and only then reads its messages.
    */
   #turn(name: NodeName): void {
     const one = this.#of(name);

@@ -149,7 +149,7 @@ for (const count of [2, 3]) {
       rig.crash(N1);
       command(rig, N2, { kind: "fenceConfirm", node: N1 }, LONG);
       assertEquals(hostsOf(rig), [N2]);
-      // The fence confirmation survives a reboot too.
+      // The confirmation that n1 is off must survive a reboot of the other nodes.
       for (const name of others) rig.reset(name, "the test");
       rig.run(LONG);
       assertEquals(hostsOf(rig), [N2]);

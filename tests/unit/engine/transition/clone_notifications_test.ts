@@ -134,7 +134,8 @@ Deno.test("if nodes become unreachable during a clone's promotion, the DC sends 
   cluster.next(PROMOTION);
   cluster.end(N1);
   cluster.next(PROMOTION);
-  // The DC drops the orders and reports of an unreachable node.
+  // When nodes become unreachable, the DC forgets their reports and the actions that it has sent to
+  // them.
   const reports = new Map(cluster.reports);
   cluster.underWay.clear();
   cluster.reports.clear();

@@ -38,7 +38,7 @@ const codecOf = (self = A, generation = 1, keys = KEYS, cluster = "web") =>
 const encryptingCodec = (): MessageCodec =>
   new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE, true);
 
-/** The codec of node b, which trusts generation 1 of node a. */
+/** Creates node b's codec, set up to accept messages from generation 1 of node a's daemon. */
 const receiverTrustingA = (keys = KEYS): MessageCodec => {
   const receiver = codecOf(B, 1, keys);
   receiver.admit(A, 1, 0);
