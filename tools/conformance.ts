@@ -101,7 +101,10 @@ async function compareAll(directory: string, cases: readonly Case[]): Promise<nu
   return wrong.length === 0 ? 0 : 1;
 }
 
-/** Returns hb's output and the expected output, or the reason why one of them is missing. */
+/**
+ * Simulates one test case. Returns hb's output and Pacemaker's expected output, or an error message
+ * if either is unavailable.
+ */
 async function compareOne(
   directory: string,
   { name, now }: Case,

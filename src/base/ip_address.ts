@@ -3,7 +3,10 @@
 /** An IPv4 address is an unsigned 32-bit number. An IPv6 address is 16 bytes in network order. */
 export type IpAddress = number | Uint8Array<ArrayBuffer>;
 
-/** An address with the prefix length that followed it, or null if it had none. */
+/**
+ * An IP address with an optional prefix length, as in `192.0.2.1/24`. `prefix` is null if no length
+ * was given.
+ */
 export interface Cidr<Address extends IpAddress = IpAddress> {
   readonly address: Address;
   readonly prefix: number | null;

@@ -43,9 +43,9 @@ export async function checkDrbd(
 }
 
 /**
- * Warns if an outdated DRBD replica could run because its partition does not know that it is
- * banned. DRBD's fence-peer handler creates that ban, and only the nodes store it. A partition can
- * therefore miss the ban if two quorums can form without a common node.
+ * Warns if hb could promote an outdated DRBD replica. DRBD's fence-peer handler bans such a
+ * replica, and only the cluster's nodes store the ban. If two quorums can form without a common
+ * node, the second quorum may not know of the ban.
  */
 function quorumWarnings(name: string, config: ClusterConfig): readonly string[] {
   const warning = (cause: string, remedy: string): string =>

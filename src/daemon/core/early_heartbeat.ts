@@ -5,11 +5,11 @@
  *     previous daemon ─► next-life, lease (/run), generation (disk) ─► lock ─► checks ─► heartbeat
  *
  * Peers declare a killed daemon dead after `deadtime`. A heartbeat needs little data, and the
- * previous daemon left that data in /run as a restart hint. The heartbeat makes no commitment: it
- * echoes no peer, follows no DC and has no report. The daemon then continues with the same
+ * previous daemon left that data in /run. The heartbeat makes no commitment: it
+ * acknowledges no peer, follows no DC and has no report. The daemon then continues with the same
  * generation.
  *
- * Nothing is sent if anything has changed since the hint was written:
+ * Nothing is sent if anything has changed since that data was written:
  * - the state directory is locked, or another daemon has used it;
  * - the host rebooted, the previous daemon shut down cleanly, or a later one has started;
  * - hb's version, the node's name, the configuration or the keys differ.

@@ -38,7 +38,10 @@ export class FenceOperationRunner {
   readonly #agents: FenceMetadataCache;
   readonly #monitors = new Map<FenceDeviceName, Monitor>();
 
-  /** @param finished called once for each operation, but never within `run`. */
+  /**
+   * @param finished receives the result of each operation, exactly once. It is always called
+   * asynchronously.
+   */
   constructor(
     private readonly host: FenceAgentPathsAndNames,
     private readonly finished: (id: number, outcome: FenceAgentResult, took: Millis) => void,

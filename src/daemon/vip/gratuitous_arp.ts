@@ -27,9 +27,9 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
     : [...REPEATS, ...REPEATS.map((after) => delay + after)].sort((one, other) => one - other);
 
 /**
- * The maximum lateness of a repeated gratuitous ARP that is still sent without a check. A later one
- * suggests that this process stalled, and another node may have the address by now. The sender then
- * first checks that this node may still announce the address.
+ * The delay after which a scheduled gratuitous ARP counts as late. A late timer suggests that this
+ * process stalled, and that another node may have the address by now. So hb sends a late packet
+ * only after checking that this node may still announce the address.
  */
 const MAX_REPEAT_LATENESS: Millis = 250;
 

@@ -38,8 +38,8 @@ export interface ResourceAgentOperation {
   /** True if the start job of this systemd unit finishes only when the service is ready. */
   readonly signalsReadiness?: boolean;
   /**
-   * A CLOCK_MONOTONIC time, used only by a start. If the systemd service was already active before
-   * this time, it is restarted. It may be running with an outdated configuration.
+   * A CLOCK_MONOTONIC time, used only by start operations. A systemd service that became active
+   * before this time is restarted, because its configuration may be outdated.
    */
   readonly staleBefore?: Millis;
   /** If set, this health check runs instead of the agent. */
@@ -64,7 +64,7 @@ export interface HealthCheckAttempt {
 /** OCF 1.1 agents reload with `reload-agent`, and older agents with `reload`, as in Pacemaker. */
 export type OcfReloadActionName = "reload-agent" | "reload";
 
-/** Builds a one-off operation that neither the DC nor a recurring monitor has requested. */
+/** Builds an operation for a single agent run outside the DC's plans and the recurring monitors. */
 export const createOneOffOperation = (
   resource: ResourceConfig,
   action: AgentAction,
@@ -94,7 +94,10 @@ export type RawAgentRunResult =
      * agent reports no status, or if the status has not changed.
      */
     readonly checkStatus?: HealthCheckStatus;
-    /** The node attribute that `ocf:hb:check` sets; null deletes it. */
+    /**
+     * The node attribute that the built-in agent `ocf:hb:check` sets. A null `value` deletes the
+     * attribute.
+     */
     readonly attribute?: { readonly name: string; readonly value: string | null };
     /**
      * The result of the health check. Present only if the operation ran a health check instead of
@@ -104,9 +107,10 @@ export type RawAgentRunResult =
   }
   | { readonly kind: "timedOut"; readonly after: Millis; readonly output: string }
   /**
-   * The agent was not executed, so the resource's state is unknown. The agent is missing or not
-   * executable. `forbidden` is set if permission was denied, and `transient` if the host is
-   * temporarily out of descriptors, processes or memory.
+   * The agent could not be executed, so the resource's state is unknown.
+   * - `forbidden`: permission was denied.
+   * - `transient`: the host is temporarily out of file descriptors, processes or memory.
+   * - Neither flag: the agent is missing or not executable.
    */
   | {
     readonly kind: "notSpawned";
@@ -134,6 +138,9 @@ export type ExecutorEffect =
 export interface VipConflictStatusChange {
   readonly kind: "addressAnswered";
   readonly address: string;
-  /** The other host's MAC address. Null if the conflict has ended. */
+  /**
+   * The MAC address of the other host that uses the virtual IP. Null if the address conflict has
+   * ended.
+   */
   readonly mac: string | null;
 }

@@ -72,7 +72,10 @@ export class Fencer {
     this.#events.push(...events);
   }
 
-  /** The orders that the node has not acknowledged, which must be sent or resent. */
+  /**
+   * Returns the requests to call a fence device that the node has not acknowledged yet. The DC must
+   * send or resend them.
+   */
   unacknowledged(node: NodeName): readonly FenceOrder[] {
     return this.#calls.unacknowledged(node);
   }

@@ -176,15 +176,18 @@ export class ConfigActivationStateMachine {
   }
 
   /**
-   * Whether this node is in joint consensus, where quorum needs a majority under both the old and
-   * the new configuration. It is already true while the node is saving that state, before it tells
+   * True during joint consensus, when quorum needs a majority under both the old and the new
+   * configuration. It becomes true when the node starts to save the joint state, before it notifies
    * its peers.
    */
   get #isJoint(): boolean {
     return this.#stage === "keeping" || this.#stage === "joint";
   }
 
-  /** The heartbeat fields that advertise this node's quorum configuration and keys. */
+  /**
+   * The heartbeat fields that describe this node's quorum settings and list the fingerprints of its
+   * keys.
+   */
   get heartbeatFields(): Pick<FullHeartbeatMessage, "terms" | "keys"> {
     return { terms: this.#advertisedQuorumConfig, keys: this.#keys.fingerprints };
   }
@@ -407,13 +410,13 @@ export class ConfigActivationStateMachine {
   }
 
   /**
-   * Handles a heartbeat that has not been verified as fresh, and so may be a replay.
+   * Handles a heartbeat that may be a replay of an old one.
    *
-   * It matters only to a new node, which must not form its own cluster beside a running one. The
-   * node notes a running cluster in two cases:
-   * - The heartbeat advertises a different quorum configuration that is already in use.
-   * - The heartbeat is abbreviated, and this node cannot decode it (`lacks`). Peers abbreviate
-   *   heartbeats only while all members are connected, so this node is not one of them.
+   * Only a new node uses such a heartbeat, to avoid forming a second cluster. It concludes that a
+   * cluster is already running in two cases:
+   * - The heartbeat shows that its sender already uses different quorum settings.
+   * - The heartbeat is in a short form that this node cannot decode (`lacks`). Peers use that form
+   *   only while all members are connected, so this node is not a member.
    */
   noteUnverified({ message, lacks }: ReceivedDatagram, now: Instant): void {
     if (this.#number > 0) return;
@@ -496,9 +499,8 @@ export class ConfigActivationStateMachine {
 
   #agrees({ inForce, number, next, joint }: AdvertisedQuorumConfig): boolean {
     if (this.#isNext(inForce)) return true;
-    // A peer that missed an earlier change cannot form a majority under its outdated configuration.
-    // So it need not enter joint consensus. It is enough that it has loaded the pending
-    // configuration.
+    // This peer missed an earlier configuration change, so it cannot form a majority under its own
+    // configuration. It can skip joint consensus, and only has to load the pending configuration.
     if (number < this.#number && !this.#isActive(inForce)) return this.#isNext(next);
     return this.#isNext(next) && (joint || this.#stage === "proposed");
   }

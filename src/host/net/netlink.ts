@@ -40,7 +40,10 @@ const NLMSG_ERROR = 2;
 const NLMSG_DONE = 3;
 const HEADER = 16;
 
-/** The maximum number of attempts for a dump that concurrent changes interrupt. */
+/**
+ * The maximum number of attempts to list kernel objects. An attempt is repeated if the objects
+ * change while they are being listed.
+ */
 const DUMP_TRIES = 5;
 
 const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, SystemError> =>
@@ -195,7 +198,8 @@ function exchange(
   if (!opened.ok) return opened;
   const socket = opened.value;
   try {
-    // The kernel normally responds during sendto. The timeout is only a safeguard.
+    // Set a receive timeout of 1 s as a precaution. The kernel normally responds before sendto
+    // returns.
     const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
     libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
     const refusal = sendSocketDatagram(socket, withHeaders(type, flags, [body]), null);
@@ -205,7 +209,10 @@ function exchange(
   }
 }
 
-/** One datagram with a struct nlmsghdr (netlink(7)) before each body. */
+/**
+ * Builds one netlink datagram from the message bodies. Each body gets a `struct nlmsghdr` header
+ * (netlink(7)).
+ */
 function withHeaders(type: number, flags: number, bodies: readonly FfiByteBuffer[]): FfiByteBuffer {
   const size = bodies.reduce((sum, { length }) => sum + HEADER + align(length), 0);
   const datagram = new Uint8Array(size);

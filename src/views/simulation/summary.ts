@@ -40,7 +40,10 @@ function changeLines(resource: Primitive, columns: Columns): readonly string[] {
   });
 }
 
-/** Formats the old and the new node, with the roles if a promotion or demotion is involved. */
+/**
+ * Formats a resource's current and planned node, such as `n1 -> n2`. The roles are included if the
+ * resource is promoted before or after the plan.
+ */
 function placeText(
   resource: Primitive,
   from: SchedulerNode | null,

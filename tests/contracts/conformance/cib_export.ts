@@ -106,8 +106,8 @@ export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(renderSimulationLines(simulateHbCluster(inputOf(config))).join("\n"), config);
 
 /**
- * Returns the resource changes that hb's scheduler plans when nothing runs yet. It calls the
- * scheduler directly, so the daemon's probes and additional rules do not apply.
+ * Returns the resource changes that hb's scheduler plans for a cluster in which no resource runs
+ * yet. It calls the scheduler directly, without the probes and planning rules that the daemon adds.
  */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(
@@ -255,7 +255,8 @@ export function withRunnableResources(config: ClusterConfig): ClusterConfig {
     // Sort the nodes by name, because Pacemaker breaks ties in that order. The exported CIB
     // mentions this difference.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
-    // Pacemaker counts a fence device as a resource when it breaks placement ties.
+    // Leave out the fence devices. Pacemaker counts them as resources when it breaks placement
+    // ties.
     fencing: DEFAULT_FENCING_CONFIG,
     defaults: active(config.defaults),
     resources: config.resources.map(enabled),

@@ -35,8 +35,8 @@ const SAMPLE_INTERVAL: Millis = 100;
  */
 const RECOVERY: Millis = 3000;
 /**
- * hb normally detects a failure after `fall` consecutive failed health checks. The availability
- * check allows it this many additional check intervals.
+ * A safety margin for the simulator's availability check, in health check intervals. It is added to
+ * the `fall` intervals that hb normally needs to detect a failure.
  */
 const SPARE_INTERVALS = 2;
 
@@ -44,8 +44,8 @@ export class AvailabilityChecker {
   readonly #service: ResourceConfig;
   readonly #group: readonly ResourceId[];
   /**
-   * For each availability condition, the last time at which it held. A condition also counts as
-   * holding while no host is able to satisfy it.
+   * The last time at which each availability requirement was met. A requirement also counts as met
+   * while no host is able to meet it.
    */
   readonly #metAt = new Map<string, Instant>();
   #startFailedAt = -Infinity;

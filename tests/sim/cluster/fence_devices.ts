@@ -19,8 +19,8 @@ export interface FenceCall {
   readonly actsAfter: Millis | null;
   readonly endsAfter: Millis;
   /**
-   * The fence agent's result, if it is known in advance. Null if the result depends on the device's
-   * action, for example on the power state that the device reads.
+   * The fence agent's result, if it is known in advance. Null if the simulated device determines
+   * the result later, for example by reading the power state.
    */
   readonly answer: FenceAgentResult | null;
 }

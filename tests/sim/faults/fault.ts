@@ -88,8 +88,8 @@ export type Fault =
   /** The network path silently drops packets that are larger than `mtu`. */
   | { readonly kind: "mtu"; readonly way: NetworkPath; readonly mtu: number; readonly for: Millis }
   /**
-   * The node receives no heartbeats. For the first `pingsFor` milliseconds, it receives no ping
-   * replies either.
+   * The node receives no heartbeats. It also loses all ping replies during the first `pingsFor`
+   * milliseconds.
    */
   | {
     readonly kind: "deaf";
@@ -175,7 +175,10 @@ export type Fault =
    * starts if the node is new.
    */
   | { readonly kind: "reload"; readonly node: NodeName; readonly file: number }
-  /** An administrator runs `hb apply` on this node with an entry of `RunSpec.files`. */
+  /**
+   * An administrator runs `hb apply` on this node. `file` is the index of the new cluster.toml in
+   * `RunSpec.files`.
+   */
   | { readonly kind: "apply"; readonly node: NodeName; readonly file: number }
   /** The daemon shuts down cleanly, and starts again after `for`. */
   | { readonly kind: "leave"; readonly node: NodeName; readonly for: Millis }

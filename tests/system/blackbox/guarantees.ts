@@ -44,8 +44,8 @@ function pairCannotDecide(round: NemesisRound): boolean {
   const isSplit = faults.some((step) =>
     step.kind === "partition" && (step.drops === "all" || faults.length > 1)
   );
-  // A node that was down when maintenance mode began does not know of that mode. It may then start
-  // while its peer's daemon is down, so the peer cannot tell it.
+  // A node can miss the start of maintenance mode while it is down. If it then starts while its
+  // peer's daemon is down, it cannot learn that the cluster is in maintenance mode.
   const missedMaintenance = round.findIndex(suspends) > round.findIndex(isFault) &&
     targetsOf(faults) > 1;
   return isSplit || missedMaintenance;

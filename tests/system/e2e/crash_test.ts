@@ -67,7 +67,8 @@ scenarioServedByN1(
       const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
       return view2 === "n2" || view2 === "n3" ? view2 : null;
     });
-    // After a second crash, the active node has no quorum, and no_quorum is "stop".
+    // Crash a second node. The active node then loses quorum and must stop its resources, because
+    // no_quorum is "stop".
     const [left, gone] = holder === "n2" ? [n2, n3] : [n3, n2];
     await gone.crash();
     await until(

@@ -1,7 +1,7 @@
 /**
- * `deno task upgrade [EXECUTABLE]`: the procedure of docs/operate/upgrade.md on booted hosts, from
- * the last release and back. CI does not run it, because building the release needs the git
- * history.
+ * `deno task upgrade [EXECUTABLE]` tests the procedure of docs/operate/upgrade.md on booted hosts.
+ * It upgrades from the last release, and then downgrades again. CI does not run it, because
+ * building that release needs the git history.
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { setConfigValueByDottedPath } from "../../../src/config/mod.ts";

@@ -14,7 +14,7 @@ import { engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [asNodeName("n1"), asNodeName("n2")];
 
-/** The simulated result of a health check, by the port in its URL. */
+/** Maps the port in a health check's URL to the result that the test simulates for that check. */
 const RESULTS: Readonly<Record<string, HealthCheckResult>> = {
   "8080": { verdict: "passed", cause: null, detail: "HTTP status 200" },
   "81": { verdict: "failed", cause: "refused", detail: "connection refused" },

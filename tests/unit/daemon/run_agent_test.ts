@@ -57,8 +57,8 @@ async function run(
 }
 
 /**
- * Sets this process's OOM score, like systemd's OOMScoreAdjust. Does nothing without the
- * permission.
+ * Sets this process's OOM score adjustment, like systemd's OOMScoreAdjust. Does nothing if the
+ * process lacks the permission.
  */
 function protectSelf(score: string): void {
   try {

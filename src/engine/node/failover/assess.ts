@@ -139,8 +139,8 @@ const missingIn = ({ nodes }: ClusterState, services: readonly Service[]): reado
 const MAX_PLANS = 4;
 
 /**
- * Simulates one plan after another until all resources in `services` run, or until a plan has no
- * actions. Returns the last plan and the resulting cluster state.
+ * Simulates up to `MAX_PLANS` consecutive plans. It stops early once all resources in `services`
+ * run, or when a plan has no actions. Returns the last plan and the resulting cluster state.
  */
 function* project(
   state: ClusterState,

@@ -38,8 +38,9 @@ interface Provider {
 }
 
 /**
- * Classifies each problem that a readiness check found as failed or inconclusive. A problem is
- * inconclusive if a stopped resource could have caused it, such as an unmounted file system.
+ * Classifies the problems found while checking whether this node could start each resource. A
+ * problem is `inconclusive` if a stopped resource could explain it, such as an unmounted file
+ * system, or if the check itself was inconclusive. Every other problem is `failed`.
  * @param active the resources that ran on this node during the whole check.
  */
 export function splitFailedAndInconclusiveChecks(

@@ -214,8 +214,8 @@ function resourcesOn(name: NodeName, sources: ClusterSnapshotSources, now: Insta
 }
 
 /**
- * Returns the resources that a node left running at its shutdown. They are treated as running until
- * the node is confirmed to be off.
+ * Returns the resources that a node left running when its daemon shut down. hb treats them as
+ * running until the node is confirmed to be powered off.
  */
 function leftRunning(name: NodeName, sources: ClusterSnapshotSources, now: Instant): NodeResources {
   const { self, entries, config } = sources;
@@ -383,7 +383,7 @@ function viewFencing(sources: ClusterSnapshotSources): FencingView {
       .toSorted((one, other) => other.wall - one.wall),
     pending: [
       ...pending,
-      // Also list administrators' fence requests that have not reached the DC yet.
+      // Add the fence requests that administrators have made but the DC has not received yet.
       ...fenceRequestsIn(settings, () => true)
         .filter(({ node }) => pending.every((each) => each.node !== node))
         .map(({ node, action }) => ({
@@ -402,7 +402,10 @@ function viewFencing(sources: ClusterSnapshotSources): FencingView {
 const withoutArguments = (agent: FenceAgentRef): FenceAgentRef =>
   agent.kind === "command" ? { ...agent, command: agent.command.slice(0, 1) } : agent;
 
-/** The available fencing reports, each paired with its node. */
+/**
+ * Returns each node's report on its fence devices and fencing attempts, paired with the node's
+ * name. Nodes without such a report are omitted.
+ */
 const fencingReports = ({ self, config, safeguards, reports }: ClusterSnapshotSources) =>
   config.nodes.flatMap(({ name }) => {
     const report = name === self ? safeguards.fencing : reports.of(name)?.fencing;

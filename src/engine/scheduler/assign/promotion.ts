@@ -62,8 +62,8 @@ function setPromotionPriority(
   switch (wanted) {
     case "started":
     case "unknown":
-      // An instance without a promotion score gets the priority -1, which prevents its promotion
-      // unless a constraint raises the priority.
+      // If the instance has no promotion score, its priority is -1. It is then promoted only if a
+      // constraint raises that priority.
       instance.priority = instancePromotionScoreOn(a.working, instance, place) ?? -1;
       break;
     case "unpromoted":

@@ -20,11 +20,9 @@ export type ChildResource = Primitive | Group;
 interface ResourceBase {
   /** The resource id, such as `rsc`, or `rsc:N` for a clone instance. */
   readonly id: string;
-  /** The id without `:N`. */
+  /** The resource id without a clone instance number: `rsc` for `rsc:2`. */
   readonly baseId: string;
-  /**
-   * The resource's position in the order in which the scheduler read the resources from its input.
-   */
+  /** The resource's position in the scheduler's input, in reading order. */
   readonly index: number;
   parent: Group | Clone | null;
   /** The meta attributes, with inherited values and defaults filled in. */
@@ -144,8 +142,8 @@ export interface Primitive extends ResourceBase {
   /** A live migration that has begun but not completed. */
   partialMigration: { readonly source: SchedulerNode; readonly target: SchedulerNode } | null;
   /**
-   * The source nodes of live migrations that reached their target but were not followed by a stop
-   * on the source. The resource must still be stopped there.
+   * The nodes on which the resource must still be stopped after a live migration. On each of them,
+   * a migration to another node succeeded, but the final stop did not follow.
    */
   readonly danglingMigrations: SchedulerNode[];
   /** The node to which shutdown-lock binds the resource, or null. */
@@ -208,8 +206,8 @@ export interface LocationConstraintScores {
 /** The nodes on which a resource may be probed (resource-discovery). */
 export interface ResourceProbePolicy {
   /**
-   * True if the resource is probed only on the nodes named by constraints with
-   * `resource-discovery=exclusive`.
+   * True if a location constraint of the resource has `resource-discovery=exclusive`. The resource
+   * is then probed only on the nodes that such constraints name.
    */
   readonly exclusive: boolean;
   /** The discovery mode by node index. The default is `always`. */
@@ -237,7 +235,10 @@ export interface Colocation {
   readonly influence: boolean;
 }
 
-/** A ticket constraint and the state of its ticket, which is null if unknown. */
+/**
+ * A ticket constraint and the state of the ticket that it names. `state` is null if the ticket's
+ * state is unknown.
+ */
 export interface TicketDependency {
   readonly constraint: TicketConstraint;
   readonly state: SchedulerTicketState | null;

@@ -152,8 +152,8 @@ export const readOrderConstraintAction = (text: string | undefined): OrderConstr
   readCibEnumValue(text, ["start", "stop", "promote", "demote"]);
 
 /**
- * Parses the role to which a colocation or ticket constraint applies. Returns null if it applies to
- * any role. The role `Started` also gives null.
+ * Parses the role to which a colocation or ticket constraint is limited. Returns null if the
+ * constraint applies to any role, as it does with `Started`.
  */
 export function readConstraintRoleFilter(text: string | undefined) {
   const role = readCibRole(text);

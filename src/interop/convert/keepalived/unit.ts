@@ -9,7 +9,10 @@ import { readVrrpInstance, type VrrpInstance } from "./instance.ts";
 import type { KeepalivedConversionReporter } from "./reporter.ts";
 
 export interface VrrpInstanceOrSyncGroup {
-  /** The name of the instance or sync group in the first file. */
+  /**
+   * The name of the VRRP instance or sync group. If the hosts' keepalived.conf files use different
+   * names, the first file's name is used.
+   */
   readonly name: string;
   readonly statements: readonly SourceStatement[];
   readonly routers: readonly VrrpVirtualRouter[];

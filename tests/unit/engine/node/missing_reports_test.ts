@@ -50,7 +50,8 @@ Deno.test("if a node's reports do not reach the DC, every node shows a warning u
 });
 
 Deno.test("if the DC receives no reports, a node that receives all reports becomes the DC and starts the resources", () => {
-  // The DC is elected while the third node is off, and starts nothing because of maintenance mode.
+  // Elect the DC while the third node is off. Maintenance mode keeps the DC from starting any
+  // resources.
   const rig = new LossyRig(clusterConfig({ nodes: 3, alone: RESOURCES }));
   for (const name of [N1, N2]) rig.start(name);
   rig.sendRequest(N1, { kind: "maintenance", node: null, on: true });

@@ -1,4 +1,7 @@
-/** The ban of DRBD's fence-peer handler must last as long as the replica is outdated. */
+/**
+ * Tests the ban that DRBD's fence-peer handler places on an outdated replica. The ban must last
+ * until the replica is up to date.
+ */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { promotedNodesOf } from "../../../../src/views/status/queries.ts";
@@ -88,8 +91,8 @@ Deno.test("if a DRBD resource's clone is renamed, the ban from DRBD's fence-peer
 });
 
 Deno.test("if an isolated node removes an old ban from DRBD's fence-peer handler, a newer ban still applies after the partition heals", async () => {
-  // Removing the ban takes two replicated updates. The first iteration isolates the secondary just
-  // before it sends update 1. The second iteration does so just before update 2.
+  // Removing the ban takes two replicated updates. `lost` selects the update that is lost: the test
+  // isolates the secondary just before it sends that update.
   for (const lost of [1, 2]) {
     const rig = Rig.settled(shapeOf("disk"));
     assertEquals(await fencePeer(rig), "[0] ");
@@ -103,8 +106,8 @@ Deno.test("if an isolated node removes an old ban from DRBD's fence-peer handler
       if (!versions.has(version) && versions.size === lost) isolateNode(rig, SECONDARY);
       return effects;
     };
-    // Set the secondary's clock far ahead, so that its removal of the old ban has a later timestamp
-    // than the new ban. The new ban must survive anyway.
+    // The secondary removes the old ban, and then a new ban is created. Set the secondary's clock
+    // far ahead, so that the removal has the later timestamp. The new ban must still apply.
     const tell = rig.sendInput.bind(rig);
     rig.sendInput = (node, input) =>
       tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);

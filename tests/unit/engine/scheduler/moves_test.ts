@@ -56,7 +56,8 @@ function afterMove(
   const planned = (transition: TransitionPlan) => {
     settings = updateRequestedMoves(settings, transition, { ...idleCluster, self }, nodes);
   };
-  // Run a second round, because more plans may follow the one that completes the move.
+  // Run until idle twice, because the scheduler may plan further actions after the move has
+  // completed.
   const arrived = executeUntilIdle(idleCluster, picks, { beforePlan: asked, planned });
   return activeNodeOf(unit, executeUntilIdle(arrived, picks, { beforePlan: asked, planned }).nodes);
 }

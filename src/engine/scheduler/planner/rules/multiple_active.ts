@@ -52,8 +52,8 @@ export function isWronglyActiveOnSeveralNodes(
 }
 
 /**
- * Returns the nodes' states, with the extra copies of units after a split brain reported as
- * stopped.
+ * Returns the nodes' states as the scheduler should see them. If a split brain left extra copies of
+ * a resource running, those copies are marked as stopped.
  */
 export const nodeStatesHidingSplitBrainLosers = (
   input: ScheduleInput,

@@ -1,6 +1,6 @@
 /**
- * Two hb nodes that use Heartbeat 3's protocol with each other, under failures and administrator
- * commands.
+ * Tests two hb nodes that communicate through Heartbeat 3's protocol. The tests inject failures and
+ * run administrator commands.
  */
 import "../../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
