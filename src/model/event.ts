@@ -65,7 +65,8 @@ interface Events {
   /** The peer sends heartbeats but does not receive this node's. */
   notHeard: { node: NodeName };
   /**
-   * In a two-node cluster, this node has lost or regained contact with its peer and all ping nodes.
+   * In a two-node cluster, this node has become isolated or is no longer isolated. An isolated node
+   * reaches neither its peer nor any ping node.
    */
   isolation: { isolated: boolean };
   /**
@@ -145,8 +146,8 @@ interface Events {
   /** The DC will fence a node after `delay`. */
   fencing: { node: NodeName; action: FenceAction; because: string; delay: Millis };
   /**
-   * A node was fenced. If `action` is "on", it was only powered on. `by` lists the nodes that
-   * fenced it, and is empty if the node's own watchdog reset it.
+   * A node was fenced, or merely powered on if `action` is "on". `by` lists the nodes that
+   * performed the action. It is empty if the node's own watchdog reset the node.
    */
   fenced: {
     node: NodeName;
@@ -219,8 +220,8 @@ interface Events {
   configAgrees: { node: NodeName };
   reconfigured: null;
   /**
-   * This node has loaded a cluster.toml that changes the quorum configuration. The change stays
-   * pending until the other nodes have loaded the file too.
+   * This node has loaded a cluster.toml that changes the settings for quorum. The change takes
+   * effect only after the other nodes have loaded the file too.
    */
   configProposed: { changes: readonly string[] };
   /** The proposed change was withdrawn, because the file matches the active configuration again. */

@@ -52,8 +52,8 @@ export async function printConfigDiff(
         if (line.startsWith("\\")) return line;
         if (line.startsWith("-")) return `-${oldText[oldIndex++]}`;
         if (line.startsWith("+")) return `+${newText[newIndex++]}`;
-        // For an unchanged line, print the redacted form if either file has one. The value may be
-        // recognizable as a secret in only one of the two configurations.
+        // Print an unchanged line in redacted form if either configuration redacts it. The same
+        // value may count as a secret in only one of the two.
         const [old, current] = [oldText[oldIndex++], newText[newIndex++]];
         return ` ${current === line.slice(1) ? old : current}`;
       }),

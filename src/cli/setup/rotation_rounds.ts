@@ -22,8 +22,8 @@ export const newKeyOfUnfinishedRotation = (text: string): ClusterKey | undefined
     ?.[0];
 
 /**
- * Returns the round of the key rotation (0 to 3) that a keys file has reached, from the position of
- * the new key in it.
+ * Returns how far a keys file has progressed in a key rotation, as a round from 0 (not begun) to 3
+ * (finished). The position of the new key in the file determines the round.
  */
 export function keyRotationRoundOfKeysFile(keys: ClusterKeys, newKey: ClusterKey): number {
   const index = keys.map(formatClusterKeyLine).indexOf(formatClusterKeyLine(newKey));
@@ -42,12 +42,12 @@ export function keysFileAfterRound(round: number, keys: ClusterKeys, newKey: Clu
 }
 
 /**
- * Returns the round at which to resume an interrupted key rotation. `rounds` has the round that
+ * Returns the round at which to resume an interrupted key rotation. `rounds` lists the round that
  * each node's keys file has reached.
  *
- * Normally the highest round is repeated, because a node may have written its file without
- * reloading it. If a node is more than one round behind, the rotation resumes with that node's next
- * round instead.
+ * Normally the highest of these rounds is repeated, because a node may have written its file
+ * without reloading it. If the slowest node is more than one round behind, the rotation resumes
+ * with that node's next round.
  */
 export const keyRotationRoundToResume = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

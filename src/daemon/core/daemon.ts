@@ -97,8 +97,8 @@ export class Daemon {
   readonly #notifier: NotifyScriptDispatcher;
   readonly #external: ExternalCheckScheduler | null;
   /**
-   * Monitors whether the resources could fail over. Null if this node is in a Heartbeat 3 cluster,
-   * where hb does not plan resource placement.
+   * Checks whether the resources could fail over. Null if this node is part of a Heartbeat 3
+   * cluster, because hb does not place resources there.
    */
   readonly #failover: FailoverReadinessMonitor | null;
   readonly #lease: LeaseFile;
@@ -472,9 +472,9 @@ export class Daemon {
   }
 
   /**
-   * Applies the configuration that the engine has activated. While a configuration change is in
-   * progress, the daemon also uses the new configuration's links and arbiters, which are in
-   * `effect.working`.
+   * Applies and saves the active configuration. Links and the arbiter are set up from
+   * `effect.working`, which during a configuration change also includes those of the new
+   * configuration.
    */
   #applyConfigEffect(effect: Effect & { kind: "config" }): Promise<string | null> {
     const { working, active } = effect;
@@ -535,8 +535,8 @@ export class Daemon {
     this.#links.close();
     this.#lease.close();
     this.#services.close(code !== 1);
-    // The notify scripts finish only after the watchdog is disarmed, so that a slow script cannot
-    // reset the host.
+    // Wait for the notify scripts last. The watchdog is no longer needed by now, so a slow script
+    // cannot cause a reset of the host.
     await this.#notifier.close();
     this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);

@@ -17,7 +17,9 @@ import { openWatchdogDevice, type WatchdogDevice } from "./watchdog_device.ts";
 export interface WatchdogStatusCallbacks {
   /** Called whenever the watchdog's state changes. */
   onState(state: WatchdogDeviceStatus): void;
-  /** Reports a limitation of the device when it is armed or disarmed. */
+  /**
+   * Called with a warning if arming or disarming the watchdog reveals a limitation of the device.
+   */
   onWarning(warning: string): void;
 }
 

@@ -47,7 +47,10 @@ export interface CoordinatorFencingInput extends Omit<FencerInput, "fencing"> {
    * expired.
    */
   readonly isAbsent: (node: NodeName) => boolean;
-  /** The fencing reports of this node and the other members. */
+  /**
+   * The recent fencing attempts and the fence device states that each member reports, including
+   * this node.
+   */
   readonly fencingReports: readonly (readonly [NodeName, FencingReport])[];
 }
 
@@ -75,9 +78,9 @@ export class CoordinatorFencing {
   readonly #fencer: Fencer;
   readonly #sent = new Set<number>();
   /**
-   * The administrators' fence requests that were reported as failed, by target node. Such a node
-   * may have been powered off anyway. If hb later fences it for its own reasons, it uses the
-   * administrator's action, so that a reboot cannot undo the power-off.
+   * The `hb fence` requests that were reported as failed, by target node. The target may have been
+   * powered off despite the failure. If hb later fences that node automatically, it repeats the
+   * requested action, because a reboot would undo the power-off.
    */
   readonly #unconfirmed = new Map<
     NodeName,
@@ -178,8 +181,8 @@ export class CoordinatorFencing {
   }
 
   /**
-   * Returns the fencing commands to send to a peer. Normally these are the ones not sent before. If
-   * `again` is true, they are all that the peer has not acknowledged.
+   * Returns the fencing commands to send to a peer. By default, only new commands are returned. If
+   * `again` is true, all commands that the peer has not acknowledged are returned.
    */
   toSend(node: NodeName, again: boolean): readonly FenceOrder[] {
     const orders = this.unacknowledged(node);
@@ -189,8 +192,9 @@ export class CoordinatorFencing {
   }
 
   /**
-   * The next future time at which fencing has work to do, or `NEVER`. A fence device call that is
-   * already due is left out, because the DC makes it after computing its next plan.
+   * Returns the next future time at which fencing has work to do, or `NEVER`. Calls to fence
+   * devices that are already due need no timer, because the DC makes them after it computes its
+   * next plan.
    */
   deadline(now: Instant): Instant {
     const due = this.#fencer.deadline();
@@ -224,8 +228,9 @@ function withoutCompletedRequests(
 const FAILURES: readonly ClusterDecisionReason["kind"][] = ["notStoppedThere", "failedThere"];
 
 /**
- * Returns the nodes to fence. Nodes that administrators requested are always included. Nodes from
- * the plan are included only with quorum, or with `no_quorum = "ignore"`.
+ * Returns the nodes to fence. A node is always included if an administrator asked to fence it. The
+ * nodes that the plan wants to fence are included only if the DC has quorum or `no_quorum` is
+ * "ignore".
  */
 function needsFrom(
   fences: readonly PlannedFencing[],

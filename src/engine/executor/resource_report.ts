@@ -129,8 +129,8 @@ export function restoreSavedResourceState(
   { running, ...rest }: SavedResourceState,
 ): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ExecutorResourceState>);
-  // State saved by an older hb lacks the failed definition's digest (`failedAs`) and the retry
-  // back-off. Compute both if the resource has failed.
+  // Older hb versions did not save `failedAs` (a digest of the resource definition that failed) or
+  // the retry back-off. If the resource has failed, compute whichever is missing.
   if (record.failedAt === null) return;
   record.failedAs ??= digestOfFailingDefinition(record);
   record.backoff ??= backoffAfterFailure(null, record.lastFailure?.wall ?? 0, record.failedAt);

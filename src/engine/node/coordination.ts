@@ -48,8 +48,8 @@ const REHEARSE_EVERY: Millis = 300_000;
 export class Coordination {
   #rehearseAt = -Infinity as Instant;
   /**
-   * The temporary `Coordinator` that is computing a throwaway plan to warm up the planner's code,
-   * or null. For a large plan, each call of `rehearse` runs one stage.
+   * The temporary `Coordinator` for a dry run of the planner, or null. Dry runs keep the planner's
+   * code compiled. A large plan is computed in stages, one per call of `rehearse`.
    */
   #rehearsal: Coordinator | null = null;
 
@@ -64,7 +64,8 @@ export class Coordination {
       if (event.kind !== "peerDead" && event.kind !== "peerAlive" && event.kind !== "peerLeft") {
         continue;
       }
-      // The final report of a node that shut down cleanly remains valid.
+      // Discard the peer's report, unless the peer shut down cleanly. In that case its final report
+      // remains valid.
       if (event.kind !== "peerLeft") reports.forget(event.node);
       leadership.coordinating?.drop(event.node);
       attributes.drop(event.node);

@@ -16,8 +16,8 @@ export type Effect =
     readonly datagram: Uint8Array;
     readonly to: NodeName | null;
     /**
-     * The kind of message in the datagram, which determines its priority on a slow link. Absent if
-     * the datagram is relayed for another node.
+     * The kind of message in the datagram. It determines the datagram's priority on a slow link.
+     * Absent if this node only forwards another node's datagram.
      */
     readonly messageKind?: WireMessage["kind"];
   }

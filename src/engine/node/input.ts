@@ -61,7 +61,10 @@ export type EngineInput =
   | { readonly kind: "arbiterAnswered"; readonly request: number; readonly answer: ArbiterResponse }
   /** An address of a ping node or ping group has replied. */
   | { readonly kind: "pingAnswered"; readonly ping: PingNodeName }
-  /** Another host has replied to `pingVirtualIps`. */
+  /**
+   * Another host has answered a ping to this virtual IP. The `pingVirtualIps` effect sends these
+   * pings.
+   */
   | { readonly kind: "virtualIpAnswered"; readonly address: string }
   /** The state of the watchdog device, whenever it changes. */
   | { readonly kind: "watchdog"; readonly state: WatchdogDeviceStatus }
@@ -102,12 +105,12 @@ export type EngineInput =
     readonly wall: WallTime;
   }
   /**
-   * Asks the engine to sign and send a request for logged events, or a response to one. The engine
-   * does not read the message.
+   * Asks the engine to sign a message and send it to a peer. The message requests or carries event
+   * history, and the engine does not interpret it.
    */
   | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventHistoryMessage }
   | ReconfigurationEngineInput
-  /** Supplies the agents' meta-data if it was not available at start-up. */
+  /** Delivers resource agent meta-data that was not yet available when the engine started. */
   | { readonly kind: "agents"; readonly agents: AgentTraitsMap }
   /** The result of a `persist` effect. `problem` is null if the write succeeded. */
   | {
@@ -231,7 +234,7 @@ export interface BanRequest extends BanScope, Expiring, Forced {
   readonly validateOnly?: boolean | undefined;
 }
 
-/** Lifts bans and cancels a pending move. */
+/** A request to remove bans (`hb clear`). It also cancels a pending move. */
 export interface ClearBanRequest {
   readonly kind: "clear";
   readonly name: string;

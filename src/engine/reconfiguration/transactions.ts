@@ -83,8 +83,8 @@ export interface ConfigRolloutStatus {
   })[];
   readonly discarded: SavedConfigRevision["discarded"];
   /**
-   * Why the cluster has not committed the cluster.toml that this node has loaded. Absent if the
-   * file is committed, or is about to be.
+   * The reason why the cluster has not yet agreed on (committed) the cluster.toml that this node
+   * loaded. Absent if the file is committed, or is about to be.
    */
   readonly uncommitted?: string;
   /**

@@ -35,8 +35,8 @@ export interface AddressedMessage<Kind extends WireMessage = DecodedPeerMessage>
 }
 
 /**
- * Why a message cannot be decoded. The `unknown…` values indicate a newer hb, and `malformed` an
- * invalid message.
+ * The reason why a message cannot be decoded. `unknownKind` and `unknownLevel` suggest that the
+ * sender runs a newer hb. `malformed` means that the message is invalid.
  */
 export type MessageDecodeErrorKind = "malformed" | "unknownKind" | "unknownLevel";
 
@@ -52,7 +52,10 @@ export interface MessageDecodeError {
   readonly release: HbReleaseInfo | null;
 }
 
-/** The header fields. Like `release`, they have the same format in every protocol level. */
+/**
+ * The fields of the message header. Their format is the same in every protocol version, as is that
+ * of a heartbeat's `release` field.
+ */
 const HEADER = v.object({
   level: PROTOCOL_LEVEL_SCHEMA,
   kind: v.string(),

@@ -65,8 +65,8 @@ let unknown: number | null | undefined;
 function unknownId(): number | null {
   if (unknown !== undefined) return unknown;
   try {
-    // The initial user namespace maps all user IDs, so it needs no overflow ID
-    // (user_namespaces(7)).
+    // Unmapped user IDs appear as the kernel's overflow ID. The initial user namespace maps every
+    // ID, so this never happens there (user_namespaces(7)).
     const isWhole = /^\s*0\s+0\s+4294967295\s*$/.test(Deno.readTextFileSync("/proc/self/uid_map"));
     unknown = isWhole ? null : Number(Deno.readTextFileSync("/proc/sys/kernel/overflowuid"));
   } catch {

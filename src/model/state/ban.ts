@@ -52,8 +52,8 @@ export const banAppliesToNode = ({ nodes, except }: BanScope, node: NodeName): b
   nodes.includes(node) !== except;
 
 /**
- * True if the ban is about to be removed and does not apply to `node`. That node must then stop
- * assuming that the ban keeps the resource off the banned nodes.
+ * True if the ban applies only to nodes other than `node`, and is about to be removed. `node` must
+ * then no longer rely on the ban to keep the resource off those nodes.
  */
 export const isBanBeingLiftedFromOtherNodes = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !banAppliesToNode(ban, node);

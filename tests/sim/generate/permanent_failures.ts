@@ -17,7 +17,7 @@ import type { RunSpec } from "./run_spec.ts";
 
 const DEADTIME = 1000;
 
-/** The configuration lines for each safeguard against split brain. */
+/** The cluster.toml lines for each method of preventing split brain. */
 const GUARDS = {
   none: [],
   witness: ["witness = true"],

@@ -56,7 +56,7 @@ scenarioServedByN1(
     assertEquals(holding.holders(SERVICE_ADDRESS), ["n1"]);
     assertEquals(holding.overlaps(SERVICE_ADDRESS), []);
 
-    // A second restart must also begin the new generation with sequence number 1.
+    // After a second restart, the daemon's messages must again begin with sequence number 1.
     await awaitRestartHint(n1);
     await n1.killDaemon();
     n1.start();

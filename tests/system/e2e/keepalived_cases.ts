@@ -33,8 +33,8 @@ interface Features {
   /** The weight of each tracked script and file. */
   readonly weights: Readonly<Record<string, number>>;
   /**
-   * If true, the weights are written where the `vrrp_instance` references a script or file, instead
-   * of in its definition.
+   * If true, each weight is written in the `vrrp_instance` that tracks the script or file. If
+   * false, it is written in the definition of the script or file.
    */
   readonly inline: boolean;
 }

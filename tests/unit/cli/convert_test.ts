@@ -32,8 +32,8 @@ Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwr
   assertEquals([status, io.complaints.join("")], [0, ""]);
   const [toml, keys] = ["/new/cluster.toml", "/new/keys"].map((path) => io.written.get(path));
   assertEquals([toml?.mode, keys?.mode], [0o640, 0o600]);
-  // The Heartbeat secret is kept only as a comment in the keys file, so hb does not accept it as a
-  // key.
+  // The keys file contains the old Heartbeat secret only as a comment. hb therefore does not accept
+  // that secret as a key.
   assertStringIncludes(keys?.text ?? "", "# heartbeat-1 30313233343536373839616263646566");
   assertEquals(parseKeysFile(keys?.text ?? "", "keys").keys?.length, 1);
 

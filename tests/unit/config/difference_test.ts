@@ -130,7 +130,10 @@ Deno.test("diffConfigs names a constraint that is added or changed", () => {
   assertEquals(change(location(6), { ...BASE, ...location(5) }).atOnce, ["location near: score"]);
 });
 
-/** Yields copies of `value` with one change each: a part taken from `other`, or a reversed list. */
+/**
+ * Yields copies of `value` that each differ from it in one place. Either one part is replaced by
+ * the same part of `other`, or one list is reversed.
+ */
 function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
   if (other !== undefined && !equal(value, other)) yield other;
   if (typeof value !== "object" || value === null) return;

@@ -154,8 +154,9 @@ function replaced(
 }
 
 /**
- * Flattens a value to its scalars. Comparisons ignore empty containers, because an implicitly
- * defined table or array disappears with its last entry.
+ * Returns all scalars in a value, keyed by their paths. Empty tables and arrays are left out,
+ * because an edit that removes the last entry of an implicitly defined one also removes the
+ * container.
  */
 const scalarsIn = (root: TomlValue): TomlTable =>
   Object.fromEntries(

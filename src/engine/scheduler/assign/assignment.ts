@@ -111,7 +111,10 @@ export function groupNodesByAttributeValue(
   return places;
 }
 
-/** Whether two nodes count as one location for a colocation on this node attribute. */
+/**
+ * True if both nodes have the same value for the node attribute. A colocation constraint on that
+ * attribute treats such nodes as one location.
+ */
 export function haveSameAttributeValue(
   a: NodeAssignmentScratchState,
   attribute: string,

@@ -21,8 +21,9 @@ export function sortNodesByPreference(
   scores: Int32Array,
   active: SchedulerNode | null,
 ): SchedulerNode[] {
-  // With several utilization attributes, comparing the nodes' free capacity is not transitive. The
-  // sort result then depends on the initial order, which must match Pacemaker's.
+  // The "balanced" strategy compares the nodes' free capacity. With several utilization attributes,
+  // that comparison is not transitive, so the result depends on the order before sorting. Start
+  // from the same order as Pacemaker.
   const isBalanced = working.input.options.placementStrategy === "balanced";
   const listed = isBalanced
     ? [...nodesInHashTableOrder(working.nodes, scores)].reverse()

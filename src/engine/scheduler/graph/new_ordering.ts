@@ -11,7 +11,10 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 
-/** One end of an ordering: an existing action, or a resource and a task to look up later. */
+/**
+ * The earlier or the later action of an ordering. It is given directly, or as a resource and a task
+ * name that are looked up later.
+ */
 type End =
   | { readonly action: GraphAction }
   | {
@@ -80,8 +83,8 @@ function orderMigrations(working: WorkingSet, ordering: ActionOrdering): void {
   if (!thenMoves || containsResource(first, then) || containsResource(then, first)) return;
   const firstTask = ordering.firstAction?.task ?? ordering.firstTask;
   const thenTask = ordering.thenAction?.task ?? ordering.thenTask;
-  // If the resource `first` can live-migrate too, orderings after its start or stop must apply only
-  // when it does not migrate.
+  // If the earlier resource (`first`) can live-migrate, the orderings added after its start or stop
+  // apply only while it is not migrating.
   const unlessMigrated = firstMoves
     ? ORDERING_FLAGS.optional | ORDERING_FLAGS.unlessFirstMigrates
     : ORDERING_FLAGS.optional;

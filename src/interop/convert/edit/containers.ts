@@ -40,9 +40,9 @@ function primitivesOf(file: ClusterTomlEditBuffer, id: string): readonly string[
 }
 
 /**
- * Adapts the resource or group `id` to being cloned, and does nothing if it is not cloned. Its
- * constraints and preferred nodes move to the clone, as hb requires. Any hb:vip resource in it
- * becomes IPaddr2.
+ * Adapts the resource or group `id` to the clone that contains it, if there is one. Its constraints
+ * and preferred nodes move to the clone, as hb requires. Each `hb:vip` resource in the clone is
+ * converted to IPaddr2.
  */
 export function adaptToEnclosingClone(file: ClusterTomlEditBuffer, id: string): void {
   const clone = file.cloneAround(id);

@@ -67,9 +67,10 @@ export function addFencingLevel(file: ClusterTomlEditBuffer, element: XmlElement
 }
 
 /**
- * Removes the matching fencing levels. A node's levels can only be removed all together. Without
- * levels, Pacemaker lets any one device fence the node. To match that, hb puts each device on its
- * own level.
+ * Removes the matching fencing levels. Fails if that would remove only some of a node's levels.
+ *
+ * In Pacemaker, any one device can fence a node that has no levels. hb gets the same behavior by
+ * putting each device on its own level.
  */
 export function removeFencingLevels(
   file: ClusterTomlEditBuffer,

@@ -63,8 +63,8 @@ function unicastOf(router: VrrpVirtualRouter): Unicast | null {
     const source = directives.get("unicast_src_ip");
     if (source !== undefined) addresses.set(host, addressIn(source));
   }
-  // Infer the address of a host without `unicast_src_ip`: it is the one address that appears in
-  // other hosts' `unicast_peer` lists but not in this host's list.
+  // Infer the address of each host that has no `unicast_src_ip`. A host does not list itself as a
+  // peer, so its address is the one that only the other hosts list in `unicast_peer`.
   for (const { host, peers } of router) {
     if (addresses.has(host)) continue;
     const others = new Set([...addresses.values(), ...peers.map(addressIn)]);

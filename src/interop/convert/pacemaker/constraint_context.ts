@@ -20,7 +20,7 @@ export interface ConstraintConversionContext {
   /** The names of constraints, which have a separate namespace. */
   readonly constraintNames: CibIdToNameMap;
   readonly nodes: readonly PacemakerNode[];
-  /** Ids of all resources, templates and tags of the CIB. */
+  /** The ids of all resources, resource templates and `<tag>` elements in the CIB. */
   readonly ids: ReadonlySet<string>;
   /** The ids of fence devices, and of the groups and clones that contain one. */
   readonly fences: ReadonlySet<string>;

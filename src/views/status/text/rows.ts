@@ -89,9 +89,9 @@ const groupRow = (
 });
 
 /**
- * Returns the status rows of a resource: normally one, with its active nodes or the reason why its
- * state is unknown. During an overlapping move each node gets its own row, because one is starting
- * while the other still serves.
+ * Returns the status rows of a resource. Normally there is one row, which shows the active nodes or
+ * why the state is unknown. While a resource with `overlap = true` moves, each node gets its own
+ * row: one node is starting it while the other still serves.
  */
 function rowsAnywhere(
   resource: ResourceView,
@@ -122,8 +122,9 @@ export function explainUnknownResourceState(
   { on }: ResourceView,
   { phase, nodes, quorum }: ClusterStatusSnapshot,
 ): string | null {
-  // Find the nodes that may still run the resource. With quorum, only unclean nodes may, because
-  // other unreachable nodes have stopped their resources. Without quorum, any unreachable node may.
+  // Find the nodes that may still run the resource. With quorum, these are the unclean nodes,
+  // because all other unreachable nodes have stopped their resources. Without quorum, they are all
+  // unreachable nodes.
   const silent = nodes.filter((node) =>
     !node.witness && !isKnownToRunNoResources(node) &&
     (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))

@@ -199,8 +199,8 @@ Deno.test("saved or received attributes that exceed the size limit are dropped a
     excess.join(),
     /a5, and 204 more: the attributes of a node are limited to 65536 bytes/,
   );
-  // n1 and n2 each write attributes for n3 that fit within the size limit, but together they exceed
-  // it.
+  // n1 and n2 both set attributes on n3. Each node's attributes fit within the size limit, but
+  // their total exceeds it.
   assertEquals(setNamed(rig, N3, "mine", "1".repeat(4000)), null);
   for (const from of [N1, N2]) {
     for (let at = 0; at < 9; at++) {

@@ -153,11 +153,11 @@ Deno.test("once all fencing is done, executing a whole plan leaves no actions fo
       // that is resolved, a second plan may move the resources again, to a better node.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
-      // Skip cases with both a split brain and a move, because the unit moves only after its extra
-      // copies have stopped.
+      // Skip inputs with both a split brain and a requested move. One plan is not enough for them,
+      // because the move begins only after the extra copies have stopped.
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
-      // Skip inputs that have both an unclean node and an extra copy of a resource with `overlap =
-      // true`. The scheduler plans a start for such a copy. That start may wait for a node that
+      // Skip inputs with both an unclean node and a move of a resource with `overlap = true`. Such
+      // a move starts a second copy of the resource. That start may have to wait for a node that
       // cannot be fenced, so one plan is not enough. The next test checks that repeated plans
       // converge.
       const hasCopies =

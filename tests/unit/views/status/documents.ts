@@ -1,4 +1,7 @@
-/** Status documents for tests: two nodes, a link of each kind, the group `web` of vip and nginx. */
+/**
+ * Builds status documents for tests. The sample cluster has two nodes, one link of each kind, and a
+ * group `web` that contains vip and nginx.
+ */
 import {
   type AgentAction,
   asLinkName,
@@ -209,8 +212,8 @@ export function snapshotOf(changes: Partial<ClusterStatusSnapshot> = {}): Cluste
 }
 
 /**
- * Sample split-brain guarantees of a two-node cluster without fencing, for a crashed and for a hung
- * node.
+ * Sample entries for the split-brain guarantees in the status. They describe a two-node cluster
+ * without fencing, after a node crashes and after a node hangs.
  */
 const GUARANTEES: StatusDocument["promises"] = [
   {

@@ -1,10 +1,11 @@
 /**
- * The DC's record of each resource's last active node. An order to start a resource on a node also
- * makes that node the last active one.
+ * The DC's record of the node on which each resource was last active. A node is recorded as soon as
+ * the DC tells it to start the resource.
  *
  * Only `isResourcePossiblyActiveOn` relies on the record for safety. All other uses are placement
- * preferences. The record is discarded when the DC's epoch ends. A new DC therefore waits for every
- * node whose state is unknown.
+ * preferences.
+ *
+ * A new DC begins with an empty record. It therefore waits for every node whose state is unknown.
  */
 import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { PlannedAction } from "../../transition_plan.ts";
@@ -50,7 +51,10 @@ export function onlyPossiblyActiveNodeOf(
   return lastActiveNodeOfResource(id, clusterState);
 }
 
-/** The last active nodes after these actions have been dispatched. */
+/**
+ * Returns the record of each resource's last active node, updated for the starts, promotions and
+ * migrations in `actions`.
+ */
 export function lastActiveNodesAfterActions(
   actions: readonly PlannedAction[],
   clusterState: Memory & Pick<ClusterState, "config">,

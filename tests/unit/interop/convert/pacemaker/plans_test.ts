@@ -59,8 +59,8 @@ Deno.test("a converted random CIB gives the same plan as the original", () => {
 });
 
 /**
- * True if a constraint refers to the fence device, which cannot be converted because devices are
- * not resources in hb.
+ * True if a constraint in the CIB refers to the fence device. Such a constraint cannot be
+ * converted, because fence devices are not resources in hb.
  */
 const isAboutFences = (cib: XmlTree): boolean =>
   [...walkXmlTree(cib)].filter(({ name }) => name === "constraints").flatMap((
