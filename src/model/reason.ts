@@ -82,7 +82,10 @@ interface WaitingReasons {
     because: ClusterDecisionReason;
   };
   waitsUntil: { resource: string; role: string };
-  /** The resource must be colocated with a unit that does not run on the node. */
+  /**
+   * The resource must be colocated with another resource, group or clone, which does not run on the
+   * node.
+   */
   alone: { resource: ResourceId; without: UnitName; node: NodeName };
   /** The resource must not be colocated with a unit that runs on the node. */
   together: { resource: ResourceId; with: UnitName; node: NodeName };

@@ -1,5 +1,6 @@
 /**
- * This node's saved history: its events, the record of active nodes over time, and the last status.
+ * The history that this node saves: its events, where resources ran over time, and the latest
+ * cluster status.
  */
 import { resourceIdWithoutInstanceNumber } from "../../engine/executor/mod.ts";
 import {
@@ -72,7 +73,7 @@ export class LocalEventAndStatusStore {
     return this.#events.idle();
   }
 
-  /** Saves the last status at shutdown. */
+  /** Writes the current cluster status to a file when the daemon shuts down. */
   close(): void {
     this.#last.write();
   }

@@ -146,8 +146,8 @@ export class HttpServer<Peer extends Connection> {
       const { request, keepAlive } = read.value;
       const again = keepAlive && this.#isOpen;
       await throttle?.turn();
-      // The handler runs in the work queue, because most responses need a snapshot of all
-      // resources, which could delay heartbeats.
+      // Most responses need a snapshot of all resources, which takes time to build. Run the handler
+      // through the daemon's work queue, so that it does not delay heartbeats.
       const answer = await new Promise<Response>((resolve) =>
         workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
       );

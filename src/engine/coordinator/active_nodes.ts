@@ -152,8 +152,8 @@ export class LastActiveNodeTracker {
 
   #use(config: ClusterConfig): void {
     if (config === this.#config) return;
-    // Forget the last active node of a newly configured resource: it may have been started manually
-    // while it was not in the configuration.
+    // Forget the last active node of a resource that was just added to the configuration. An
+    // administrator may have started it manually before then.
     const before = new Set(this.#instances.map(({ resource }) => resource.id));
     for (const { resource: { id } } of configuredInstancesOf(config)) {
       if (!before.has(id)) this.#lastNodes.delete(id);
@@ -174,8 +174,8 @@ interface UnitLocation {
 }
 
 /**
- * Tracks the node on which each group or standalone resource runs, and on which each promotable
- * clone is promoted. Emits an event when one of them recovers or moves. Other clones are ignored.
+ * Tracks where each group or standalone resource runs, and where each promotable clone is promoted.
+ * Emits an event when any of these recovers or moves. Clones that are not promotable are ignored.
  */
 export class ResourceUnitMoveTracker {
   readonly #known = new Map<UnitName, UnitLocation>();
@@ -227,8 +227,8 @@ export interface SplitBrainResolverInput {
 }
 
 /**
- * Resolves a split brain. It chooses the node that keeps each unit, and has that node send
- * gratuitous ARP afterwards.
+ * Resolves a split brain. For each affected resource, group or clone, it chooses the node that
+ * keeps running it. That node then sends gratuitous ARP.
  */
 export class SplitBrainResolver {
   readonly #kept = new Map<UnitName, Resolution>();
@@ -236,8 +236,8 @@ export class SplitBrainResolver {
   #units: readonly Unit[] = [];
 
   /**
-   * For each unit in a split brain, the node chosen to keep it, until the other nodes have stopped
-   * it.
+   * For each resource, group or clone in a split brain, the node chosen to keep running it. The
+   * entry is removed once the other nodes have stopped their copies.
    */
   get kept(): ReadonlyMap<UnitName, Resolution> {
     return this.#kept;
@@ -295,8 +295,8 @@ export class SplitBrainResolver {
   }
 
   /**
-   * Notes the units for which gratuitous ARP was just dispatched, so that it is not dispatched
-   * again.
+   * Records that the DC has dispatched these actions. Any gratuitous ARP among them is marked as
+   * done, so that it is not dispatched again.
    */
   begin(orders: readonly PlannedAction[], units: readonly Unit[]): void {
     const announced = new Set(

@@ -23,8 +23,8 @@ export interface UnseenPeer {
   readonly kind: "unseen";
   readonly dead: boolean;
   /**
-   * True if the node is still being added to the cluster. Other nodes then do not wait for its
-   * heartbeats, although it may already be running resources.
+   * True if the peer is still being added to the cluster. Other nodes do not wait for such a peer's
+   * heartbeats, even though it may already run resources.
    */
   readonly isUnexpected?: boolean;
 }
@@ -53,9 +53,8 @@ export interface AlivePeer {
    */
   readonly aliveSince: Instant;
   /**
-   * The start of a grace period that lasts one deadtime. In a two-node cluster, the peer cannot
-   * take over this node's resources during that period. This holds even if the peer has never
-   * acknowledged a message from this node.
+   * The start of a grace period of one deadtime, during which the peer in a two-node cluster cannot
+   * take over. The period applies even if the peer has never acknowledged a message from this node.
    */
   readonly graceSince: Instant;
   readonly late: boolean;
@@ -98,8 +97,8 @@ export interface UnreachablePeer {
   readonly lastHeartbeatAt: Instant;
   readonly offset: MinObservedPeerClockOffset | null;
   /**
-   * The version number of the peer's last report, as announced in its final heartbeat. Null if the
-   * peer did not shut down cleanly.
+   * The version of the peer's last report, taken from the heartbeat that announced its shutdown.
+   * Null if the peer did not shut down cleanly.
    */
   readonly report: number | null;
   /**

@@ -32,8 +32,8 @@ export interface PeerLink {
 }
 
 /**
- * On a serial link, a heartbeat is sent ahead of queued reports. This is the maximum number of
- * bytes that it can overtake: one write to the serial port plus one datagram.
+ * On a serial link, heartbeats have priority over queued reports. This is the most report data, in
+ * bytes, that a heartbeat can overtake: one write to the port plus one datagram.
  */
 const MAX_OVERTAKEN_BYTES = 2000;
 
@@ -85,7 +85,10 @@ export class PeerLinks {
     return up.length === 0 ? 0 : Math.min(...up.map(([link]) => this.#delays.get(link) ?? 0));
   }
 
-  /** Marks the links to a peer as down without an event, because it shut down cleanly. */
+  /**
+   * Marks all links to a peer as down after its clean shutdown. No link failure is logged, because
+   * this is expected.
+   */
   leave(node: NodeName): void {
     for (const record of this.#links.get(node)?.values() ?? []) {
       record.up = false;

@@ -305,9 +305,9 @@ const isFollower = (
     : membership.isMutual(name) && doesSenderFollowDcInEpoch(keepalive, self, coordinating.epoch);
 
 /**
- * Returns whether an unreachable node's lease has expired, and whether its shutdown can be relied
- * on. Only the DC tracks these two facts. Other nodes assume that both are true while they have
- * quorum.
+ * Returns two facts about an unreachable node. The first is whether its lease has expired. The
+ * second is whether it shut down cleanly and cannot have started a resource since. Only the DC
+ * tracks these facts; other nodes assume both while they have quorum.
  */
 function absenceOf(name: NodeName, { leadership, now }: Sources): UnreachableNodeStopEvidence {
   const { coordinating, absences, quorum } = leadership;
@@ -352,7 +352,8 @@ export function resourcesLeftRunningOn(
 /**
  * True if the node has shut down cleanly, which requires two things:
  * - No resource failed to stop.
- * - Any resource that still runs there was declared as running without a lease.
+ * - The node had announced in advance that any resources still running there would outlive its
+ *   lease.
  */
 export function hasNodeShutDownCleanly(
   name: NodeName,
@@ -377,8 +378,7 @@ function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, Reso
 }
 
 /**
- * Returns the state of an unreachable node after its lease has expired, for the case that the node
- * has not been fenced.
+ * Returns the state of an unreachable node whose lease has expired and that has not been fenced.
  */
 function timedOut(name: NodeName, sources: Sources): SeenResources {
   const { config } = sources;

@@ -110,7 +110,10 @@ export class RuntimeSettingDefinition<Names extends readonly string[], Value> {
     });
   }
 
-  /** The values from `entriesIn`, keyed by the last name in each key. */
+  /**
+   * Returns the values of the matching settings, indexed by the last name in each key, such as `n1`
+   * in `cleanup/db/n1`.
+   */
   valuesIn(
     settings: RuntimeSettingsByKey,
     ...first: readonly string[]

@@ -43,8 +43,8 @@ export interface ReceivedDatagram {
   readonly generation: number;
   readonly seq: number;
   /**
-   * Whether the sender's generation has been verified as live (see `MessageCodec.admit`). If false,
-   * the datagram may be a replay. It then does not show that the sender is alive, and only its
+   * True if the sender has proved that its current messages are not replays (see
+   * `MessageCodec.admit`). If false, the datagram does not count as a sign of life, and only its
    * acknowledgements are used.
    */
   readonly verified: boolean;
@@ -91,9 +91,9 @@ interface VerifiedSender {
   readonly from: number;
   readonly window: ReplayWindow;
   /**
-   * The sequence numbers already received on each link, for detecting replays. Datagrams that
-   * another node relayed are tracked under the key "". They must not count as evidence that a link
-   * to the sender works.
+   * The sequence numbers already received on each link, for detecting replays. Relayed datagrams
+   * are tracked separately under the key "", because they do not prove that a direct link to the
+   * sender works.
    */
   readonly perPath: Map<LinkName | "", ReplayWindow>;
   readonly assembler: FragmentAssembler;
@@ -121,8 +121,8 @@ export class MessageCodec {
   #seq = 0;
   readonly #senders = new Map<NodeName, VerifiedSender>();
   /**
-   * For each node, the reassembly of messages from generations that have not passed the replay
-   * check.
+   * Reassembles fragmented messages that may still be replays, because their sender has not been
+   * confirmed as live. There is one assembler per node.
    */
   readonly #unverifiedAssemblers = new Map<NodeName, FragmentAssembler>();
   /**
@@ -281,8 +281,8 @@ export class MessageCodec {
   }
 
   /**
-   * Starts to trust this generation of a peer, for datagrams with a sequence number above `seq`.
-   * Call it once the generation has been verified as live, and not a replay.
+   * Starts to accept datagrams from this generation of a peer, if their sequence number is above
+   * `seq`. Call it once the peer has proved that its messages are not replays.
    */
   admit(from: NodeName, generation: number, seq: number): void {
     const window = new ReplayWindow(seq);

@@ -62,7 +62,7 @@ const MAX_LINE_WIDTH = 100;
 
 /** An additional file that the converted cluster needs. */
 export interface ConversionSupportFile {
-  /** The path at which the administrator installs it on each node. */
+  /** The path at which the administrator must install the file on each node. */
   readonly path: string;
   readonly text: string;
   readonly mode: number;

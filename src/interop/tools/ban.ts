@@ -73,10 +73,9 @@ export function clearResourceBans(
 }
 
 /**
- * Clears a resource's moves and bans by running `hb clear`. It also removes the location
- * constraints that Pacemaker's move and ban commands left in the configuration.
- * @param lift an optional replacement for `hb clear`. It is used only if there are no constraints
- * to remove.
+ * Clears a resource's moves and bans by running `hb clear`. Also removes the location constraints
+ * that Pacemaker's move and ban commands created.
+ * @param lift if given, it is called instead of `hb clear` when there are no constraints to remove.
  */
 export const clearMovesAndBans = (
   resource: string,

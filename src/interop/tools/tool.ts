@@ -104,9 +104,9 @@ export interface ImitatedToolInvocation extends ImitatedToolDependencies {
 }
 
 /**
- * The result of a Pacemaker-compatible command. It is an exit status, or work for the caller to do:
- * hb commands to run, or a configuration edit to apply. A command that returns work must not have
- * printed or changed anything yet.
+ * The result of a Pacemaker-compatible command: an exit status, a list of hb commands, or a
+ * configuration edit. The caller runs the commands or applies the edit. In those two cases, the
+ * command must not have printed or changed anything yet.
  */
 export type ImitatedToolOutcome = number | HbCommandsToRun | ConfigEditToApply;
 export type ImitatedTool = (

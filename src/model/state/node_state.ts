@@ -11,7 +11,7 @@ export type NodeState =
   | "maintenance"
   /** A member that votes and never runs resources. */
   | "witness"
-  /** Alive, but not accepting orders yet. */
+  /** The node is alive, but does not accept actions from the DC yet. */
   | "joining"
   /** Unreachable. It may still run its resources. */
   | "silent"

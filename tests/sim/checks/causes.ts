@@ -25,9 +25,8 @@ export interface DisruptionCause {
 }
 
 /**
- * The longest daemon restart after which the new daemon still has the old daemon's lease. It
- * includes a safety margin, because the lease on disk is older than the last acknowledged
- * heartbeat.
+ * The longest time that a daemon can be down without its node losing the lease. A safety margin is
+ * subtracted, because the new daemon reads the lease from disk, where it is slightly out of date.
  */
 const maxCoveredRestart = (
   { config: { deadtime, keepalive, watchdog } }: SimulatedCluster,
@@ -46,8 +45,8 @@ export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): Disr
       return fault.for <= maxCoveredRestart(cluster)
         ? null
         : { unreliable: [fault.node], ...lasts };
-    // These faults need no entry, because `HarmChecker` sees their effects directly on the hosts:
-    // absent daemons, failed agents and dead services.
+    // Return no cause for these faults. `HarmChecker` already observes their effects on the hosts:
+    // missing daemons, failed agents and dead services.
     case "crash":
     case "mishap":
     case "startsFail":

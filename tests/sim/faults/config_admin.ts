@@ -1,7 +1,7 @@
 /**
- * Changes the configuration as an administrator does, by command and by editing files. Every change
- * adds a unique node attribute (its marker) and none removes one, so a cluster.toml that loses a
- * marker has lost a change.
+ * Simulates an administrator who changes the configuration, by command and by editing files. Each
+ * change adds a unique node attribute, called its marker, and markers are never removed. A missing
+ * marker in cluster.toml therefore reveals a lost change.
  */
 import { hashOfConfigText } from "../../../src/config/mod.ts";
 import {
@@ -41,8 +41,8 @@ export class ConfigAdmin {
    */
   #mayConflict = false;
   /**
-   * True if a daemon restarted after it wrote a new cluster.toml, but before it saved that fact.
-   * The restarted daemon then mistakes the file for a manual edit.
+   * True if a daemon restarted after writing a new cluster.toml, but before recording that it wrote
+   * the file. The restarted daemon then mistakes the file for a manual edit.
    */
   #hasUnsavedInstall = false;
   /** The text of the last cluster.toml that hb installed on each host. */
@@ -155,9 +155,9 @@ export class ConfigAdmin {
   }
 
   /**
-   * Simulates `hb set` adding a unique node attribute, and returns the attribute's name. With
-   * `force`, simulates `hb apply --force` instead. The applied file then also contains the
-   * attributes from every node's cluster.toml.
+   * Simulates an `hb set` that adds a unique node attribute, and returns the attribute's name. With
+   * `force`, it simulates `hb apply --force` of a file that also has the attributes from every
+   * node's cluster.toml.
    */
   #change(name: NodeName, force = false): string {
     const { cluster } = this;
@@ -234,9 +234,10 @@ export class ConfigAdmin {
   }
 
   /**
-   * Returns true if each of two cluster.toml texts has a change that the other lacks, in a two-node
-   * cluster without an arbiter. Both nodes can commit during a partition until one is fenced, and
-   * hb keeps only one of the files.
+   * Returns true if the two cluster.toml texts have diverged: each has a change that the other
+   * lacks. This is accepted only in a two-node cluster without an arbiter, so the result is false
+   * in other clusters. During a partition, both nodes can commit changes until one is fenced, and
+   * hb later keeps only one file.
    */
   #isFork(one: string, other: string): boolean {
     const { nodes, arbiter } = this.cluster.config;

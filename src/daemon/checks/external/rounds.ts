@@ -40,7 +40,10 @@ export class ServiceReachabilityCheckRunner {
     private readonly host: ServiceReachabilityCheckIo,
   ) {}
 
-  /** The time between two rounds of external checks. It is infinite if there are no checks. */
+  /**
+   * The time between two rounds of the checks that test services through their virtual IPs. It is
+   * infinite if there are no checks.
+   */
   get pause(): Millis {
     return Math.max(
       MIN_PAUSE,

@@ -1,7 +1,6 @@
 /**
  * Scans this host for the systemd units and virtual IPs of cluster resources. The engine then
- * decides which of them are active or enabled outside of hb's control; the code calls those
- * "strays".
+ * decides which of them are strays, that is, active or enabled outside of hb's control.
  */
 import {
   type ClusterConfig,

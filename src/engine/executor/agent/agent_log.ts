@@ -55,8 +55,8 @@ export class AgentOutputLogFilter {
   ): readonly AgentLogMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
-    // Do not log the output of an operation on a systemd service. It only lists systemd's
-    // properties of the service, which writes its own messages to the journal.
+    // Do not log the output of a systemd resource, because it is only a list of unit properties.
+    // The service writes its own messages to the journal.
     if (agent.class === "systemd") {
       const text = `Stray copy restarted: ${id} was already active on this node outside of ` +
         "hb, and may have an outdated configuration";

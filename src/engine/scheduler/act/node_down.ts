@@ -17,9 +17,9 @@ import {
 import { orderActionsAroundFencing } from "./fence_order.ts";
 
 /**
- * Schedules the fencing of unclean nodes, if any resource is managed, and the shutdown of nodes
- * that have requested it. The DC is fenced or shut down last, so that no election interrupts the
- * plan. Source: schedule_fencing_and_shutdowns.
+ * Schedules the fencing of unclean nodes and the shutdown of nodes that have requested it. Fencing
+ * is skipped if no resource is managed. The DC is fenced or shut down last, so that no election
+ * interrupts the plan. Source: schedule_fencing_and_shutdowns.
  */
 export function scheduleFencingAndShutdowns(working: WorkingSet): void {
   const managing = working.resources.some(isManaged);

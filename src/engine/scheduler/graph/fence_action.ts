@@ -96,12 +96,12 @@ export function triggerUnfencing(
 const isUsable = (node: SchedulerNode): boolean => node.online && !node.unclean && !node.shutdown;
 
 /**
- * Orders an action after the unfencing of its node. Also schedules the unfencing if the node was
- * never unfenced.
+ * Makes an action wait until its node is unfenced, and schedules the unfencing if it has never been
+ * done.
  *
- * This applies only to resources with requires = "unfencing" and to fence devices. A fence agent
- * often cannot determine its device's state before the node is unfenced. Source:
- * pcmk__order_vs_unfence.
+ * This applies only to resources with requires = "unfencing" and to fence devices. Devices are
+ * included because a fence agent often cannot determine their state before the node is unfenced.
+ * Source: pcmk__order_vs_unfence.
  */
 export function orderAfterUnfencing(
   working: WorkingSet,

@@ -60,7 +60,8 @@ function firstActions(
 }
 
 /**
- * Whether the resource is already stopped or demoted, so that no action needs to wait for the task.
+ * True if `task` is a stop or demote and the resource is already in the resulting role. No action
+ * then needs to wait for the task.
  */
 function isDone(resource: Resource, task: string): boolean {
   if (task === "stop") return highestRoleOf(resource, "now") === "stopped";

@@ -237,8 +237,8 @@ function addressesHere(
 const DEFAULT_PREFIX = 24;
 
 /**
- * Returns true if the virtual IP is on this link's network. If so, broadcasts must work between the
- * nodes on that network, because the virtual IP relies on gratuitous ARP.
+ * Returns true if the virtual IP is on this link's network. That shows that the network carries
+ * broadcasts, because a virtual IP needs them for gratuitous ARP.
  */
 function isOnSameNetwork(
   { address, prefix, interface: at }: IpaddrArgument,

@@ -42,8 +42,8 @@ const START_DELAY: Millis = 10_000;
 const REPLY_TIMEOUT: Millis = 10_000;
 
 /**
- * Groups without an owner are taken over only after this delay, because the peer's message that
- * claims them may still be in flight.
+ * The delay before this node takes over resource groups that no node owns. The peer may have just
+ * started them, and its message may still be in transit.
  */
 const UNOWNED_GROUP_DELAY: Millis = 3000;
 /**
@@ -89,9 +89,9 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
    */
   #taken: ResourceGroupOwnershipMask = OWNS_NO_RESOURCE_GROUPS;
   /**
-   * True if this node must give resource groups back to its peer under `auto_failback`. That
-   * applies to groups taken over after the peer's failure or shutdown, but not to groups that were
-   * moved manually.
+   * True if `auto_failback` requires this node to return resource groups to its peer. This covers
+   * groups taken over after the peer failed or shut down. It excludes groups that were moved
+   * manually.
    */
   #owesFailback = false;
   /** True while this node starts groups that it took over. It notifies the peer once they run. */

@@ -12,7 +12,7 @@ import { describeStrayCleared, describeStrayResource } from "../warnings/strays.
 /** The log message and log level of an event. */
 export interface EventDescription {
   readonly level: EventLogLevel;
-  /** One line, without a full stop. */
+  /** The log message: one line, without a final full stop. */
   readonly text: string;
 }
 

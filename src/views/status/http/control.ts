@@ -236,13 +236,15 @@ const CONTROL_ROUTES: Readonly<Record<string, ControlRoute>> = {
 };
 
 /**
- * Creates the control socket's routes, which include those of `createStatusHttpApp`. `GET
- * /control/config` returns the active configuration and `GET /control/picture` the planner's input,
- * both with secrets.
+ * Creates the HTTP routes of the control socket, in addition to the status routes of
+ * `createStatusHttpApp`:
+ * - `GET /control/config` returns the active configuration, including secrets.
+ * - `GET /control/picture` returns the planner's input, including secrets.
+ * - `POST /control/…` submits a JSON request, which takes effect later.
  *
- * `POST /control/…` accepts a JSON request. The status is 200 if it was accepted (it takes effect
- * later), 400 for an invalid body, 403 for an unprivileged caller, and 409 if the engine refuses.
- * `problem` has the reason. An accepted request may have a `warning`.
+ * A POST returns 200 if accepted, 400 for an invalid body, 403 for an unprivileged caller, and 409
+ * if the engine refuses. The response has the reason for a failure in `problem`. A successful
+ * response may have a `warning`.
  */
 export function createControlApp(
   source: StatusDocumentProvider,

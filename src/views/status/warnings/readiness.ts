@@ -14,8 +14,8 @@ import { countWithNoun } from "../format.ts";
 const LISTED = 5;
 
 /**
- * Whether the node has verified that it could start its resources. Null if the result is unknown or
- * inconclusive.
+ * Whether the node's advance check found that it could start its resources. Null if the result is
+ * unknown or inconclusive.
  */
 export function hasPassedReadinessVerification({ readiness }: NodeView): boolean | null {
   if (readiness === undefined) return null;

@@ -140,8 +140,8 @@ Deno.test("if another host sends a heartbeat with this node's name, the node det
 });
 
 /**
- * Builds the state of a third node, n3, that confirms that n2 is alive. n3 receives n1's
- * heartbeats, and has received message 5 from generation 3 of n2.
+ * Builds n1's record of a third node, n3, whose heartbeat confirms that n2 is alive. That heartbeat
+ * acknowledges message 5 from generation 3 of n2.
  */
 const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> = {}): Peer => ({
   ...newAlivePeer(UNSEEN, 1, asInstant(1000), asInstant(1000)),

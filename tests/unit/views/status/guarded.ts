@@ -34,7 +34,7 @@ const devices = FENCING.devices.map((device) => ({
 const fencing: FencingView = { enabled: true, devices, history: [], pending: [] };
 const quorum = { held: true, votes: 5, of: 5, waitsFor: [] };
 
-/** A cluster in which all safeguards work. */
+/** The status of a cluster in which all protections against split brain work. */
 export const STATUS_WITH_HEALTHY_SAFEGUARDS = statusDocumentOf({
   nodes,
   fencing,

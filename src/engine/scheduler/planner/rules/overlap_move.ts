@@ -53,8 +53,8 @@ interface Changes {
   /** The stop actions that are moved after all start actions. */
   readonly late: ReadonlySet<PlannedActionId>;
   /**
-   * The stop actions of the moving resources, and the prerequisites of those stops. They must all
-   * wait for the start actions in `early`.
+   * The actions that must wait until the resources have started on the new node. These are the
+   * stops on the old node and their prerequisites.
    */
   readonly held: ReadonlySet<PlannedActionId>;
   readonly starts: readonly PlannedActionId[];
@@ -178,9 +178,8 @@ function withStops(
 }
 
 /**
- * True if the extra copy of a resource with `overlap = true` must stop before the given action on
- * the same node. That is the case if the action starts the same resource, or stops an earlier
- * member of its group.
+ * True if the surplus copy of a resource must stop before the given action on the same node. That
+ * applies if the action starts the same resource, or stops an earlier member of its group.
  */
 function comesBefore(
   copy: ResourceId,
@@ -223,8 +222,8 @@ function stopOf(
 }
 
 /**
- * True if any node has a pending operation that changes the state of this resource, or of a member
- * of this group. Once that operation ends, the next plan may contain another start.
+ * True if a pending operation on any node changes the state of the resource, or of any member of
+ * the group. After that operation, the next plan may start the resource elsewhere.
  */
 const isChanging = ({ members }: Unit, { nodes }: ScheduleInput): boolean =>
   nodes.some((node) => members.some((member) => resourceStatusOn(node, member).changing));
