@@ -8,7 +8,7 @@ import {
 } from "../../src/cli/demo/lab/mod.ts";
 
 const DEADLINE = 30_000;
-/** A wait that outlasts hb's repeated gratuitous ARP. */
+/** The time to wait for hb to finish repeating its gratuitous ARP, in milliseconds. */
 const SETTLE = 3000;
 const COLUMNS = [
   "Start",

@@ -1,6 +1,6 @@
 /**
- * Checks that the simulator detects each deliberately planted bug, with a seed that passes on the
- * unmodified sources.
+ * Tests the simulator by planting known bugs in hb's source code. For each bug, some seed must fail
+ * with the bug and pass without it.
  */
 import { assert, assertEquals } from "@std/assert";
 import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
@@ -8,8 +8,8 @@ import { executeRun } from "./run/execute.ts";
 import { generateRun } from "./generate/by_load.ts";
 
 /**
- * The number of seeds to try for each planted bug; the first usually suffices. A time limit instead
- * would fail on a busy machine.
+ * The maximum number of seeds to try for each planted bug. The first seed usually detects the bug.
+ * The limit is a count and not a time, so that the test does not fail on a busy machine.
  */
 const SEEDS = 60;
 

@@ -124,8 +124,8 @@ function judgeMove(
 }
 
 /**
- * Returns the time of the last failure of any of these resources, ignoring failures on the node
- * `from`. Returns 0 if there was none.
+ * Returns the time of the latest failure of the given resources on any node except `from`. Returns
+ * 0 if there was no such failure.
  */
 const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): number =>
   Math.max(

@@ -24,7 +24,10 @@ export interface ConfigDifference {
   readonly removed: readonly NodeName[];
   /** One line for each change to the quorum configuration, other than added and removed nodes. */
   readonly together: readonly string[];
-  /** One line for each change that a node applies immediately, without waiting for its peers. */
+  /**
+   * Describes the changes that each node applies as soon as it loads the file, without waiting for
+   * its peers. There is one line per change.
+   */
   readonly atOnce: readonly string[];
   /** The existing resources whose agent or parameters change. */
   readonly redefined: ReadonlySet<ResourceId>;

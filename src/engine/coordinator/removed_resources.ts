@@ -77,9 +77,10 @@ export class RemovedResourceTracker {
   }
 
   /**
-   * Clears the runtime settings of resources that were removed from cluster.toml. It does nothing
-   * unless all members have the same configuration, because another node may have a newer file.
-   * While a node is offline, a resource counts as removed only if this DC saw its removal.
+   * Clears the runtime settings of resources that were removed from cluster.toml. This requires all
+   * members to have the same configuration, because a newer file on another node might define the
+   * resource. An offline node's file is unknown. While a node is offline, settings are therefore
+   * cleared only for resources that this DC saw being removed.
    */
   clearSettings(
     { self, quorum, settings }: View,

@@ -27,8 +27,8 @@ import { SentDatagramLog } from "./sent_log.ts";
 import { PossiblyReplayedPeerGenerations } from "./unverified_generations.ts";
 
 /**
- * The result of checking whether a message from a peer's new generation is current or may be a
- * replay.
+ * The result of the replay check. The check decides whether a message from a restarted or new peer
+ * was sent recently, or may be a replay of an old message.
  */
 export interface PeerReplayCheckResult {
   /**

@@ -54,8 +54,9 @@ export interface NodeEntriesInput {
 const NOTHING_TO_REPORT: ReportedEntries = { fenced: {} };
 
 /**
- * The grace period after a fencing, as a fraction of deadtime. A heartbeat that arrives within it
- * may have been sent before the power-off, so it does not show that the fencing failed.
+ * The grace period after a node was fenced, as a fraction of deadtime. Heartbeats that arrive in
+ * this period may have been sent before the power-off. Only a later heartbeat proves that the
+ * fencing failed.
  */
 const GRACE_FRACTION = 0.25;
 
@@ -146,8 +147,8 @@ export class NodeEntries {
     const entry = this.#entries[node];
     if (entry === undefined || !this.#valid.has(node)) return null;
     if (this.parts.leadership.generationOf(node) > entry.generation) return null;
-    // While the node has recently sent heartbeats, do not report it as fenced or shut down. Its
-    // next heartbeat may show that the fencing failed.
+    // Treat a node as neither fenced nor shut down if it has sent heartbeats recently. Another
+    // heartbeat may still arrive and prove that the node is running.
     const peer = this.parts.membership.peer(node);
     const maySend = peer.kind === "alive" &&
       (this.#hasSentAfterFencing(node, keepalive) ||
@@ -210,9 +211,9 @@ export class NodeEntries {
     for (const [node] of entriesOf(this.#entries)) {
       if (!names.includes(node)) this.#set(node, undefined);
     }
-    // Normally a node trusts other members' fencing confirmations only while it has a lease. With
-    // `no_quorum = "ignore"` it fences without a majority, so it may have no lease. It must trust
-    // them anyway, or fencing would never finish.
+    // Normally a node needs a lease before it trusts another member's report that a peer was
+    // fenced. `no_quorum = "ignore"` lifts this requirement. In that mode a minority may fence, but
+    // may have no lease, so its fencing would never finish.
     const hasLease = config.noQuorum === "ignore" || membership.hasQuorumLease(now);
     const members = leadership.members.flatMap((name) =>
       reports.currentOf(name, membership.peer(name)) ?? []
@@ -306,9 +307,9 @@ export class NodeEntries {
    */
   #checkFencing(node: NodeName, { fencing, deadtime }: ClusterConfig): readonly Event[] {
     const peer = this.parts.membership.peer(node);
-    // Skip a node that was only cut off from its storage. Such a node keeps running, so its
-    // heartbeats are expected. It learns of the fencing from a peer's report, and then begins a new
-    // generation.
+    // Heartbeats do not prove a failed fencing if the fencing only cut the node off from its
+    // storage, because that node keeps running. It learns from a peer's report that it was fenced,
+    // and then begins a new generation.
     const isRefutable = isFencing(this.#entries[node]?.ending) &&
       !hasStorageOnlyFencingLevel(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];

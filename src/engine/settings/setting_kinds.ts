@@ -1,10 +1,10 @@
 /**
- * The keys and value formats of all runtime settings.
+ * The keys and value formats of all runtime settings. Each kind of setting has a key pattern. For
+ * example, the key `cleanup/db/n1` matches the pattern `cleanup/RESOURCE/NODE`, and has the value
+ * `asked`.
  *
- *     cleanup/db/n1 = asked         pattern cleanup/RESOURCE/NODE, with the names db and n1
- *
- * Keys and values are strings, so that every version of hb can store them. A node keeps and
- * forwards the kinds and values of a newer version, but does not act on them.
+ * Keys and values are strings, so that every version of hb can store them. If a setting was written
+ * by a newer hb and is not understood, the node stores and forwards it but does not act on it.
  */
 import * as v from "valibot";
 import {
@@ -205,8 +205,8 @@ export const RUNTIME_SETTING_KINDS = {
     (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
   ),
   /**
-   * The expiry of a time-limited standby, maintenance mode or ban, stored under the key of that
-   * setting; see `time_limits.ts`.
+   * The expiry of a time-limited standby, maintenance mode or ban. The key is `lifetime/` followed
+   * by the key of the setting that expires. See `time_limits.ts`.
    */
   lifetime: new RuntimeSettingDefinition<[string], RuntimeSettingExpiry>(
     "lifetime/WISH",
@@ -225,9 +225,9 @@ export const RUNTIME_SETTING_KINDS = {
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
   /**
-   * Records that an administrator has run `hb fence confirm` for the node. The value has two
-   * generation numbers. The first belongs to the node that is off, and the second to the daemon
-   * that accepted the command.
+   * Records that an administrator has confirmed with `hb fence confirm` that a node is powered off.
+   * The value is a pair: the generation of that node, and the generation of the daemon that
+   * accepted the command.
    */
   confirmed: new RuntimeSettingDefinition<[NodeName], readonly [number, number]>(
     "confirmed/NODE",

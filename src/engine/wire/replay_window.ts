@@ -4,11 +4,14 @@
  */
 export class ReplayWindow {
   /**
-   * The number of sequence numbers in the window. It covers all fragments of the longest message,
-   * so that any retransmitted fragment is still accepted.
+   * The size of the replay window, in sequence numbers. The window is large enough for all
+   * fragments of the longest message, so a retransmitted fragment is not rejected as too old.
    */
   static readonly SIZE = 16_384;
-  /** The number of recent datagrams whose signature prefix is kept, to detect a cloned host. */
+  /**
+   * The number of recent datagrams for which the start of the signature is kept. Two different
+   * signatures for one sequence number reveal a cloned host.
+   */
   static readonly MARKED = 1024;
 
   #highest = -1;

@@ -8,9 +8,9 @@ export const fenceDeviceBanId = (device: string, node: string): string =>
   `location-${device}-${node}--INFINITY`;
 
 /**
- * Returns location constraints that ban each fence device from the nodes that may not run it. If a
- * device is split over several [[fence]] tables (`NAME.part2`, …), only the first is used, because
- * all have the same `from`.
+ * Returns location constraints that ban each fence device from the nodes that may not run it. A
+ * device can be split over several [[fence]] tables (`NAME`, `NAME.part2`, …). Only the first table
+ * is read, because all of them list the same nodes in their `from` key.
  */
 export const fenceDeviceBans = ({ fencing, nodes }: ClusterConfig): readonly LocationConstraint[] =>
   fencing.devices.filter(({ name }) => !/\.part\d+$/.test(name)).flatMap((device) =>

@@ -24,7 +24,7 @@ export interface NodeRow {
   readonly health?: "yellow" | "red";
   /** A witness votes but runs no resources. Witnesses are listed separately, like remote nodes. */
   readonly witness?: boolean;
-  /** Extra notes shown in parentheses after the node's state, such as `late` or `left`. */
+  /** Notes that are shown in parentheses after the node's state, such as "late" or "left". */
   readonly remarks?: readonly string[];
 }
 

@@ -10,16 +10,16 @@ export interface NetworkConditions {
   readonly doubling: number;
   readonly slowest: number;
   /**
-   * The probability that a datagram is unusually late. Its maximum delay is then `latest` instead
-   * of the normal maximum, `slowest`.
+   * The probability that a datagram is unusually late. A late datagram is delayed by up to `latest`
+   * ms, and a normal datagram by up to `slowest` ms.
    */
   readonly late?: number;
   readonly latest?: number;
 }
 
 /**
- * The highest packet loss rate of a healthy network. A higher rate counts as a fault, so repairing
- * the faults lowers it to this value.
+ * The highest packet loss rate of a healthy network. A higher rate counts as a fault. When the
+ * simulator repairs all faults, it lowers the rate to this value.
  */
 const USUAL_LOSS = 0.05;
 

@@ -1,7 +1,7 @@
 /**
- * Simulates readiness checks, with which a node verifies that it could start each resource. They
- * are off until a test calls `enable` or injects an `unready` fault. That fault makes one check
- * fail.
+ * Simulates readiness checks, in which a node verifies that it could start each resource. The
+ * checks are disabled until a test calls `enable` or injects the `unready` fault, which makes one
+ * check fail.
  */
 import type { Millis, NodeName, ResourceConfig } from "../../../src/model/mod.ts";
 import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";

@@ -31,8 +31,8 @@ export function generateHarshRun(seed: number): RunSpec {
     load: "harsh",
     config: { ...config, links },
     networkConditions: { ...networkConditions, loss: random.pick([0, 0.1, 0.2, 0.3]) },
-    // Make stops faster. With up to 5% clock drift, a node that loses quorum has less time to stop
-    // its resources.
+    // Shorten the agents' stop operations. Clocks drift by up to 5% in this run, so a node that
+    // loses quorum has less time to stop its resources.
     agentProfile: { ...agentProfile, slowestStop: Math.floor(agentProfile.slowestStop * 4 / 5) },
     hardware: {
       ...hardware,

@@ -1,8 +1,8 @@
 /**
- * Converts Heartbeat's files and runs the result on two hosts with the original names and
- * addresses. Only the path of the keys file is changed in the converted configuration.
+ * Converts a Heartbeat configuration and runs the result on two hosts that have the original names
+ * and addresses. The test changes only the path of the keys file in the converted configuration.
  *
- * The takeover may take the deadtime from ha.cf (30 s) plus slack.
+ * A failover must finish within the deadtime from ha.cf (30 s) plus a safety margin.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { type DemoLab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -254,7 +254,8 @@ async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   await reach("n1");
   assertLess(DELAY, labNow() - joined, "the failback was not delayed");
 
-  // The first series of gratuitous ARP has ended, and the next periodic one is a minute away.
+  // Wait until the first series of gratuitous ARP has ended. The next periodic gratuitous ARP is
+  // not due for a minute.
   await sleepMillis(DELAY / 2 + 500);
   await client(`ip neighbor replace ${SERVICE_ADDRESS} dev eth0 lladdr ${WRONG_MAC} nud stale`);
   const isCorrected = async () =>

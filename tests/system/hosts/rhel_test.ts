@@ -15,8 +15,9 @@ echo "server { listen 443 ssl; ssl_certificate $PWD/tls-ca-bundle.pem; ssl_certi
   return 200; }" >/etc/nginx/conf.d/https.conf`;
 
 /**
- * The resource's HTTPS health check and preflight command. The preflight calls systemctl to prove
- * that it can reach a socket in the host's /run.
+ * The TOML keys for the resource's HTTPS health check and its `preflight` command, which tests
+ * whether the node could start the resource. The command calls systemctl to prove that sockets in
+ * the host's /run are reachable.
  */
 const SERVICE = `check = { http = "https://127.0.0.1/" }
 preflight = ["sh", "-c", "nginx -t && systemctl show -p Version && touch /root/verified"]`;

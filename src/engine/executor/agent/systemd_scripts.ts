@@ -179,13 +179,15 @@ has_survivors() {
 const FUNCTIONS = `${SYSTEMD_RUNS}${RUN_JOB}${READ_STATE}${CONTROL_GROUP}`;
 
 /**
- * Returns a shell snippet that turns the start into a restart if the service was already running
- * before `time`. Only `.service` units are restarted: other unit types have no configuration in
- * memory, and a restart would unmount a file system.
+ * Returns a shell snippet that restarts the systemd unit, instead of starting it, if it was already
+ * running before `time`. This applies only to `.service` units. Other unit types have no
+ * configuration in memory, and restarting a mount unit would unmount its file system.
  *
- * `may_be_active` spawns no process, so an ordinary start does not query systemd. It checks the
- * unit's control group, and the symlink in /run/systemd/units that exists while a unit is active,
- * even without processes. Neither is found under an alias, so an alias always needs the query.
+ * To keep an ordinary start cheap, systemd is queried only in these cases, which the shell function
+ * `may_be_active` detects without spawning a process:
+ * - The unit has a symlink in /run/systemd/units, as any active unit does, even without processes.
+ * - The unit's control group has processes.
+ * - The unit's name is an alias, for which the other two checks would find nothing.
  */
 const restartIfStale = (time: Millis): string =>
   `may_be_active() {
@@ -237,9 +239,10 @@ const READY = `find_group && has_processes && exit 0
 `;
 
 /**
- * A shell snippet that verifies that the systemd unit has started. A service that does not signal
- * readiness must have executed its program and then survived for 0.1 s. To detect the exec, the
- * snippet waits until the main process no longer runs one of systemd's executables.
+ * A shell snippet that verifies that the systemd unit has started. Some service types (simple,
+ * exec, idle) do not notify systemd when they are ready. For these, the snippet waits until the
+ * main process has switched from systemd's executable to the service's program. The unit must still
+ * be active 0.1 s later.
  */
 const STARTED = `settle
 case $ActiveState,$Type in active,simple | active,exec | active,idle)
@@ -304,9 +307,9 @@ exit 0
 `;
 
 /**
- * A shell snippet that prints the systemd unit's properties. If the unit is down but one of its
- * processes still runs, it also prints `Survivor=PID`. Before it does, it reads the state again to
- * rule out a concurrent start.
+ * A shell snippet that prints the systemd unit's properties. If the unit is down but still has a
+ * running process, the snippet also prints `Survivor=PID`. It checks this twice, so that it does
+ * not mistake a starting unit for a surviving process.
  */
 const MONITOR = `is_orphaned() { is_down && find_group && has_survivors; }
 settle

@@ -1,11 +1,13 @@
 /**
- * Schedules readiness verifications, which check whether this host could start each resource. They
- * run one at a time, and the latest result is kept.
+ * Schedules readiness verifications, which check whether this host could start each resource. Only
+ * one verification runs at a time, and the latest result is kept.
  *
- * A command that may move resources needs fresh results. The node that runs the command increments
- * `request` in its report. Every node then verifies again and copies that number to `answered` in
- * its own report. Lost reports are recovered anyway, so this exchange needs no retries. An
- * unchanged result causes no traffic.
+ * A command that may move resources needs fresh results from all nodes:
+ * - The node that runs the command increments the `request` number in its report.
+ * - Every node repeats its verification, and copies that number to `answered` in its own report.
+ *
+ * This exchange needs no retries, because hb already recovers lost reports. An unchanged result
+ * causes no network traffic.
  */
 import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
 import type { PeerReportStore } from "../../coordinator/mod.ts";

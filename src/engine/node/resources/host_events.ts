@@ -1,6 +1,7 @@
 /**
- * Changes that hb detects on its host between two monitors. They trigger an immediate monitor or
- * clear a failure.
+ * Handles host events that occur between two monitor operations: a process exits, or the interface
+ * of a virtual IP changes state. An interface that comes up clears the resource's failure. The
+ * other events trigger an immediate monitor.
  */
 import type { Executor } from "../../executor/mod.ts";
 import type { Instant } from "../../../model/mod.ts";

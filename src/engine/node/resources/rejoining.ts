@@ -21,10 +21,10 @@ export class RejoiningNodeTracker {
   }
 
   /**
-   * Updates which nodes have returned to the cluster but must not run resources yet.
+   * Updates the list of nodes that have returned to the cluster but must not run resources yet.
    * @param generation this node's generation.
-   * @param unsavedReturns the nodes that are back, but that this node's saved state still lists as
-   * shut down or fenced.
+   * @param unsavedReturns the nodes whose return this node has not written to disk yet. Its saved
+   * state still lists them as shut down or fenced.
    */
   settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {
     if (!isFencingEnabled(config.fencing)) return void (this.#waiting = []);

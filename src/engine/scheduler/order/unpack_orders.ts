@@ -122,9 +122,9 @@ function enoughInstances(first: Resource, order: OrderConstraint): number {
 }
 
 /**
- * Implements clone-min. The resource `then` must wait until a minimum number (`enough`) of
- * instances of the clone `first` are runnable. A pseudo action counts those instances. Source:
- * Pacemaker's clone_min_ordering.
+ * Implements clone-min: the resource `then` waits until at least `enough` instances of the clone
+ * `first` are runnable. A pseudo action, which runs no agent, counts the runnable instances.
+ * Source: Pacemaker's clone_min_ordering.
  */
 function orderAfterEnough(
   working: WorkingSet,

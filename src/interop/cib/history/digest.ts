@@ -37,8 +37,8 @@ interface CachedOperation {
    */
   readonly paramsByNode: Map<string, DigestedParams>;
   /**
-   * Records for each node whether the operation has an `op-restart-digest`. As in Pacemaker, the
-   * first history entry that is compared decides this for all later entries.
+   * Maps each node to whether the operation has an `op-restart-digest` there. As in Pacemaker, the
+   * value is taken from the first history entry that is compared, and is reused for later entries.
    */
   readonly hasRestartDigest: Map<string, boolean>;
 }

@@ -21,9 +21,9 @@ export type CibChange =
    */
   | { readonly kind: "delete"; readonly id: string }
   /**
-   * Deletes objects as `crm configure delete` does. Deleting a group or clone keeps its members,
-   * and moves its constraints to the first member. Unless `force` is set, the caller refuses to
-   * delete a running resource.
+   * Deletes objects as `crm configure delete` does. If a group or clone is deleted, its members
+   * remain, and the first member inherits its constraints. Deleting a running resource requires
+   * `force`; the caller checks that.
    */
   | { readonly kind: "delete-only"; readonly ids: readonly string[]; readonly force: boolean }
   /**

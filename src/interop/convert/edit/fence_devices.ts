@@ -98,9 +98,12 @@ export function writeFenceDeviceTables(
 }
 
 /**
- * Writes a fence device and assigns a fencing level for each node that it newly fences. In hb, all
- * devices on a level must succeed, whereas Pacemaker without a topology needs only one device. The
- * device therefore goes on a new level after the node's other devices. Existing levels are kept.
+ * Writes a fence device, and assigns it a fencing level for each new target node. Existing levels
+ * are kept.
+ *
+ * The device gets a new level, after the other devices of those nodes, so that it acts as a
+ * fallback. This matches Pacemaker without a topology, where one successful device is enough. If
+ * devices shared a level, hb would require all of them to succeed.
  */
 function writeWithLevels(file: ClusterTomlEditBuffer, device: EditableFenceDevice): void {
   const current = readFenceDevices(file).find(({ id }) => id === device.id)?.levels;
@@ -196,9 +199,9 @@ export function updateFenceDevice(
 }
 
 /**
- * Returns a `pcmk_host_list` or `pcmk_host_map` parameter that lists the nodes that a fence device
- * currently fences. Returns no parameter if the device fences all nodes. The same applies if the
- * new parameters in `values` already name the target nodes.
+ * Returns a `pcmk_host_list` or `pcmk_host_map` parameter that lists the current target nodes of a
+ * fence device. The result is empty if the device fences all nodes, or if the new parameters
+ * (`values`) already name the targets.
  */
 function targetParams(
   file: ClusterTomlEditBuffer,

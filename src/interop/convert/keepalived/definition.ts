@@ -32,8 +32,8 @@ interface Kind {
   readonly words: readonly string[];
   readonly defaultWeight: number;
   /**
-   * Converts the directives of the check's block to resource parameters. Returns null if they do
-   * not say what to check.
+   * Converts the directives in a check's keepalived.conf block to resource parameters. Returns null
+   * if the directives do not specify what to check.
    */
   readonly paramsOf: (
     directives: Directives,

@@ -9,9 +9,10 @@ import type { VrrpTrackedCheck } from "./tracked.ts";
 import type { VrrpInstanceOrSyncGroup, VrrpSyncGroup } from "./unit.ts";
 
 /**
- * Returns all checks that a VRRP instance or sync group tracks. keepalived also tracks interfaces
- * implicitly. Those checks are included only if several interfaces are in use. With one interface,
- * a location rule that bans nodes without a carrier replaces them.
+ * Returns all checks that a VRRP instance or sync group tracks. keepalived also checks an
+ * instance's interfaces without a `track_interface` line. These implicit checks are returned only
+ * if several interfaces are in use. A single interface is instead covered by a location rule that
+ * bans nodes without a carrier.
  */
 export function checksTrackedByVrrpUnit(
   { routers, groups }: VrrpInstanceOrSyncGroup,

@@ -16,7 +16,10 @@ const MAX_LEVEL = 9;
 export interface FenceDeviceTargets {
   readonly id: string;
   readonly pairs: readonly EffectiveNvPair[];
-  /** The plug of each target node. It has all nodes if the device has no host list. */
+  /**
+   * Maps each node that the device can fence to the node's plug on the device. If the device has no
+   * host list, the map contains all nodes.
+   */
   readonly plugs: ReadonlyMap<string, string>;
 }
 

@@ -67,8 +67,8 @@ export interface Heartbeat3MemberEngineOptions {
   readonly heartbeatGeneration: number;
   readonly authkeys: ParsedAuthkeysFile;
   /**
-   * The signing keys of hb's own protocol. They let this node recognize that the peer has already
-   * switched from Heartbeat 3 to that protocol.
+   * The keys that sign messages in hb's native protocol. This node uses them to detect that the
+   * peer has already switched from Heartbeat 3 to the native protocol.
    */
   readonly keys: ClusterKeys;
   readonly release: HbReleaseInfo;

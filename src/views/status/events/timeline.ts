@@ -35,10 +35,10 @@ export interface IncidentNarrative {
   readonly from: WallTime;
   readonly to: WallTime;
   readonly steps: readonly IncidentStep[];
-  /** The units that were down and have recovered. */
+  /** The downtime of each resource, group or clone that went down and recovered. */
   readonly gaps: readonly UnitDowntime[];
   readonly summary: IncidentSummary;
-  /** The names of all units and resources that the incident involves. */
+  /** The names of all resources, groups and clones that the incident involves. */
   readonly about: readonly string[];
   /** The DC, whose log has the reasons for the actions. Null if it is this node or is unknown. */
   readonly coordinator: NodeName | null;
@@ -89,8 +89,8 @@ function maxPauseAfter({ kind }: Event): Millis {
  */
 const REMOTE_ACTION_WAIT: Millis = 30_000;
 /**
- * How long an incident stays open after a watchdog reset. This lets the node's return and a
- * failback count as part of the same incident.
+ * How long after a watchdog reset `hb why` still adds events to the same incident. The period is
+ * long enough to include the node's return and a failback.
  */
 const REJOIN: Millis = 120_000;
 
@@ -151,8 +151,9 @@ function withoutDuplicates(incident: readonly Entry[]): readonly Entry[] {
 function groupIntoIncidents(events: readonly Entry[]): readonly (readonly Entry[])[] {
   const incidents: Entry[][] = [];
   const ordered = new Map<ResourceId, WallTime>();
-  // For each node, the time until which its latest event keeps the incident open. With a single
-  // shared time, an event on one node could cut short the time set by another node.
+  // For each node, the deadline for the next event to count as part of the current incident. The
+  // node's latest event sets the deadline. With one shared deadline, an event on one node could
+  // shorten the deadline that another node had set.
   const ends = new Map<NodeName, WallTime>();
   let rejoinEnd = -Infinity;
   for (const one of events) {
@@ -411,8 +412,8 @@ function endingWith(
 }
 
 /**
- * If this event interrupted the service that `resources` provide, returns the time and a
- * description of the interruption. Otherwise returns null.
+ * Checks whether the event interrupted the service that `resources` provide. Returns the time and a
+ * description of the interruption, or null if there was no interruption.
  */
 function interruptionBy(
   one: Entry,

@@ -9,7 +9,10 @@ import { TEST_LINK } from "../../../sim/cluster/cluster.ts";
 import { MessageSniffer } from "../../../sim/cluster/message_sniffer.ts";
 import { Rig, WEB } from "./rig.ts";
 
-/** Returns the datagrams in which the DC `from` has sent orders to the node `to`. */
+/**
+ * Returns the datagrams with action requests, such as start or stop, that the DC `from` has sent to
+ * the node `to`.
+ */
 function ordersTo(rig: Rig, from: NodeName, to: NodeName): readonly Uint8Array[] {
   const stranger = new MessageSniffer();
   return rig.effects(from, "send").filter((sent) =>
@@ -27,8 +30,8 @@ Deno.test("if a start action from the DC arrives after the node was declared dea
   assert(rig.until(() => ordersTo(rig, coordinator, target).length > 0, 1000) !== null, "no order");
   const [late] = ordersTo(rig, coordinator, target);
   assert(rig.until(() => activeNode() !== undefined, 5000) !== null, "no node takes over");
-  // Drop the queued datagrams, so that the DC's start command arrives only after the node has
-  // rejoined.
+  // Drop the datagrams that queued up while the node was paused. They include the DC's start
+  // command, which the test delivers only after the node has rejoined.
   rig.daemons.get(target)?.waiting.splice(0);
   rig.resume(target);
   rig.run(2000);

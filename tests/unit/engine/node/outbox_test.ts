@@ -150,8 +150,8 @@ Deno.test("a node reports an operation as pending only if the operation is slow"
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);
     for (const name of rig.names) rig.start(name);
-    // Start the move between two heartbeats. Delay n1's disk, so that saving the move request
-    // finishes during the first stop.
+    // Time the move so that it starts between two heartbeats. Also keep n1's disk busy, so that n1
+    // finishes saving the move request while it is stopping the first resource.
     rig.run(3100);
     rig.host(N1).disk.busyUntil = instantAfter(rig.now, 1.5);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
