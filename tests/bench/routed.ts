@@ -1,6 +1,6 @@
 /**
- * `deno task bench routed [ROUNDS]`: the client's downtime with config/routed.toml, beside a
- * cluster with the same timers in one subnet.
+ * `deno task bench routed [ROUNDS]` measures a client's downtime with config/routed.toml. For
+ * comparison, it also measures a cluster that has the same timers but is in a single subnet.
  */
 import {
   DemoLab,

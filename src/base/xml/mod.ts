@@ -56,9 +56,9 @@ const START_TAG = /<[\w:-]+(?:\s+[\w:-]+\s*=\s*(?:"[^"]*"|'[^']*'))+/g;
 const STRUCTURAL_ERROR = /\btag\b|unexpected end/;
 
 /**
- * Constructs attribute objects that inherit nothing, so that any attribute name is safe. The
- * parser's own objects are safe too, but each is a hash table, which makes a large document 50%
- * slower to parse and uses more memory.
+ * A constructor for the objects that hold XML attributes. They inherit no properties, so any
+ * attribute name is safe. They replace the parser's own objects, which are hash tables. Those use
+ * more memory and make a large document 50% slower to parse.
  */
 const Attributes = function () {} as unknown as new () => Record<string, string>;
 Attributes.prototype = Object.create(null);

@@ -196,8 +196,8 @@ async function sbdProblems(
 }
 
 /**
- * Returns the worst-case failover times, with the measured times from this node's event log if it
- * is readable.
+ * Returns the output lines that show the worst-case failover times. If this node's event log is
+ * readable, they also show the times of past failovers.
  */
 async function timeLines(
   config: ClusterConfig,

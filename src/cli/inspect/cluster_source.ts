@@ -103,8 +103,8 @@ export function clusterStateFromStatus(
 }
 
 /**
- * Returns the node's state from its status entry. An older hb does not report the `state` field, so
- * its `standing` field is used instead.
+ * Returns a node's state from its entry in the status document. The status of an older hb lacks the
+ * field `state`, so the older field `standing` is the fallback.
  */
 function stateOf(view: NodeView | undefined): NodeState {
   if (view === undefined) return "offline";

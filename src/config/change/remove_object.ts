@@ -131,8 +131,8 @@ function pruneConstraint(
   if (!all.some(isRemoved)) return ok;
   if (all.filter((member) => !isRemoved(member)).length < 2) return unsetTomlValue(path);
   return composeTomlEdits([
-    // Write the constraint's name into the file, because its generated name would change when
-    // members are removed from its sets.
+    // Write the constraint's current name into the file. A generated name depends on the members of
+    // the constraint's resource sets, so it would change with this removal.
     setTomlValue([...path, "name"], name),
     ...sets.toReversed().map(({ members, at, key }) =>
       members.every(isRemoved) ? unsetTomlValue(at) : removeTomlItems([...at, ...key], isRemoved)

@@ -9,8 +9,8 @@ import type { ParsedConfigTables } from "../schema/cluster_schema.ts";
 import { sourcePositionOf, type TomlPath, type TomlTableTree } from "../toml/tree.ts";
 
 /**
- * A validation rule that relates several values. It skips undefined values, which have already been
- * reported as invalid, so that each mistake is reported once.
+ * A validation rule that checks several values against each other. An undefined value has already
+ * been reported as invalid. Rules skip such values, so that each mistake is reported only once.
  */
 export type ConfigValidationRule = (checking: ConfigValidationContext) => void;
 
@@ -84,7 +84,10 @@ export class ConfigValidationContext {
   }
 }
 
-/** Returns the valid entries of a list, each with its original index. */
+/**
+ * Returns the entries of a list that are not undefined, each with its original index. An undefined
+ * entry stands for a value that failed validation.
+ */
 export function definedEntriesWithIndex<Value>(
   list: readonly (Value | undefined)[] | undefined,
 ): readonly { readonly index: number; readonly value: Value }[] {

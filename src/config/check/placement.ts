@@ -62,8 +62,8 @@ function refuseNowhere(
 }
 
 /**
- * Rejects scores of both INFINITY and -INFINITY for the same unit and node. -INFINITY would win, so
- * one of them is a mistake.
+ * Rejects location constraints that give one resource, group or clone both INFINITY and -INFINITY
+ * on the same node. -INFINITY would win, so one of the constraints is a mistake.
  */
 function checkAlwaysAndNever(checking: ConfigValidationContext): void {
   const seen = new Map<string, ConstraintWithTomlPath<LocationConstraint>>();
@@ -244,8 +244,9 @@ function allows({ where }: LocationConstraint, node: string): boolean {
 }
 
 /**
- * Returns true if the unit has constraints with `exclusive` discovery and none of them can match
- * the node (Pacemaker Explained, "resource-discovery").
+ * Returns true if `exclusive` resource discovery rules out the node. This is so if some of the
+ * location constraints are `exclusive`, and none of those can match the node. Source: Pacemaker
+ * Explained, "resource-discovery".
  */
 function isExcluded(
   locations: readonly ConstraintWithTomlPath<LocationConstraint>[],

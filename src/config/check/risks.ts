@@ -100,8 +100,8 @@ function warnOfSlowSerialLinks(
       keepalive,
       Math.ceil(serialTransmitDurationMs(SHORT, link) * 2 / 100) * 100,
     );
-    // Compute the minimum deadtime. A round trip must fit into two thirds of it. The round trip
-    // lasts until a heartbeat has arrived and the peer's next heartbeat has acknowledged it.
+    // Compute the minimum deadtime, which is 1.5 times the round trip. A round trip lasts from
+    // sending a heartbeat until the peer's next heartbeat acknowledges it.
     const least = Math.ceil((beat + serialTransmitDurationMs(LONG, link) * 2) * 1.5 / 100) * 100;
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(

@@ -90,7 +90,9 @@ class Outliner {
     }
   }
 
-  /** Advances past the first line ending at which no bracket is open. */
+  /**
+   * Advances to the end of the current statement, which is the first newline outside all brackets.
+   */
   #walk(): void {
     let depth = 0;
     let dots = 0;
@@ -188,7 +190,8 @@ class Outliner {
       if (this.text[at] === "\\" && quote === '"') at += 1;
       else if (this.text.startsWith(quote.repeat(3), at)) {
         let end = at + 3;
-        // Up to two extra quotes at the closing delimiter are part of the string.
+        // TOML allows a multi-line string to end with one or two quotes directly before its closing
+        // delimiter. Skip those too.
         while (end < at + 5 && this.text[end] === quote) end += 1;
         return end;
       }

@@ -67,9 +67,9 @@ export class ConfigReloader {
   }
 
   /**
-   * Reloads cluster.toml for a cluster-wide configuration change. Unlike a reload by SIGHUP, it
-   * never switches to a new hb executable. That would upgrade all nodes at the same time. A failure
-   * is not shown in the status, because the caller restores the previous file.
+   * Reloads cluster.toml for a cluster-wide configuration change. Unlike SIGHUP, this never
+   * switches to a new hb executable, because all nodes would then upgrade at the same time. A
+   * failure is not shown in the status, because the caller restores the previous file.
    */
   apply(): Promise<string | null> {
     return this.#enqueue(() => this.#run({ mayUpgrade: false }));

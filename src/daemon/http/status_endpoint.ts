@@ -136,8 +136,8 @@ export class StatusHttpServer {
    */
   #refusal(request: Request): Response | null {
     const host = request.headers.get("host");
-    // Accept a request without a Host header. HTTP/1.0 load balancers omit the header, but
-    // browsers, which DNS rebinding requires, always send it.
+    // Accept a request without a Host header, because HTTP/1.0 load balancers omit it. This is
+    // safe: DNS rebinding works through a browser, and browsers always send the header.
     if (host === null || isAllowedHostHeader(host, this.#names)) return null;
     const text =
       `Unknown host name ${

@@ -39,8 +39,8 @@ const SO_SNDBUFFORCE = 32;
  */
 const BUFFER_BYTES = 2 << 20;
 /**
- * An unused receiving socket stays open this long, so that the next virtual IP of a failover can
- * reuse it for its duplicate address probe.
+ * How long an unused receiving socket stays open. During a failover, the duplicate address probe of
+ * the next virtual IP can then reuse it.
  */
 const LINGER: Millis = 1000;
 

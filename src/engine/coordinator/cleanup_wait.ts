@@ -1,9 +1,10 @@
 /**
- * Delays planning while a cleanup (a reset of fail counts) has reached only some nodes. A plan made
- * then would move resources away from a node whose fail count is about to be reset.
+ * Delays planning while a cleanup (a reset of fail counts) has reached only some nodes. Otherwise
+ * the plan would move resources away from a node whose fail count is about to be reset.
  *
- * A node performs a cleanup as soon as it receives the request, and includes its runtime settings
- * in its next report. The cleanup is therefore done once the reported settings contain the request.
+ * A cleanup request is a runtime setting. A node performs the cleanup as soon as it receives that
+ * setting, and includes its settings in its next report to the DC. Once the report contains the
+ * request, the DC knows that the cleanup is done.
  */
 import {
   type ClusterNodeState,

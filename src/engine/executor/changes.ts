@@ -1,6 +1,6 @@
 /**
- * Tracks changes to the local resources by version, so that a report contains only the changes
- * since the previous one.
+ * Assigns a version number to each change of a local resource. A report to the DC can then contain
+ * only the changes since the previous report.
  */
 import type { ResourceId } from "../../model/mod.ts";
 import { type ExecutorResourceState, pendingActionOf } from "./resource_record.ts";

@@ -1,8 +1,10 @@
 /**
- * The order in which a node demotes and stops its resources when no DC plans the stops.
+ * Computes the order in which a node demotes and stops its resources on its own, without a plan
+ * from the DC.
  *
- * The order depends only on the configuration. It has a step for every resource, running or not, so
- * a dependency also holds across a resource that is already stopped or runs on another node.
+ * The order depends only on the configuration, and includes resources that do not run on this node.
+ * If A must stop before B, and B before C, then A stops before C even if B is already stopped or
+ * runs elsewhere.
  */
 import {
   type ClusterConfig,

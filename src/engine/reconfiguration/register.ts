@@ -13,9 +13,9 @@ import {
 
 export class ReplicatedJsonRegister<Value> {
   /**
-   * A cache of parsed values. A value is stored in pieces, one setting each, and the cache key is
-   * the first piece's setting object. Every write replaces that object, so an outdated value is
-   * never returned.
+   * Caches parsed values. A value is split over several runtime settings, and the first setting's
+   * object is the cache key. Every write replaces that object, so the cache never returns an
+   * outdated value.
    */
   readonly #parsed = new WeakMap<object, Value | null>();
 
@@ -39,8 +39,8 @@ export class ReplicatedJsonRegister<Value> {
   }
 
   /**
-   * Returns the settings with `value` stored. Has no effect if the register already has this stamp
-   * or a higher one.
+   * Returns the settings with `value` stored under the logical timestamp `stamp`. Nothing changes
+   * if the stored value has the same or a higher timestamp.
    */
   write(
     settings: RuntimeSettingsByKey,

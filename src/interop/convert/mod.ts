@@ -14,7 +14,7 @@
  * - The output passes `parseConfig`, unless the source has errors that cannot be corrected.
  *
  * The output is built in a `ParsedConfigTables` instead of a `ClusterConfig`, because
- * administrators will edit it. It keeps only their own settings, in their order, and records the
+ * administrators will edit it. That type keeps only explicit settings, in their order, and the
  * source of each key.
  */
 export {

@@ -1,6 +1,6 @@
 /**
- * The lease that a daemon passes to its successor in the same boot. See docs/internals/safety.md,
- * "Lease inheritance".
+ * The lease that a daemon saves for its next run, for use after a restart of the daemon but not
+ * after a reboot. See docs/internals/safety.md, "Lease inheritance".
  */
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";
@@ -70,7 +70,8 @@ export interface InheritedLease extends Infer<typeof INHERITED_LEASE_SCHEMA> {}
 export type LastReceivedMessageId = InheritedLease["heard"][NodeName];
 
 /**
- * True if the lease never expires, which is the case only for the survivor of a two-node cluster.
+ * True if the lease never expires. A node has such a lease only in a two-node cluster, after it has
+ * lost its peer.
  */
 export const isTwoNodeSurvivorLease = (lease: InheritedLease | null): boolean =>
   Object.values(lease?.peers ?? {}).includes(NEVER);

@@ -33,8 +33,8 @@ import { configForVariant, DB, DEADTIME, editNumberOf, HOSTS, variantOf } from "
 import { RELIABLE_NETWORK, type SimulatedSite, SITE_HARDWARE } from "./site.ts";
 
 /**
- * The extra time that hb gets to reach the expected state, after the usual wait that follows a
- * fault or command.
+ * After each fault or command, the test waits for hb to react. If the expected state is not reached
+ * by then, it waits at most this much longer.
  */
 const GRACE_PERIOD: Millis = 4 * DEADTIME;
 
@@ -61,8 +61,8 @@ export class SequenceChecker {
   /** The nodes that could not yet have received the administrator's last accepted change. */
   readonly #uninformed = new Set<NodeName>();
   /**
-   * True once a fault has occurred for which hb, with this configuration, does not promise to
-   * prevent a split brain.
+   * True once a fault has occurred that hb's split-brain guarantee does not cover in this
+   * configuration.
    */
   #isOutsideTable = false;
   /**
@@ -211,8 +211,8 @@ export class SequenceChecker {
   }
 
   /**
-   * Records a node that has shut down as known to be off, unless a partition may have blocked its
-   * final heartbeat.
+   * Handles a daemon's exit. The node counts as known to be off, unless a network partition may
+   * have blocked its final heartbeat.
    */
   #onExit(name: NodeName): void {
     const { connected, isolated } = this.site;
@@ -291,8 +291,8 @@ export class SequenceChecker {
   #couldRun(): boolean {
     const { site, admin } = this;
     const { connected, absent, config } = site;
-    // A node that missed the addition of a new node rejects the new node's heartbeats, and so
-    // cannot count its vote.
+    // Count only the nodes whose cluster.toml lists all connected nodes. A node that missed the
+    // addition of a peer rejects that peer's heartbeats, and so cannot count its vote.
     const voters = connected.filter((name) =>
       connected.every((peer) => hasNode(site.fileOn(name), peer))
     );

@@ -1,6 +1,6 @@
 /**
- * Defines the initial clusters on which every sequence of faults and commands is tested. Also
- * generates the cluster.toml for each configuration that those commands can produce.
+ * Defines the clusters on which the simulator runs every short sequence of faults and commands. It
+ * also generates the cluster.toml for each configuration that those commands can produce.
  */
 import {
   asNodeName,
@@ -24,9 +24,8 @@ export interface ConfigVariant {
   readonly witness: NodeName | null;
   readonly fencing: boolean;
   /**
-   * The number of configuration edits so far. The generated cluster.toml adds this number to the
-   * start timeout. A test can therefore tell from a start's timeout which version of the file was
-   * used.
+   * The number of configuration edits so far. It is added to the start timeout in the generated
+   * cluster.toml. The timeout of a start operation thus reveals which version of the file was used.
    */
   readonly edit: number;
 }

@@ -28,9 +28,8 @@ export interface RunSpec {
   readonly load: ScheduledLoad;
   readonly seed: number;
   /**
-   * The cluster configuration. A run may use several versions of cluster.toml (see `files`). This
-   * field then combines them: it has the hosts of all versions, and the longest value of each
-   * timer.
+   * The cluster configuration. If the run uses several versions of cluster.toml, this field merges
+   * them. It then has the hosts of all versions and the longest value of each timer.
    */
   readonly config: ClusterConfig;
   /**

@@ -30,8 +30,8 @@ const DEADTIME = 6000;
 const AGENTS = 2 * TIMING_SLACK;
 
 /**
- * Returns the test's cluster.toml. It sets auto_failback, because the promoted instance would
- * otherwise stay promoted regardless of the other nodes' scores.
+ * Returns the test's cluster.toml. It sets `auto_failback`, so that the promoted role follows the
+ * highest promotion score. Without it, the promoted instance would keep its role.
  */
 const promotableFile = (lab: DemoLab): string =>
   `${

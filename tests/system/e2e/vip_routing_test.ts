@@ -1,4 +1,7 @@
-/** Virtual IPs on routers: routes that move with the address, and the IPv6 Router flag. */
+/**
+ * Tests virtual IPs on routers: routes that move with the address, and the Router flag in IPv6
+ * neighbor advertisements.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import {

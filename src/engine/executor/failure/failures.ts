@@ -75,7 +75,7 @@ export function digestOfFailingDefinition(
   );
 }
 
-/** Whether the agent, the parameters or the check have changed since the last failure. */
+/** Whether the resource's agent, parameters or health check have changed since its last failure. */
 export const hasDefinitionChangedSinceFailure = (
   { failedAs, config }: ExecutorResourceState,
 ): boolean =>

@@ -7,8 +7,8 @@ import type { NonResourceReportFields, PublishedNodeState } from "./own_state.ts
 export interface InputsOfLastNodeReport extends Pick<PublishedNodeState, "settings"> {
   readonly reported: NonResourceReportFields;
   /**
-   * Further inputs of the report, as JSON for easy comparison. They are the blocked
-   * resources, the pending fencing actions and the DC that this node follows.
+   * The blocked resources, the pending fencing actions and this node's DC at the time of the last
+   * report. They are stored as one JSON string, which is easy to compare.
    */
   readonly others: string;
   readonly executor: number;
@@ -56,9 +56,9 @@ export const reportWithoutOperationHistories = (report: NodeReportDelta): NodeRe
 });
 
 /**
- * Returns true if two reports agree in the fields that do not describe resources. The fields are
- * compared by identity, because each stays the same object until it changes. The field `unsaved`,
- * which lists state that is not on disk yet, is ignored: sending it is less urgent.
+ * Returns true if two reports have the same node-level fields, such as attributes. Comparing by
+ * identity is enough, because a field's object is replaced only when it changes. The field
+ * `unsaved` (state that is not on disk yet) is ignored, because sending it is less urgent.
  */
 export const areNonResourceReportFieldsSame = (
   one: NonResourceReportFields,

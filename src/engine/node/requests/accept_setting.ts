@@ -1,6 +1,6 @@
 /**
- * Validates the commands that override the configuration until they are undone: start, stop,
- * manage, restart and maintenance.
+ * Validates the commands start, stop, manage, restart and maintenance. They create runtime settings
+ * that override the configuration until they are undone.
  */
 import { resourceIdWithoutInstanceNumber } from "../../executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
@@ -117,8 +117,8 @@ function overridesFor(
 }
 
 /**
- * Returns the runtime settings that `hb start` writes. They undo `hb stop` for the resource, group
- * or clone and its members, and override a stopped target role in cluster.toml.
+ * Returns the runtime settings that `hb start` writes for a resource, group or clone and its
+ * members. They undo `hb stop`, and override `target_role = "stopped"` in cluster.toml.
  */
 function startOverrides(
   part: ResourceHierarchyEntry,

@@ -348,7 +348,10 @@ function whyBanned(
     : `${describeBan(ban.resource, ban)}; first run: ${formatClearBanCommand(ban)}`;
 }
 
-/** Returns the reason if the unit's fail counts ban it from the node, otherwise null. */
+/**
+ * Checks whether a resource, group or clone has reached `migration_threshold` on the node `to`.
+ * Returns an error message if so, or else null.
+ */
 function failedTooOften(
   { name }: Unit,
   to: NodeName,

@@ -103,8 +103,8 @@ const isInPromotable = (resource: Resource): boolean =>
   enclosingCloneOf(resource)?.promotable === true;
 
 /**
- * Adds this ordering on each node that may run the resource: stop the resource, unfence the node,
- * start the resource.
+ * Orders unfencing after the resource's stop and before its start, on each node that may run the
+ * resource.
  */
 function orderUnfencing(working: WorkingSet, resource: Primitive): void {
   for (const node of working.nodes) {

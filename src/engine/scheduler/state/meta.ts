@@ -5,8 +5,8 @@
 import { INFINITY, type ResourceMetaAttributes } from "../../../model/mod.ts";
 
 /**
- * The meta attributes whose default is not fixed, but depends on the kind of resource or on the
- * cluster.
+ * The meta attributes that have no fixed default. Their default depends on the kind of resource or
+ * on the cluster.
  */
 type ContextDependent = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
 

@@ -1,9 +1,9 @@
 /**
- * Converts ha.cf and haresources from `/etc/ha.d`. Each directive and each resource is one
- * statement.
+ * Converts Heartbeat's ha.cf and haresources from `/etc/ha.d`. The conversion outcome is tracked
+ * separately for each directive and each resource.
  *
- *     haresources ─ readHaresources ─► groups, resources ─► virtual IPs ─┐
- *     ha.cf ─ readHaCf ─► HaCfDirectiveLookup ─► nodes, times, links ◄──────────┘ pings, fencing, logs
+ * haresources provides the groups, resources and virtual IPs. ha.cf provides the nodes, timers,
+ * links, ping nodes, fencing and logging. The conversion of links also uses the virtual IPs.
  */
 import { parsePacemakerBoolean } from "../../../model/mod.ts";
 import type { StatementConversionTracker } from "../statement.ts";

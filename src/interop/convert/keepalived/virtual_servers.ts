@@ -34,8 +34,8 @@ const SHARED =
   /^(notification_email|smtp_(?!alert_vrrp)|(router_id|script_user|enable_script_security|umask)$)/;
 
 /**
- * Converts keepalived's `virtual_server` blocks to a configuration file and a systemd unit for
- * keepalived's checker-only mode.
+ * Converts keepalived's `virtual_server` blocks to a configuration file and a systemd unit. The
+ * unit runs `keepalived --check`, which manages LVS without VRRP.
  *
  * @param units the names of the resources and groups that contain the virtual IPs.
  */

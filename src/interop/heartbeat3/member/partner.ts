@@ -13,8 +13,11 @@ import {
 } from "../../../model/mod.ts";
 
 /**
- * The peer's liveness. `unseen`: no message since this node started. `silent`: declared dead.
- * `left`: shut down cleanly; further messages of that generation are ignored.
+ * The peer's liveness:
+ * - `unseen`: it has sent no message since this node started.
+ * - `alive`: it is sending messages.
+ * - `silent`: it was declared dead.
+ * - `left`: it shut down cleanly. Further messages of that generation are ignored.
  */
 export type Heartbeat3PeerState = "unseen" | "alive" | "silent" | "left";
 

@@ -75,16 +75,18 @@ export class SwitchToNativeProtocol {
   }
 
   /**
-   * Returns the flag for this node's Heartbeat `status` messages, which tells the peer whether this
-   * node is ready to switch to hb's native protocol. `isAtRest` is true if no group is moving.
+   * Returns the value of the `hb` field in this node's Heartbeat `status` messages. It shows the
+   * peer whether this node is ready to switch to hb's native protocol.
+   * @param isAtRest true if no group is moving.
    */
   flag(isAtRest: boolean): NativeProtocolSwitchIntent {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
   /**
-   * Whether the peer's heartbeats may have stopped only because it has switched to hb's native
-   * protocol. Such a peer is declared dead after initdead instead of deadtime.
+   * Whether the peer may have stopped sending Heartbeat messages only because it switched to hb's
+   * native protocol. In that case, hb waits for initdead instead of deadtime before declaring the
+   * peer dead.
    */
   mayHaveSwitched(now: Instant): boolean {
     return this.#next !== null && this.partner.hb === "leaves" &&

@@ -17,8 +17,9 @@ import { buildNvpairSetElement, nullIfDefault, toNameValuePairs } from "./elemen
 export const PLACEHOLDER_FENCE_AGENT = "fence_command";
 
 /**
- * Returns a fence device's name without the suffix `.partN`. A device whose fencing level differs
- * between nodes is split into several cluster.toml tables, named `DEVICE.part2` and so on.
+ * Returns a fence device's name without the suffix `.partN`. If a device has different fencing
+ * levels for different nodes, cluster.toml splits it into several tables. The extra tables are
+ * named `DEVICE.part2` and so on.
  */
 const deviceName = ({ name }: FenceDeviceConfig): string => name.replace(/\.part\d+$/, "");
 

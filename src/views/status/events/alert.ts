@@ -137,8 +137,8 @@ const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => (
 });
 
 /**
- * Whether this node sends the alert that node `subject` joined or was lost. All nodes see that
- * event, so to avoid duplicates only the first online node other than `subject` sends it.
+ * Whether this node must send the alert that the node `subject` joined or was lost. All nodes see
+ * that event. To avoid duplicates, the sender is the first online node other than `subject`.
  */
 function isAlertSender(subject: NodeName, snapshot: ClusterStatusSnapshot): boolean {
   const first = snapshot.nodes.find((node) => isNodeUp(node) && node.name !== subject);

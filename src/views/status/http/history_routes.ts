@@ -8,8 +8,8 @@ export const CONFIG_REVISIONS_URL_PATH = "/control/config/revisions";
 
 export interface ConfigRevisionListEntry {
   /**
-   * The ID of this entry in the node's configuration history. The revision number cannot serve as
-   * an ID, because it can repeat after a split brain.
+   * The ID of this entry in the node's configuration history. It is separate from the revision
+   * number, which is not unique after a split brain.
    */
   readonly id: number;
   readonly revision: ConfigRevision;

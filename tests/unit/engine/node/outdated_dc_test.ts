@@ -20,8 +20,8 @@ function commit(rig: RecordRig, text: string): void {
 }
 
 /**
- * Returns a cluster whose configuration was changed to disable the resource while n1 was offline.
- * n1 cannot apply that change, because its cluster.toml is read-only.
+ * Returns a cluster in which n1 has an outdated configuration. The resource was disabled while n1
+ * was offline. n1 cannot install that change, because its cluster.toml is read-only.
  */
 function withOutdatedN1(nodes: number): RecordRig {
   const rig = RecordRig.of({ nodes });

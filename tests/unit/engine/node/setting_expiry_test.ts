@@ -1,6 +1,6 @@
 /**
- * Standby and maintenance with a time limit: which node expires them, and when, despite node
- * failures and clock skew.
+ * Tests standby and maintenance mode with a time limit. The tests check which node ends the mode
+ * and when, even with node failures and clock skew.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";

@@ -218,8 +218,8 @@ class PrerequisiteCollector {
    */
   readonly unstoppable: Primitive[] = [];
   /**
-   * The actions that the search has visited. The value is true if the path to the action used only
-   * orderings that are part of the plan.
+   * The actions that the search has visited. The value is true if the search reached the action
+   * through orderings that are all in the plan.
    */
   readonly #seen = new Map<GraphAction, boolean>();
 
@@ -229,8 +229,9 @@ class PrerequisiteCollector {
   ) {}
 
   /**
-   * Collects the prerequisites of `action` by following its orderings backwards. Beyond an ordering
-   * that is not part of the plan, only operations that are already running count as prerequisites.
+   * Collects the prerequisites of `action` by following its orderings backwards. Once the search
+   * passes an ordering that is not in the plan, it ignores planned actions. From there on, it
+   * checks only for operations that are already running.
    */
   collect(action: GraphAction, isPlanned = true): void {
     for (const { action: first, type, state } of action.before) {

@@ -54,9 +54,9 @@ export const startsBlockedByOutdatedConfig = (
   );
 
 /**
- * Whether the node can be expected to probe its resources. This requires that it has the same
- * cluster.toml as the DC. A joining node that has not sent a report yet is assumed to have the same
- * file.
+ * Whether the DC can expect the node to probe its resources. The node must be online or joining,
+ * and have the same cluster.toml as the DC. A joining node that has sent no report yet is assumed
+ * to have the same file.
  */
 export const isNodeExpectedToProbeResources = (
   { standing, sameConfig, resources }: ClusterNodeState,

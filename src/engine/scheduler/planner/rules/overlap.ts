@@ -32,14 +32,16 @@ export interface ExtraInstanceDuringMove {
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
   /**
-   * True if this copy runs without a failure and with the currently configured definition. Every
-   * earlier member of its group that has `overlap = true` must meet the same conditions on this
-   * node.
+   * True if this instance runs without a failure and with the currently configured definition. The
+   * same must be true, on this node, of all earlier group members with `overlap = true`.
    */
   readonly isGood: boolean;
 }
 
-/** A unit and those of its members that allow `overlap`. */
+/**
+ * A group or standalone resource, with those of its members that may run on two nodes during a move
+ * (`overlap = true`).
+ */
 export interface UnitAllowingMoveOverlap {
   readonly unit: Unit;
   readonly members: readonly ResourceConfig[];
