@@ -1,7 +1,7 @@
 /**
- * The error for a violated invariant in hb itself. Invalid external input must never cause it. Only
- * the daemon's main loop catches it, logs it and exits. The other nodes then take over after
- * `deadtime`.
+ * Thrown if hb violates one of its own invariants. Invalid external input must never cause this
+ * error. Only the daemon's main loop catches it. The daemon then logs it and exits, and the other
+ * nodes take over after `deadtime`.
  */
 export class Bug extends Error {
   override name = "Bug";

@@ -29,8 +29,8 @@ export const powerFenceDevicesOf = (
   devices.filter(({ unfencing, targets }) => !unfencing && Object.hasOwn(targets, node));
 
 /**
- * True if the node can be fenced and keep running, because one of its fencing levels revokes only
- * its storage access.
+ * True if one of the node's fencing levels only revokes its storage access. Such a node can keep
+ * running after it has been fenced.
  */
 export const hasStorageOnlyFencingLevel = (fencing: FencingConfig, node: NodeName): boolean =>
   unfencingDevicesOf(fencing, node).some(({ level }) =>

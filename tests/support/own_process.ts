@@ -1,7 +1,7 @@
 /**
- * `deno test --parallel` runs test files as threads of one process. They share the descriptor
- * table, the environment, the umask and the OOM score, so a test that uses these needs its own
- * process.
+ * Runs a test in its own process. This is needed if the test depends on file descriptors, the
+ * environment, the umask or the OOM score. `deno test --parallel` runs test files as threads of one
+ * process, which share all of these.
  */
 import { assertMatch } from "@std/assert";
 

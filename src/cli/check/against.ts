@@ -165,8 +165,8 @@ function resourceLines(
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
   const { resources, actions } = buildSimulationResultJson(simulateHbCluster(changed));
-  // Find each resource's new node from its start action. The simulated final state is unsuitable,
-  // because it may number the clone instances differently.
+  // Take each resource's new node from its start action. Do not take it from the simulation's final
+  // state, in which clone instances may have different numbers.
   const starts = new Map(
     actions.filter(({ task }) => task === "start").map(({ resource, node }) => [resource, node]),
   );

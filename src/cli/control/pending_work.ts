@@ -16,8 +16,8 @@ import {
 import { describeOperationsInProgress } from "../target.ts";
 
 /**
- * The cluster at one moment, in two forms. `document` is its status, and `state` is the input for
- * the planner. `state` is null in Heartbeat 3 mode, which has no planner.
+ * The cluster's status (`document`) and the planner's input (`state`), taken at the same moment.
+ * `state` is null if hb has joined a Heartbeat 3 cluster, because no planner runs then.
  */
 export interface StatusAndPlannerInput {
   readonly document: StatusDocument;

@@ -102,9 +102,9 @@ export const diagnosticReportCommand: Command = {
     const isAll = !given.flags.has("here");
     const nodes = await addNodes(files, self, isAll ? config ?? active : null, given, io);
     for (const [path, content] of files) {
-      // Redact configuration error messages, because they may quote secrets. The output of `hb
-      // check` is exempt if cluster.toml parses. In that case its secrets are known, and a later
-      // step redacts exactly those.
+      // Redact configuration error messages, because they may quote secrets. Skip the output of `hb
+      // check` if cluster.toml is valid. The file's secrets are then known, and a later step
+      // redacts them individually.
       const isSafe = path === "config/check.txt" && config !== null;
       if (!isSafe) files.set(path, redactConfigErrors(path, content));
     }

@@ -62,8 +62,8 @@ async function planCluster(
   );
   const text = emptyCluster(request, all);
   const config = parseConfigOrAbort(text);
-  // Refuse a host that belongs to a cluster. An identical cluster.toml is accepted, so that an
-  // interrupted setup can be repeated.
+  // Refuse a host that already belongs to a cluster. Accept it if it has exactly the cluster.toml
+  // that this setup would write, so that an interrupted setup can be run again.
   await runAllAndAggregateSetupErrors(all, ({ host, configText, isRunning, hasState }) => {
     if (configText === null ? isRunning || hasState : configText !== text) {
       host.fail("the host already belongs to a cluster. To discard it, run: pcs cluster destroy");

@@ -7,8 +7,8 @@ import type { ConfigKeySchema, TomlTableSchema } from "../schema/decode.ts";
 import { type ConfigFieldName, configFieldOfTomlKey } from "../schema/model_names.ts";
 
 /**
- * The type of a parsed table (a draft) that is known to have no errors. The parser stores
- * `undefined` for an invalid value, so this type excludes `undefined` at every depth.
+ * The type of a parsed TOML table (`Draft`) that has no errors. The parser marks an invalid value
+ * as `undefined`, so this type removes `undefined` at every depth.
  */
 export type WithoutInvalidValues<Draft> = Draft extends readonly (infer Item)[]
   ? readonly WithoutInvalidValues<Exclude<Item, undefined>>[]

@@ -18,9 +18,9 @@ export class ServiceExitWatcher {
   /** The process that is watched for each resource. */
   readonly #watched = new Map<ResourceId, number>();
   /**
-   * For each resource, the PID of the last process that had already exited when watching began. It
-   * prevents reporting that exit twice. Each report triggers a monitor, which would find the same
-   * PID and report it again, endlessly.
+   * For each resource, the last PID that had already exited before it could be watched. Remembering
+   * it prevents an endless loop: an exit triggers a monitor, which finds the same PID, which would
+   * count as another exit.
    */
   readonly #missed = new Map<ResourceId, number>();
 

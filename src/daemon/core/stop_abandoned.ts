@@ -85,8 +85,9 @@ async function stopFromSavedState(options: DaemonOptions, paths: DaemonPaths): P
         "node may start them",
     );
   }
-  // Pass a dummy generation, because the generation file must stay unchanged. Pass a dummy unlock
-  // function, because the caller holds the directory lock and releases it itself.
+  // The generation 0 is a placeholder, because this code must not change the generation file. The
+  // unlock callback does nothing, because the caller holds the directory lock and releases it
+  // itself.
   const store = new StateDirectoryWriter(paths.state, 0, () => {}, true, paths.copies);
   const problem = saved && await store.save({ ...saved, resources: stop.saved() });
   if (problem !== null) logger.warning(problem);

@@ -27,8 +27,8 @@ const RECONNECT_DELAY: Millis = 2000;
 const MAX_STREAM_DURATION: Millis = 600_000;
 
 /**
- * Matches durations such as "12s", which keep growing in the text of warnings. If nothing else in
- * the status has changed, it is sent at most once per `ALIVE_INTERVAL`.
+ * Matches durations such as "12s" in warnings, which change constantly as time passes. If only such
+ * durations have changed, the status is sent at most once per `ALIVE_INTERVAL`.
  */
 const AGES = /\b\d+(\.\d+)?(ms|s|m|h|d)\b/g;
 

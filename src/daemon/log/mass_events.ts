@@ -67,8 +67,8 @@ export class SummarizingEventLog {
 }
 
 /**
- * Returns the topic and resource by which an event's log line can be summarized with similar ones.
- * Returns null for an event that is always logged in full, such as a failed operation.
+ * Returns the key that groups an event's log line with similar lines into a summary. Returns null
+ * if the event must always get its own line, as a failed operation does.
  */
 export function logSummaryKeyOf(event: Event): LogLineTopicAndResource | null {
   switch (event.kind) {

@@ -41,8 +41,8 @@ export class NotifyScriptDispatcher {
   readonly #states = new Map<string, LastNotifiedVrrpState>();
   readonly #scores = new Map<string, number>();
   /**
-   * Unmanaged resources that are active here. They get no STOP script at shutdown, because they
-   * keep running after the daemon exits.
+   * The unmanaged resources that are active on this node. Their notify scripts are not called with
+   * STOP at shutdown, because the resources keep running after the daemon exits.
    */
   readonly #leftRunning = new Set<string>();
   #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();

@@ -26,8 +26,8 @@ import { SAVED_STATE_SCHEMA, type SavedState } from "../../engine/node/mod.ts";
 export const SAVED_STATE_FORMAT = 1;
 
 /**
- * Serializes the state. Counters beyond the limits are clamped or dropped, so that `readSavedState`
- * always accepts the result.
+ * Serializes the state so that `readSavedState` always accepts it. An epoch above its limit is
+ * clamped, and entries whose logical timestamp is above its limit are dropped.
  */
 export function serializeSavedState(state: SavedState): string {
   const bounded: SavedState = {

@@ -78,8 +78,8 @@ interface Tracked {
 
 interface Repair {
   /**
-   * Resolves when the current attempt to restore the address ends. If the interface is not ready,
-   * the value says why. In all other cases it is null.
+   * Resolves when the current attempt to restore the address ends. The value is the reason why the
+   * interface is not ready, or null for any other outcome.
    */
   attempt: PromiseWithResolvers<InterfaceNotReadyReason | null>;
   conflictCheck: "due" | "running" | "passed";
@@ -106,8 +106,8 @@ export class MissingVipRestorer {
   readonly #tracked = new Map<string, Tracked>();
   readonly #pending = new Map<Tracked, Repair>();
   /**
-   * The missing virtual IPs that are ready for an attempt to restore them. A missing address that
-   * is not in this set waits until a network interface changes.
+   * The missing virtual IPs that hb should try to restore next. Any other missing virtual IP waits
+   * until a network interface changes.
    */
   readonly #due = new Set<Tracked>();
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -117,7 +117,10 @@ export class MissingVipRestorer {
     private readonly host: VipInterfaceReadinessTracker,
   ) {}
 
-  /** Records that the address is on this interface, or has just been added to it. */
+  /**
+   * Starts tracking a virtual IP that is on the interface `place`, so that it is restored if it
+   * disappears.
+   */
   track(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
     const { prefix } = matchingInterfaceAddresses(place, wanted.address)[0] ??
       buildVipInterfaceAddress(wanted, place);

@@ -1,12 +1,12 @@
 /**
- * A fast path for `Node.step` that skips the full update when nothing has changed. In an idle
- * cluster, that applies to nearly every step: a repeated heartbeat, an unchanged monitor result, or
- * this node's own heartbeat timer. Such a step only sends the heartbeat, and takes a third of the
+ * Speeds up `Node.step` on an idle node by skipping the full update of the node's state. In an idle
+ * cluster, nearly every step handles a repeated heartbeat, an unchanged monitor result or the
+ * heartbeat timer. This fast path only sends the heartbeat if it is due, and takes a third of the
  * time.
  *
- * A node enters the fast path after a step that only sent a heartbeat, if all nodes are connected.
- * It leaves the fast path when new information arrives, or when a timeout such as a lease or a
- * peer's deadtime expires.
+ * A node enters the fast path when all nodes are connected and a step has done nothing but send a
+ * heartbeat. It leaves the fast path when new information arrives, or when a timeout such as a
+ * lease or a peer's deadtime expires.
  */
 import {
   earliestInstant,
@@ -37,7 +37,7 @@ const FULL_STEP_HEARTBEATS = 5;
  * updating all its state.
  */
 const ROUTINE = ["keepalive", "agents"];
-/** The names of the deadlines that move later whenever a peer's message arrives. */
+/** The names of the timeouts that are reset whenever a peer's message arrives. */
 const PEER_TIMEOUTS = ["membership"];
 /**
  * The kinds of input that may leave an idle node unchanged, such as a repeated heartbeat or monitor
@@ -54,16 +54,17 @@ export class IdleNodeStepFastPath {
   /** The earliest deadline that requires a full update of the node. */
   #due: Instant = NEVER;
   /**
-   * The earliest deadline other than those for heartbeats, agents and peer timeouts. Such deadlines
-   * cannot change while the node is idle, so the value is cached at each full update.
+   * The earliest deadline, ignoring heartbeats, agents and peer timeouts. The remaining deadlines
+   * cannot change while the node is idle, so this value is recomputed only when the fast path is
+   * not taken.
    */
   #others: Instant = NEVER;
   /** True if the heartbeat timer had expired when the current `Node.step` call began. */
   #wasDue = false;
   #hasNews = false;
   /**
-   * True if datagrams arrived in the current `Node.step` call, but none completed a message that
-   * the engine must process. Null if no datagram has arrived yet.
+   * True if this `Node.step` call has received datagrams, but no complete message that the engine
+   * must process. Null until the first datagram arrives.
    */
   #hasNoMessage: boolean | null = null;
   /**
@@ -96,7 +97,10 @@ export class IdleNodeStepFastPath {
     this.#hasNoMessage = (isFragment || isTransfer) && this.#hasNoMessage !== false;
   }
 
-  /** Notes a datagram that the inbox has discarded. */
+  /**
+   * Records that a received datagram was discarded. Such a datagram needs no update of the node's
+   * state.
+   */
   noteDiscarded(): void {
     this.#hasNoMessage ??= true;
   }

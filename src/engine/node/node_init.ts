@@ -25,8 +25,8 @@ export interface NodeEngineOptions extends StartupConfigState {
   /** The version of hb and the protocol levels that it supports. */
   readonly release: HbReleaseInfo;
   /**
-   * When the daemon sent its first heartbeat, if it did so early in its start-up, before the engine
-   * existed. See `daemon/core/early_heartbeat.ts`.
+   * The time of the heartbeat that a restarted daemon sent before it created the engine. Undefined
+   * if it sent none. See `daemon/core/early_heartbeat.ts`.
    */
   readonly earlyHeartbeatAt?: Instant;
   /** The state that the previous daemon process saved, or null. */

@@ -41,8 +41,9 @@ export const SAVED_STATE_SCHEMA = v.object({
   epoch: wholeNumberSchemaUpTo(MAX_SAVED_EPOCH),
   settings: nameKeyedRecordSchema(buildRuntimeSettingSchema(v.string(), v.string(), stamp)),
   /**
-   * Tracks requests that must run only once, such as a cleanup. It maps the runtime setting of each
-   * request to the logical timestamp of the last one that this node executed.
+   * Keeps one-time requests, such as a cleanup, from running twice. The key is the runtime setting
+   * that carries the request. The value is the logical timestamp of the last such request that this
+   * node executed.
    */
   cleaned: nameKeyedRecordSchema(stamp),
   resources: SAVED_RESOURCE_STATES_SCHEMA,

@@ -1,11 +1,11 @@
 /**
- * Makes a manually edited and reloaded cluster.toml the cluster's committed configuration, so that
+ * Commits a manually edited and reloaded cluster.toml as the cluster-wide configuration, so that
  * offline nodes receive it when they return.
  *
- * The commit (a Paxos round) begins only after all online nodes have loaded the same text, so it
- * changes no file on them. A commit on the first reload would overwrite the other nodes' files in
- * the middle of a rollout. It would also spread a file that was being tested on one node, or a
- * restored backup.
+ * The commit is a Paxos round. It begins only after all online nodes have loaded the same text, so
+ * it overwrites none of their files. Committing after the first node's reload would overwrite the
+ * other nodes' files during a rollout. It could also distribute a restored backup, or a file that
+ * was only being tested on one node.
  */
 import {
   type Instant,

@@ -87,8 +87,9 @@ function wantedValue(rule: AttributeRule, { params, meta }: RuleEvaluationContex
 }
 
 /**
- * The comparison type. Unless the rule specifies one, equality compares strings, and ordering
- * compares integers, or decimals if a value contains a point.
+ * Returns the type as which two values are compared. A type in the rule takes precedence. Otherwise
+ * `eq` and `ne` compare strings. The other operators compare integers, or decimals if either value
+ * contains a decimal point.
  */
 function typeOf(rule: AttributeRule, actual: string, wanted: string) {
   if (rule.type !== undefined) return rule.type;

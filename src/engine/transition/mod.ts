@@ -1,16 +1,17 @@
 /**
- * Tracks orders. An order is a planned action that the DC has dispatched to a node.
+ * Tracks the planned actions that the DC has sent to nodes. The code calls such an action an
+ * "order".
  *
  *     plan ─► ready action ─► order ─► sent, retransmitted ─► acknowledged ─► reported complete
  *
  * Invariants
- * - A resource has one order on a node at a time.
- * - The DC never cancels an order, because a delayed copy could still arrive. An order ends when
- *   its node reports the result, is gone, or follows another DC and would reject the order as too
- *   old.
+ * - Each resource has at most one order per node at a time.
+ * - The DC never cancels an order, because a delayed copy could still reach the node.
+ * - An order ends when its node reports the result or leaves the cluster. It also ends when the
+ *   node follows another DC, and would therefore reject the order as outdated.
  *
- * The DC does not keep the rest of a plan. It plans again after each result, so an interrupted plan
- * needs no recovery.
+ * The DC discards the actions that it cannot send yet. It computes a new plan after each result, so
+ * an interrupted plan needs no recovery.
  */
 export { CloneNotificationTracker } from "./clone_notifications.ts";
 export { type ConcurrentActionLimits, InFlightActions } from "./orders.ts";

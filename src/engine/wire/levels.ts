@@ -14,12 +14,12 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * The protocol levels that this version reads. It never writes a level that another node cannot
- * read.
+ * The protocol versions (levels) that this hb supports. It never sends a level that another node
+ * cannot read.
  *
- * - Level 2 shortens the per-peer acknowledgements in heartbeats, which are most of the traffic in
- *   a large cluster.
- * - Level 3 sends an unchanged heartbeat as a `beat`, which is a fifth as long.
+ * - Level 2 shortens the acknowledgements in heartbeats. They are most of the traffic in a large
+ *   cluster.
+ * - Level 3 replaces an unchanged heartbeat with a short `beat` message, a fifth of the size.
  */
 export const PROTOCOL_LEVELS: SupportedProtocolLevels = {
   lowest: 1,
@@ -65,9 +65,11 @@ export class ProtocolLevelNegotiation {
   }
 
   /**
-   * Records the highest protocol level that a peer advertises in a heartbeat. An unverified
-   * heartbeat could be a replay, so it can lower the recorded level but never raise it. Lowering is
-   * harmless, and ensures that the sender can read the reply.
+   * Records the highest protocol version that a peer advertises in its heartbeat.
+   *
+   * A heartbeat that has not passed the replay check (`isVerified` is false) can lower the recorded
+   * version, but never raise it. A lower version is harmless, and ensures that the sender can read
+   * the reply.
    */
   note(from: NodeName, { highest }: SupportedProtocolLevels, isVerified: boolean): void {
     const known = this.#highest.get(from);

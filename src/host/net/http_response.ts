@@ -4,7 +4,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 interface Head {
   readonly status: number;
   readonly chunked: boolean;
-  /** Infinity if the body ends with the connection. */
+  /** The length of the body in bytes, or Infinity if the body ends when the connection closes. */
   readonly length: number;
 }
 

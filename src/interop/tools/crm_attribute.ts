@@ -94,9 +94,8 @@ function targetOf(options: Options, { environment }: ImitatedToolInvocation): Ta
 }
 
 /**
- * Returns the name of the node attribute that stores a resource's promotion score. Returns
- * undefined if `--promotion` was not given. Returns null if it was given, but neither the option
- * nor the environment names a resource.
+ * Returns the name of the promotion score attribute that `--promotion` selects. Returns undefined
+ * if the option is absent, and null if neither the option nor the environment names a resource.
  */
 function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
   if (!hasToolOption(options, "promotion")) return undefined;

@@ -77,8 +77,8 @@ export const crmadmin = defineOptionParsingTool(
 );
 
 /**
- * Waits for a new heartbeat from the node. Membership does not prove that it is alive, because a
- * crashed node remains a member for deadtime.
+ * Checks that a node is alive by waiting for its next heartbeat. Checking membership is not enough,
+ * because a crashed node remains a member until `deadtime` has passed.
  */
 function ping(options: Options, call: ImitatedToolInvocation): Promise<ImitatedToolOutcome> {
   const name = lastValueOfToolOption(options, "status") ?? "";

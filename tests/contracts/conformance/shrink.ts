@@ -47,8 +47,9 @@ const REMOVABLE = new Set([
 ]);
 
 /**
- * Yields simpler variants of the CIB: first those that lack one element, largest element first,
- * then those that lack one optional attribute or have a group replaced by its first member.
+ * Yields simpler variants of the CIB. The first variants each lack one element, beginning with the
+ * largest. Later variants lack one optional attribute, or have a group replaced by its first
+ * member.
  */
 function* smaller(cib: XmlTree): Iterable<XmlTree> {
   const parts = [...walkXmlTree(cib)].filter(({ name }) => REMOVABLE.has(name))

@@ -12,7 +12,7 @@ export interface PermanentFaults {
   /** When the faults begin, relative to the start of the run. */
   readonly at: Millis;
   readonly ways: readonly NetworkPath[];
-  /** Hosts that crash at that time and never return. */
+  /** The hosts that crash when the faults begin, and never return. */
   readonly dead: readonly NodeName[];
   /** Nodes that do not reach the arbiter. */
   readonly withoutArbiter: readonly NodeName[];

@@ -1,4 +1,7 @@
-/** Boots the cluster of one seed, runs its rounds, and saves the logs of a failure. */
+/**
+ * Runs the black-box test for one random seed. It boots a cluster, runs the rounds of faults that
+ * the seed generates, and saves the logs if the test fails.
+ */
 import { installCluster } from "../hosts/install_cluster.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";

@@ -25,8 +25,8 @@ Deno.test("if a write of state.json fails, the next daemon ignores the file's ou
   const left = { [N1]: { generation: 5, ending: "left" } } as const;
   const returned = { [N1]: { generation: 6 } };
   /**
-   * Simulates one run of the daemon that tries to save `nodes`. Returns the node records that it
-   * loaded at startup, and whether the save succeeded.
+   * Simulates one daemon run, which loads state.json and then tries to save the peer records
+   * `nodes`. Returns the peer records that were loaded, and whether the save succeeded.
    */
   const runDaemon = async (nodes: SavedState["nodes"]) => {
     const opened = await openStateDirectory(directory, Date.now());

@@ -1,6 +1,6 @@
 /**
- * Tests readiness verification, which checks whether a standby node could start a resource, against
- * real files and programs.
+ * Tests the check of whether a standby node could start a resource. The tests use real files and
+ * programs.
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { collectHostFacts } from "../../../src/host/facts/host.ts";

@@ -59,8 +59,8 @@ Deno.test("if a service's process exits right after a successful monitor action,
     ["lsb:web", "monitor", 0, 1],
     // A unit with Type=oneshot has no main process.
     ["systemd:web", "monitor", 0, 0],
-    // After a start operation, a dead process in the PID file is not reported as an exit. The
-    // service may not have overwritten its old PID file yet.
+    // Right after a start, a stale PID file does not count as an exit, because the service may not
+    // have rewritten the file yet.
     ["lsb:web", "start", 0, 0],
   ] as const;
   for (const [agent, action, mainPid, expected] of cases) {

@@ -1,9 +1,9 @@
 /**
  * Collects the JSON lines that a child process prints, through a file in /dev/shm.
  *
- * A pipe can only be read asynchronously, so a test that was delayed would see outdated lines and
- * mistake its own delay for downtime. The file is instead read synchronously to its end on every
- * access.
+ * Every access reads the file synchronously to its end, so the caller always sees the latest lines.
+ * A pipe could only be read asynchronously. A delayed test would then miss recent lines, and
+ * mistake its own delay for downtime.
  */
 export class JsonLinesOutputFile<Report> {
   readonly #path: string = Deno.makeTempFileSync({ dir: "/dev/shm", prefix: "hb-lab-" });

@@ -8,10 +8,11 @@ export const sleepMillis = (millis: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, millis));
 
 /**
- * Polls `check` until it returns something other than null or false, and returns that value. The
- * polling interval is `every` ms.
- * @throws {DemoLabError} after `bound` ms. The message names the awaited condition (`what`), and
- * adds the diagnostic text that `found` returns.
+ * Calls `check` every `every` ms until it returns a value other than null or false, and returns
+ * that value.
+ * @param what describes the awaited condition in the timeout error.
+ * @param found returns diagnostic text for the timeout error.
+ * @throws {DemoLabError} after `bound` ms.
  */
 export async function until<Answer>(
   what: string,

@@ -1,8 +1,10 @@
 /**
  * Runs a health check against this node's instance of a service.
  *
- * The check may name a virtual IP that is not on this node: the service starts before the address,
- * uses `overlap`, or is a clone. Connecting to it would test another node, so hb uses loopback.
+ * If the check's address is a virtual IP that this node does not have, hb connects to loopback
+ * instead. Connecting to the virtual IP would test another node. This happens with clones, with
+ * services that start before their virtual IP, and with services that may run on two nodes during a
+ * move (`overlap`).
  */
 import { Buffer } from "node:buffer";
 import type { HealthCheckAttempt } from "../../../engine/executor/mod.ts";
@@ -61,7 +63,7 @@ function withCertificate(
 const bytesOf = (address: string): FfiByteBuffer =>
   address.includes(":") && parseIpv6(address) || ipv4Bytes(parseIpv4(address) ?? 0);
 
-/** Source: rtnetlink(7). */
+/** Netlink constants for looking up the route to an address. Source: rtnetlink(7). */
 const RTM_GETROUTE = 26;
 const RTA_DST = 1;
 const RTN_LOCAL = 2;
@@ -78,8 +80,9 @@ function isLocal(address: FfiByteBuffer): boolean {
 }
 
 /**
- * True if a TCP socket listens on this address and port. It reads /proc, because a socket that is
- * bound to an address that the host lacks (ip_nonlocal_bind) cannot be reached.
+ * True if a TCP socket listens on this address and port. It reads /proc instead of connecting,
+ * because the host may not have the address yet. A socket can be bound to such an address with
+ * ip_nonlocal_bind.
  */
 async function isListening(address: FfiByteBuffer, port: number): Promise<boolean> {
   const hex = Buffer.from(address).swap32().toString("hex");

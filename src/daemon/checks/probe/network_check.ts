@@ -29,8 +29,8 @@ export interface TcpOrHttpCheckOptions {
 }
 
 /**
- * If a health check's timeout fires at least this late, hb itself was stalled. It may then have
- * missed the service's response.
+ * A health check timeout that fires more than this many milliseconds late shows that hb itself was
+ * stalled. hb may then have missed the service's response.
  */
 const STALL: Millis = 1000;
 

@@ -26,13 +26,13 @@ export interface FailoverPredictionInput {
 }
 
 /**
- * Returns the cluster state after the node `lost` has failed and any fencing has succeeded.
+ * Predicts the cluster state after the node `lost` has failed and any fencing has succeeded.
  *
- * The DC itself may be the failed node, so the state omits data that only the DC has. All nodes
+ * The state omits data that only the DC has, because the DC may be the node that fails. All nodes
  * therefore compute the same result.
  *
- * Retries of failed resources (`retryFailed`) are disabled in this state. A node does not count as
- * ready to take over if the resource would only be retried there as a last resort.
+ * Retries of failed resources (`retryFailed`) are turned off. A node on which the resource has
+ * failed must not count as a failover target just because hb would retry there as a last resort.
  */
 export function clusterStateAfterNodeLoss(
   lost: NodeName,
@@ -119,8 +119,8 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
     : STOPPED_RESOURCE_REPORT;
 
 /**
- * Returns the attributes that `node` would have if it were healthy. It keeps its own permanent
- * attributes. Its transient attributes and promotion scores are copied from the `active` node.
+ * Returns the attributes that `node` would have if it were as healthy as the node `active`. These
+ * are its own permanent attributes, plus the transient attributes and promotion scores of `active`.
  */
 export function nodeAttributesIfHealthy(
   node: NodeName,

@@ -1,11 +1,11 @@
 /**
- * Maintains the prediction of which resources could fail over, without delaying the cluster's real
- * work.
+ * Keeps the prediction of which resources could fail over up to date, without delaying cluster
+ * operations.
  *
- * A prediction is expensive: it runs the scheduler at least once for each active node. It is
- * therefore recomputed only if its input has changed, one step per call, and is postponed while
- * resources start or stop. Meanwhile the status shows the previous prediction, so a move causes no
- * warning.
+ * A prediction is expensive, because it runs the scheduler at least once for each active node. It
+ * is therefore recomputed only if its input has changed, and the work is spread over several calls.
+ * It is also postponed while resources start or stop. The status shows the previous prediction
+ * meanwhile, so moving a resource causes no warning.
  */
 import {
   type ClusterConfig,
@@ -83,8 +83,8 @@ export class FailoverPredictionTracker {
   }
 
   /**
-   * Returns an event if the list of resources that cannot fail over differs from the last reported
-   * list. The difference must first have lasted for `REPORT_AFTER`.
+   * Returns an event if the set of resources that cannot fail over has changed since the last
+   * event. The change must have lasted for `REPORT_AFTER`.
    */
   takeEvent(now: Instant): Event | null {
     if (this.#view === null) return null;
@@ -108,7 +108,7 @@ export class FailoverPredictionTracker {
 export const isUnitUnableToFailOver = ({ state }: UnitFailoverPrediction): boolean =>
   state === "impossible" || state === "unready";
 
-/** The maximum number of reasons that a message lists for a unit that cannot fail over. */
+/** The maximum number of reasons listed in a message about why a resource cannot fail over. */
 const MAX_LISTED = 3;
 
 /**

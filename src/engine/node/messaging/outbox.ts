@@ -106,7 +106,7 @@ export class Outbox {
   /** For each peer, the serial number of the last attribute update that was forwarded to it. */
   readonly #forwardedSerials = new Map<NodeName, number>();
   #sent = 0;
-  /** Heartbeats since the last unrequested broadcast of the full report. */
+  /** The number of heartbeats since the last periodic broadcast of the full report. */
   #beats = 0;
   /** Why the last report could not be sent, or null if it was sent. */
   #tooLong: string | null = null;
@@ -196,9 +196,9 @@ export class Outbox {
       areNonResourceReportFieldsSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
-    // Delay the report if its only change is that operations have begun. An administrator's command
-    // is saved to disk while its first operation runs. One later report can then confirm both the
-    // save and the operation's result.
+    // Delay the report if its only news is that operations have begun, so that it can include their
+    // results. If an administrator's command caused them, the command is saved to disk meanwhile.
+    // The same report can then confirm that too.
     const hasOnlyBegun = areOthersSame && last.executor !== executor &&
       this.executor.hasOnlyPendingSince(last.executor);
     if (hasOnlyBegun && !heartbeatFollows) {
@@ -412,7 +412,9 @@ export class Outbox {
     return isLost ? this.requestReport(from, interval, now) : [];
   }
 
-  /** Requests a node's full report, or the lost datagrams of it. */
+  /**
+   * Requests a peer's report. If only some of its datagrams were lost, just those are requested.
+   */
   requestReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const before = this.#requestedAt.get(from);
     const pause = Math.max(interval * REQUEST_INTERVAL_FRACTION, this.membership.links.delay(from));
@@ -441,8 +443,8 @@ export class Outbox {
   }
 
   /**
-   * Sends each peer the attributes that local agents have set for it: immediately, then again with
-   * each heartbeat.
+   * Forwards the node attributes that local agents have set for another node to that node. A
+   * pending update is sent immediately, and repeated with each heartbeat.
    */
   #forwardAttributes(attributes: TransientAttributes, now: Instant): readonly Effect[] {
     return this.membership.names.flatMap((name) => {

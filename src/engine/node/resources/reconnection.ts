@@ -1,9 +1,9 @@
 /**
  * Clears start failures that were caused by a missing virtual IP.
  *
- * If its interface has no carrier, a virtual IP's start succeeds, but the address is only added
- * later. Meanwhile, a service that binds to the address fails to start, and is banned from the
- * node.
+ * A virtual IP starts successfully even if its interface has no carrier, but hb adds the address
+ * only when the carrier returns. Until then, a service that binds to the address fails to start,
+ * and is banned from the node.
  */
 import type { Executor } from "../../executor/mod.ts";
 import { carrierLossAttributeName, type ClusterConfig } from "../../../model/mod.ts";

@@ -48,8 +48,8 @@ export function scheduleActionsForConfigChanges(working: WorkingSet): void {
 }
 
 /**
- * Returns the name under which operation histories record the resource, or null if they use the
- * resource's id. All instances of an anonymous clone are recorded under the same name.
+ * Returns the name that the operation history uses for the resource, or null if that is the
+ * resource's ID. The instances of an anonymous clone share one name in the history.
  */
 function recordedName({ id, baseId, recordedAs, unique, facts }: Primitive): string | null {
   if (recordedAs !== null && recordedAs !== id) return recordedAs;

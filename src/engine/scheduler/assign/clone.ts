@@ -60,8 +60,8 @@ function distributeInstances(a: NodeAssignmentScratchState, clone: Clone): void 
     a,
     clone,
     counts: clone.allowed.counts,
-    // Optional colocations matter only if there are fewer instances than usable nodes; otherwise
-    // every node gets an instance anyway.
+    // Apply the clone's optional colocations only if it has fewer instances than usable nodes. With
+    // enough instances, every node gets one regardless of the colocations.
     all: clone.cloneMax < usable,
   };
   const optimal = Math.max(1, usable === 0 ? 0 : Math.floor(clone.cloneMax / usable));

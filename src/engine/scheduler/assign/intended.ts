@@ -44,8 +44,8 @@ export function chooseNodeFromEarlierPlan(
 }
 
 /**
- * True if an earlier plan chose to promote the clone on the node to which this instance is
- * assigned. The instance must also still be eligible for promotion.
+ * True if an earlier plan chose this instance's assigned node for the clone's promotion, and the
+ * instance can still be promoted.
  */
 export function isPromotedInEarlierPlan(working: WorkingSet, instance: ChildResource): boolean {
   const place = soleNodeOfResource(instance, "next");

@@ -1,4 +1,7 @@
-/** Builds the working set from the scheduler's input. */
+/**
+ * Converts the scheduler's input to its working set: the nodes, resources and actions of one
+ * scheduler run.
+ */
 import type { SchedulerInput, SchedulerNodeInput, SchedulerResourceInput } from "../input.ts";
 import type { SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { unpackResources } from "./resources.ts";

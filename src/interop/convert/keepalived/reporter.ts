@@ -1,6 +1,6 @@
 /**
- * Records what became of each line of keepalived.conf: a key in the generated cluster.toml, or a
- * remark for the administrator.
+ * Records how each line of keepalived.conf was converted. A line becomes either a key in the
+ * generated cluster.toml or a remark for the administrator.
  */
 import { findClosestSpelling } from "../../../base/mod.ts";
 import type { ConvertedConfigBuilder } from "../draft.ts";

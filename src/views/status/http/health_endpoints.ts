@@ -75,7 +75,10 @@ export function evaluateNodeHealthEndpoint(
 const hasFailed = (here: ResourceStatusOnNode): boolean =>
   here.state === "failed" || here.state === "stopFailed" || isHealthCheckFailing(here);
 
-/** `/active`: the node runs the unit, or any unit if `unit` is null. */
+/**
+ * `/active`: checks that this node runs the resource, group or clone `unit`. If `unit` is null,
+ * running any of them is enough.
+ */
 export function checkNodeRunsUnit(
   { snapshot }: StatusDocument,
   unit: UnitView | null,

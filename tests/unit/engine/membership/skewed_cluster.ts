@@ -45,8 +45,8 @@ interface SimulatedNode {
   /** The latest generation received from each peer. */
   readonly lives: Map<NodeName, number>;
   /**
-   * The lease that a stopped daemon has left for the daemon that replaces it. Null while the node's
-   * daemon is running.
+   * While the node's daemon is down, this holds the lease that the next daemon will inherit. Null
+   * while the daemon is running.
    */
   nextLife: { readonly left: InheritedLease } | null;
   absences: UnreachableNodeEvidenceTracker;
@@ -157,7 +157,10 @@ export class SkewedCluster {
     this.kill(name, downFor);
   }
 
-  /** Grants the arbiter's vote to the node if it is free, or renews it if the node has it. */
+  /**
+   * Gives the arbiter's vote to the node `to`, unless another node has it. If `to` already has the
+   * vote, it is renewed.
+   */
   lend(to: NodeName): void {
     const outbox = this.#of(to);
     if (this.#config.arbiter === null || this.#sleeps(outbox)) return;
@@ -249,8 +252,8 @@ export class SkewedCluster {
   }
 
   /**
-   * Returns the peers that would be members if this node were the DC. Such a peer has a two-way
-   * connection to this node and has granted it a lease.
+   * Returns the peers that this node would count as cluster members if it were the DC. Each of them
+   * exchanges heartbeats with this node in both directions, and has granted this node a lease.
    */
   #members({ membership, ...one }: SimulatedNode): readonly NodeName[] {
     const now = this.#now(one);

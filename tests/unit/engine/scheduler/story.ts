@@ -241,7 +241,7 @@ export const fencingConfigFor = (names: readonly string[]): FencingConfig => ({
 
 const BASE_CONFIG = clusterConfig({ nodes: 1, alone: ["any"] });
 
-/** A configuration that contains these units, which must be groups or ungrouped resources. */
+/** Builds a configuration from `units`, each of which is a group or a standalone resource. */
 export function configWithUnits(
   units: readonly Unit[],
   names: readonly NodeName[],
