@@ -1,6 +1,7 @@
 /**
- * Structured reasons: why a node is fenced, a unit is blocked, an action is planned, or a node has
- * no DC. Decisions read the kind and its fields, and only `reasonText` formats them.
+ * The reasons for cluster decisions, as structured data. They explain fencing, blocked resources,
+ * planned actions and the absence of a DC. Code must branch on a reason's `kind` and fields; only
+ * `reasonText` turns it into text.
  */
 import type { ResourceBan } from "./state/ban.ts";
 import type { NoQuorumPolicy } from "./config/cluster.ts";
@@ -87,7 +88,10 @@ interface WaitingReasons {
    * node.
    */
   alone: { resource: ResourceId; without: UnitName; node: NodeName };
-  /** The resource must not be colocated with a unit that runs on the node. */
+  /**
+   * An anti-colocation constraint keeps the resource away from another resource, group or clone,
+   * which runs on the node.
+   */
   together: { resource: ResourceId; with: UnitName; node: NodeName };
   /** A later member of the resource's group still runs on the node. */
   needed: { resource: ResourceId; by: ResourceId; node: NodeName };
@@ -113,7 +117,9 @@ interface ExclusionReasons {
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
-  /** The resource had a hard error on the node, so starting it there again would not help. */
+  /**
+   * The resource agent returned a hard error on the node, so another start there would fail too.
+   */
   cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;

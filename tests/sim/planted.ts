@@ -4,7 +4,7 @@
  *
  * These checks have no mutation, because other checks mask their removal or random runs rarely
  * reach them:
- * - the epoch and target generation of a DC's order, which the executor checks again;
+ * - the epoch and target generation of a dispatched action, which the executor checks again;
  * - the final check of a plan, which never fires on a correct plan;
  * - the replay check of a peer's generation, the epoch of a report, a member's listening time and
  *   the arbiter vote inherited from the previous daemon, which tests/unit/engine/node and
@@ -24,7 +24,10 @@ export interface SourceMutation {
 }
 
 export interface PlantedBug extends SourceMutation {
-  /** The simulator workload that exposes the bug. `seed` is a seed that is known to expose it. */
+  /**
+   * The kind of simulated faults that exposes the bug. `seed` is a random seed with which the
+   * simulator is known to detect it.
+   */
   readonly focus: ScheduledLoad;
   readonly seed: number;
 }

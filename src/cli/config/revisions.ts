@@ -47,8 +47,8 @@ export async function fetchConfigHistory(
 }
 
 /**
- * Labels each revision, and marks those that are not ancestors of the latest revision as
- * superseded.
+ * Gives each configuration revision its name for the command line. A revision is marked as
+ * superseded if the latest revision does not descend from it.
  */
 function labelled(
   entries: readonly ConfigRevisionListEntry[],
@@ -63,7 +63,7 @@ function labelled(
   }).reverse();
 }
 
-/** Returns the ranges of revision numbers below the latest one that this node has not stored. */
+/** Returns the gaps in this node's configuration history, as ranges of revision numbers. */
 export function missingRevisionRanges(
   { entries }: ConfigHistory,
 ): readonly { readonly from: number; readonly to: number }[] {

@@ -31,7 +31,7 @@ export async function keepDemoRunning(
     for (const { node, relay } of pages) screen.result(`${relay.url}  ${node.name}'s status page`);
     screen.print("\nTry these commands in another terminal:");
     screen.result(`export HB_SOCKET=${lab.node(1).socket} STATE_DIRECTORY=${lab.node(1).state}`);
-    // The alias is needed because hb is not on the PATH if it runs from a checkout.
+    // Suggest an alias, because `hb` is not on the PATH if the demo runs from a source checkout.
     screen.result(`alias hb='${lab.hb.join(" ")}'`);
     for (const command of ["status", "standby n1", "online n1", "move web n2", "why web"]) {
       screen.result(`hb ${command}`);

@@ -49,8 +49,8 @@ export const addNodeToConfig = (
 (text) =>
   composeTomlEdits([
     insertTomlItem(["node"], witness ? { name, witness } : { name }),
-    // If a fence device's `from` list allows every node except the device's own target, add the
-    // new node to that list.
+    // A fence device's `from` key lists the nodes that may use it. If it lists all nodes except the
+    // device's target, add the new node too.
     editTables("fence", ({ nodes, from }, path) => {
       const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
       const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();

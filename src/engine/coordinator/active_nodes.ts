@@ -192,8 +192,8 @@ export class ResourceUnitMoveTracker {
       if (known?.holds === true && last !== undefined && holds(last)) return [];
       const node = nodes.find((one) => isMember(one) && holds(one))?.name;
       if (node === undefined) {
-        // If the node that last ran these resources is unreachable, keep it as their recorded
-        // location. It has not reported that they stopped.
+        // If the node that last ran these resources is unreachable, assume that it still runs them.
+        // It has not reported that they stopped.
         const isUnreachable = known?.holds === true && last !== undefined && !isMember(last);
         if (!isUnreachable) this.#known.set(name, { node: known?.node ?? null, holds: false });
         return [];
@@ -252,8 +252,8 @@ export class SplitBrainResolver {
   }
 
   /**
-   * Chooses a node for each unit that is active on several, and detects when the split brain has
-   * ended.
+   * For each resource, group or clone that wrongly runs on several nodes, chooses the node that
+   * keeps it. Also detects when such a split brain has ended.
    */
   resolve(
     view: SplitBrainResolverInput,

@@ -2,9 +2,10 @@
  * Detects peers whose heartbeats arrive but whose resource reports do not.
  *
  * Reports are much larger than heartbeats, so the usual cause is an MTU black hole. The DC cannot
- * start a resource while it lacks a report. Each node lists these peers in its heartbeats, which
- * still get through, so that every node can warn and a node that has all reports can replace the
- * DC.
+ * start a resource while it lacks a report.
+ *
+ * Each node lists the affected peers in its heartbeats, which still get through. Every node can
+ * then show a warning, and a node that has all reports can replace the DC.
  */
 import { lastHeartbeatOfAlivePeer, type Membership } from "../membership/mod.ts";
 import {

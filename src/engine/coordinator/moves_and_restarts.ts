@@ -133,8 +133,8 @@ export function advanceRestartsToStartPhase(
 }
 
 /**
- * Whether hb can move resources back to their previous node after a restart. That node must be
- * online. Clones cannot be moved back unless they are promotable.
+ * Whether a restarted resource can be sent back to its previous node. That node must be online. For
+ * a clone, this is possible only if it is promotable.
  */
 function canReturn(
   unit: Unit | undefined,
@@ -148,9 +148,9 @@ function canReturn(
 }
 
 /**
- * Whether any of the resources is active on the node or has an operation pending there. Unreachable
- * nodes are ignored. That is safe, because the scheduler never starts a resource that such a node
- * may still be running.
+ * Whether any of the resources is active on the node or has a pending operation there. A node
+ * without a usable report counts as running none. That is safe, because the scheduler never starts
+ * a resource that such a node may still be running.
  */
 const isActiveOn = (
   { resources, ordered }: ClusterNodeState,

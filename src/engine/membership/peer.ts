@@ -70,9 +70,9 @@ export interface AlivePeer {
    */
   readonly seq: number;
   /**
-   * The send time of this node's latest message that the peer has acknowledged, or null. The lease
-   * from the peer starts at this time. Network delay can therefore shorten the lease, but never
-   * extend it.
+   * When this node sent the latest message that the peer has acknowledged, or null. The lease that
+   * the peer grants is counted from this time. Network delay can therefore shorten the lease, but
+   * never extend it.
    */
   readonly echoedSentAt: Instant | null;
   /**

@@ -17,8 +17,8 @@ export interface VoteCount {
 }
 
 /**
- * Quorum requires more than half of all votes, which two partitions can never both have. The
- * survivor of two nodes also has quorum (corosync: two_node).
+ * Quorum requires more than half of all votes, so at most one partition can have it. As an
+ * exception, the surviving node of a two-node cluster has quorum (Corosync's `two_node`).
  */
 export function hasQuorum({ here, of, survivor }: VoteCount): boolean {
   return here * 2 > of || survivor;

@@ -102,8 +102,8 @@ function unfencingState(
 }
 
 /**
- * Merges a node's attributes. Transient ones override those set by an administrator, which override
- * the configuration.
+ * Merges a node's attributes. From highest to lowest precedence, the sources are transient
+ * attributes, runtime settings and cluster.toml.
  */
 function attributesOf(
   name: NodeName,
@@ -285,7 +285,8 @@ function withoutOutdatedProbes(
 }
 
 /**
- * True if the DC and epoch in a peer's report (`followed`) match this node's current DC and epoch.
+ * True if a peer wrote its report under this node's current DC and epoch. `followed` is the DC and
+ * epoch recorded in that report.
  */
 const isInThisEpoch = (
   followed: RecognizedDcAndEpoch | null,
@@ -367,7 +368,10 @@ export function hasNodeShutDownCleanly(
   );
 }
 
-/** The resources that the node's final report does not show as stopped. */
+/**
+ * Returns the resources that were not stopped, or were starting, in the last report that a node
+ * sent before it shut down.
+ */
 function leftBehind(report: NodeReport | null): Readonly<Record<ResourceId, ResourceReport>> {
   const resources = Object.entries(report?.resources ?? {});
   return Object.fromEntries(
@@ -429,8 +433,8 @@ function unknown(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * Returns the reason for fencing an unreachable node if it does not return soon. Returns null if
- * the node is not due to be fenced.
+ * Returns the reason `notFencedYet` if the node is unreachable and will be fenced unless it returns
+ * soon. Returns null otherwise.
  */
 function dueFencing(name: NodeName, { membership, config }: Sources): UncleanReason | null {
   const peer = membership.peer(name);

@@ -45,9 +45,9 @@ export type ConfigChangeVote = ConfigChangePaxosVote & { readonly node: NodeName
 
 export interface PaxosRoundResult {
   /**
-   * The result of the Paxos round. "unknown" means that the round was aborted after the new
-   * cluster.toml was accepted, so a later round may still commit it. "validated" means that a dry
-   * run succeeded.
+   * The result of the Paxos round for a new cluster.toml. "validated" means that a dry run
+   * succeeded. "unknown" means that the round was aborted after its accept phase, so a later round
+   * may still commit the file.
    */
   readonly state: "committed" | "validated" | "refused" | "conflict" | "unknown";
   readonly why: string;
@@ -164,9 +164,9 @@ export class ConfigChangeProposer {
   }
 
   /**
-   * Cleans up after a Paxos round whose proposer has failed. If that round left a cluster.toml
-   * accepted but not committed, the DC starts a new round to commit it. Otherwise the proposal is
-   * withdrawn.
+   * Cleans up after a Paxos round whose proposer has failed. If its new cluster.toml was accepted
+   * but not committed, the DC starts another round to commit it. If it was never accepted, the
+   * proposal is withdrawn.
    */
   #recover(now: Instant): void {
     const { replica } = this;

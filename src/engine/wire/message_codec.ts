@@ -170,8 +170,8 @@ export class MessageCodec {
   }
 
   /**
-   * Switches to a new generation of this node, and stops trusting all peers. Each peer must again
-   * be verified as live, and not a replay. Messages addressed to the old generation are ignored.
+   * Switches this node to a new generation. Every peer must then prove again that its messages are
+   * not replays. Messages addressed to the old generation are ignored.
    */
   begin(generation: number): void {
     this.#senders.clear();
@@ -189,7 +189,10 @@ export class MessageCodec {
     this.#lastFullHeartbeat = null;
   }
 
-  /** Whether the last message written was a short heartbeat. */
+  /**
+   * Whether the last encoded message was an abbreviated heartbeat, which omits the fields that have
+   * not changed.
+   */
   get wasShortHeartbeat(): boolean {
     return this.#wasShortHeartbeat;
   }
@@ -260,8 +263,8 @@ export class MessageCodec {
   }
 
   /**
-   * The highest sequence number received from each of these nodes. Nodes that have not passed the
-   * replay check are omitted.
+   * Returns the highest sequence number received from each of these nodes. A node is omitted until
+   * it has proved that its messages are not replays.
    */
   receivedFrom(nodes: readonly NodeName[]): Readonly<Record<NodeName, number>> {
     return Object.fromEntries(nodes.flatMap((node) => {

@@ -40,7 +40,7 @@ export interface ImitatedToolDependencies {
   readonly watched: boolean;
   /** Access to the host's files, agents and SSH. Absent if the tool runs inside the daemon. */
   readonly host?: PcsToolDependencies;
-  /** Reads the meta-data of the configured agents. Absent inside the daemon. */
+  /** Reads the meta-data of the configured agents. Absent if the command runs inside the daemon. */
   readonly describeAgents?: (config: ClusterConfig) => Promise<AgentMetadataByName>;
   /** The clock for retries. Absent inside the daemon, which must not wait. */
   readonly clock?: {

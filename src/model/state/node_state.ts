@@ -25,7 +25,7 @@ export type NodeState =
   /** Off, or treated as off because its lease has expired. */
   | "offline";
 
-/** True if the node accepts orders from the DC. */
+/** True if the node accepts actions from the DC. */
 export const isMember = ({ standing }: { readonly standing: NodeState }): boolean =>
   standing === "online" || standing === "standby" || standing === "leaving" ||
   standing === "maintenance" || standing === "witness";

@@ -5,8 +5,8 @@ import type { ClusterStatusSnapshot, Event, FailoverReadinessView } from "../../
 import type { ActiveNodeHistory } from "./events/activity.ts";
 
 /**
- * The data that all status views render: one node's snapshot of the cluster, its recent events, and
- * when and where (`madeBy`) they were collected.
+ * The data that all status views render: one node's snapshot of the cluster, and its recent events.
+ * `madeAt` and `madeBy` give the time and the node.
  */
 export interface StatusDocument {
   readonly madeAt: WallTime;

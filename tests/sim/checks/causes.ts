@@ -34,9 +34,9 @@ const maxCoveredRestart = (
   Math.min(deadtime * LEASE_FRACTION - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
 
 /**
- * Returns the resource stops and the fencing that are acceptable consequences of a fault, or null
- * if none are. A result without nodes or resources permits only the moves that follow from changed
- * scores.
+ * Returns the resource stops and the fencing that a fault may acceptably cause, or null if it may
+ * cause none. If the result names no nodes or resources, resources may move only because their
+ * placement scores changed.
  */
 export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): DisruptionCause | null {
   const lasts = "for" in fault ? { for: fault.for } : {};

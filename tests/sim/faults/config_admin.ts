@@ -99,8 +99,8 @@ export class ConfigAdmin {
     const isManual = this.#edited.get(name) === before;
     if (isManual) failOn(`Manual edit overwritten: ${name} loses ${lost[0]}`);
     for (const marker of lost) this.#ledger.finish(marker, "superseded");
-    // `hb apply --force` may overwrite a change that was committed after the administrator merged
-    // the nodes' files. The administrator could not have included such a change.
+    // Tolerate this lost change: it was committed after the administrator had prepared the file for
+    // `hb apply --force`. That file could not have included it.
     const merges = missingFrom(before, text).map((marker) => this.#forced.get(marker));
     if (merges.some((merged) => merged && !lost.some((marker) => merged.includes(marker)))) return;
     if (!this.#isFork(before, text)) failOn(`Newer revision overwritten: ${name} loses ${lost[0]}`);
@@ -220,13 +220,13 @@ export class ConfigAdmin {
   }
 
   /**
-   * Resolves conflicting cluster.toml files with `hb apply --force` of a file that includes the
-   * changes of all of them.
+   * Resolves a conflict between the nodes' cluster.toml files. It merges all their changes into one
+   * file, and applies that file with `hb apply --force`.
    */
   #merge(name: NodeName): void {
-    // The files can conflict even without a manual edit. If a partitioned node is fenced after it
-    // installs a new cluster.toml but before it records that, it later treats the file as manually
-    // edited.
+    // The files can conflict even without a manual edit. A partitioned node may be fenced after it
+    // writes a new cluster.toml, but before it records the write. After its restart, it mistakes
+    // the file for a manual edit.
     const [first = "", second = ""] = this.cluster.names.map((each) => this.#fileOf(each));
     const mayConflict = this.#mayConflict ||
       (this.#hasUnsavedInstall && this.#isFork(first, second));

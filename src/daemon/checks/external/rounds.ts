@@ -19,8 +19,8 @@ import { nodeRunningServiceAndVip, servicesToHealthCheckViaVip } from "./targets
 const MIN_PAUSE: Millis = 2000;
 const CONCURRENCY = 8;
 /**
- * The maximum number of failed virtual IP checks that this node includes in its report to the DC.
- * The limit keeps reports small, because every report repeats the list.
+ * The maximum number of failed service checks (made through virtual IPs) in this node's report to
+ * the DC. Every report repeats the list, so it must stay short.
  */
 const MAX_REPORTED = 16;
 

@@ -26,16 +26,16 @@ const MAX_LINE = 1000;
 
 export class AgentOutputLogFilter {
   /**
-   * Monitors have their own rate limit, so that a noisy monitor cannot hide the output of a
-   * failure.
+   * Successful monitors have a separate log rate limit. A noisy monitor therefore cannot suppress
+   * the output of a failed operation.
    */
   readonly #monitors = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
   readonly #others = new RateLimit({ lines: 200, minutes: 5, dropsRepeats: false });
   readonly #refusals = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
 
   /**
-   * Returns the log messages for an agent's call of a Pacemaker tool that hb refused. The
-   * resource's `secrets` are redacted.
+   * Returns the log messages for a Pacemaker command that a resource agent ran and hb refused. The
+   * values in `secrets` are redacted.
    */
   refusal(
     call: RefusedPacemakerCommand,
@@ -63,8 +63,8 @@ export class AgentOutputLogFilter {
       return didRestartAlreadyActiveService(outcome.output) ? [{ level: "warning", text }] : [];
     }
     const failed = interpretAgentOutcome(agent, action, outcome).severity !== "none";
-    // A built-in agent prints only problems. Skip its output if the operation failed, because the
-    // engine already logs the failure.
+    // Skip a built-in agent's output for probes and failed operations. Such an agent prints only
+    // problems, and the engine already logs each failure.
     if (isInProcessAgent(agent) && (failed || action === "probe")) return [];
     const isHealthyMonitor = action === "monitor" && !failed;
     const limit = isHealthyMonitor ? this.#monitors : this.#others;

@@ -17,8 +17,8 @@ export interface RetryBackoff {
   readonly at: Instant;
   readonly wall: WallTime;
   /**
-   * True if the resource's health check has passed on another node since this failure. hb then
-   * retries on this node after `nonDisruptiveRetryDelay` instead of `disruptiveRetryDelay`.
+   * True if the resource's health check has passed on another node since this failure. hb then uses
+   * the short back-off delay, instead of the long one, before it retries on this node.
    */
   readonly passedElsewhere: boolean;
 }

@@ -140,7 +140,10 @@ function fencingDelay(working: WorkingSet, target: SchedulerNode): Millis {
   return priorityOf(target) < top ? 0 : delay;
 }
 
-/** The sum of the priorities of the node's healthy resources. A promoted instance adds 1. */
+/**
+ * The sum of the priorities of the node's healthy resources. A promoted instance with a nonzero
+ * priority counts 1 more.
+ */
 const priorityOf = ({ running }: SchedulerNode): number =>
   running.reduce((sum, { priority, role, failed }) => {
     if (priority === 0 || failed) return sum;

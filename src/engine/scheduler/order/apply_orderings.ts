@@ -52,8 +52,8 @@ function firstActions(
   if (task === null) return [];
   const found = resourceActionsForTask(resource, task, interval);
   if (found.length > 0 || resource === thenResource || isDone(resource, task)) return found;
-  // Create the missing action without a node. It is unrunnable, so it blocks the actions that need
-  // it.
+  // The ordering refers to an action that does not exist, so create it without a node. Such an
+  // action cannot run, and therefore blocks the actions that depend on it.
   return [
     findOrCreateResourceAction(working, { resource, node: null, task, interval, optional: true }),
   ];

@@ -136,8 +136,8 @@ interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
   /**
-   * How the conversion report lists this link. `changed` means that the link differs from ha.cf.
-   * `left` means that the administrator must review it. Unset if there is nothing to report.
+   * How `hb convert` flags this link in its output. `changed`: the link differs from ha.cf. `left`:
+   * the administrator must review it. Unset if there is nothing to flag.
    */
   readonly fate?: "changed" | "left";
   readonly text?: string;
@@ -163,9 +163,9 @@ function writeUnicastLink(
 }
 
 /**
- * Chooses the hb link that replaces ha.cf's `ucast` lines for one interface. Those lines list
- * addresses without node names, but hb needs to know each node's address. If that requires a guess,
- * the result includes a remark for the administrator.
+ * Chooses the [[link]] that replaces one interface's `ucast` lines in ha.cf. hb needs to know which
+ * node has each address, but ha.cf does not specify that. If the converter has to guess, the result
+ * includes a remark for the administrator.
  */
 function choose(
   interfaceName: string,

@@ -1,8 +1,9 @@
 /**
- * Implements Heartbeat's takeover protocol for `auto_failback on` and `off`. Each node lists the
- * groups that it owns, and whether its state is stable. Once both nodes are stable, each starts the
- * groups that prefer it if they have no owner. Groups move from one node (the giver) to the other
- * (the taker) by these messages:
+ * Implements Heartbeat's takeover protocol for `auto_failback on` and `off`.
+ *
+ * Each node tells its peer which resource groups it runs, and whether its state is stable. Once
+ * both nodes are stable, each group that runs nowhere starts on its preferred node. These messages
+ * move groups from one node (the giver) to the other (the taker):
  *
  *     giver ─► taker   ask_resources me      offers the groups
  *     giver ◄─ taker   ask_resources other   accepts them

@@ -46,9 +46,9 @@ const lineOf = (label: string, texts: readonly string[], figures: string): strin
   escapeUnprintable(`CLUSTER ${label}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
 
 /**
- * Returns the groups, clones and standalone resources, without the members that are not expected to
- * run. A member that is disabled or in maintenance is omitted. So are all later members of its
- * group, because they depend on it.
+ * Returns the groups, clones and standalone resources, reduced to the resources that should run. A
+ * resource is omitted if it is disabled or in maintenance. Later members of its group are omitted
+ * too, because they depend on it.
  */
 const wantedOf = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
   units.flatMap((unit) => {
@@ -58,7 +58,7 @@ const wantedOf = ({ units }: ClusterStatusSnapshot): readonly UnitView[] =>
     return resources.length === 0 ? [] : [{ ...unit, resources }];
   });
 
-/** Returns the units that are not fully active on any node. */
+/** Returns the resources, groups and clones that are not fully active on any node. */
 const inactiveUnits = (
   snapshot: ClusterStatusSnapshot,
   units: readonly UnitView[],

@@ -14,8 +14,8 @@ export const LEASE = 1500;
 export const ETH0 = asLinkName("bcast:eth0");
 
 /**
- * A heartbeat with the given acknowledgements (`hears`), and defaults for the fields that
- * membership ignores.
+ * Builds a heartbeat that has the acknowledgements `hears`. Fields that the membership code ignores
+ * get default values.
  */
 export const keepalive = (
   hears: FullHeartbeatMessage["hears"],
@@ -41,7 +41,7 @@ export const keepalive = (
 });
 
 /**
- * A datagram that arrived without a relay from a trusted sender, with the sender's timestamp `at`.
+ * Builds a received datagram that is not relayed and not a replay. `at` is the sender's timestamp.
  */
 export const received = (
   fields: Pick<ReceivedDatagram, "from" | "generation" | "seq" | "message">,

@@ -18,8 +18,8 @@ const NOW = instantAfter(EARLY_HEARTBEAT_AT, 120);
 const GENERATION = 8;
 
 /**
- * Starts n1's engine as if its daemon had already sent one heartbeat at startup. Then delivers a
- * heartbeat from n2 that acknowledges n1's datagram number `seq`.
+ * Starts n1's engine as if the daemon had already sent one heartbeat at startup. Then delivers a
+ * heartbeat from n2, which acknowledges the datagram that n1 sent with sequence number `seq`.
  */
 function afterEchoOf(seq: number) {
   const node = new Node({

@@ -68,8 +68,8 @@ Deno.test("in a two-node cluster, a node that resumes after almost initdead stop
   rig.pause(pausedNode);
   rig.run(50);
   rig.start(other);
-  // The peer takes over 5 s (initdead) after it starts, because the paused node has sent no
-  // heartbeat since then. Resume shortly before that.
+  // The restarted peer receives no heartbeat from the paused node, so it takes over after initdead
+  // (5 s). Resume the paused node shortly before that.
   rig.run(4500);
   rig.steps.length = 0;
   rig.resume(pausedNode);

@@ -45,8 +45,8 @@ function done(
 }
 
 /**
- * Returns the cluster state after the given actions have succeeded. `plan` lists all actions of the
- * plan that they come from, and `serial` is that plan's sequence number.
+ * Returns the cluster state after `actions` have succeeded. `plan` is the complete plan to which
+ * they belong, and `serial` is its sequence number.
  */
 function after(
   input: ScheduleInput,

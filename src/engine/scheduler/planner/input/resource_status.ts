@@ -21,7 +21,8 @@ export interface PlannerResourceStatus {
   /** An operation is running or dispatched, so no other action may begin. */
   readonly busy: boolean;
   /**
-   * The pending operation may change the resource's state, as a start does but a monitor does not.
+   * True if a pending operation may change the resource's state. A start does, for example, but a
+   * monitor does not.
    */
   readonly changing: boolean;
   /**

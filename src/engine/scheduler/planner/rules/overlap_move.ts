@@ -123,8 +123,8 @@ function inNewOrder(
 ): readonly PlannedAction[] {
   const byId = new Map(plan.map((action) => [action.id, action]));
   /**
-   * Returns an action's prerequisites after the reordering. If a direct prerequisite was removed or
-   * moved, the action must wait for that prerequisite's own prerequisites.
+   * Returns an action's prerequisites after the reordering. If a prerequisite was removed or moved,
+   * the action inherits the prerequisites of that action.
    */
   const before = (action: PlannedAction): readonly PlannedActionId[] =>
     action.after.flatMap((id) => {
