@@ -5,8 +5,9 @@ import { type ResourceId, stripInstanceSuffix } from "./names.ts";
 export const DIGEST_LIST_SEPARATOR = ".";
 
 /**
- * True if two digests are of the same text. A node sends one digest per cluster key, and during a
- * key rotation two nodes may share only one key.
+ * True if two lists of digests share a digest, which means that they were computed from the same
+ * text. Each list has one digest per cluster key. During a key rotation, two nodes may have only
+ * one key in common.
  */
 export function digestListsOverlap(one: string, other: string): boolean {
   if (one === other) return true;

@@ -1,4 +1,7 @@
-/** Queues a state machine's effects until its driver drains them. */
+/**
+ * A queue for the side effects that a state machine requests. The code that runs the state machine
+ * collects and performs them.
+ */
 import type { Event } from "./event.ts";
 
 /** The effect that publishes an event to the log and the status. */

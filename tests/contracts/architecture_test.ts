@@ -59,7 +59,8 @@ Deno.test("modules import only from lower modules, and only through mod.ts", () 
     return imports.filter((target) => target.startsWith("src/")).flatMap((target) => {
       const to = moduleOf(target);
       if (to === from || to === "base/std") return [];
-      // The daemon may import host's files directly. The header of src/host/mod.ts explains why.
+      // The module `daemon` may import any file of the module `host`, not only its mod.ts. The
+      // header of src/host/mod.ts explains why.
       const isDirect = from === "daemon" && to === "host";
       const fine = mayImport(from, to) && (isDirect || target === `src/${to}/mod.ts`);
       return fine ? [] : [`${path} imports ${target}`];
@@ -74,8 +75,8 @@ Deno.test("the folders of host and daemon have no import cycle", () => {
     imports.map((to) => [folderOf(path), folderOf(to)])
   )
     .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
-  // Repeatedly drop each import whose target folder has no imports left. The remaining imports
-  // either form a cycle or lead to one.
+  // Find import cycles by elimination: repeatedly remove imports of folders that import nothing.
+  // Any import that remains is part of a cycle or leads to one.
   for (let before = Infinity; links.length < before;) {
     before = links.length;
     links = links.filter(([, to]) => links.some(([from]) => from === to));
@@ -205,7 +206,8 @@ Deno.test("every file of the tests and tools is used by a test or a task", () =>
   const run = typescript.filter(({ path }) => live.has(path)).map(({ code }) => code).join();
   const dead = typescript.filter(({ path }) =>
     /^(tests|tools)\//.test(path) && !live.has(path) &&
-    // A test may run the file as a separate process instead of importing it.
+    // A file also counts as used if other code names it in a string, because a test may run it as a
+    // separate process.
     !run.includes(`/${path.split("/").at(-1)}"`)
   );
   assertEquals(paths(dead), []);

@@ -161,8 +161,8 @@ async function confirm(
     path: "/control/fence-confirm",
     body: { node },
   });
-  // Submit all confirmations before waiting for the result, because recovery may be blocked until
-  // every one of these nodes is confirmed off.
+  // Submit the confirmations for all nodes first, and only then wait for the result. Recovery may
+  // be blocked until the last of these nodes is confirmed to be off.
   for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
     const taken = await postToDaemon(what, path, body, given, io);
     if (!taken.ok) return printCommandFailure(taken.problem, io);

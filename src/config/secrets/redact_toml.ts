@@ -1,4 +1,4 @@
-/** Redacts the source text of cluster.toml, which also has comments and templates. */
+/** Redacts secrets in the text of cluster.toml, including those in its comments and templates. */
 import { assert, getOwnProperty } from "../../base/mod.ts";
 import type { AgentMetadataByName } from "../host/agents.ts";
 import { CLUSTER_TOML_SCHEMA } from "../schema/cluster_schema.ts";

@@ -1,10 +1,11 @@
 /**
- * A TLS listener for `server.ts`, which keeps that server's connection limits effective.
+ * A TLS listener that really releases closed connections, so that the connection limits of
+ * `server.ts` work.
  *
- * If Deno closes a connection during its handshake, it keeps the descriptor until the client
- * disconnects, because it first wants to send a close notification. So this file also shuts down
- * the socket. Otherwise idle clients could exhaust the engine's descriptors. Measured with Deno
- * 2.4.2 and 2.9.6.
+ * When Deno closes a connection during the TLS handshake, it waits to send a close notification.
+ * The file descriptor then stays open until the client disconnects. Idle clients could thus use up
+ * the daemon's descriptors. To prevent that, this listener shuts down the socket itself. Measured
+ * with Deno 2.4.2 and 2.9.6.
  */
 import type { Millis } from "../../model/mod.ts";
 import { AF_INET, AF_INET6, type FfiByteBuffer } from "../../host/system/libc.ts";

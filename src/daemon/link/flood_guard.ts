@@ -1,9 +1,10 @@
 /**
- * Detects a flood of foreign datagrams, and tracks the hosts that must still get through.
+ * Detects a flood of datagrams from outside the cluster, and tracks the addresses of the peers.
  *
- * A process reads some ten thousand datagrams per second, and a network carries a hundred times as
- * many. The kernel drops the excess at random, so a live peer would be declared dead. During a
- * flood, a socket filter therefore admits only hosts that have sent a valid datagram before.
+ * A process can read tens of thousands of datagrams per second, but a network can deliver a hundred
+ * times as many. The kernel drops the excess at random, including heartbeats, so a live peer would
+ * be declared dead. During a flood, a socket filter therefore accepts only the configured peers and
+ * hosts that have sent a valid datagram before.
  */
 import { type Instant, type Millis, millisBetween } from "../../model/mod.ts";
 
@@ -33,7 +34,7 @@ export class FloodGuard {
     this.#senders = new Set(configured);
   }
 
-  /** The hosts that are admitted during a flood. */
+  /** The hosts whose datagrams the socket filter still accepts during a flood of datagrams. */
   get senders(): readonly string[] {
     return [...this.#senders];
   }

@@ -1,7 +1,7 @@
 /**
- * Saves the active configuration next to the saved state, so that the agreed quorum configuration
- * survives a restart even if cluster.toml has changed meanwhile. It is saved as TOML text, which
- * every version can read.
+ * Saves the active configuration in the state directory. A restarted daemon then still has the
+ * quorum configuration that the nodes agreed on, even if cluster.toml has changed. The file is
+ * JSON. It contains the configuration as TOML text, which every hb version can read:
  *
  *     {"format":1,"number":3,"inForce":"[cluster]\n…","next":null}
  */

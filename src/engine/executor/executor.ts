@@ -239,9 +239,9 @@ export class Executor {
   }
 
   /**
-   * Updates each resource's `manualControl` field. The field summarizes why an administrator may
-   * start the resource by hand, for example maintenance mode, and is unset otherwise. It is
-   * reported to the DC for stopped resources; see `engine/node/resources/manual_control.ts`.
+   * Updates each resource's `manualControl` field. The field is a hash of the conditions that allow
+   * a manual start, such as maintenance mode. It is unset if none applies. The node sends it to the
+   * DC with each stopped resource; see `engine/node/resources/manual_control.ts`.
    */
   tagManualControl(tagOf: (id: ResourceId) => string | undefined): void {
     for (const record of this.#records.values()) {

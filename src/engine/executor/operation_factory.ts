@@ -1,4 +1,4 @@
-/** Builds and numbers the operations of the resources on this node. */
+/** Builds the agent operations for this node's resources, and gives each operation a unique id. */
 import { formatAgentRef, type HealthCheck, type MonitorConfig } from "../../model/mod.ts";
 import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
 import { cloneMetaVariables } from "./clone_traits.ts";

@@ -1,5 +1,6 @@
 /**
- * Builds and checks the echoes in heartbeats. An echo names the last message received from a peer.
+ * Builds and checks the acknowledgements in heartbeats, which the code calls echoes. Each one
+ * identifies the last message that this node has received from one peer.
  */
 import {
   type ClusterConfig,

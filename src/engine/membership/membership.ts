@@ -50,7 +50,7 @@ export class Membership {
   /** The state of each link to each peer. */
   readonly links = new PeerLinks();
   #longestGaps = new LongestHeartbeatGapTracker();
-  /** Checks that messages from a peer's new generation are not replays. */
+  /** Checks that the messages of a newly started peer daemon are not replays. */
   readonly identity: PeerGenerationVerifier;
   readonly isolation: IsolationDetector;
   readonly takeoverHold: UnverifiedPeerTakeoverDelay = new UnverifiedPeerTakeoverDelay(this.#peers);
@@ -173,8 +173,8 @@ export class Membership {
   }
 
   /**
-   * Handles a message from a peer generation that has passed the replay check. Returns null if the
-   * message is older than deadtime and must be ignored.
+   * Handles a message from a peer. The caller must have verified that the sender's generation is
+   * not a replay. Returns null if the message is older than deadtime and must be ignored.
    */
   receive(received: ReceivedDatagram, link: LinkName, now: Instant): readonly Event[] | null {
     const { from, generation, seq, hops, message } = received;
@@ -427,7 +427,10 @@ export class Membership {
     }
   }
 
-  /** The absent nodes whose votes this node casts under an administrator's quorum override. */
+  /**
+   * The absent nodes on whose behalf this node votes, because an administrator has used
+   * `--override-quorum`.
+   */
   get proxyFor(): readonly NodeName[] {
     return this.#override.nodes;
   }
@@ -475,13 +478,13 @@ export class Membership {
   }
 
   /**
-   * Whether this node may run resources. It needs leases from a majority of the nodes, so that no
+   * True if this node may run resources. It needs leases from a majority of the nodes, so that no
    * other majority can declare it dead.
    *
    * In a two-node cluster, any one of these conditions is enough:
    * - The peer acknowledges this node's messages.
    * - The peer sends nothing.
-   * - The peer reports that it is isolated.
+   * - The peer reports that it reaches neither this node nor a ping node (such as a router).
    */
   hasQuorumLease(now: Instant): boolean {
     return this.#majority.hasQuorumLease(now);

@@ -49,7 +49,10 @@ export class QuorumOverride {
     for (const [node, { proxy }] of this.#votes) if (proxy === this.self) this.#votes.delete(node);
   }
 
-  /** The absent nodes for which this node votes after `--override-quorum`. */
+  /**
+   * The absent nodes on whose behalf this node votes, because an administrator has used
+   * `--override-quorum`.
+   */
   get nodes(): readonly NodeName[] {
     return [...this.#votes].filter(([, { until }]) => until === NEVER).map(([node]) => node);
   }

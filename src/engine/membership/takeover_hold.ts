@@ -1,13 +1,15 @@
 /**
  * Delays a takeover in a two-node cluster while the peer sends heartbeats that could be replays.
  *
- * A peer normally proves that its heartbeats are new by acknowledging a message
- * (`PeerGenerationVerifier`). A peer that receives nothing cannot do so after either node has
- * rebooted. It considers itself the only survivor and runs the resources.
+ * A peer normally proves that its heartbeats are new by acknowledging a message from this node
+ * (`PeerGenerationVerifier`). That proof is needed again after either node reboots. If the link
+ * works in only one direction, the peer receives nothing to acknowledge. It then considers itself
+ * the only survivor and runs the resources, so this node must not start them.
  *
- * Unverified heartbeats only keep the peer from counting as absent. They never stop a resource or
- * grant a lease. Their generation must be later than the last accepted one. Each sequence number
- * counts only once, so they cannot be replayed in a loop.
+ * Heartbeats without that proof are called unverified. Their only effect is that the peer does not
+ * count as absent. They never stop a resource or grant a lease. Their generation must be later than
+ * the last accepted generation. Each sequence number counts only once, so an attacker cannot replay
+ * them in a loop.
  */
 import {
   type ClusterConfig,
@@ -33,8 +35,8 @@ interface Stream {
   readonly seq: number;
   readonly firstAt: Instant;
   /**
-   * The time until which this peer's unverified heartbeats delay a takeover. Null if they cause no
-   * delay.
+   * The time until which this node must not take over, because the peer's heartbeats may be real
+   * and not replays. Null if the takeover is not delayed.
    */
   readonly until: Instant | null;
 }

@@ -27,8 +27,8 @@ export const QUORUM_CONFIG_KEYS = [
 /** The values of the quorum configuration that vote counting needs. */
 export interface QuorumConfig {
   /**
-   * The hash of this quorum configuration. A peer's vote counts only if the peer advertises the
-   * same hash, or advertises none. If this is null, all votes count.
+   * The hash of this quorum configuration. A peer's vote is ignored if its heartbeats carry a
+   * different hash. The check is skipped if this field is null or the peer sends no hash.
    */
   readonly digest: string | null;
   readonly nodes: readonly Pick<NodeConfig, "name" | "votes">[];
@@ -41,13 +41,16 @@ export const ADVERTISED_QUORUM_CONFIG_SCHEMA = v.object({
   /** The digest of the active quorum configuration. */
   inForce: LENGTH_LIMITED_NAME_SCHEMA,
   /**
-   * A version number that increases with each change to the settings that determine quorum. It
-   * stays 0 until a majority of the nodes has used this cluster.toml.
+   * The version number of the quorum configuration. It increases with each change. It is 0 until a
+   * majority of the nodes has used this cluster.toml.
    */
   number: wholeNumberSchemaUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
   next: v.nullable(LENGTH_LIMITED_NAME_SCHEMA),
-  /** True if the node needs a majority under both configurations (Raft: joint consensus). */
+  /**
+   * True while the node needs a majority under both the old and the new quorum configuration (Raft:
+   * joint consensus).
+   */
   joint: v.boolean(),
 });
 export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG_SCHEMA> {}

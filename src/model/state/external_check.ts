@@ -17,8 +17,8 @@ const EXTERNAL_FAILURE = v.object({
   active: brandedNameSchema<NodeName>(),
   detail: LENGTH_LIMITED_TEXT_SCHEMA,
   /**
-   * The number of consecutive failed health checks. Counting stops once the active node has
-   * confirmed the problem, because each new value would have to be sent in a report.
+   * The number of consecutive failed health checks. It stops increasing once the active node has
+   * confirmed that the check passes locally. This avoids sending a new report after every attempt.
    */
   attempts: WHOLE_NUMBER_SCHEMA,
 });

@@ -61,8 +61,9 @@ function instancesOf(
     }));
   if (resource.name !== "clone") return [named("")];
   const count = Math.min(Number(options.get("clone-max") ?? nodes), nodes);
-  // Sometimes imitate old Pacemaker versions, which put instance numbers in the history of every
-  // clone. Skip clones with allow-migrate, because those versions did not migrate clones.
+  // Old Pacemaker versions added instance numbers (`:0`) to the history of every clone. Imitate
+  // that in 5% of cases. Skip clones with allow-migrate, because those versions did not migrate
+  // clones.
   const old = random.chance(0.05) && options.get("allow-migrate") !== "true";
   const numbered = old || options.get("globally-unique") === "true";
   return Array.from({ length: count }, (_, at) => named(numbered ? `:${at}` : ""));

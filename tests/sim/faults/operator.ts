@@ -52,8 +52,8 @@ export class SimulatedOperator {
     const { config, load, last } = this.context;
     const ask = (request: AdminOrAgentRequest): void => this.#submit(request, at);
     for (const { name: node } of config.nodes) {
-      // End standby on every node, except one that the final configuration turns into a witness.
-      // That node goes into standby, because it must stop its resources first.
+      // If the run's last configuration change turns this node into a witness, put it in standby so
+      // that it stops its resources first. Otherwise end its standby.
       const on = last?.nodes.some(({ name, witness }) => name === node && witness) ?? false;
       ask({ kind: "standby", node, on });
     }

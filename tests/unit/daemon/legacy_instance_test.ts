@@ -46,8 +46,8 @@ class Host {
   }
 
   /**
-   * Opens the state directory of the hb instance `name`. Returns true if the directory contains the
-   * older release's state, which is recognized by its setting `standby/n1`.
+   * Opens the state directory of the hb instance `name`. Returns true if it contains the state that
+   * the older release saved. The runtime setting `standby/n1` identifies that state.
    */
   async inherits(name: string, isOldSystemd = true): Promise<boolean> {
     const opened = await openStateDirectory(

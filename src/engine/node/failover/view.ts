@@ -29,7 +29,9 @@ export interface UnitFailoverPrediction {
 }
 
 export interface FailoverBlocker {
-  /** The node that cannot take over the unit; null if the problem affects the whole cluster. */
+  /**
+   * The node that cannot take over the resources. Null if the problem affects the whole cluster.
+   */
   readonly node: NodeName | null;
   /** Says why the failover is prevented. It is worded as part of a message to administrators. */
   readonly reason: string;

@@ -149,7 +149,10 @@ class Unmanaged {
     return this.#isClusterInMaintenance;
   }
 
-  /** True if no node may start or stop the resource. */
+  /**
+   * True if the resource is unmanaged or in maintenance on all nodes, so that no node may start or
+   * stop it.
+   */
   readonly onAllNodes = (id: ResourceId): boolean =>
     this.#isClusterInMaintenance || this.#inMaintenance.has(resourceIdWithoutInstanceNumber(id)) ||
     this.#unmanaged.has(resourceIdWithoutInstanceNumber(id));
@@ -161,8 +164,8 @@ class Unmanaged {
   readonly here = (id: ResourceId): boolean => this.#isNodeInMaintenance || this.onAllNodes(id);
 
   /**
-   * Returns a predicate that tells whether maintenance mode pauses a resource's monitors. The
-   * predicate keeps using the settings from the time of this call.
+   * Returns a function that tests whether a resource's monitors are paused for maintenance. Later
+   * changes to the settings do not affect that function.
    */
   get unmonitored(): (id: ResourceId) => boolean {
     const all = this.#isNodeInMaintenance || this.#isClusterInMaintenance;

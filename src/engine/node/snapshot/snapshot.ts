@@ -61,8 +61,8 @@ export interface ClusterStatusSnapshot {
     /** The nodes that must come online before there is quorum (`wait_for_all`). */
     readonly waitsFor: readonly NodeName[];
     /**
-     * Present if an administrator has overridden quorum. The node `proxy` then casts the votes of
-     * the absent `nodes`. The field `votes` does not count those votes.
+     * Present if an administrator has overridden quorum. `proxy` is the node that votes on behalf
+     * of the absent `nodes`. The vote count in the status excludes these votes.
      */
     readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
     /**
@@ -162,8 +162,8 @@ export interface NodeView {
   /** The planner's node state, which is more detailed than `standing`. */
   readonly state: NodeState;
   /**
-   * For an offline node, the evidence that its resources have stopped. It does not cover the
-   * resources in the field `mayRun`.
+   * For an offline node, the evidence that its resources have stopped. Resources that may still run
+   * there are listed separately, in `mayRun`.
    */
   readonly stopEvidence?: ResourceStopEvidence;
   /** Resources that may still run on the node although it is offline. Absent if there are none. */
@@ -215,7 +215,10 @@ export interface NodeView {
   readonly watchdog: WatchdogDeviceStatus | null;
   /** The SBD devices that cannot fence the node; absent if there are none. */
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
-  /** The results of the node's external health checks. Absent if none fails. */
+  /**
+   * The results of the health checks that standby nodes send to virtual IPs, as this node reports
+   * them. Absent if no check fails.
+   */
   readonly externalChecks?: StandbyHealthCheckReport;
   /** Resources that run, or would start, outside of hb on the node; absent if there are none. */
   readonly strays?: readonly StrayResource[];
@@ -278,10 +281,7 @@ export interface NodeAttributesView {
   readonly utilization: Readonly<Record<string, string>>;
 }
 
-/**
- * How late this node's daemon has been running, and the resulting limit on the number of concurrent
- * agents.
- */
+/** The daemon's processing delay, and the limit on concurrent agents that results from it. */
 export interface LoadThrottleView {
   /** The longest time by which the daemon's engine ran late in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
@@ -316,11 +316,14 @@ export interface UnitView extends DesiredState {
   /** The clone settings, or null for a group or standalone resource. */
   readonly clone: CloneView | null;
   /**
-   * The nodes on which this resource or group, or an instance of this clone, is fully active. See
-   * `isUnitFullyActiveOnNode`.
+   * The nodes that run this resource, this whole group or an instance of this clone. For a
+   * promotable clone, only promoted instances count. See `isUnitFullyActiveOnNode`.
    */
   readonly holders: readonly NodeName[];
-  /** The first node in `holders`, as a convenience for scripts. Null if the unit is not active. */
+  /**
+   * The first active node of this resource, group or clone, as a convenience for scripts. Null if
+   * it is not active.
+   */
   readonly holder: NodeName | null;
   /**
    * The name of a disabled dependency that keeps this resource, group or clone stopped. Null if

@@ -37,9 +37,9 @@ export class GraphAction {
    */
   dangling = false;
   /**
-   * True if the action is included in the plan even if it is optional (Pacemaker:
-   * pe_action_print_always). An example is the pseudo action that precedes the required starts of a
-   * group's members.
+   * If true, the plan includes this action even if it is optional (Pacemaker:
+   * pe_action_print_always). For example, a group's start pseudo action is included if a member
+   * must start.
    */
   shown = false;
   /** The cluster condition that the action requires. */
@@ -132,7 +132,7 @@ export const OCF_EXIT_STATUS = {
 /** An outgoing edge of the action graph. */
 export interface OutgoingEdge {
   readonly action: GraphAction;
-  /** The `ORDERING_FLAGS` with which the edge was created. */
+  /** The edge's original ordering flags, as a bit mask of `ORDERING_FLAGS`. */
   readonly given: number;
 }
 

@@ -194,8 +194,8 @@ const isAlone = (sets: ResolvedResourceSets): boolean =>
   sets.flatMap(({ members }) => members).length < 2;
 
 /**
- * Returns the role for a constraint in cluster.toml, or null to omit it. Promoted and Unpromoted
- * are omitted unless the resource is promotable.
+ * Converts a constraint's role for cluster.toml. Returns null if the role must be omitted. The
+ * roles Promoted and Unpromoted are kept only for a promotable resource.
  */
 function roleOf(text: string | undefined, { promotable }: ConvertedCibObject): string | null {
   const role = readConstraintRoleFilter(text);
@@ -208,8 +208,8 @@ function actionOf(text: string | undefined, { promotable }: ConvertedCibObject):
 }
 
 /**
- * Returns the resource that the order constraint tries to promote or demote but that is not
- * promotable. Returns null if there is none.
+ * Finds a resource that the order constraint promotes or demotes although it is not promotable.
+ * Returns null if there is none.
  */
 function findUnpromotable(
   { first, second }: Two,
@@ -259,8 +259,8 @@ function setSets(
     ...configuration.of(element, "sequential", "require-all", "role", "action", "score"),
     ...element.children.flatMap((reference) => configuration.of(reference)),
   ]);
-  // Quote only the first source statement in the generated TOML comment. Quoting every member of
-  // the resource sets would make the other comments hard to find.
+  // The generated TOML has comments that quote the original configuration. Quote only the first
+  // statement here, because a quote of every set member would bury the other comments.
   configuration.setBy(table, "sets", value, said.slice(0, 1));
   for (const statement of said) configuration.task.account.carried(statement);
 }

@@ -56,8 +56,8 @@ export interface CrmMonView {
   readonly snapshot: ClusterStatusSnapshot;
   readonly nodes: readonly CrmMonNode[];
   /**
-   * The resources, groups and clones to show. Anonymous clones contain only their active instances;
-   * `cloneInstancesIncludingStopped` adds the rest.
+   * The resources, groups and clones to show. An anonymous clone lists only its active instances.
+   * Use `cloneInstancesIncludingStopped` to get the stopped instances too.
    */
   readonly units: readonly CrmMonUnitRow[];
   readonly counts: ResourceInstanceCounts;

@@ -5,8 +5,8 @@ import { formatAbbreviatedList, formatElapsedTime, joinWithAnd } from "../format
 import { splitBrainUnits } from "../queries.ts";
 
 /**
- * Warns of split brains that have ended but are not acknowledged. Ongoing ones are skipped, because
- * they have their own critical warning.
+ * Warns of split brains that have ended and that no administrator has acknowledged yet. An ongoing
+ * split brain has a separate, critical warning.
  */
 export function warnOfPastSplitBrains(snapshot: ClusterStatusSnapshot): readonly StatusWarning[] {
   const { splitBrains = [] } = snapshot;

@@ -61,8 +61,8 @@ export function planViolations(
 }
 
 /**
- * Finds resources that the plan wrongly blocks because of a dependency cycle. A cycle is impossible
- * if no resource depends on another.
+ * Finds resources that the plan blocks because of a dependency cycle that cannot exist. Checks only
+ * configurations in which no resource depends on another.
  */
 function falseCycles({ blocked }: TransitionPlan, { config }: ScheduleInput): readonly string[] {
   const { clones, colocations, colocationSets, orders, orderSets, options } = config;
@@ -331,8 +331,9 @@ function endOf(id: ResourceId, actions: readonly PlannedAction[], input: Schedul
     const stays = fact.promoted && !does(name, "demote", "stop");
     if (does(name, "promote") || stays) promoted += 1;
   }
-  // Ignore actions that must still wait, because they are checked with the next plan. Also ignore
-  // an action whose preceding group member already runs on the node, because it adds no instance.
+  // Tests whether the plan adds an instance. Actions that must still wait do not count, because the
+  // next plan is checked for them. An action also does not count if the preceding group member
+  // already runs on its node.
   const adds = (...kinds: readonly PlannedAction["kind"][]) =>
     mine.some((one) => kinds.includes(one.kind) && !one.waits && !isBegun(one, input));
   return { active, promoted, started: adds("start", "migrate_from"), promoting: adds("promote") };
