@@ -37,8 +37,8 @@ interface Events {
    */
   quorumOverride: { nodes: readonly NodeName[] };
   /**
-   * This node has gained or lost the arbiter's vote. `why` is the reason for a loss, and `wanted`
-   * is false if the node released the vote voluntarily.
+   * This node has gained or lost the arbiter's vote. After a loss, `why` gives the reason. `wanted`
+   * is false if the node gave up the vote voluntarily.
    */
   arbiterVote: { held: boolean; wanted: boolean; why: string };
   arbiterFails: { why: string };
@@ -107,8 +107,8 @@ interface Events {
     failure?: { rc: number; targetRc: number; interval: Millis };
   };
   /**
-   * A monitor could not run because the host lacks something that it needs. The resource's state is
-   * unchanged.
+   * A resource could not be monitored, because the host lacks something that the check needs. The
+   * resource does not count as failed.
    */
   notLooked: { resource: ResourceId; action: AgentAction; why: string };
   /**
@@ -194,8 +194,8 @@ interface Events {
    */
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /**
-   * The listed units could not fail over if their active node failed now. `why` is the reason for
-   * the first unit. Only the DC emits this event.
+   * The listed resources, groups or clones could not fail over if their active node failed now.
+   * `why` gives the reason for the first of them. Only the DC emits this event.
    */
   failoverImpossible: { units: readonly string[]; why: string };
   /** Failover is possible again for all units. `units` lists those that were affected. */
@@ -208,13 +208,19 @@ interface Events {
    */
   setting: { what: string; by: NodeName; user: string | null };
   /**
-   * A size limit was exceeded. Either the attributes or runtime settings from the node `by` are too
-   * large, or this node's report is too large to send.
+   * A size limit was exceeded. For "attributes" and "settings", the node `by` sent too much data of
+   * that kind. For "report", this node's own report is too large to send.
    */
   excess: { what: "attributes" | "settings" | "report"; by: NodeName; why: string };
-  /** The node's hb shares no protocol level with this one. Reported at most once a minute. */
+  /**
+   * The peer and this node have no protocol version in common. The event is emitted at most once a
+   * minute.
+   */
   notUnderstood: { node: NodeName; release: HbReleaseInfo; own: HbReleaseInfo };
-  /** The node's heartbeats arrive but its reports do not. `mtu` is the path MTU that hb needs. */
+  /**
+   * The peer's heartbeats arrive, but its reports on resources and attributes do not. `mtu` is the
+   * path MTU that hb needs.
+   */
   reportsMissing: { node: NodeName; mtu: number };
   configDiffers: { node: NodeName };
   configAgrees: { node: NodeName };
@@ -224,7 +230,10 @@ interface Events {
    * effect only after the other nodes have loaded the file too.
    */
   configProposed: { changes: readonly string[] };
-  /** The proposed change was withdrawn, because the file matches the active configuration again. */
+  /**
+   * A pending change to the settings for quorum was withdrawn, because cluster.toml matches the
+   * active configuration again.
+   */
   configWithdrawn: null;
   /**
    * All nodes have loaded a change to the quorum configuration. Quorum now requires a majority
@@ -246,16 +255,19 @@ interface Events {
    * nodes now accept it.
    */
   keysTurned: { key: string };
-  /** Key rotation: all nodes sign with new keys, so the old ones are no longer accepted. */
+  /**
+   * During a key rotation, this node has stopped accepting the old keys, because all nodes now sign
+   * with new ones.
+   */
   keysDropped: null;
   /**
-   * The peer `node` has a different quorum configuration from this node. The two nodes therefore do
-   * not count each other's votes.
+   * The peer and this node have different settings for quorum. They therefore do not count each
+   * other's votes.
    */
   termsDiffer: { node: NodeName };
   termsAgree: { node: NodeName };
   /**
-   * This node rejected incoming datagrams. The `junk` field is the reason. The event is emitted at
+   * This node rejected incoming datagrams, for the reason given in `junk`. The event is emitted at
    * most once a minute for each reason.
    */
   junk: { junk: string; link: LinkName; count: number };

@@ -12,8 +12,8 @@ import { brandedNameSchema, type Infer, LENGTH_LIMITED_TEXT_SCHEMA } from "./sch
 export const SBD_REPORT_SCHEMA = v.object({
   device: brandedNameSchema<FenceDeviceName>(),
   /**
-   * The SBD disks in the reporting node's configuration. During a reload, the DC's configuration
-   * may list different disks.
+   * The SBD disks that the reporting node has in its configuration. They are included because the
+   * DC's configuration may list different disks during a reload.
    */
   disks: v.array(LENGTH_LIMITED_TEXT_SCHEMA),
   slot: LENGTH_LIMITED_TEXT_SCHEMA,

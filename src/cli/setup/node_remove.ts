@@ -201,8 +201,9 @@ async function requireIdentity(
 }
 
 /**
- * Returns the steps that stop hb on the node and remove its files. They run before the new
- * cluster.toml is committed, so a removed node can never start with its old configuration.
+ * Returns the steps that stop hb on the node and remove its files. These steps run before the
+ * cluster adopts the new cluster.toml. A removed node can therefore never start with its old
+ * configuration.
  */
 function retire(
   host: RootShellHost,

@@ -100,8 +100,9 @@ export class EtcdArbiterVoteClient implements ArbiterClient {
       { request_put: { key: this.#key, value: encode(by), lease } },
       this.#putTurn({ by, ttl }),
     ], call).catch(async (error: unknown) => {
-      // The write may have taken effect despite the error. Revoking the etcd lease is still safe,
-      // because other nodes wait for `ttl` after a lease ends before they acquire the vote.
+      // The write may have succeeded despite the error, so this node may own the arbiter's vote.
+      // Revoking the etcd lease is safe even then: other nodes wait for `ttl` after it ends before
+      // they acquire the vote.
       await revokeLease(lease, call);
       throw error;
     });

@@ -1,8 +1,8 @@
 /**
  * Manages the watchdog device, which resets this host if the engine stops feeding it.
  *
- * The first `feed` opens the device, and nothing else feeds it. So a hung engine, a stopped process
- * and a crash all lead to a reset. Only `disarm` stops the device.
+ * The first call of `feed` opens the device. There is no background timer that feeds it, so a hung
+ * engine, a stopped process or a crash leads to a reset. Only `disarm` stops the device.
  */
 import {
   type Instant,

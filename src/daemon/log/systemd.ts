@@ -1,4 +1,4 @@
-/** Messages to systemd (sd_notify(3)), and its watchdog. */
+/** Sends notifications to systemd (sd_notify(3)), and feeds systemd's service watchdog. */
 import { joinIntoOneLine } from "./line.ts";
 import { sendToUnixSocket } from "../../host/net/socket.ts";
 import type { Millis } from "../../model/mod.ts";

@@ -131,8 +131,8 @@ export class CoordinatorFencing {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {
-      // Forget a failed fence request if its node is still reachable one deadtime later. The node
-      // was evidently not powered off.
+      // Discard a failed fence request if its target is still reachable `deadtime` after the
+      // failure. That proves that the target was not powered off.
       if (view.isReachable(node) && millisBetween(at, now) >= deadtime) {
         this.#unconfirmed.delete(node);
       }

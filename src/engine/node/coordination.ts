@@ -131,15 +131,16 @@ export class Coordination {
     // A DC without quorum does not plan, because it could stop resources that nodes are allowed to
     // keep running. Each node stops its own resources when its lease expires.
     if (mustStopWithoutQuorum(config) && !leadership.quorum.held) return null;
-    // A plan from a superseded configuration could start a disabled resource, or skip fencing.
+    // Do not plan until this node has loaded the cluster's latest cluster.toml. A plan from an
+    // outdated configuration could start a disabled resource, or skip fencing.
     if (this.parts.transactions.isBehind) return null;
     return coordinating.decide(this.#coordinatorView(view, nodes, now), now);
   }
 
   /**
-   * Warms up the planner's code on a node that is not the DC. It computes a plan for the DC's
-   * failure and discards it. The first run takes ten times as long (30 ms), which would delay a
-   * real failover. Call this only while the node is idle.
+   * Does a dry run of the planner on a node that is not the DC. It computes the plan for a failure
+   * of the DC, and discards it. The planner's first run takes ten times as long as later runs (30
+   * ms), which would delay a real failover. Call this only while the node is idle.
    */
   rehearse(view: () => ActiveConfigWithRuntimeState, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;

@@ -64,9 +64,9 @@ export type Effect =
   /** Writes the node's saved state to the disk. The engine later receives a `persisted` input. */
   | { readonly kind: "persist"; readonly state: SavedState }
   /**
-   * Writes the lease to /run, where it survives a daemon restart but not a reboot. The next daemon
-   * process may keep resources running until that lease expires. These writes are frequent and may
-   * be lost. `left` is null if there is no lease to inherit.
+   * Writes this node's lease to /run, so that a restarted daemon can keep resources running until
+   * the lease expires. The file does not survive a reboot. Writes are frequent, and losing one is
+   * acceptable. `left` is null if there is no lease to pass on.
    */
   | { readonly kind: "lease"; readonly left: InheritedLease | null }
   /** Publishes an event to the log, the status and notifications. */

@@ -98,7 +98,7 @@ export type EngineInput =
     /** The requesting user, such as `alice (uid 1001)`. Absent if unknown. */
     readonly by?: string;
     /**
-     * If set, the reply to the request is delayed until the other nodes have confirmed it. See
+     * If set, the engine replies only after a quorum of the nodes has confirmed the request. See
      * `requests/command_queue.ts`.
      */
     readonly confirm?: true;
@@ -173,8 +173,8 @@ export type AdminOrAgentRequest =
   /** An operator confirms that the node is off. */
   | { readonly kind: "fenceConfirm"; readonly node: NodeName }
   /**
-   * An administrator confirms that the listed nodes are off. If this partition lacks quorum, this
-   * node then counts their votes as its own.
+   * A quorum override: an administrator confirms that the listed nodes are off. If this node lacks
+   * quorum, it then adds their votes to its own.
    */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
   | ConfigFileChangeRequest

@@ -241,8 +241,8 @@ export class ConfigTransactions {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
       this.#reencryption.settle();
-      // Run the installer first. A proposed cluster.toml builds on the last committed one, so that
-      // one must be installed before the proposal is checked.
+      // Install the last committed cluster.toml before checking any proposed one, because a
+      // proposal builds on the committed file.
       this.#installer.settle(now);
       this.#acceptor.settle(written, now);
       this.#proposer.settle(now);

@@ -23,7 +23,8 @@ import {
 /** A message and its header. */
 export interface AddressedMessage<Kind extends WireMessage = DecodedPeerMessage> {
   /**
-   * The node and generation that the message is for; all others ignore it. Null for a broadcast.
+   * The recipient: a node and the generation of its daemon. All other daemons ignore the message.
+   * Null for a broadcast.
    */
   readonly to: NodeGeneration | null;
   /**

@@ -95,8 +95,8 @@ export async function openRootShell(
 }
 
 /**
- * Opens an ssh master connection, so that the user authenticates only once. It closes when its
- * standard input does, even if hb is killed.
+ * Opens an ssh master connection, so that the user authenticates only once. The connection ends
+ * when its standard input closes, so it does not outlive hb even if hb is killed.
  */
 async function connect(destination: string): Promise<Result<Login, string>> {
   // A socket's path is limited to 107 bytes, which TMPDIR may exceed.

@@ -50,8 +50,8 @@ export function generatePermanentFaultRun(seed: number): RunSpec {
       doubling: 0.02,
       slowest: random.pick([1, 25]),
     },
-    // Keep the agents fast. A node that loses quorum must be able to stop three resources before
-    // the others take over, even with 5% clock drift.
+    // Keep the simulated resource agents fast. A node that loses quorum must stop three resources
+    // before other nodes take over, even with 5% clock drift.
     agentProfile: { slowestStart: 50, slowestStop: 40, startFails: 0 },
     hardware: {
       rates: Object.fromEntries(names.map((name) => [name, 1 + skew * (random.next() * 2 - 1)])),

@@ -7,8 +7,8 @@ import type { MixtureOptions } from "./mixture.ts";
 import type { GeneratedClusterShape } from "./shape.ts";
 
 /**
- * The randomly generated protection against split brain. `mixtureOptions` holds its cluster.toml
- * lines, and `runners` lists the nodes that are not witnesses.
+ * Randomly generated settings that prevent split brain. `mixtureOptions` contains their
+ * cluster.toml lines. `runners` lists the nodes that can run resources, which excludes witnesses.
  */
 export interface Safeguards {
   readonly mixtureOptions: MixtureOptions;

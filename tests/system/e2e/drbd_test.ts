@@ -72,8 +72,8 @@ initdead = "5s"\nkeys = "${lab.directory}/keys"`,
     )
     .replace(links, `[[link]]\nkind = "ucast"\ninterface = "eth0"\naddresses = { ${addresses} }\n`)
     // Give the DRBD instances equal promotion scores. By default, the instance that starts last
-    // gets a higher score, because it already sees its peer. That score would override the
-    // preferred node.
+    // scores higher, because it already sees its peer. It would then be promoted even if it is not
+    // on the preferred node.
     .replace("{ drbd_resource", '{ adjust_master_score = "0 10 10000 10000", drbd_resource')
     .replace('"witness"', '"n3"')
     .replaceAll(/"node(\d)"/g, '"n$1"')

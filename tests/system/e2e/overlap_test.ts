@@ -1,6 +1,6 @@
 /**
- * Tests a service that may run on two nodes while it moves (`overlap = true`). The client does not
- * wait for the start, and a failed start leaves the running instance alone.
+ * Tests a service that may run on two nodes while it moves (`overlap = true`). The old instance
+ * serves the client while the new one starts, and keeps running if that start fails.
  *
  * The service needs 3 s to start, and the client's downtime must be much shorter.
  */

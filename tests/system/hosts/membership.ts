@@ -23,8 +23,8 @@ async function hb(
 }
 
 /**
- * Defines a test that begins with a cluster of n1 and n2. Two nodes must never have the virtual IP
- * together.
+ * Defines a test that begins with a cluster of n1 and n2. The test fails if two nodes ever have the
+ * virtual IP at the same time.
  */
 function scenario(
   name: string,

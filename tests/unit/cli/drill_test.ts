@@ -1,5 +1,6 @@
 /**
- * `hb drill`: its refusals, its downtime measurement, and the group's return to its original node.
+ * Tests `hb drill`: when it refuses to run, how it measures downtime, and that it moves the group
+ * back to its original node.
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";

@@ -1,6 +1,6 @@
 /**
- * Generates valid constraints: they have no cycle or contradiction, and leave every unit an allowed
- * node.
+ * Generates valid constraints. They contain no cycle or contradiction, and every resource remains
+ * allowed on at least one node.
  */
 import fc from "fast-check";
 import type {
@@ -14,7 +14,7 @@ import type {
 } from "../../../src/model/mod.ts";
 import { arbitraryRule } from "./arbitrary_rule.ts";
 
-/** A unit that a generated constraint can refer to. */
+/** A resource, group or clone that a generated constraint can refer to. */
 export interface ConstraintSubject {
   readonly name: string;
   readonly promotable: boolean;
@@ -105,7 +105,10 @@ const location = (
     discovery: fc.constantFrom("always", "never"),
   });
 
-/** Picks two units in list order, so that the constraints never form a cycle. */
+/**
+ * Picks two resources, groups or clones, and keeps their order in the list. Constraints between
+ * such pairs cannot form a cycle.
+ */
 const two = (
   subjects: readonly ConstraintSubject[],
 ): fc.Arbitrary<readonly [ConstraintSubject, ConstraintSubject]> =>

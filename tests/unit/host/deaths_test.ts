@@ -28,7 +28,8 @@ testInOwnProcess(
     deaths.watch(process.pid, () => ended += 1);
     const [own = -1] = watched().filter((fd) => !others.includes(fd));
     assert(own >= 0);
-    // Duplicate the pidfd, to imitate a forked child that still holds it before its exec.
+    // Keep a duplicate of the pidfd open. This imitates a forked child, which holds its parent's
+    // descriptors until it calls exec.
     const held = libc().fcntl(own, F_DUPFD, 0);
     process.kill("SIGKILL");
     await process.status;

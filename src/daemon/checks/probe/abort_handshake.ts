@@ -1,7 +1,7 @@
 /**
- * Aborts a TLS handshake by shutting down its socket. Deno keeps the socket of a closed TLS
- * connection until its handshake ends, so a frozen server would leak one file descriptor per
- * attempt.
+ * Aborts a TLS handshake by shutting down its socket. Closing the connection is not enough, because
+ * Deno keeps the socket open until the handshake ends. Each attempt to reach a frozen server would
+ * then leak a file descriptor.
  */
 import { AF_INET, AF_INET6, libc } from "../../../host/system/libc.ts";
 import { listSocketsOfThisProcess, readSocketOption } from "../../../host/net/socket.ts";

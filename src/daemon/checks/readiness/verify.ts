@@ -108,8 +108,8 @@ export function verifyVipInterfaces(
   node: NodeName,
   interfaces: HostFacts["interfaces"],
 ): readonly ResourceReadinessProblem[] {
-  // Ignore the virtual IPs, so that an interface matches a subnet only through its permanent
-  // addresses.
+  // Remove the virtual IPs from the interfaces' addresses. Only a permanent address may show that
+  // an interface belongs to a subnet.
   const virtual = addressesOfVipResources(resources);
   const all = interfaces.map((one) => ({
     ...one,

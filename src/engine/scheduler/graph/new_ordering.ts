@@ -72,8 +72,9 @@ const taskOf = (end: End): string | null => "action" in end ? null : end.task;
 const intervalOf = (end: End): number => "action" in end ? 0 : end.interval ?? 0;
 
 /**
- * Extends an ordering of starts or stops to live migrations: `migrate_to` precedes a resource's
- * stop, and `migrate_from` replaces its start. Source: pcmk__order_migration_equivalents.
+ * Adds the orderings for live migration that correspond to an ordering of starts or stops. In a
+ * migration, `migrate_to` comes before the resource's stop, and `migrate_from` replaces its start.
+ * Source: pcmk__order_migration_equivalents.
  */
 function orderMigrations(working: WorkingSet, ordering: ActionOrdering): void {
   const { firstResource: first, thenResource: then } = ordering;

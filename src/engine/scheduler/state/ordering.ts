@@ -13,7 +13,7 @@ export const ORDERING_FLAGS = {
   optional: 1 << 0,
   /**
    * Pacemaker's `pe_order_apply_first_non_migratable`: the ordering is ignored if the earlier
-   * action's resource live-migrates, because its migration is ordered instead.
+   * action's resource live-migrates. Separate orderings cover the migration.
    */
   unlessFirstMigrates: 1 << 1,
   /**
@@ -62,8 +62,8 @@ export const ORDERING_FLAGS = {
   /** Pacemaker's `pe_order_serialize_only`: the two actions never run concurrently. */
   neverTogether: 1 << 11,
   /**
-   * Pacemaker's `pe_order_implies_first_printed`: if the later action is required, the earlier one
-   * enters the plan even if it is optional.
+   * Pacemaker's `pe_order_implies_first_printed`: if the later action is required, the plan
+   * includes the earlier action, even an optional one.
    */
   showsFirst: 1 << 12,
   /**
@@ -92,8 +92,8 @@ export const ORDERING_FLAGS = {
    */
   apart: 1 << 17,
   /**
-   * Pacemaker's `pe_order_preserve`: the ordering applies whether or not the earlier action is
-   * runnable. Used for stops that fencing implies.
+   * Pacemaker's `pe_order_preserve`: the ordering applies even if the earlier action is not
+   * runnable. It is used for stops that are implied by fencing their node.
    */
   always: 1 << 18,
   /**

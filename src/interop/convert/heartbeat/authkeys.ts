@@ -20,9 +20,9 @@ interface AuthkeysLine {
 }
 
 /**
- * Returns the old secrets as commented-out lines for the keys file, for use while some nodes still
- * run Heartbeat. hb uses a new key, so that knowing an old secret does not give control of the
- * cluster.
+ * Returns Heartbeat's secrets as commented-out lines for hb's keys file. They are only for use
+ * while some nodes still run Heartbeat. hb uses a new key, so that an old secret does not give
+ * control of the cluster.
  */
 export function formatAuthkeysAsComments(task: ConfigConversionContext): string {
   const { account } = task;

@@ -134,8 +134,9 @@ function writeLink(
 const PEER_OPTIONS = /^((min|max)_ttl \d+ ?)*$/;
 
 /**
- * Returns the address of a peer or source line. It drops a prefix length, as keepalived does, and
- * normalizes IPv6 so that the hosts' files match.
+ * Returns the address in a `unicast_peer` entry or `unicast_src_ip` line. A prefix length is
+ * dropped, as in keepalived. IPv6 addresses are normalized, so that they can be compared between
+ * hosts.
  */
 function addressIn({ keyword, args }: KeepalivedDirective): string {
   const address = (keyword.endsWith("_src_ip") ? args[0] ?? "" : keyword).replace(/\/\d+$/, "");

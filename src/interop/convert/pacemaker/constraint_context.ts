@@ -15,7 +15,10 @@ import {
 
 export interface ConstraintConversionContext {
   readonly configuration: CibConversionTracker;
-  /** The converted resources, groups, clones, templates and tags. */
+  /**
+   * The results of converting the CIB's resources, groups, clones, templates and `<tag>` elements,
+   * by CIB id.
+   */
   readonly names: CibIdToNameMap;
   /** The names of constraints, which have a separate namespace. */
   readonly constraintNames: CibIdToNameMap;

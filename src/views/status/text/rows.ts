@@ -1,7 +1,7 @@
 /**
- * Converts a snapshot into crm_mon's rows. It uses the reports of nodes that are up, and the final
- * report of a node that shut down cleanly. The resources of an unreachable node are shown as
- * unknown.
+ * Converts the cluster's status into the rows that crm_mon displays. Resource states come from
+ * nodes that are up, and from the final report of nodes that shut down cleanly. The resources of an
+ * unreachable node are shown as unknown.
  */
 import {
   type CloneRow,
@@ -145,7 +145,10 @@ const hasReported = (node: NodeView, on: readonly ResourceStatusOnNode[]): boole
   !isNodeUp(node) || node.sameConfig === false ||
   on.some((here) => here.node === node.name && here.state !== "unknown");
 
-/** Builds a resource's row. `places` are the reports that show it as active. */
+/**
+ * Builds a resource's status row. `places` has the resource's state on each node that reports it as
+ * active.
+ */
 function resourceRow(
   resource: ResourceView,
   places: readonly ResourceStatusOnNode[],

@@ -53,8 +53,8 @@ export const epoch = (counter: number): Epoch => ({
 });
 
 /**
- * The agent meta-data for these tests: the Dummy agent can reload the parameter named `reloadable`,
- * and `pin` is private.
+ * Agent meta-data for these tests. The Dummy agent can apply a change of its parameter `reloadable`
+ * without a restart. Its parameter `pin` is a secret.
  */
 const AGENTS: ResourceExecutorConfig["agents"] = new Map([
   ["ocf:heartbeat:Dummy", {

@@ -1,4 +1,7 @@
-/** Configuration transactions between real engines, with simulated disks and network. */
+/**
+ * Tests cluster-wide changes to cluster.toml. The engines are real, and the disks and network are
+ * simulated.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { decryptConfigText, hashOfConfigText } from "../../../../src/config/mod.ts";

@@ -125,8 +125,8 @@ Deno.test("a group member stops only after the later members on its node", () =>
         const index = unit?.members.findIndex((one) => one.id === resource) ?? 0;
         const agent = unit?.members[index]?.agent;
         const isSpared = agent !== undefined && isIpAddressAgent(agent);
-        // Skip a virtual IP whose group has members with `overlap = true`. It may stop first, while
-        // those members briefly keep running.
+        // Skip a virtual IP if its group has members with `overlap = true`. During a move, the
+        // virtual IP may stop while those members are still running.
         if (unit && isSpared && membersAllowedToOverlapInMove(unit, input.config).length > 0) {
           continue;
         }

@@ -47,8 +47,8 @@ Deno.test("a converted random CIB gives the same plan as the original", () => {
     const config = isAboutFences(cib) ? null : converted("cib.xml", xml);
     if (config === null) continue;
     const plan = planOfCib(xml);
-    // Ignore monitors that only the converted configuration schedules: hb monitors promoted
-    // instances by default, and Pacemaker does not.
+    // Ignore monitors that are planned for the converted configuration but not for the CIB. Unlike
+    // Pacemaker, hb monitors promoted instances by default.
     const ours = planOfConfig(config).filter((line) =>
       plan.includes(line) || !line.includes(" monitor=")
     );
