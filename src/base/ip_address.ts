@@ -30,7 +30,8 @@ export function parseIpv4(text: string): number | null {
 export function parseIpv6(text: string): Uint8Array<ArrayBuffer> | null {
   const url = /^[\da-f:.]+$/i.test(text) ? URL.parse(`http://[${text}]/`) : null;
   if (url === null) return null;
-  // The URL parser has converted an embedded IPv4 address to two hexadecimal groups.
+  // `url.hostname` has only hexadecimal groups. The URL parser has already converted any embedded
+  // IPv4 address, as in `::ffff:10.0.0.1`.
   const [head = [], tail = []] = url.hostname.split("::").map((part) => part.match(/\w+/g) ?? []);
   const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill("0"), ...tail]
     .map((group) => parseInt(group, 16));

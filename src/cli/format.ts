@@ -23,8 +23,8 @@ export const describeNewResourceLocation = (unit: UnitView, holder: NodeName): s
     : `${unit.name} now runs on ${holder}${formatGroupMembersInParentheses(unit)}`;
 
 /**
- * Lists a group's members as a suffix, e.g. ` (vip, nginx)`. Returns an empty string for other
- * units.
+ * Formats a group's members as a suffix, such as ` (vip, nginx)`. Returns an empty string for a
+ * clone or a standalone resource.
  */
 export const formatGroupMembersInParentheses = (unit: UnitView): string =>
   unit.isGroup && unit.clone === null ? ` (${unit.resources.map(({ id }) => id).join(", ")})` : "";

@@ -9,7 +9,7 @@ const MAX_BYTES = 1024 * 1024;
 
 type CommandLine = readonly [string, ...string[]];
 
-/** The commands whose output goes into each file of the report. */
+/** Maps each file name in the output of `hb report` to the commands that produce its content. */
 const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
   "network.txt": [
     ["ip", "-details", "address"],

@@ -30,8 +30,8 @@ export const formatTomlKey = (key: string): string =>
   /^[\w-]+$/.test(key) ? key : formatTomlValue(key);
 
 /**
- * Adds spaces after commas and inside braces, as in the example files, and escapes DEL, as TOML
- * requires.
+ * Adds spaces after commas and inside braces, to match the style of the example files. It also
+ * escapes the DEL character, which TOML does not allow unescaped.
  */
 const spaced = (text: string): string =>
   text.replaceAll("\x7f", "\\u007f").replaceAll(

@@ -73,9 +73,9 @@ export function sendEarlyHeartbeat(
 }
 
 /**
- * Everything that a restarted daemon needs to send its first heartbeat: the data that the previous
- * daemon left, and the signing key. It also holds the lock on the state directory, so no other
- * daemon can use that data.
+ * The data and the signing key that a restarted daemon needs for its first heartbeat. The previous
+ * daemon left the data. The state directory stays locked until `unlock` is called, so no other
+ * daemon can use the same data.
  */
 export interface ClaimedEarlyHeartbeatData {
   readonly hint: EarlyHeartbeatData;
@@ -84,9 +84,9 @@ export interface ClaimedEarlyHeartbeatData {
 }
 
 /**
- * Takes over the data that the previous daemon left in /run for this daemon's first heartbeat. It
- * locks the state directory, then reads and deletes the data. Returns null if the lock fails, or if
- * the data is missing or out of date.
+ * Loads the data that the previous daemon left in /run for this daemon's first heartbeat. Locks the
+ * state directory first, and deletes the data after reading it. Returns null if locking fails, or
+ * if the data is missing or out of date.
  */
 export function claimEarlyHeartbeatData(
   options: DaemonOptions,

@@ -20,8 +20,8 @@ export function openLineAppender(
   const options = { append: true, create: true, mode: FILE_MODE };
   return new LineWriter({
     async open() {
-      // Create the file in the background first, because Deno opens files on the main thread, and
-      // O_CREAT blocks on a frozen file system.
+      // Create the file in the background before opening it. Deno.open runs on the main thread,
+      // where O_CREAT would block the daemon if the file system is frozen.
       const exists = await createFileIfMissing(path, FILE_MODE);
       return await Deno.open(path, { ...options, create: !exists });
     },

@@ -73,8 +73,8 @@ export class GratuitousArpSender {
   readonly #notes = new Map<string, VipConflictStatusChange>();
 
   /**
-   * Announces the address now, and schedules the repeats. Returns the error of the first
-   * announcement, or null.
+   * Sends a gratuitous ARP for the address now, and schedules the repeats. Returns the error from
+   * sending the first packet, or null.
    *
    * @param isPresent see `VipOnInterface.advertise`.
    */
@@ -91,8 +91,9 @@ export class GratuitousArpSender {
   }
 
   /**
-   * Tracks a virtual IP that a monitor found on this host, so that gratuitous ARP is sent for it
-   * periodically and after its interface changes.
+   * Registers a virtual IP that a monitor found already active on this host. hb then sends
+   * gratuitous ARP for it periodically, and when its interface gets a new MAC or regains its
+   * carrier.
    */
   found(address: VipOnInterface, refresh: GratuitousArpRepeatSettings): void {
     const key = keyOf(address);
@@ -179,7 +180,8 @@ export class GratuitousArpSender {
 
   #refresh(address: VipOnInterface, refresh: GratuitousArpRepeatSettings): void {
     if (refresh.interval === Infinity) return this.#cancelTimer(address);
-    // The jitter spreads the announcements of addresses that started together.
+    // Shorten the interval by a random 0-10%, so that virtual IPs that started together do not all
+    // send gratuitous ARP at the same time.
     const timer = this.#schedule(address, refresh.interval * (1 - Math.random() / 10), () => {
       this.#refresh(address, refresh);
       if (refresh.isAllowed() && address.advertise() === "nothing") this.#cancelTimer(address);

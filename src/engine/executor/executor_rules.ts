@@ -27,8 +27,9 @@ export interface ResourceExecutorConfig {
 }
 
 /**
- * Derives the executor's settings. A witness has no resources. @param agents null if their
- * meta-data is not known yet.
+ * Derives the settings for running resource agents on this node. A witness gets an empty list of
+ * resources.
+ * @param agents the agents' meta-data, or null if it is not known yet.
  */
 export const deriveResourceExecutorConfig = (
   config: ClusterConfig,

@@ -27,7 +27,7 @@ export interface ResourceAgentOperation {
   readonly meta: Readonly<Record<string, string>>;
   /** The name of the agent's reload action. */
   readonly reloadAs?: OcfReloadActionName;
-  /** Only for a reload: the definition with which the resource is running. */
+  /** The resource's old definition, with which it is still running. Set only for a reload. */
   readonly before?: ResourceConfig;
   /**
    * The parameters that the agent declares private. Other secrets are recognized by their names.

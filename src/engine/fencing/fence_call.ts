@@ -103,8 +103,8 @@ export class DispatchedFenceCallTracker {
   }
 
   /**
-   * Called when a node leaves the membership. Marks the fence calls that it was making as failed,
-   * because their results are unknown.
+   * Handles a node that has left the cluster. The fence device calls that the node was running
+   * count as failed, because their results are unknown.
    */
   drop(node: NodeName): readonly DispatchedFenceCallResult[] {
     this.#foreign.delete(node);

@@ -80,7 +80,7 @@ export class Fencer {
     return this.#calls.unacknowledged(node);
   }
 
-  /** Returns and clears the pending results. */
+  /** Returns the fencing results collected since the previous call. */
   drain(): readonly ConfirmedFenceResult[] {
     return this.#results.splice(0);
   }
@@ -96,8 +96,8 @@ export class Fencer {
   }
 
   /**
-   * The time of the next fencing timeout or retry. The DC must call `want` again at that time, even
-   * if nothing else has changed.
+   * Returns the time of the next fencing timeout or retry. At that time, the DC must pass the nodes
+   * to fence to `want` again, even if that list is unchanged.
    */
   deadline(): Instant {
     const targets = [...this.#targets.values()];

@@ -274,8 +274,8 @@ export class ConfigActivationStateMachine {
       this.#after = loaded;
       return [];
     }
-    // The new configuration takes effect without the other nodes' agreement in two cases:
-    // - No node has had quorum under the active configuration yet (`#number` is 0).
+    // Activate the new configuration immediately, without the other nodes' agreement, in two cases:
+    // - The cluster has never had quorum under the active configuration (`#number` is 0).
     // - The settings that determine quorum are unchanged.
     if (this.#number === 0 || this.#isActive(digestOf(loaded))) {
       const isWithdrawn = this.#stage === "proposed";
@@ -518,8 +518,8 @@ export class ConfigActivationStateMachine {
   }
 
   /**
-   * Whether this digest belongs to the pending, the previously proposed or the queued
-   * configuration.
+   * True if the digest matches a configuration that this node has loaded but not activated. That is
+   * the pending configuration, the one proposed before it, or the one queued after it.
    */
   #isLoaded(digest: string): boolean {
     const read = [this.#next, this.#former, this.#after];

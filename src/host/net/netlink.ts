@@ -112,7 +112,10 @@ export function dumpNetlinkObjectsUpTo(
   return answer.ok ? ok(answer.value.messages) : answer;
 }
 
-/** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
+/**
+ * Opens a netlink socket that receives kernel notifications for the multicast groups in the bit
+ * mask `groups`. Returns null on failure.
+ */
 export function subscribeToNetlinkGroups(groups: number): number | null {
   const opened = openNetlink();
   if (!opened.ok) return null;

@@ -34,8 +34,8 @@ export function readResourceMeta(
 }
 
 /**
- * The built-in value of each meta attribute. It applies if the attribute is set to the keyword
- * `default`, even if `rsc_defaults` has another value.
+ * Built-in defaults of meta attributes. If a resource sets one of these attributes to the keyword
+ * `default`, it gets the value listed here, not the one from `rsc_defaults`.
  */
 const NORMAL: Readonly<Record<string, string>> = {
   "is-managed": "true",

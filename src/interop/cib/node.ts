@@ -1,4 +1,4 @@
-/** Reads the configuration and the `node_state` of each node. */
+/** Reads each node's definition and its `node_state` element from a Pacemaker CIB. */
 import { compareNames, parsesAsBooleanTrue } from "../../model/mod.ts";
 import type { SchedulerClusterProperties, SchedulerNodeInput } from "../../engine/scheduler/mod.ts";
 import {
@@ -220,9 +220,9 @@ const mustTerminate = (value: string | undefined): boolean =>
   parsesAsBooleanTrue(value) || /^[1-9]/.test(value ?? "");
 
 /**
- * Converts a CIB node to the scheduler's input. Probes are scheduled on it unless its
- * `probe_complete` attribute is false. Old Pacemaker versions set that attribute once all probes on
- * a node had run.
+ * Converts a CIB node to the scheduler's input. The scheduler skips probes on a node whose
+ * `probe_complete` attribute is false. Only old Pacemaker versions set that attribute, to record
+ * that all probes on the node had run.
  */
 export const toNodeInput = (node: CibNode): SchedulerNodeInput => ({
   ...node,

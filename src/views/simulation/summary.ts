@@ -41,8 +41,8 @@ function changeLines(resource: Primitive, columns: Columns): readonly string[] {
 }
 
 /**
- * Formats a resource's current and planned node, such as `n1 -> n2`. The roles are included if the
- * resource is promoted before or after the plan.
+ * Formats a resource's current and planned node, such as `n1 -> n2`. Roles are added if they
+ * matter, for example if the resource is or will be promoted.
  */
 function placeText(
   resource: Primitive,

@@ -154,8 +154,8 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
       role: null,
       discovery: "always",
     }));
-  // Ignore the settings that a group or clone passes on to its members, because they are compared
-  // on the members.
+  // Leave the inheritable settings of a group or clone out of the comparison. They are compared on
+  // each member instead.
   const container = <One extends { readonly meta: ResourceMetaAttributes }>(one: One) => ({
     ...one,
     prefer: null,
@@ -186,7 +186,7 @@ export function normalizedSettingsOf(config: ClusterConfig): object {
         ...resource,
         prefer: null,
         stickiness: autoFailback ? resource.stickiness || 1 : INFINITY,
-        // Pacemaker counts whole seconds.
+        // Round down to whole seconds, as Pacemaker does with `failure-timeout`.
         failureTimeout: Math.floor(resource.failureTimeout / 1000),
         onFail: { ...resource.onFail, monitor: null },
         monitors: resource.monitors.map((monitor) => ({

@@ -223,8 +223,8 @@ export interface ScheduledFault {
 }
 
 /**
- * Returns the rows that cover this fault in the table of hb's guarantees (`guaranteesOf`). A daemon
- * that stalls for at most a quarter of `deadtime` does not count as hung.
+ * Returns the fault categories under which hb's table of guarantees (`guaranteesOf`) lists this
+ * fault. A daemon stall counts as a hang only if it can exceed a quarter of `deadtime`.
  */
 export function guaranteeRowsOf(
   fault: Fault,

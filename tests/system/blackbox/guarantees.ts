@@ -52,8 +52,8 @@ function pairCannotDecide(round: NemesisRound): boolean {
 }
 
 /**
- * True if availability is guaranteed, which requires that only one node has faults and that the
- * resources stay managed.
+ * True if hb must keep the service available during this round of faults. This requires that the
+ * faults affect only one node, and that hb keeps managing the resources.
  */
 function isAvailable({ nodes }: ClusterShape, round: NemesisRound): boolean {
   const faults = round.filter(isFault);

@@ -63,8 +63,8 @@ function withVersions(
 }
 
 /**
- * Waits until every node reports this protocol level, and shows MIXED-VERSION if and only if
- * `isMixed` is set.
+ * Waits until every node reports the given protocol version (`level`). Each node's status must also
+ * show MIXED-VERSION if `isMixed` is true, and must not show it otherwise.
  */
 async function awaitProtocolLevel(lab: DemoLab, level: number, isMixed: boolean): Promise<void> {
   for (const node of lab.nodes) {
@@ -142,8 +142,8 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
 }
 
 /**
- * Asserts that the node with the current version ignores the future version's new message kinds,
- * and counts them as unknown. Neither node may reject any other message.
+ * Asserts that the current version (`today`) counts the new message kinds of the future version
+ * (`tomorrow`) as unknown. Neither node may count any other message as malformed or unknown.
  */
 async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): Promise<void> {
   const refused = async (node: LabNode) =>

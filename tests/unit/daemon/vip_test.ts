@@ -277,8 +277,8 @@ namespaceTest("a third host's ARP table follows a virtual IP to its new node", a
 });
 
 /**
- * Makes host3 create an ARP entry for every gratuitous ARP. Nothing else in these tests creates
- * one.
+ * Makes host3 add an ARP cache entry whenever it receives a gratuitous ARP. Tests that use this can
+ * treat a new entry as proof that such a packet arrived.
  */
 const acceptGratuitousArp = (spaces: TestNamespaces) =>
   spaces.sh(["ip netns exec host3 sysctl -qw net.ipv4.conf.eth0.arp_accept=1"]);

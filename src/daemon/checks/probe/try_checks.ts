@@ -9,8 +9,8 @@ import { workQueue } from "../../../host/system/work_queue.ts";
 import { runLocalHealthCheck } from "./local_check.ts";
 
 /**
- * The time limit for test-running all changed health checks. The node that proposes the
- * configuration waits twice this long for this node's vote.
+ * The time limit for test-running all health checks that a proposed configuration changes. The
+ * proposing node waits twice this long for this node to accept or reject the configuration.
  */
 const TIME_LIMIT: Millis = 10_000;
 const MAX_CONCURRENT = 16;

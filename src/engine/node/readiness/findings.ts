@@ -1,4 +1,8 @@
-/** Separates real readiness failures from those that are normal on a standby node. */
+/**
+ * Classifies the problems found while checking whether a standby node could start a resource. Some
+ * are real failures. Others are normal on a standby node, such as a file on an unmounted file
+ * system.
+ */
 import {
   type ClusterConfig,
   type ResourceConfig,
@@ -31,7 +35,7 @@ const INTERFACE = /^(iface-|openvpn|wg-quick@)/;
 const REASON_LIMIT = 400;
 const TOTAL_LIMIT = 32 * 1024;
 
-/** A resource that supplies storage or an interface, and is not active on this node. */
+/** A resource that provides storage or a network interface, but is not running on this node. */
 interface Provider {
   readonly resource: ResourceConfig;
   readonly related: ReadonlySet<string>;

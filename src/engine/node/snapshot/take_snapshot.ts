@@ -136,8 +136,8 @@ export function takeClusterSnapshot(
 }
 
 /**
- * Returns the groups, clones and standalone resources that cannot run, each with the reason. If no
- * DC can act, all of them are listed with the same reason.
+ * Returns the groups, clones and standalone resources that cannot run, each with the reason. If
+ * there is no DC that can start resources, all of them are listed with that reason.
  */
 function blockedUnits(sources: ClusterSnapshotSources): readonly BlockedUnit[] {
   const { units, config, leadership, reports } = sources;

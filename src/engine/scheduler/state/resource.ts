@@ -56,7 +56,7 @@ interface ResourceBase {
   assigning: boolean;
   /** A start of the resource is pending. */
   startPending: boolean;
-  /** A failure requires the resource to stop. */
+  /** True if the resource must be stopped because of a failure. */
   stopping: boolean;
   /** True while the resource's restart actions are being created. */
   restarting: boolean;
@@ -65,8 +65,8 @@ interface ResourceBase {
   role: ResourceRole;
   nextRole: ResourceRole;
   /**
-   * The reason why the resource gets the role `nextRole`. Null if the only reason is that it was,
-   * or was not, assigned to a node.
+   * The reason for the resource's planned role (`nextRole`). Null if the role simply follows from
+   * whether the scheduler found a node for the resource.
    */
   nextRoleBecause: string | null;
   /** The nodes on which the resource is active, in the order in which they were found. */
@@ -133,8 +133,8 @@ export interface Primitive extends ResourceBase {
   /** The node on which `pendingTask` is running. */
   pendingNode: SchedulerNode | null;
   /**
-   * The resource's name in an operation history, if that differs from its id, or else null. For
-   * example, a history may have an earlier instance number, such as `rsc:3`.
+   * The id under which the operation history lists the resource, or null if that is its current id.
+   * For example, a clone instance may be listed under an earlier instance number, such as `rsc:3`.
    */
   recordedAs: string | null;
   /** The cluster condition that the resource needs before it may start. */
@@ -210,7 +210,10 @@ export interface ResourceProbePolicy {
    * is then probed only on the nodes that such constraints name.
    */
   readonly exclusive: boolean;
-  /** The discovery mode by node index. The default is `always`. */
+  /**
+   * Maps each node's index to the `resource-discovery` value for that node. The default is
+   * `always`.
+   */
   readonly modes: ReadonlyMap<number, LocationConstraintScores["discovery"]>;
 }
 

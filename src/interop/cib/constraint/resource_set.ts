@@ -20,7 +20,7 @@ export interface ParsedResourceSet extends ConstraintResourceSet {
    * before the first missing one.
    */
   readonly complete: boolean;
-  /** The last member, or null if that resource does not exist. */
+  /** The id of the last resource that the set names, or null if no such resource exists. */
   readonly last: string | null;
 }
 

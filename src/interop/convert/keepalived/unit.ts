@@ -1,6 +1,7 @@
 /**
- * Merges the hosts' keepalived.conf files into `VrrpInstanceOrSyncGroup`s. Each is one
- * `vrrp_instance`, or all instances of a `vrrp_sync_group`, and fails over as a whole.
+ * Merges the keepalived.conf files of all hosts, and splits the result into parts that fail over as
+ * a whole. Each part is a standalone `vrrp_instance`, or a `vrrp_sync_group` with all its
+ * instances.
  */
 import type { SourceStatement } from "../statement.ts";
 import type { KeepalivedDirective } from "./entry.ts";

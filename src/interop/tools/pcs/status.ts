@@ -30,8 +30,8 @@ const indented = (lines: readonly string[], indent = "  "): readonly string[] =>
   lines.map((line) => indent + line);
 
 /**
- * Fetches the cluster status in crm_mon's model. If it is unavailable, prints the lines that
- * `failure` returns, and returns null.
+ * Fetches the cluster status and converts it to the data that crm_mon displays. If the status is
+ * unavailable, prints an error formatted by `failure` and returns null.
  */
 async function viewOf(
   call: ImitatedToolInvocation,

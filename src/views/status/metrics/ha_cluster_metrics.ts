@@ -120,7 +120,8 @@ const idOf = ({ snapshot: { nodes, node } }: StatusDocument): string =>
   String(nodes.findIndex(({ name }) => name === node) + 1);
 
 /**
- * Returns a sample for each status of the resource. `here` is null if it is not active on any node.
+ * Returns one metric sample for each status flag of the resource, such as `active` or `failed`.
+ * `here` is the resource's state on one node, or null if the resource is not active anywhere.
  */
 function resourceSamples(
   unit: UnitView,

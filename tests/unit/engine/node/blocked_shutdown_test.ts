@@ -30,8 +30,8 @@ Deno.test("if a group member fails to stop at shutdown, hb leaves that member an
     assert(shutDown(rig, n1) < 1000);
     assertMatch(logOf(rig, n1), /failed stop: app may still be running.*keep running.*: vip\b/);
     assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [1]);
-    // Restart n2, so that it forgets which resources n1 left running. Even then, n2 must not start
-    // a second copy of them.
+    // Restart n2, so that it loses its record of the resources that n1 left running. It must still
+    // not start those resources.
     rig.run(2000);
     rig.kill(n2);
     rig.start(n2);

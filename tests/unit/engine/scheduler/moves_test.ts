@@ -22,7 +22,10 @@ import { executeUntilIdle } from "./execute_plans.ts";
 import { randomCluster } from "./random_cluster.ts";
 import { parseScheduleScenario } from "./story.ts";
 
-/** The node on which all members of the unit are started, and promoted if it is a clone. */
+/**
+ * Returns the node on which all resources of a group, clone or standalone resource are started. For
+ * a clone, they must also be promoted. Null if there is no such node.
+ */
 const activeNodeOf = (
   { members, clone }: Unit,
   nodes: readonly ClusterNodeState[],

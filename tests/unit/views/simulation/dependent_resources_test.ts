@@ -1,4 +1,6 @@
-/** Simulations of shutdown-lock, restart-type and container resources. */
+/**
+ * Tests simulated plans for Pacemaker's `shutdown-lock`, `restart-type` and `container` settings.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {

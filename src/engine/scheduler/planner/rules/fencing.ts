@@ -37,12 +37,12 @@ export interface FencingRequirements {
 }
 
 /**
- * Returns the rules that decide which fencing a resource's start waits for (Pacemaker Explained,
- * `requires`):
- * - With `requires = "fencing"`, it waits for all unclean nodes.
- * - With `quorum` or `nothing`, it waits for none.
- * - By default, it waits for the unclean nodes that may be running the resource. Clone instances
- *   wait for all.
+ * Determines which unclean nodes must be fenced before a resource may start. This depends on its
+ * `requires` meta attribute (see Pacemaker Explained):
+ * - `fencing`: all unclean nodes.
+ * - `quorum` or `nothing`: no nodes.
+ * - Not set: the unclean nodes that may be running the resource. For a clone instance, all unclean
+ *   nodes.
  */
 export function fencingRequirementsOf(input: ScheduleInput): FencingRequirements {
   const { config, wishes, nodes } = input;

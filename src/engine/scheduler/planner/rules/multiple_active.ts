@@ -109,16 +109,15 @@ type Conditions = Pick<PlannedAction, "after" | "waits">;
 interface DuplicateStops {
   readonly stops: readonly PlannedAction[];
   /**
-   * Extra prerequisites for the stops and demotions that are already planned on the node. Each
-   * entry is an action and the stops that must finish before it. Those stops remove the surplus
-   * copies that a split brain left.
+   * Pairs each already planned stop or demotion on the node with the new stops that it must wait
+   * for. The new stops remove the extra copies of resources that a split brain left running.
    */
   readonly awaited: readonly (readonly [PlannedActionId, readonly PlannedActionId[]])[];
 }
 
 /**
- * Returns the stops of the extra copies that a split brain left on one node. They are ordered
- * according to groups and order constraints.
+ * Returns the stop actions for the extra copies of resources that a split brain left on one node.
+ * The order of the stops respects groups and order constraints.
  */
 function duplicateStopsOn(
   node: ClusterNodeState,
@@ -138,13 +137,15 @@ function duplicateStopsOn(
     ({ kind, resource, node }) =>
       formatActionId(kind, resourceIdWithoutInstanceNumber(resource), node),
   );
-  // A start may wait for the stop of a surplus copy of its resource. If that stop waited for an
-  // action that depends on a start, the plan could deadlock.
+  // True if the action depends on a start, directly or indirectly. The stop of an extra copy of a
+  // resource must not wait for such an action. Starts may wait for that stop, so the plan could
+  // deadlock.
   const followsStart = (action: PlannedAction): boolean =>
     [...prerequisitesOf(action, byId)].some((id) => byId.get(id)?.kind === "start");
   /**
-   * For each step in the node's stop order, this records what the following steps must wait for. A
-   * step that stops nothing passes on what its own predecessors recorded.
+   * The loop below visits the node's stops and demotions in stop order. This map holds, for each
+   * visited step, the prerequisites that later steps inherit from it. A step that needs no action
+   * passes on the prerequisites that it inherited.
    */
   const conditions = new Map<LocalStopOrDemoteStep, Conditions>();
   for (const step of localStopOrder(input.config)) {
@@ -179,9 +180,9 @@ const mayTurnOutActive = ({ state, busy }: PlannerResourceStatus): boolean =>
   busy || state === "unknown";
 
 /**
- * Extends the plan with stops for the surplus copies of resources that a split brain left running.
- * A start of the same resource waits for these stops. An existing stop of such a copy, for example
- * after a failed migration, is replaced by the new stop.
+ * Adds stop actions to the plan for the extra copies of resources that a split brain left running.
+ * Any start of the same resource waits for these stops. If the plan already stops such a copy, for
+ * example after a failed migration, the new stop replaces that action.
  */
 export function withStopsOfSplitBrainCopies(
   actions: readonly PlannedAction[],

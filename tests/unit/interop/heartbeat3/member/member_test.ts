@@ -86,8 +86,8 @@ Deno.test("in Heartbeat 3 mode, standby and move requests move groups to the oth
   assertEquals(pair.activeNodes(), ALL("n2"));
   assertEquals(pair.ask(N1, { kind: "move", unit: asUnitName("a"), to: N1 }), null);
   pair.run(SOON);
-  // Heartbeat can only move all groups that prefer the same node together, so group c moves with
-  // group a.
+  // Group c has moved together with group a, because both prefer the same node. Heartbeat cannot
+  // move such groups separately.
   assertEquals(pair.activeNodes(), OWN);
   assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
   pair.run(SOON);
