@@ -16,9 +16,10 @@ import { RPM_DEB_INSTALL_LAYOUT } from "./installed_files.ts";
 const DIRECTORY = "/usr/sbin";
 
 /**
- * The emulated commands that get no symlink. Heartbeat's are excluded because Heartbeat keeps most
- * of them outside the PATH and may still be running. pacemakerd is excluded because scripts take it
- * as proof that Pacemaker is installed.
+ * Matches the imitated commands that get no symlink:
+ * - Heartbeat's commands, because Heartbeat may still be running and keeps most of them outside the
+ *   PATH.
+ * - pacemakerd, because scripts would conclude from it that Pacemaker is installed.
  */
 const NOT_LINKED = /^(cl_status|haresources2cib|hb_.*|heartbeat|pacemakerd)$/;
 const NAMES: readonly string[] = [
@@ -69,8 +70,8 @@ const isHb = async (
 ): Promise<boolean> => path === executable || await io.readLink(path) === executable;
 
 /**
- * True if a program other than hb has this name anywhere on the PATH, so that a symlink in
- * /usr/sbin could hide it.
+ * True if the PATH contains a program with this name that is not hb. A new symlink in /usr/sbin
+ * could hide that program.
  */
 async function hasOtherProgram(name: string, job: HbInstallContext): Promise<boolean> {
   for (const directory of CHILD_PROCESS_PATH_DIRS) {

@@ -1,4 +1,4 @@
-/** The inverse of `parseRule`. */
+/** Formats a rule as the expression text that `parseRule` reads. */
 import { assert } from "../../base/mod.ts";
 import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
 import { formatRuleDate } from "./rule_dates.ts";

@@ -26,7 +26,10 @@ export class OrphanedAgentProcessTracker {
 
   constructor(private readonly directory: string) {}
 
-  /** Records an agent's process, so that the next daemon can wait for it. */
+  /**
+   * Writes an agent's PID to a file. If this daemon is killed, its successor can then wait for the
+   * agent to exit.
+   */
   note(
     resource: ResourceId,
     { pid, startedAt }: Omit<SpawnedChild, "ended">,

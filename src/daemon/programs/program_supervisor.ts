@@ -14,7 +14,7 @@ const CLOSES_WITHIN: Millis = 10_000;
 
 export class ProgramSupervisor {
   #running: readonly SupervisedProgram[] = [];
-  /** For each name, a promise that resolves when the previous program of that name has exited. */
+  /** Maps a program's name to a promise that resolves when its previous process has exited. */
   readonly #free = new Map<string, Promise<void>>();
   #isOver = false;
 

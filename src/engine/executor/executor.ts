@@ -178,8 +178,8 @@ export class Executor {
   }
 
   /**
-   * Declines an action that the DC has ordered. The action is not executed, but is reported as
-   * finished so that the DC plans again.
+   * Skips an action that the DC has sent. Reports it as finished without executing it, so that the
+   * DC computes a new plan.
    */
   decline(id: ResourceId, instruction: DispatchedActionId): void {
     const record = this.#records.get(id);
@@ -318,9 +318,9 @@ export class Executor {
   }
 
   /**
-   * Clears the failed probes and starts of these resources. Call it when the cause of the failures
-   * is gone. For example, a check of the node's ability to start them passes again, or an interface
-   * regains its carrier.
+   * Clears the probe and start failures of these resources. Call it when the cause is gone, for
+   * example when a network interface regains its carrier. Another example is a failed check of the
+   * start prerequisites that now passes.
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {
@@ -337,7 +337,10 @@ export class Executor {
     }
   }
 
-  /** Pauses the monitors of the matching resources. Resources whose pause ends are probed. */
+  /**
+   * Sets the resources whose monitors are paused. If a resource was paused and no longer matches
+   * `which`, it is probed.
+   */
   pauseMonitors(which: ResourceIdPredicate): void {
     const resumed = new Set(this.#paused.pause(which, this.#records.values()).map(({ id }) => id));
     this.reprobe((id) => resumed.has(id));
@@ -354,8 +357,8 @@ export class Executor {
 
   #cancel(record: ExecutorResourceState): void {
     if (record.running === null || record.running.cancelled) return;
-    // If the agent has already succeeded and the operation only waits for the health check, finish
-    // the operation instead of cancelling it.
+    // The agent may have succeeded already, so that the operation is only waiting for the health
+    // check. In that case, finish the operation instead of cancelling it.
     const succeeded = this.#checks.interrupt(record);
     if (succeeded !== null) return this.#conclude(record, succeeded, this.#lastInput);
     record.running.cancelled = true;
@@ -371,8 +374,8 @@ export class Executor {
     if (shouldKeepCrmMetaVariables(action)) record.meta = crmMetaVariablesKeptAfterStart(meta);
     const operation = this.#operations.action(record, requested);
     if (actionAppliesResourceConfig(action)) {
-      // Record the new definition before the agent runs, because the service may use it as soon as
-      // the operation begins.
+      // Record the resource's new configuration before the agent runs. The service may use that
+      // configuration as soon as the operation begins.
       record.runningAs = operation.resource;
       record.addressConflicts.clear();
       this.#saved += 1;
@@ -394,8 +397,8 @@ export class Executor {
   }
 
   /**
-   * Runs a health check's operation and returns its id. It may run at the same time as the
-   * resource's own operation.
+   * Runs an agent operation on behalf of a health check, and returns the operation's id. It may run
+   * concurrently with another operation on the same resource.
    */
   #runForHealthCheck(operation: ResourceAgentOperation): number {
     this.#effects.push({ kind: "runAgent", operation });

@@ -16,9 +16,8 @@ export class AgentOperationFactory {
   constructor(private readonly rules: () => ResourceExecutorConfig) {}
 
   /**
-   * Builds the agent operation for a requested action. Call this before the action changes
-   * `record`, because the operation depends on the resource's previous definition and health check
-   * status.
+   * Builds the agent operation for a requested action. Call this before updating `record` for the
+   * action. The operation depends on the resource's previous configuration and health check status.
    */
   action(
     record: ExecutorResourceState,

@@ -70,8 +70,8 @@ const firstMonitor = (
   random: Random,
   now: Instant,
 ): Instant =>
-  // Schedule no monitor if monitoring is off. Also schedule none for a device with unfencing,
-  // because the `Unfencer` class monitors those.
+  // Schedule no monitor if monitoring is off or if the device uses unfencing. The `Unfencer` class
+  // monitors devices that use unfencing.
   monitor === 0 || unfencing
     ? NEVER
     : instantAfter(now, random.between(0, Math.min(monitor, FIRST_MONITOR)));
@@ -139,7 +139,10 @@ export function updateFenceDeviceHealth(
   return { kind: "fenceDevice", device, works: good, why };
 }
 
-/** The time of the running call's timeout, or else of the next monitor. */
+/**
+ * Returns the time at which the running fence agent call times out. If no call is running, returns
+ * the time of the device's next monitor.
+ */
 export function nextFenceTimeoutOrMonitorAt(
   { call, monitorDueAt, isRemoved }: FenceDeviceQueue,
 ): Instant {

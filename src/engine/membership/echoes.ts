@@ -41,9 +41,9 @@ export function isDirectlyReachable(
 }
 
 /**
- * Returns the acknowledgements to send in this node's heartbeat. Each identifies the last message
- * received from one peer. Unreachable peers are acknowledged too, so that a peer that was restored
- * from a VM snapshot can notice that it has lost state.
+ * Returns the acknowledgements for this node's heartbeat. Each identifies the last message received
+ * from one peer. Unreachable peers are included. A peer that was restored from a VM snapshot can
+ * thus detect that it has lost state.
  */
 export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
@@ -82,9 +82,11 @@ export const lastMessageFromEachPeer = (
   );
 
 /**
- * True if a third node confirms that the datagram is not a replay. That node must be alive and in
- * two-way contact with this node. Its recent heartbeat must list the sender's generation as alive,
- * and must acknowledge no later datagram from the sender.
+ * True if a recent heartbeat from a third node shows that the datagram is not a replay. All of
+ * these conditions must hold:
+ * - The third node is alive and receives this node's heartbeats.
+ * - It reports the generation of the datagram's sender as alive.
+ * - It has acknowledged no later datagram from that sender.
  */
 export const doesThirdNodeRuleOutReplay = (
   { from, generation, seq }: ReceivedDatagram,

@@ -462,8 +462,8 @@ export class Membership {
   }
 
   /**
-   * Returns the vote count that `hb status` shows. Votes that are cast on behalf of absent nodes
-   * are not counted, and `wait_for_all` has no effect.
+   * Returns the vote count that `hb status` shows. It excludes the votes of absent nodes that count
+   * because of `--override-quorum`. It also ignores `wait_for_all`.
    */
   presentVotes(members: readonly NodeName[], now: Instant): number {
     return this.#majority.presentVotes(members, this.hasArbiter(now));
@@ -521,8 +521,8 @@ export class Membership {
   }
 
   /**
-   * Whether the peer became alive within the last keepalive interval. If so, the other nodes'
-   * heartbeats may not yet show whether they reach it directly.
+   * True if the peer came online less than one keepalive interval ago. That is too early for the
+   * other nodes' heartbeats to show reliably whether they reach the peer directly.
    */
   hasJustAppeared(name: NodeName, now: Instant): boolean {
     const peer = this.peer(name);

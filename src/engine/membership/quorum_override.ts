@@ -1,10 +1,13 @@
 /**
- * The votes of nodes that an administrator has confirmed to be off (`--override-quorum`).
+ * Implements `--override-quorum`, which counts the votes of nodes that an administrator has
+ * confirmed to be off.
  *
- * Lowering the expected votes on every node would let each fragment of this partition claim quorum.
- * Instead one node, the proxy, casts the missing votes, so any two majorities still share a voter.
- * The proxy lists these nodes in its heartbeats, and a peer counts their votes only for as long as
- * the lease from such a heartbeat. No runtime setting carries the override. See
+ * Lowering the expected votes on every node would be unsafe. If the remaining nodes were
+ * partitioned again, each side could claim quorum. Instead one node, the proxy, votes on behalf of
+ * the absent nodes. Any two majorities then still share a voter.
+ *
+ * The proxy lists the absent nodes in its heartbeats. A peer counts their votes only until the
+ * lease from such a heartbeat expires. The override is not stored as a runtime setting. See
  * docs/internals/safety.md.
  */
 import {
@@ -20,8 +23,8 @@ import type { Peer } from "./peer.ts";
 interface ProxyVote {
   readonly proxy: NodeName;
   /**
-   * The time at which the vote cast for the absent node expires. On the node that casts it, the
-   * value is `NEVER` while the absent node stays away.
+   * The time at which this vote on behalf of an absent node expires. On the node that casts the
+   * vote, it is `NEVER` until the absent node returns.
    */
   readonly until: Instant;
 }
@@ -58,8 +61,8 @@ export class QuorumOverride {
   }
 
   /**
-   * Returns the vote that a proxy node casts for the absent `node` after `--override-quorum`. The
-   * vote may have expired.
+   * Returns the vote that is cast on behalf of the absent `node` because of `--override-quorum`.
+   * The caller must check whether the vote has expired.
    */
   voteOf(node: NodeName): ProxyVote | undefined {
     return this.#votes.get(node);
@@ -82,8 +85,8 @@ export class QuorumOverride {
     for (const [proxy, peer] of this.peers) {
       if (peer.kind !== "alive" || !peer.hearsUs || peer.echoedSentAt === null) continue;
       for (const node of peer.keepalive?.proxyFor ?? []) {
-        // If `--override-quorum` was run on two nodes at the same time, both vote for the absent
-        // node. The one whose name sorts first keeps that vote.
+        // If `--override-quorum` was run on two nodes at the same time, both vote on behalf of the
+        // absent node. Only the node whose name sorts first continues to do so.
         if (this.self < proxy && this.#votes.get(node)?.until === NEVER) continue;
         this.#votes.set(node, { proxy, until: instantAfter(peer.echoedSentAt, lease) });
       }

@@ -76,8 +76,8 @@ export class CloneNotificationTracker {
   }
 
   /**
-   * Records which actions the DC has just sent, in order to track their notifications. The second
-   * argument must be the scheduler's original plan, not the one that `prepare` returned.
+   * Records the actions that the DC has just sent, in order to track their clone notifications.
+   * Pass the scheduler's unmodified plan as the second argument, not the result of `prepare`.
    */
   begin(begun: readonly PlannedAction[], { actions }: TransitionPlan): void {
     const byId = new Map(actions.map((action) => [action.id, action]));

@@ -1,10 +1,11 @@
 /**
  * A cache of the kernel's network interfaces and addresses, updated from netlink notifications.
  *
- * Fetching the full list for each operation would take quadratic time with many virtual IPs. The
- * cache is as current as that list, for two reasons: the kernel queues a notification before it
- * acknowledges a change, and every read applies the queued notifications first. `refreshIpv6`
- * handles the one exception.
+ * Fetching the full list for each operation would take quadratic time with many virtual IPs.
+ *
+ * The cache is never out of date. The kernel queues a notification before it acknowledges a change,
+ * and every read of the cache first applies the queued notifications. `refreshIpv6` handles the one
+ * exception.
  */
 import { ok, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";

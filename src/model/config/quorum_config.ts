@@ -77,10 +77,11 @@ export const NEVER_QUORATE_CONFIG: Omit<QuorumConfig, "deadtime"> = {
 };
 
 /**
- * True if a node's vote counts under the given quorum configuration. That configuration must be the
- * one that the node is using, or the one that it is changing to.
+ * True if a node's vote counts under the given quorum configuration. The vote counts if the node
+ * uses that configuration or is changing to it.
  *
- * @param advertised null if the node's hb version does not advertise its quorum configuration.
+ * @param advertised the quorum configuration in the node's heartbeats. Null if its hb version sends
+ * none.
  */
 export const isVoteValidForQuorumConfig = (
   advertised: AdvertisedQuorumConfig | null,
@@ -90,8 +91,8 @@ export const isVoteValidForQuorumConfig = (
   advertised.next === digest;
 
 /**
- * True if two arbiter configurations use the same key in the same kind of store. Their endpoints
- * may differ.
+ * True if two arbiter configurations have the same `kind` and `key`. Their server addresses may
+ * differ.
  */
 export const isSameArbiter = (one: ArbiterConfig | null, other: ArbiterConfig | null): boolean =>
   JSON.stringify(storeOf(one)) === JSON.stringify(storeOf(other));
@@ -134,7 +135,10 @@ export function linksWithChangedEndpoints(
   }).map(({ name }) => name);
 }
 
-/** The settings that must match at both ends of a link, apart from ucast addresses. */
+/**
+ * Returns a string of the settings that must match at both ends of a link. The addresses of a
+ * unicast link are compared separately.
+ */
 function endpointKey(link: LinkConfig): string {
   switch (link.kind) {
     case "bcast":

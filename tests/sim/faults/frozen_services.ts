@@ -11,8 +11,8 @@ import { generateWorldRun, type RunSpec } from "../generate/run_spec.ts";
 import type { SimulatedHost } from "../cluster/host.ts";
 
 /**
- * Generates a run in which every resource has a health check, and services freeze shortly before
- * the other faults.
+ * Generates a simulation in which every resource has a health check. Shortly before each of the
+ * other faults, a random service freezes.
  */
 export function generateFrozenServiceRun(seed: number): RunSpec {
   const random = new Random(seed).fork();

@@ -40,8 +40,8 @@ const THRESHOLD = 2;
 const TAKEOVER = DEADTIME + 3 * TIMING_SLACK;
 
 /**
- * Returns the path of nginx.conf. It differs for each test cluster, because the nginx agent stops
- * every nginx that has this path on its command line.
+ * Returns the path of nginx.conf, which is unique to the test cluster. The nginx agent stops every
+ * nginx process that has this path on its command line, so clusters must not share it.
  */
 const configOf = (lab: DemoLab): string => `${lab.directory}/nginx.conf`;
 

@@ -33,8 +33,8 @@ Deno.test("this test's list of prerequisite keys names only tables that exist in
 type Table = Record<string, unknown>;
 
 /**
- * The extra keys that each table needs before the key under test can be valid. Each table lists
- * several alternative sets of keys, and at least one set must work.
+ * A key may be valid only together with other keys. For each TOML table, this lists several sets of
+ * such companion keys. The key under test must be valid with at least one set.
  */
 const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[link]]": [

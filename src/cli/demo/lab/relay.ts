@@ -33,7 +33,8 @@ export class PortForwarder {
   readonly #listener: Deno.TcpListener;
 
   /**
-   * Listens on the host's 127.0.0.1, on the port `wanted` or, if that is in use, on any free port.
+   * Listens on 127.0.0.1 of the host. Uses the port `wanted` if it is free, and any free port
+   * otherwise.
    */
   constructor(
     space: LinuxNamespaceSet,

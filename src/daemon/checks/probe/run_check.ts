@@ -7,7 +7,10 @@ import {
 import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
 import { runTcpOrHttpHealthCheck, type TcpOrHttpCheckOptions } from "./network_check.ts";
 
-/** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
+/**
+ * Runs one attempt of a health check. The attempt ends after `check.timeout` or when the signal is
+ * aborted. The returned promise never rejects.
+ */
 export async function runHealthCheckOnce(
   check: SingleHealthCheckRunSettings,
   options: TcpOrHttpCheckOptions & CommandCheckOptions = {},

@@ -13,17 +13,19 @@ export interface UnitFailoverPrediction {
   /** The node that would start or promote the unit; null if there is none. */
   readonly to: NodeName | null;
   /**
-   * - ready: `to` would take over, and has passed its readiness verification.
-   * - unverified: `to` would take over, but its verification is pending or inconclusive.
-   * - unready: `to` would be chosen as a last resort, and is expected to fail.
+   * The predicted result of the failover:
+   * - ready: node `to` would take over, and has passed the checks of whether it can start the
+   *   resources.
+   * - unverified: node `to` would take over, but those checks are pending or inconclusive.
+   * - unready: node `to` would be chosen as a last resort, and is expected to fail.
    * - impossible: no node would take over.
-   * - pinned: no node would take over in a healthy cluster either, because the unit is unmanaged or
+   * - pinned: no node would take over, even in a healthy cluster. The resources are unmanaged, or
    *   the configuration allows no other node.
    */
   readonly state: "ready" | "unverified" | "unready" | "impossible" | "pinned";
   /**
-   * The reasons why nodes cannot take over the unit. May be non-empty even if the node `to` is
-   * ready.
+   * The reasons why individual nodes cannot take over the resources. The list may have entries even
+   * if another node is ready to take over.
    */
   readonly obstacles: readonly FailoverBlocker[];
 }

@@ -92,7 +92,10 @@ export class RuntimeSettingsReplica {
     this.carriedOut = { ...this.carriedOut, [key]: counter };
   }
 
-  /** Pauses or resumes monitors for maintenance, and executes each cleanup for this node once. */
+  /**
+   * Applies the runtime settings on this node. Pauses or resumes monitors according to maintenance
+   * mode, and runs each pending `hb cleanup` request once.
+   */
   applyLocally(self: NodeName, config: ClusterConfig, executor: Executor): void {
     if (this.unmanaged.update(config, this.settings, self)) {
       executor.pauseMonitors(this.unmanaged.unmonitored);

@@ -1,9 +1,11 @@
 /**
- * Detects that this node was fenced from shared storage, and decides when it may unfence itself.
+ * Detects that this node was fenced from shared storage, and decides when it may restore its own
+ * access (unfence itself).
  *
- * Storage fencing leaves the node running. The node stops its resources and takes a new generation
- * number. A fencing confirmation names the old generation, so it remains true after the node
- * rejoins. See docs/internals/safety.md, "Unfencing".
+ * Storage fencing leaves the node running. The node stops its resources and continues under a new
+ * generation number, as if its daemon had restarted. The confirmation of the fencing refers only to
+ * the old generation, so it remains true after the node rejoins. See docs/internals/safety.md,
+ * "Unfencing".
  */
 import type { ReasonNotToUnfence } from "../../fencing/mod.ts";
 import { isTwoNodeCluster } from "../../membership/mod.ts";

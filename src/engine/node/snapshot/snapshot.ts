@@ -51,7 +51,10 @@ export interface ClusterStatusSnapshot {
   readonly phase: NodeLifecyclePhase;
   /** The DC that this node follows, or null. */
   readonly coordinator: NodeName | null;
-  /** The reason why this node has no DC. Null if it has a DC, or if it merely lacks votes. */
+  /**
+   * The reason why this node has no DC. Null if it has a DC, or if the only reason is that too few
+   * votes are present.
+   */
   readonly apart: string | null;
   readonly epoch: Epoch | null;
   readonly quorum: {
@@ -76,7 +79,7 @@ export interface ClusterStatusSnapshot {
   readonly arbiter: ArbiterLeaseStatus | null;
   readonly configDigest: string;
   /**
-   * The version (level) of hb's network protocol in which this node sends. It is the highest one
+   * The version of hb's network protocol that this node uses for sending. It is the highest version
    * that all nodes are known to support.
    */
   readonly level: number;
@@ -254,7 +257,10 @@ export interface FencingView {
   readonly history: readonly FenceAttempt[];
   /** The nodes that are waiting to be fenced. */
   readonly pending: readonly PendingFencing[];
-  /** Nodes that cannot start resources because they are not unfenced. Absent if there are none. */
+  /**
+   * The nodes that cannot start resources until unfencing gives them access to shared storage.
+   * Absent if there are none.
+   */
   readonly notUnfenced?: readonly { readonly node: NodeName; readonly why: string }[];
 }
 

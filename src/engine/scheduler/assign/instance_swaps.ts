@@ -1,10 +1,10 @@
 /**
- * Keeps the instances of an anonymous clone on their current nodes, which is possible because they
- * are interchangeable. If one instance runs on the node that was assigned to another, the two swap
+ * Keeps the instances of an anonymous clone on their current nodes. The instances are
+ * interchangeable. So if instance A runs on the node that was assigned to instance B, A and B swap
  * their assignments.
  *
  * Pacemaker would instead move the instances, one per transition. In hb those moves would never
- * end, because it computes a new plan after every action.
+ * end, because hb computes a new plan after every action.
  */
 import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../state/mod.ts";
 

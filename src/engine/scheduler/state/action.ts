@@ -17,7 +17,7 @@ export class GraphAction {
   runnable = true;
   /** The action executes nothing and exists only for ordering. */
   pseudo = false;
-  /** A recurring operation that must be rescheduled, because its definition has changed. */
+  /** True if this recurring operation must be rescheduled because its definition has changed. */
   reschedule = false;
   /** The action needs only some of its predecessors (require-all = false, clone-min). */
   requiresAny = false;
@@ -55,8 +55,9 @@ export class GraphAction {
   /** The outgoing edges, to actions that run later. */
   readonly after: OutgoingEdge[] = [];
   /**
-   * An index of the outgoing edges in `after`, built only if there are many. It maps each
-   * successor's action id to the `ORDERING_FLAGS` with which its edges were created.
+   * An index for fast lookups of this action's outgoing edges, built only if there are many. The
+   * key is the id of the later action. The value is the original `ORDERING_FLAGS` of the edges to
+   * that action.
    */
   kindsAfter: Map<number, number> | null = null;
   #requiredBefore: { count: number; runnable: number } | null = null;
@@ -137,8 +138,8 @@ export interface OutgoingEdge {
 }
 
 /**
- * An incoming edge of the action graph. It also holds the state that the scheduler needs to
- * propagate flags between the two actions.
+ * An incoming edge of the action graph. It also stores the scheduler's working state for
+ * propagating flags, such as `optional` and `runnable`, along the edge.
  */
 export interface IncomingEdge extends OutgoingEdge {
   /**

@@ -63,8 +63,8 @@ interface Two {
 }
 
 /**
- * Resolves the two resources of a constraint without sets, or returns the reason why one cannot be
- * resolved.
+ * Looks up the two resources of a constraint that has no resource sets. If a lookup fails, returns
+ * the reason.
  */
 function pairOf(
   context: ConstraintConversionContext,
@@ -225,8 +225,8 @@ function findUnpromotable(
 /**
  * Writes the `sets` key of a constraint.
  *
- * @param isListed true for `ordering="listed"`, whose members are colocated in the reverse order of
- * a group's.
+ * @param isListed true for `ordering="listed"`. Pacemaker then colocates the members in the
+ * opposite order to a group, so this function reverses the list.
  */
 function setSets(
   { configuration }: ConstraintConversionContext,

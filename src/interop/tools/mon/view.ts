@@ -209,9 +209,9 @@ export function cloneInstancesIncludingStopped(
 ): readonly Instance[] {
   const unit = snapshot.units.find(({ name }) => name === clone.id);
   if (unit === undefined || clone.unique) return clone.instances;
-  // Build the row for a stopped instance. To do so, render the resource as if the nodes that run
-  // the clone did not exist. The row then shows "stopped", or "unknown" if another node might run
-  // the resource.
+  // Build a row that represents the stopped instances. Render the clone as a plain resource, using
+  // only the nodes that do not run it. The row shows "stopped", or "unknown" if one of those nodes
+  // might run it.
   const active = crmMonNodeAndUnitRowsOf({ ...snapshot, units: [unit] }).units.flatMap(
     resourceRowsIn,
   )

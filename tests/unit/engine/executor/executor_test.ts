@@ -40,7 +40,8 @@ Deno.test("a started resource is monitored at its interval until it is stopped",
 
 Deno.test("a monitor is repeated once if the service's process exits while the monitor runs", () => {
   const rig = ExecutorRig.busy(A).tick(10_000);
-  // The running monitor may have checked the service before its process exited.
+  // The monitor that is running now may have checked the service before the process exited. Its
+  // result is therefore not enough.
   rig.executor.noteProcessExit(A.id, asInstant(10_001));
   rig.end(OK).tick(10_002);
   assertEquals(rig.begun, ["monitor a", "monitor a"]);

@@ -1,6 +1,6 @@
 /**
- * Tests when the planner runs. It runs once for each operation result, and it computes a large
- * cluster's plan in parts, between heartbeats.
+ * Tests the timing of the planner. It must run once for each operation result. For a large cluster,
+ * it must compute the plan in steps, between heartbeats.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
@@ -124,7 +124,7 @@ Deno.test("if the cluster state changes continuously, the planner limits how oft
     if (plan !== null && plan !== last) plans += 1;
     last = plan ?? last;
   }
-  // An initial burst, then one plan every 25 ms.
+  // The planner is rate-limited: after an initial burst of plans, it computes one plan every 25 ms.
   assert(plans > 80 && plans < 110, `${plans} plans`);
 });
 

@@ -48,7 +48,7 @@ const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
         }),
         { minLength: size, maxLength: size },
       ).map((changes): Unit => ({
-        // An ungrouped resource is its own unit.
+        // A single member becomes a standalone resource, which is named after that member.
         name: asUnitName(size > 1 ? `u${index}` : `vip${index}`),
         isGroup: size > 1,
         clone: null,

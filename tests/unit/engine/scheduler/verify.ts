@@ -282,8 +282,8 @@ function runsOrStarts(
   const { state, busy } = resourceStatusOn(node, member);
   // Treat a failed resource as running, unless the plan stops it.
   const runs = (state === "on" || state === "failed") && !plan.holds("stop", member.id, node.name);
-  // Also accept an action that waits while `member` has an operation in progress. The DC plans that
-  // action again when the operation ends.
+  // The action is also valid if it is waiting and the group member has an operation in progress.
+  // The DC plans the action again when that operation ends.
   return runs || (action.waits && busy) ||
     plan.before(action).some((before) =>
       (before.kind === "start" || before.kind === "migrate_from") &&

@@ -1,10 +1,11 @@
 /**
- * Retries a resource on nodes from which its fail counts ban it, if it runs nowhere or fails its
- * health check.
+ * Lets a resource start again on nodes where its fail count has banned it. This applies only if the
+ * resource runs nowhere or fails its health check.
  *
- * Each node reports the stage of its retry back-off. This function hides a fail count whose
- * back-off has ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node
- * clears the count when it begins the start. Bans, constraints and promotion scores apply as usual.
+ * Each node waits for a back-off time before a retry, and reports the state of that wait. Once the
+ * wait has ended, this function hides the node's fail count from the scheduler. `last_resorts.ts`
+ * ranks that node behind the healthy nodes. The node clears its fail count when it begins the
+ * start. Other bans, constraints and promotion scores still apply.
  */
 import { resourceIdWithoutInstanceNumber } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
