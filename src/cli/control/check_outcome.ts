@@ -7,8 +7,8 @@ import { type StatusDocument, upNodeNames } from "../../views/status/mod.ts";
 import { resolveResourceOperand } from "../target.ts";
 
 /**
- * Describes the first health check of the named resources and units that is in the state `wanted`.
- * Returns null if there is none.
+ * Describes the first health check that is in the state `wanted`, among the named resources, groups
+ * and clones. Returns null if no check is in that state.
  */
 export function describeFirstHealthCheckInState(
   wanted: Extract<HealthCheckStatus["state"], "pending" | "failing">,

@@ -94,8 +94,9 @@ function judgeMove(
     if (holder !== null && arrived) {
       return { kind: "done", text: describeNewResourceLocation(unit, holder) };
     }
-    // A failed stop makes the move fail, with two exceptions: fencing may still recover the
-    // resource, and a clone can be promoted on another node despite a failed instance.
+    // Report the move as failed if a stop has failed. Keep waiting if fencing is enabled, because
+    // fencing may still recover the resource. Keep waiting for a clone too, because its instance on
+    // another node can still be promoted.
     const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : describeFailedStop(unit);
     if (stuck !== null) return { kind: "failed", text: stuck };
     const places = nodesRunning(unit, document);
@@ -103,9 +104,8 @@ function judgeMove(
     hasLeft ||= holder !== from && !places.includes(from as NodeName);
     isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
       lastFailureBeside(unit, from) > failedBefore;
-    // If the resource is also active on a second node, the move is still in progress. This happens
-    // with `overlap = true`, where the resource starts on the new node before it stops on the old
-    // one.
+    // A resource that is active on two nodes is still moving. With `overlap = true`, it starts on
+    // the new node before it stops on the old node.
     const isPrepared = places.some((node) => node !== holder);
     if (isTried && holder !== null && !isPrepared) {
       const came = holder !== from
@@ -135,7 +135,10 @@ const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): numb
     ),
   );
 
-/** Describes the unit's last failure on the destination node, as a suffix for the error message. */
+/**
+ * Describes the last failure of a resource, group or clone on the destination node. The text is
+ * appended to the error message of a failed move.
+ */
 function describeLastFailure(unit: UnitView, to: NodeName | undefined): string {
   const failures = unit.resources.flatMap(({ id, on }) =>
     on.filter(({ node }) => to === undefined || node === to)

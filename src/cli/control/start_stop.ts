@@ -189,7 +189,10 @@ const startsOf = ({ resources }: ResourceOperand): string =>
     )
   ).join();
 
-/** True if the target is running and, for a clone, no instance has an operation in progress. */
+/**
+ * True if the selected resources are running. A clone must in addition have no operation in
+ * progress on any instance.
+ */
 const isSettled = (target: ResourceOperand, document: StatusDocument): boolean =>
   nodesRunningResourceOperand(target, document).length > 0 &&
   (target.unit.clone === null ||

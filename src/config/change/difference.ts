@@ -22,7 +22,10 @@ export interface ConfigDifference {
   readonly problem: string | null;
   readonly added: readonly NodeName[];
   readonly removed: readonly NodeName[];
-  /** One line for each change to the quorum configuration, other than added and removed nodes. */
+  /**
+   * Describes the changes to the quorum configuration, one per line. All nodes must apply these
+   * changes together. Added and removed nodes are not included.
+   */
   readonly together: readonly string[];
   /**
    * Describes the changes that each node applies as soon as it loads the file, without waiting for
@@ -301,8 +304,8 @@ const commonResources = (
   });
 
 /**
- * Returns the names of the resource keys that differ: "agent", "params", both or neither. The order
- * of parameters is ignored. The resource digest (`ConfigDigests.ofResource`) is based on the same
+ * Compares the `agent` and `params` keys of two resource definitions, and returns the names of the
+ * keys that differ. The order of parameters is ignored. `ConfigDigests.ofResource` hashes the same
  * two keys.
  */
 export const changedResourceDefinitionKeys = (

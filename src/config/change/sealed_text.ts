@@ -65,8 +65,8 @@ function unseal(bytes: Buffer, key: ClusterKey): Buffer | null {
 }
 
 /**
- * Decompresses a decrypted cluster.toml. No size limit is needed: the sender has a cluster key, and
- * could already run any command through the file.
+ * Decompresses a decrypted cluster.toml. The output size is not limited, because the sender is
+ * trusted: it has a cluster key, so it could already run any command by putting it in cluster.toml.
  */
 function unpack(packed: Buffer): Result<string, string> {
   try {

@@ -135,8 +135,8 @@ function withoutSecret(message: string): string {
   return message;
 }
 /**
- * Extracts a message's reason and masks its numbers and quoted text, so that similar messages
- * compare equal.
+ * Returns the part of an error message after the first ": ", with numbers and quoted text masked.
+ * Similar messages therefore give the same result.
  */
 const reasonOf = (message: string): string =>
   message.slice(message.indexOf(": ") + 1, MAX_REASON).replaceAll(/"[^"]*"|\S*\d\S*/g, "#");

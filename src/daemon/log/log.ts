@@ -22,7 +22,10 @@ export interface Logger {
   reopen(): void;
   /** Resolves when no write to the log file is in progress. */
   idle(): Promise<void>;
-  /** Never blocks: the waiting lines are written in the background, or when the process exits. */
+  /**
+   * Closes the logger without blocking. Queued lines are written in the background, or when the
+   * process exits.
+   */
   close(): void;
 }
 

@@ -1,10 +1,12 @@
 /**
- * The DC's handling of resources that were removed from the configuration.
+ * Handles, on the DC, resources that were removed from the configuration (orphans).
  *
- * The scheduler stops such orphans concurrently, because their groups and constraints are gone.
- * That would unmount a file system under a running database, so the DC remembers their former
- * order. It also clears their runtime settings, which would otherwise apply to a new resource of
- * that name.
+ * Orphans have no groups or constraints, so the scheduler would stop them all concurrently. That
+ * could unmount a file system under a running database. The DC therefore remembers their former
+ * stop order.
+ *
+ * The DC also clears the runtime settings of an orphan, so that they do not apply to a future
+ * resource with the same name.
  */
 import { localStopOrder, resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import {

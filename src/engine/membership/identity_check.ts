@@ -45,9 +45,9 @@ export class PeerGenerationVerifier {
   readonly #sent = new SentDatagramLog();
   readonly #unverified = new PossiblyReplayedPeerGenerations();
   /**
-   * The time at which this node began to trust each peer's current daemon. After the peer restarts,
-   * it must acknowledge a message that this node sent after that time. This proves that the peer's
-   * messages are not replayed.
+   * For each peer, the time at which this node began to trust the peer's current daemon. If the
+   * peer restarts, its new daemon must acknowledge a message that this node sent after that time. A
+   * replayed message cannot do that.
    */
   readonly #acceptedAt = new Map<NodeName, Instant>();
   #isRolledBack = false;
@@ -124,8 +124,8 @@ export class PeerGenerationVerifier {
   }
 
   /**
-   * Finds which of this node's messages the peer's heartbeat acknowledges, and returns its send
-   * time. Returns null if the heartbeat acknowledges no message from this run of the daemon.
+   * A peer's heartbeat acknowledges a message from this node. Returns the time at which this node
+   * sent that message, or null if the heartbeat acknowledges nothing from this run of the daemon.
    */
   echoedSentAtOf({ hears }: FullHeartbeatMessage): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
@@ -184,9 +184,9 @@ export class PeerGenerationVerifier {
   }
 
   /**
-   * Returns each peer's latest unverified generation. A generation is unverified until it proves
-   * that its messages are not replayed. Whenever the result changes, this node sends a heartbeat
-   * immediately.
+   * Returns, for each peer, the latest generation whose messages this node has received but does
+   * not trust yet, because they may be replays. This node sends a heartbeat immediately whenever
+   * the result changes.
    */
   latest(): ReturnType<PossiblyReplayedPeerGenerations["latest"]> {
     return this.#unverified.latest();

@@ -49,8 +49,8 @@ export function estimateMessageAge(
 }
 
 /**
- * Whether the datagram shows that its sender is alive. A duplicate does not show this, and neither
- * does a fragment of a message that is still incomplete.
+ * Returns true if the datagram proves that its sender is alive. Duplicates and fragments of an
+ * incomplete message do not count.
  */
 export const provesSenderAlive = ({ first, refused, at }: ReceivedDatagram): boolean =>
   first && (at !== null || refused !== null);

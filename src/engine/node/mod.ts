@@ -25,7 +25,7 @@
  * - The same inputs at the same times give the same effects. `init.random` is the only source of
  *   randomness.
  * - After each step, `deadline()` is later than the time of the step.
- * - The driver never reuses `init.generation`. Epochs contain it, so they need no disk write.
+ * - The driver never reuses `init.generation`. It makes epochs unique without a disk write.
  *
  * `docs/internals/safety.md` explains how the engine prevents split brain.
  */

@@ -140,8 +140,8 @@ export class NodeEntries {
   }
 
   /**
-   * Returns how the node's last generation ended, such as by shutdown or fencing. Returns null if
-   * that is unknown or the node may have returned since.
+   * Returns how the node's last daemon ended, for example by shutdown or by fencing. Returns null
+   * if that is unknown, or if the node may have rejoined since then.
    */
   endingOf(node: NodeName, { keepalive }: ClusterConfig, now: Instant): GenerationEndReason | null {
     const entry = this.#entries[node];
@@ -168,17 +168,17 @@ export class NodeEntries {
   }
 
   /**
-   * Returns the peers whose last generation is recorded as having ended in this way, even if they
-   * may have returned since.
+   * Returns the peers whose last daemon is recorded as having ended for the reason `ending`, such
+   * as fencing. The result includes peers that may have rejoined since then.
    */
   endedAs(ending: GenerationEndReason): readonly NodeName[] {
     return entriesOf(this.#entries).flatMap(([node, entry]) => entry.ending === ending ? node : []);
   }
 
   /**
-   * Returns the peers that are presumed to be off: this daemon has never seen them, and an earlier
-   * daemon in this boot recorded their shutdown or fencing. The list is empty except in a two-node
-   * cluster with fencing.
+   * Returns the peers that this node presumes to be off. A peer qualifies if its shutdown or
+   * fencing was recorded earlier in this boot, and the current daemon has never seen it. The list
+   * is always empty unless the cluster has two nodes and fencing.
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
@@ -201,8 +201,9 @@ export class NodeEntries {
   }
 
   /**
-   * Updates the record of each peer's last generation and how it ended. Call this after the DC
-   * election, because only the reports of current members count.
+   * Updates the record of each peer: its last generation, and whether that generation shut down or
+   * was fenced. Only reports from current members are used. The DC election determines the members,
+   * so call this method after it.
    */
   settle(view: NodeEntriesInput, now: Instant): readonly Event[] {
     const { membership, leadership, reports } = this.parts;
@@ -248,8 +249,8 @@ export class NodeEntries {
       }
       return;
     }
-    // Any change of a live peer's generation counts as new, because a reinstalled node whose clock
-    // was set back returns with a lower generation.
+    // A live peer's generation counts as new even if it is lower than the recorded one. This
+    // happens if the node was reinstalled and its clock was set back.
     const isNew = generation > (entry?.generation ?? 0) ||
       (peer.kind === "alive" && generation !== entry?.generation);
     if (isNew) this.#set(node, { generation });

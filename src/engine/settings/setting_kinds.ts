@@ -64,7 +64,10 @@ const withRequester = <Value>(
   },
 });
 
-/** The expiry of a time-limited standby, maintenance mode or ban, or "over" once it has expired. */
+/**
+ * The expiry of a time-limited standby, maintenance mode or ban. The value becomes "over" once the
+ * time has passed.
+ */
 export type RuntimeSettingExpiry = "over" | {
   /** The expiry time, on the wall clock of the node that accepted the command. */
   readonly until: WallTime;
@@ -88,7 +91,6 @@ const LIFETIME: RuntimeSettingValueCodec<RuntimeSettingExpiry> = {
   },
 };
 
-/** A ban's scope, such as `any on n1` or `promoted except n1 n2`. */
 /**
  * Encodes a ban's scope as text, such as `promoted except n1 n2`. While such a ban is being lifted,
  * "ending" replaces "except". The two words have the same length, so the text cannot outgrow the
@@ -255,8 +257,8 @@ export const RUNTIME_SETTING_KINDS = {
     () => null,
   ),
   /**
-   * The generation of the daemon that wrote a node's `exemption` setting. That setting lists the
-   * resources that the node may run without a lease.
+   * Records which run (generation) of a node's daemon wrote the node's `exemption` setting. The
+   * `exemption` setting lists the resources that may keep running after the node's lease expires.
    */
   exemptionAuthor: new RuntimeSettingDefinition<[NodeName], number>(
     "exemptionAuthor/NODE",

@@ -1,6 +1,6 @@
 /**
- * Detects replayed datagrams of one sender's generation while allowing reordering. It is the
- * sliding window of RFC 4303, section 3.4.3.
+ * Detects replayed datagrams, but accepts datagrams that arrive out of order. One instance covers
+ * one run of one sender's daemon. The algorithm is the sliding window of RFC 4303, section 3.4.3.
  */
 export class ReplayWindow {
   /**

@@ -15,8 +15,8 @@ const SCHED_RR = 2;
 const SCHED_RESET_ON_FORK = 0x40000000;
 
 /**
- * The daemon's real-time priority. It is higher than the priority that a child process has between
- * fork and exec, so that a child never preempts the engine.
+ * The daemon's real-time priority. Child processes get a lower priority between fork and exec, so
+ * they never preempt the daemon.
  */
 const PRIORITY = 2;
 const UNTIL_EXEC: SchedulingParams = { policy: SCHED_RR | SCHED_RESET_ON_FORK, priority: 1 };
@@ -81,10 +81,12 @@ export const protectFromSwapAndOomKiller = (): string[] =>
   [lockImage(), shieldFromOomKiller()].filter((warning) => warning !== null);
 
 /**
- * Prefetches and locks the unused pages of the program, and of the shell that starts each agent.
- * Otherwise their first use, probably during a failover, would wait for the disk, which can take
- * over a second under memory pressure. Another thread reads the pages, and this one only locks
- * them.
+ * Reads the memory pages of hb's program from disk in advance, and locks them in memory. Does the
+ * same for the shell that starts agents.
+ *
+ * Without this, a page would be read at its first use, probably during a failover. Under memory
+ * pressure, that can take over a second. A background thread does the reading, and the main thread
+ * only locks the pages.
  */
 export async function prefetchAndLockProgramPages(): Promise<void> {
   mapShell();
@@ -151,8 +153,8 @@ export function schedulingParamsForChild(): SchedulingParams | null {
 }
 
 /**
- * Resets a child to normal priority. Clearing SCHED_RESET_ON_FORK needs CAP_SYS_NICE, so the
- * fallback keeps that flag.
+ * Resets a child process to normal priority. The first attempt also clears SCHED_RESET_ON_FORK,
+ * which needs CAP_SYS_NICE. If that fails, the second attempt leaves the flag set.
  */
 export function resetChildPriority(pid: number): void {
   if (!isRealtime || libc().sched_setscheduler(pid, SCHED_OTHER, cInt(0)) === 0) return;

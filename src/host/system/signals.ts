@@ -10,7 +10,7 @@ const SIGTERM = 15;
 /** The size of glibc's struct sigaction. A zeroed struct selects the default action. */
 const SIZE_OF_SIGACTION = 152;
 
-/** Time for the runtime to pass a signal that it has already caught to its listener. */
+/** The time that Deno is given to call a signal listener after it has caught the signal. */
 const DELIVERY: Millis = 20;
 
 export class DaemonSignals {

@@ -127,7 +127,10 @@ export const resourceRowsIn = (unit: CrmMonUnitRow): readonly ResourceRow[] =>
     ? unit.members
     : unit.instances.flatMap(resourceRowsIn);
 
-/** Returns the stopped units and stopped group members, which `crm_mon -n -r` lists as inactive. */
+/**
+ * Returns the rows that `crm_mon -n -r` lists as inactive: stopped resources, including group
+ * members, and clones that have no active instance.
+ */
 export const inactiveUnitRows = (units: readonly CrmMonUnitRow[]): readonly CrmMonUnitRow[] =>
   units.flatMap((unit): readonly CrmMonUnitRow[] => {
     const idle = resourceRowsIn(unit).filter(({ active }) => !active);

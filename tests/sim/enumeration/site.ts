@@ -31,8 +31,8 @@ const POLL: Millis = 100;
 export class SimulatedSite {
   readonly cluster: SimulatedCluster;
   /**
-   * The last configuration that hb acknowledged. It defines the cluster's current nodes and
-   * fencing.
+   * The last configuration that hb confirmed as applied. It determines which hosts are cluster
+   * nodes now, and how they are fenced.
    */
   config: ClusterConfig;
   /** The hosts that are cut off from all others, with the functions that reconnect them. */

@@ -25,9 +25,9 @@ import {
 import { EVENTUAL_TIMEOUT_MS, HB, scenario, SERVICE_ADDRESS } from "./scenario.ts";
 
 /**
- * Maps each default seed to the expected active host after each fault, as recorded from keepalived.
- * The test waits until both clusters have that active host. These seeds generate configurations
- * with preemption, so the result does not depend on timing.
+ * For each default seed, the host that must be active after each fault. The values were recorded
+ * from keepalived, and the test waits until both hb and keepalived match them. These seeds generate
+ * configurations with VRRP preemption, so the active host does not depend on timing.
  */
 const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
   [3, ["n2", "n1", "n1", "n1", "n1", "n3", "n2", "n3"]],

@@ -1,4 +1,4 @@
-/** Imitates the peculiarities of RHEL on booted hosts. */
+/** Tests hb on booted test hosts that are set up to imitate RHEL-specific behavior. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUAL_TIMEOUT_MS, GROUP_NAME, SERVICE_ADDRESS } from "../e2e/scenario.ts";

@@ -1,6 +1,6 @@
 /**
- * Tests actions of systemd or an administrator on a managed unit. hb must recover only from real
- * failures.
+ * Tests how hb reacts when systemd or an administrator acts on a systemd unit that hb manages. hb
+ * must start a recovery only after a real failure.
  */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import { agentInvocationOf } from "../../../src/engine/executor/mod.ts";

@@ -19,8 +19,8 @@ export interface PackageManager {
 export const PACKAGE_PATH = "/root/package";
 
 /**
- * Expands to `--force-debian` if rpm supports it. Only Debian 12's rpm has that option, and it
- * prints a warning without it.
+ * A shell expression that expands to `--force-debian` if rpm supports that option. Only Debian 12's
+ * rpm supports it, and that rpm prints a warning if the option is missing.
  */
 const FORCE = "$(rpm --force-debian --version >/dev/null 2>&1 && echo --force-debian)";
 

@@ -1,6 +1,6 @@
 /**
- * Tests external health checks, in which a standby node checks a resource through its virtual IP.
- * Two real engines receive scripted check results.
+ * Tests external health checks, in which a node that does not run a resource checks it through its
+ * virtual IP. The tests run hb's real cluster logic for two nodes, with scripted check results.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { explainUnreachableTcpPort } from "../../../src/daemon/checks/external/firewall_advice.ts";

@@ -267,9 +267,10 @@ exit 7
  * A background shell loop that prevents a deadlock when hb stops a systemd unit during a host
  * shutdown.
  *
- * At shutdown, systemd queues its own stop job for the unit, and that job waits for hb to exit
- * (`daemon/agent/unit_overrides.ts`). hb's stop request is merged into the job, so hb would wait
- * for itself. The loop therefore removes the job's ordering as soon as a shutdown begins.
+ * At shutdown, systemd queues its own stop job for the unit. That job waits for hb to exit
+ * (`daemon/agent/unit_overrides.ts`). systemd merges hb's stop request into the same job, so hb
+ * would wait for its own exit. Once a shutdown begins, the loop therefore requests the stop with
+ * `ignore-dependencies`, which ends the job's wait.
  */
 const UNBLOCK_AT_SHUTDOWN = `while :; do
   [ "$(systemctl is-system-running)" != stopping ] ||

@@ -62,8 +62,8 @@ export class ResourceReadinessTracker {
   }
 
   /**
-   * The node's readiness report, which is the same object until it changes. Undefined if the node
-   * is offline or runs an older hb.
+   * Returns the node's report on whether it could start each resource. The same object is returned
+   * until the report changes. Returns undefined if the node is offline or runs an older hb.
    */
   of(node: NodeName): StandbyReadinessReport | undefined {
     if (node === this.self) return this.#report;
@@ -79,8 +79,8 @@ export class ResourceReadinessTracker {
   }
 
   /**
-   * After a failed start, schedules a check of whether this host can start its resources. The check
-   * may find the cause of the failure. In that case the resource may run here again as soon as a
+   * After a failed start, schedules a check of whether this host could start its resources. If that
+   * check finds the cause of the failure, the resource may run on this host again as soon as a
    * later check passes.
    */
   noteResults(effects: readonly ExecutorEffect[]): void {
@@ -91,8 +91,8 @@ export class ResourceReadinessTracker {
   }
 
   /**
-   * Requests a readiness verification on all nodes. Returns the request's number, or null if
-   * `schedule` has never been called.
+   * Requests that every node check again whether it could start its resources. Returns the number
+   * of the request, or null if `schedule` has not started these checks yet.
    */
   requestAll(): number | null {
     if (this.#report === undefined) return null;

@@ -90,9 +90,9 @@ type Mode = LocationConstraintScores["discovery"];
  * Returns the `resource-discovery` settings from the location constraints of the resource and its
  * parents. Returns null if there are none.
  *
- * The result is cached at the first call, right after location constraints are applied. A
- * role-specific constraint is matched against the resource's next role at that moment. Later role
- * changes have no effect.
+ * The first call, which directly follows the application of location constraints, caches the
+ * result. A constraint for a specific role therefore counts only if that role is planned for the
+ * resource at that moment. Later role changes have no effect.
  */
 export function resourceDiscoveryOf(resource: Resource): ResourceProbePolicy | null {
   if (resource.discovery === undefined) resource.discovery = collect(resource);

@@ -59,8 +59,8 @@ function instanceOn(
     if (places.length > 0) {
       if (places[0] !== node) continue;
       if (member.runningOn.length > 0) {
-        // This is a second operation history for the clone on this node. It dates from when the
-        // clone was globally unique.
+        // An instance already runs on this node, so the node has a second operation history for the
+        // same clone. That history is left over from a time when the clone was globally unique.
         mayBeFree = false;
         continue;
       }

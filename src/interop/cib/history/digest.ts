@@ -32,8 +32,8 @@ interface CachedOperation {
   readonly task: string;
   readonly interval: Millis;
   /**
-   * The operation's parameters and their digest, keyed by node name. If no rule can make them
-   * differ between nodes, there is a single entry with the key "".
+   * The operation's parameters and their digest, keyed by node name. Only CIB rules can make the
+   * parameters differ between nodes. Without rules, the map has a single entry with the key "".
    */
   readonly paramsByNode: Map<string, DigestedParams>;
   /**

@@ -108,8 +108,8 @@ function isManaged(primitive: CibPrimitive, options: SchedulerClusterProperties)
 }
 
 /**
- * Marks an offline node as unclean if a resource may be active on it, because only fencing proves
- * that it has stopped.
+ * Marks an offline node as unclean if a resource may be active on it. Only fencing can prove that
+ * the resource has stopped.
  */
 function noteUnreachable(
   { role, node, managed, record, interpreter }: OperationHistoryReplayState,

@@ -61,8 +61,9 @@ export function readKeepalivedHosts(
 }
 
 /**
- * True if the file belongs to the local host: its source address is a local one or, if it has none,
- * it is in /etc/keepalived.
+ * Returns true if the keepalived.conf belongs to the local host. If the file sets `unicast_src_ip`
+ * or `mcast_src_ip`, that address must be local. If it sets neither, the file must be in
+ * /etc/keepalived.
  */
 function isFileOf({ name, text }: ConverterInputFile, { interfaces }: HostFacts): boolean {
   const source = /^\s*(?:unicast|mcast)_src_ip\s+([\w.:]+)/m.exec(text)?.[1];

@@ -46,7 +46,7 @@ export interface IncidentNarrative {
 
 export interface IncidentStep {
   readonly at: WallTime;
-  /** A sentence without its full stop. */
+  /** The step's description: one sentence, without a final period. */
   readonly text: string;
 }
 
@@ -84,8 +84,8 @@ function maxPauseAfter({ kind }: Event): Millis {
 }
 
 /**
- * How long an incident stays open after the DC has scheduled an action. If the action runs on
- * another node, the local event history has no entry until the action ends.
+ * How long after the DC schedules an action `hb why` still adds events to the same incident. The
+ * period must cover an action on another node, which produces no local event until it ends.
  */
 const REMOTE_ACTION_WAIT: Millis = 30_000;
 /**
@@ -124,7 +124,7 @@ function beginOf({ wall, event }: RecordedEvent): WallTime {
   return "took" in event ? wall - event.took : wall;
 }
 
-/** Equal events recorded by different nodes are shown once if they are at most this far apart. */
+/** If different nodes record the same event within this interval, the event is shown only once. */
 const SAME_OBSERVATION: Millis = 2000;
 
 /**
@@ -358,9 +358,9 @@ class Reasons {
 type Serves = Extract<Event, { kind: "serves" }>;
 
 /**
- * Returns the outage that ended with the given `serves` event, which records that a resource or
- * group is active again. Returns null if no earlier event shows an interruption.
- * @param previousNode the node on which it ran before.
+ * Returns the outage that ended when a resource or group became active again (a `serves` event).
+ * Returns null if no earlier event shows that the service was interrupted.
+ * @param previousNode the node on which the resource or group ran before the outage.
  */
 function outageBefore(
   before: readonly Entry[],

@@ -58,7 +58,8 @@ for (const [what, shape, change] of CHANGES) {
         for (const name of names[turn]) cluster.rig.reload(name, change(cluster.config));
         cluster.rig.run(wait);
         cluster.isolateActiveNode();
-        // Two nodes without fencing or an arbiter cannot distinguish a partition from a crash.
+        // Ignore split brain in a two-node cluster. Without fencing or an arbiter, the nodes cannot
+        // distinguish a network partition from a crash.
         if (shape.nodes === 2) cluster.splitBrains.length = 0;
         cluster.rig.run(40_000);
         if (shape.nodes > 2) assertEquals(cluster.splitBrains, []);
