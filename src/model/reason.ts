@@ -58,10 +58,7 @@ interface WaitingReasons {
     /** Why fencing has failed so far, or null if it has not. */
     problem: string | null;
   };
-  /**
-   * The start or promotion is left out of the plan, because the next plan would stop or demote the
-   * resource again.
-   */
+  /** The plan omits the start or promotion, because the next plan would immediately undo it. */
   undoneNext: { resource: ResourceId; done: "stopped" | "demoted" };
   /** The resource runs on a node that cannot receive actions from the DC. */
   outOfReach: { resource: string; node: string };
@@ -96,7 +93,7 @@ interface WaitingReasons {
   /** A later member of the resource's group still runs on the node. */
   needed: { resource: ResourceId; by: ResourceId; node: NodeName };
   active: { resource: ResourceId; node: NodeName };
-  /** The plans form a cycle that leads back to the current state. */
+  /** Successive plans would undo each other and return to the current state. */
   cycle: { unit: UnitName; retryAfter: Millis };
   /**
    * The final safety check of the plan has rejected an action, because the resource may be active

@@ -1,4 +1,7 @@
-/** No node may be declared dead while the stalls of a busy host are shorter than its lease. */
+/**
+ * Tests that a busy host is not declared dead, as long as each of its stalls is shorter than its
+ * lease.
+ */
 import { assertEquals } from "@std/assert";
 import { generateFocusedRun } from "./generate/focused.ts";
 import { executeRun } from "./run/execute.ts";

@@ -15,7 +15,10 @@ export const MISSING_REVISION_HINT =
   "A node stores only the recent revisions that it loaded; try another node";
 
 export interface ConfigRevisionWithCliLabel extends ConfigRevisionListEntry {
-  /** The name of the revision on the command line: its number, or NUMBER.ID if it is superseded. */
+  /**
+   * The name of the revision on the command line. It is the revision number, or NUMBER.ID if a
+   * conflicting revision replaced this one.
+   */
   readonly label: string;
   /**
    * True if the cluster discarded this revision in favor of a conflicting one, as after a split

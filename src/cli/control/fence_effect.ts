@@ -24,7 +24,7 @@ import {
 import { formatDurationAsMsOrSeconds } from "../format.ts";
 
 /**
- * True if the device has a fence agent that hb can call, which manual and watchdog devices lack.
+ * True if hb can call a fence agent for the device. Manual and watchdog devices have no such agent.
  */
 export const hasCallableFenceAgent = ({ agent }: { readonly agent: FenceAgentRef }): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
@@ -122,8 +122,8 @@ export function formatFenceConfirmWarning(node: NodeName, document: StatusDocume
 }
 
 /**
- * Returns a function that derives the progress of `hb fence confirm` from the status. The command
- * is done once the DC has accepted that the nodes are off and none of them is unclean.
+ * Returns a function that derives the progress of `hb fence confirm` from the cluster status. The
+ * command is done when the DC regards all the nodes as off, and no longer as unclean.
  */
 export const trackFenceConfirmProgress =
   (nodes: readonly NodeName[]) => (document: StatusDocument): ControlRequestProgress => {

@@ -91,8 +91,8 @@ export function nameOfNeededManualFenceDevice(node: string, text: string): strin
 }
 
 /**
- * Adds a manual fence device for the node at the last fencing level, 9. This keeps it apart from
- * devices that are added later. In a shared level, all devices would have to succeed.
+ * Adds a manual fence device for the node, at the last fencing level (9). All devices in one level
+ * must succeed, so this device must not share a level with devices that are added later.
  */
 export const addManualFenceDevice = (name: string, node: string): ConfigTextTransform =>
   insertTomlItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });

@@ -36,9 +36,9 @@ import {
 } from "./split_brain.ts";
 
 /**
- * Tracks the node on which each single-instance resource was last seen active or ordered to start.
- * Any other node can be assumed not to run the resource, even if its state is unknown
- * (docs/internals/safety.md, "Stop evidence").
+ * Tracks the last active node of each resource that runs on only one node. That is the node where
+ * it was last seen running, or where the DC last started it. hb may assume that no other node runs
+ * the resource, even one whose state is unknown. See "Stop evidence" in docs/internals/safety.md.
  */
 export class LastActiveNodeTracker {
   readonly #lastNodes = new Map<ResourceId, NodeName>();
@@ -209,8 +209,8 @@ export class ResourceUnitMoveTracker {
 interface Resolution extends SplitBrainWinner {
   readonly foundAt: Instant;
   /**
-   * True if the resource or group was a clone before the last configuration change. Its extra
-   * instances are then expected, and are not reported as a split brain.
+   * True if the resource or group was a clone before the last configuration change. It is then
+   * expected to still run on several nodes, so hb does not report a split brain.
    */
   readonly wasCloned: boolean;
 }

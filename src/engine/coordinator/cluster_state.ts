@@ -1,7 +1,6 @@
 /**
- * Builds the cluster state that the DC uses to compute a plan. Other nodes can build it too, but
- * without two things that only the DC tracks: each resource's last active node, and the unfinished
- * actions.
+ * Builds the cluster state from which the DC computes a plan. Other nodes can build it too. Their
+ * copy lacks each resource's last active node and the unfinished actions, which only the DC tracks.
  */
 import type {
   ClusterConfig,

@@ -35,7 +35,10 @@ export interface MoveAndRestartContext {
   readonly units: readonly Unit[];
 }
 
-/** Removes the moves whose unit no longer exists or whose target is not online. */
+/**
+ * Cancels each requested move whose resource, group or clone no longer exists, or whose target node
+ * is not online.
+ */
 export const endImpossibleMoves = (
   settings: RuntimeSettingsByKey,
   { units, self }: MoveAndRestartContext,

@@ -10,9 +10,9 @@ import {
 } from "./resource_record.ts";
 
 /**
- * Returns true if `adopted` appears to be the resource of `record` under a new name. The old
- * resource must have been removed from the configuration, and both must have the same agent and
- * parameters. Call this after a probe has found `adopted` running.
+ * Returns true if `adopted` appears to be the same resource as `record`, under a new name. The old
+ * name must no longer be configured, and the agent and parameters must match. Call this after a
+ * probe has found `adopted` running.
  */
 export function wasRenamedTo(record: ExecutorResourceState, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;

@@ -76,8 +76,8 @@ export interface AlivePeer {
    */
   readonly echoedSentAt: Instant | null;
   /**
-   * Whether the peer receives this node's heartbeats. True if its latest heartbeat acknowledged a
-   * message that this node had sent within the lease duration.
+   * Whether the peer receives this node's heartbeats. True if the peer's latest heartbeat
+   * acknowledged a recent message from this node. Recent means no older than the lease duration.
    */
   readonly hearsUs: boolean;
   /**
@@ -102,8 +102,8 @@ export interface UnreachablePeer {
    */
   readonly report: number | null;
   /**
-   * The start time of the last lease that the peer granted to this node. The lease stays valid if
-   * the peer shuts down cleanly. Null if the peer was declared dead instead.
+   * The start of the last lease that the peer granted to this node before it shut down cleanly.
+   * That lease stays valid. Null if the peer was declared dead.
    */
   readonly echoedSentAt: Instant | null;
 }
@@ -144,7 +144,10 @@ export function applyPeerTimeouts(
   return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];
 }
 
-/** The time at which the peer becomes late or dead if no heartbeat arrives. */
+/**
+ * Returns when the peer's next timeout expires if no heartbeat arrives: first `warntime`, then
+ * `deadtime`.
+ */
 export function nextPeerLateOrDeadInstant(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
   if (peer.kind !== "alive") return NEVER;
   return instantAfter(peer.lastHeartbeatAt, peer.late ? deadtime : Math.min(warntime, deadtime));
@@ -201,7 +204,7 @@ export const senderReceivesDirectlyFrom = (
   name: NodeName,
 ): boolean => keepalive !== null && liveEchoFor(keepalive, name)?.direct === true;
 
-/** Whether this generation of the peer has sent its final heartbeat. */
+/** Whether the peer, in this generation, has sent the heartbeat that announces its shutdown. */
 export const hasPeerSentFinalHeartbeat = (peer: Peer, generation: number): boolean =>
   peer.kind === "silent" && peer.cause === "left" && peer.generation === generation;
 

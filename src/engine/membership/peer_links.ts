@@ -137,7 +137,8 @@ export class PeerLinks {
 }
 
 /**
- * Records how long the link has been silent since its last datagram, even if the silence continues.
+ * Records the time since the link's last datagram as a heartbeat gap, even if the gap has not ended
+ * yet.
  */
 function recordGap({ heardAt, isLeft, gaps }: LinkRecord, now: Instant): void {
   if (heardAt !== null && !isLeft) gaps.note(heardAt, now);

@@ -87,8 +87,8 @@ function ownNodeState(sources: Sources): NodeStateWithoutDcOrders {
 
 /**
  * Returns the node's unfencing state, or an empty object if unfencing is done or not needed.
- * @param wasFenced forces the state "blocked". The node's own report is ignored, because the node
- * may not know yet that it was fenced.
+ * @param wasFenced if true, the node needs unfencing again (state "blocked"), whatever its report
+ * shows. The node may not know yet that it was fenced.
  */
 function unfencingState(
   name: NodeName,
@@ -270,8 +270,8 @@ function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): 
 }
 
 /**
- * Returns the resource states from a node's report. A state becomes "unknown" if an administrator
- * may have started the resource manually since its last probe.
+ * Returns the resource states from a node's report. A resource's state is changed to "unknown" if
+ * an administrator may have started it manually after it was last probed.
  */
 function withoutOutdatedProbes(
   report: NodeReport,
@@ -394,10 +394,10 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 }
 
 /**
- * Returns the state of an absent node. Its resources count as stopped, with two exceptions:
- * - Resources that the node may keep running without a lease do not count as stopped.
- * - If the stop is only assumed and a virtual IP still answers pings, no resource counts as
- *   stopped.
+ * Returns the state of a node that is gone. Its resources count as stopped, with two exceptions:
+ * - The node may have declared resources that it keeps running after its lease expires.
+ * - If hb has no proof of the stop and one of the node's virtual IPs still answers pings, all
+ *   resources may still be running.
  */
 function absent(name: NodeName, evidence: ResourceStopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;

@@ -57,8 +57,8 @@ export interface PaxosRoundResult {
 export interface PaxosRound {
   readonly ballot: SettingLogicalTimestamp;
   /**
-   * The proposed revision. Null if this round only completes a revision that an earlier round
-   * accepted but did not commit.
+   * The proposed revision of cluster.toml. Null if this Paxos round only commits a revision that an
+   * earlier round left accepted but uncommitted.
    */
   readonly entry: EncryptedConfigRevision | null;
   /**

@@ -1,7 +1,9 @@
 /**
  * Converts one node's messages to signed datagrams and back. It fragments long messages and rejects
- * replays. It also abbreviates a heartbeat in which only counters have changed; this is called a
- * short heartbeat.
+ * replays.
+ *
+ * If only the counters have changed since the last full heartbeat, it sends an abbreviated form,
+ * called a short heartbeat.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type {
@@ -72,8 +74,9 @@ export interface ReceivedDatagram {
    */
   readonly isTwin: boolean;
   /**
-   * The sequence numbers of lost datagrams that this node should request again. It is non-empty
-   * only for an abbreviated heartbeat that refers to a full heartbeat that never arrived.
+   * The sequence numbers of lost datagrams that this node should request again. An abbreviated
+   * heartbeat can only be decoded with the preceding full one. This list is empty unless that full
+   * heartbeat was lost.
    */
   readonly lacks: readonly number[];
 }
@@ -85,8 +88,8 @@ export interface ReceivedDatagram {
 interface VerifiedSender {
   readonly generation: number;
   /**
-   * The sequence number of the datagram that proved that this peer generation is live, and not a
-   * replay. Only later datagrams are accepted.
+   * The sequence number of the datagram with which the peer proved that it is live and not being
+   * replayed. Only later datagrams are accepted.
    */
   readonly from: number;
   readonly window: ReplayWindow;
@@ -107,7 +110,8 @@ interface VerifiedSender {
 }
 
 /**
- * The maximum number of fragments in a message. A report in the largest cluster needs half as many.
+ * The maximum number of fragments in a message. It is twice what a node's report needs in the
+ * largest supported cluster.
  */
 const PARTS_LIMIT = 16_384;
 /**
@@ -126,9 +130,8 @@ export class MessageCodec {
    */
   readonly #unverifiedAssemblers = new Map<NodeName, FragmentAssembler>();
   /**
-   * The last unabbreviated heartbeat from a sender that has not been verified as live yet. If that
-   * sender is then verified, this heartbeat is needed to expand its following abbreviated
-   * heartbeats.
+   * The last full heartbeat from a sender whose messages may still be replays. If the sender proves
+   * to be live, this heartbeat is needed to decode its later, abbreviated heartbeats.
    */
   #candidate:
     | {
@@ -274,8 +277,8 @@ export class MessageCodec {
   }
 
   /**
-   * Restores the trusted peer generations after a daemon restart within the same boot. The previous
-   * daemon has already verified them as live, so they need no new verification.
+   * After a daemon restart without a reboot, resumes accepting messages from the peers that the
+   * previous daemon trusted. Those peers need not prove again that their messages are not replays.
    */
   admitInherited(lastReceived: Readonly<Record<NodeName, LastReceivedMessageId>>): void {
     for (const [name, { generation, seq }] of Object.entries(lastReceived)) {

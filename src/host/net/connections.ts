@@ -31,8 +31,8 @@ const SIZE_OF_SOCKET_ID = 48;
 const STATES = 1 << 1 | 1 << 3 | 1 << 4 | 1 << 8;
 
 /**
- * How many connections are listed and reset at a time. It is small, so that few clients can
- * reconnect before the address is removed.
+ * The number of connections that are listed and reset in one batch. It is small, so that few
+ * clients have time to reconnect before the virtual IP is removed.
  */
 const CONNECTIONS_PER_PASS = 500;
 /**
@@ -110,9 +110,9 @@ const instruction = (code: number, yes: number, no: number): readonly number[] =
 ];
 
 /**
- * Builds inet_diag bytecode that matches sockets with one of these local addresses. The kernel
- * accepts a socket if the program reaches exactly its end, and rejects it after a jump beyond the
- * end. Source: net/ipv4/inet_diag.c.
+ * Builds inet_diag bytecode that matches sockets with one of these local addresses. In this
+ * bytecode, a jump to exactly the end of the program means a match. A jump past the end means no
+ * match. Source: net/ipv4/inet_diag.c.
  */
 function sourceFilter(addresses: readonly IpAddress[]): FfiByteBuffer {
   const jump = (distance: number) => instruction(INET_DIAG_BC_JMP, 4, distance);

@@ -211,8 +211,7 @@ export async function sendToolControlRequest(
 }
 
 /**
- * The control API endpoints that work even without quorum, provided that the request affects only
- * the local node.
+ * The control API endpoints that work without quorum, if the request affects only the local node.
  */
 const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
   "/control/standby",

@@ -18,8 +18,8 @@ export type NodeState =
   /** Shut down, but resources still run there because they are unmanaged or their stop failed. */
   | "left"
   /**
-   * Unreachable, and must be fenced before it counts as off. Its resources are those of its last
-   * report.
+   * The node is unreachable, and counts as off only after it is fenced. Until then, its resources
+   * keep the states from its last report.
    */
   | "unclean"
   /** Off, or treated as off because its lease has expired. */
@@ -30,6 +30,9 @@ export const isMember = ({ standing }: { readonly standing: NodeState }): boolea
   standing === "online" || standing === "standby" || standing === "leaving" ||
   standing === "maintenance" || standing === "witness";
 
-/** True if the node accepts no orders but may run resources (Pacemaker: pending). */
+/**
+ * True if the node may be running resources, but does not accept actions from the DC. Pacemaker
+ * calls this "pending".
+ */
 export const isNodePending = ({ standing }: { readonly standing: NodeState }): boolean =>
   standing === "joining" || standing === "silent" || standing === "left";

@@ -52,8 +52,8 @@ export interface StatusDocument {
    */
   readonly arbiterWriteCheck?: ArbiterWriteTestResult | null;
   /**
-   * Whether each resource could fail over now. Null until that has been assessed; absent in
-   * Heartbeat 3 mode and in older versions.
+   * Whether each resource could fail over now. Null until the daemon has computed this. Absent in
+   * older versions, and while hb is a member of a Heartbeat 3 cluster.
    */
   readonly failover?: FailoverReadinessView | null;
 }

@@ -18,8 +18,8 @@ export interface DisruptionCause {
   /** The arbiter's vote may be unavailable. */
   readonly arbiter?: true;
   /**
-   * The duration of the fault or command; the default is zero. It is Infinity if the fault or
-   * command can delay other actions without limit.
+   * How long the simulated fault or command lasts; the default is zero. Infinity means that its
+   * effects may appear at any later time.
    */
   readonly for?: Millis;
 }

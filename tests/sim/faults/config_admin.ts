@@ -48,8 +48,8 @@ export class ConfigAdmin {
   /** The text of the last cluster.toml that hb installed on each host. */
   readonly #installed = new Map<NodeName, string>();
   /**
-   * For each `hb apply --force`, the earlier configuration changes that the applied file contains.
-   * Each change is identified by the unique node attribute that it added.
+   * For each `hb apply --force`, the earlier configuration changes that the applied file includes.
+   * The test identifies each change by a unique node attribute that the change added.
    */
   readonly #forced = new Map<string, readonly string[]>();
   /**
@@ -117,7 +117,8 @@ export class ConfigAdmin {
   /** After all faults are repaired, the nodes must converge and accept another change. */
   verify(): void {
     const [first] = this.cluster.names as [NodeName];
-    // Heartbeats that were lost before the repair can still cause an election.
+    // Let the cluster settle first. Heartbeats that were lost before the faults were repaired can
+    // still cause a DC election.
     this.cluster.run(2 * this.cluster.config.deadtime);
     this.#waitUntil(() => this.#divergence() === null, 2 * COMMAND_TIMEOUT);
     this.#merge(first);

@@ -66,8 +66,8 @@ export class RoundRunner implements Disposable {
       await this.#eventually("the service runs despite the fault", () => this.#outage());
     }
     // Before repairing the faults, wait until no resource runs on two nodes. The safety checker
-    // tolerates a brief overlap, because it may be only a slow stop. An early repair could
-    // therefore hide a real split brain.
+    // tolerates a brief overlap, which may be just a slow stop. An early repair could end a real
+    // split brain before the checker detects it.
     while (exclusion !== "none" && duplicatedResources(this.#placement).length > 0) {
       await this.#wait(POLL_INTERVAL);
     }

@@ -1,8 +1,8 @@
 /**
  * Kills nginx while the daemon monitors it every 500 ms.
  *
- * nginx must restart or move within the monitor interval plus the operations' time and slack. Its
- * fail count must expire within failure_timeout (3 s) plus slack.
+ * hb must restart or move nginx within one monitor interval, plus the time that the agent needs.
+ * The fail count must expire within failure_timeout (3 s). Both limits include a tolerance.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";

@@ -17,8 +17,8 @@ import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeIo } from "./fake_io.ts";
 
 /**
- * Runs an hb command against fake hosts. The fake hosts do not support scripts that change a host,
- * so the command fails with an internal error if it runs one.
+ * Runs an hb command against fake hosts. The command fails with an internal error if it tries to
+ * modify a host, because the fakes do not support that.
  */
 async function hb(
   line: string,

@@ -1,7 +1,7 @@
 /**
  * A health check that runs a program. To run it as another user, a wrapper switches users and then
- * replaces itself with the program (exec). A check that uses `pgrep -f` therefore cannot match the
- * wrapper's command line.
+ * calls exec. No wrapper process remains, so a check that uses `pgrep -f` cannot match it by
+ * mistake.
  */
 import {
   extractAgentExitReason,

@@ -23,9 +23,8 @@ import { ActiveOrEnabledSystemdUnitFinder } from "./units.ts";
 
 const INTERVAL: Millis = 10_000;
 /**
- * The delay before this host's systemd units and virtual IPs are scanned again if the last scan
- * found a change. It is short, because the engine acts on a finding only after a second scan
- * confirms it.
+ * The delay before the next scan of systemd units and virtual IPs, if the last scan found a change.
+ * It is short, because the engine acts only after a second scan has confirmed the change.
  */
 const RECHECK: Millis = 2000;
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;

@@ -1,9 +1,9 @@
 /**
- * Exponential back-off after a series of failures.
+ * Exponential back-off for retrying a resource after repeated failures.
  *
- * A retry that disturbs no running service uses the short delay. A retry that must stop a running
- * service uses the long delay, so that a persistent fault does not bounce the service between
- * nodes.
+ * There are two delays. The short one applies if the retry interrupts no running service. The long
+ * one applies if the retry must stop a running service. This keeps a persistent fault from moving
+ * the service back and forth between nodes.
  */
 import { type Instant, type Millis, millisBetween, type WallTime } from "../../../model/mod.ts";
 

@@ -35,7 +35,8 @@ export function findOrCreateFenceAction(
     action = findOrCreateNodeAction(working, node, "stonith", key);
     action.meta.set("stonith_action", kind);
     node.fencing.set(kind, action);
-    // The reason why the node became unclean takes precedence over later reasons.
+    // If the node is unclean, record the cause of that as the reason for fencing. Later reasons do
+    // not replace it.
     if (kind === working.input.options.fencingAction) action.reason ??= node.uncleanBecause;
   }
   if (!optional && mayPartitionFenceNode(working, node)) action.optional = false;
@@ -70,9 +71,9 @@ export const mayPartitionFenceNode = (working: WorkingSet, node: SchedulerNode):
   (working.quorum || working.input.options.noQuorumPolicy === "ignore" || node.online);
 
 /**
- * Schedules the unfencing of `node`. If `node` is null, offline, unclean or shutting down, it
- * instead unfences every usable node that may run the fence device `resource`. Source:
- * trigger_unfencing.
+ * Schedules the unfencing of `node`, if it is usable: online, not unclean and not shutting down. If
+ * it is null or unusable, unfences all usable nodes that may run the fence device `resource`.
+ * Source: trigger_unfencing.
  */
 export function triggerUnfencing(
   working: WorkingSet,

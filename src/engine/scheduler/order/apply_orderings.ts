@@ -1,4 +1,7 @@
-/** Turns orderings into edges between actions, and propagates flags along the edges. */
+/**
+ * Turns ordering constraints into edges of the action graph. It then propagates action flags, such
+ * as optional and runnable, along those edges.
+ */
 import {
   type ActionOrdering,
   type GraphAction,

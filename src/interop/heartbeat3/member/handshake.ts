@@ -35,9 +35,9 @@ import type { HaresourcesLine } from "./haresources_lines.ts";
 import type { GroupOwnershipProtocol, GroupOwnershipProtocolContext } from "./takeover.ts";
 
 /**
- * Two timeouts with the same values as in Heartbeat. `START_DELAY` is the wait before groups are
- * started if both nodes start together. `REPLY_TIMEOUT` is the wait for the peer's reply while
- * groups are handed over.
+ * Both timeouts have the same values as in Heartbeat. If both nodes start together, they wait for
+ * `START_DELAY` before starting resource groups. During a handover of groups, a node waits up to
+ * `REPLY_TIMEOUT` for its peer's reply.
  */
 const START_DELAY: Millis = 10_000;
 const REPLY_TIMEOUT: Millis = 10_000;
@@ -283,7 +283,8 @@ export class Heartbeat3TakeoverHandshake implements GroupOwnershipProtocol {
   }
 
   /**
-   * Ends the startup phase: this node starts the groups that prefer it, unless the peer runs them.
+   * Ends the startup phase. This node starts the resource groups for which it is the preferred
+   * node, unless the peer runs them.
    */
   #decide(): void {
     this.#stage = "settled";

@@ -36,8 +36,8 @@ export type OperatorRequestSubmitter = (
 export const CONFIG_URL_PATH = "/control/config";
 export const CHANGE_CONFIG_URL_PATH = "/control/change-config";
 /**
- * The URL path of the cluster status, with a parameter that makes the daemon recompute whether
- * resources could fail over before it replies. Commands that poll the status do not use this path.
+ * The URL path for a status with a fresh failover assessment: the daemon first recomputes whether
+ * each resource could fail over. Commands that poll the status do not use this path.
  */
 export const RECHECK_FAILOVER_STATUS_URL_PATH = "/api/v1/status?failover=current";
 export const CLUSTER_STATE_URL_PATH = "/control/picture";
@@ -47,8 +47,8 @@ export interface ControlSocketOnlyState {
   /** The text of the active configuration. */
   readonly config: () => string;
   /**
-   * The text of the configuration that the daemon loaded last. It differs from the active
-   * configuration while a change to the quorum settings is pending.
+   * The text of cluster.toml as the daemon last loaded it. While a change to the quorum settings is
+   * pending, this text is newer than the active configuration.
    */
   readonly loaded?: () => string;
   /** The cluster state from which the DC computes its plan. Null if this node does not plan. */

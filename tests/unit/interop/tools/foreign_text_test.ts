@@ -26,8 +26,8 @@ interface ToolOutput {
 }
 
 /**
- * Runs a tool on a cluster with two attributes, named "x" and `text`, that both have the value
- * `text`.
+ * Runs a tool on a cluster whose attributes contain `text`. One attribute is named "x", and another
+ * has `text` as its name. Both have `text` as their value.
  */
 async function run(name: string, args: readonly string[], text: string): Promise<ToolOutput> {
   const lines: string[] = [];

@@ -1,4 +1,4 @@
-/** Split-brain safeguards and their failures, in all status views. */
+/** Tests how all status views show the protections against split brain, both working and failed. */
 import {
   assert,
   assertEquals,

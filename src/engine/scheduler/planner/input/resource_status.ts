@@ -86,7 +86,10 @@ const workOf = (
   changing: actions.some((action) => action !== null && !UNCHANGING.has(action)),
 });
 
-/** The statuses of a unique clone's instances (`db:0`, `db:1`), which are reported separately. */
+/**
+ * Returns the status of each instance (`db:0`, `db:1`) of a globally unique clone. The node's
+ * report has a separate entry for each of them.
+ */
 function instancesOn(node: ClusterNodeState, base: ResourceId): readonly PlannerResourceStatus[] {
   const { resources } = node;
   if (resources === null) return [];
