@@ -19,8 +19,8 @@ export const isStorageFenceAttempt = ({ devices }: FencingConfig, attempt: Fence
   devices.some(({ name, unfencing }) => unfencing && name === attempt.device);
 
 /**
- * Returns the node's fence devices that end its processes or confirm that they have ended, as
- * opposed to those that only revoke storage access.
+ * Returns the node's fence devices that stop its processes or confirm that they have stopped.
+ * Devices that only revoke storage access are excluded.
  */
 export const powerFenceDevicesOf = (
   { devices }: FencingConfig,

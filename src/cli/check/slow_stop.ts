@@ -1,7 +1,7 @@
 /**
- * Finds systemd units that wait for their clients to finish when they stop, as RHEL's httpd.service
- * does. Such a service accepts no new clients meanwhile, so during a move one slow download can
- * cause an outage that lasts until the unit's stop timeout.
+ * Finds systemd units that wait for their clients to finish when they stop, such as RHEL's
+ * httpd.service. Such a service accepts no new clients while it waits. During a move, one slow
+ * download can therefore cause an outage until the unit's stop timeout expires.
  */
 import { parseSystemdTimespan, parseSystemdUnitProperties } from "../../engine/executor/mod.ts";
 import type { ConfigParseResult, ConfigProblem } from "../../config/mod.ts";

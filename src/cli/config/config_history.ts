@@ -185,9 +185,9 @@ export const configRollbackCommand: Command = {
 };
 
 /**
- * Returns the label of the revision on which the latest configuration revision is based. It
- * searches by digest, because this node's history may have gaps. A rollback to the preceding
- * history entry could therefore undo more than one revision.
+ * Returns the label of the parent of the latest configuration revision. The parent is found by its
+ * digest, because this node's history may have gaps. Rolling back to the preceding history entry
+ * could undo more than one revision.
  */
 function parentLabel({ entries }: ConfigHistory): Result<string, string> {
   const latest = entries.at(-1)?.revision;

@@ -42,8 +42,8 @@ export function describeFirstPendingOperation(
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
   const { actions, fences, blocked } = computePlan(initialScheduleInput(picture));
-  // A group, clone or resource that is temporarily blocked still counts as pending work. It stops
-  // counting once `hb status` shows it as blocked, which happens after deadtime.
+  // A temporarily blocked resource, group or clone counts as pending work until `hb status` shows
+  // it as blocked. That happens after `deadtime`.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));
   return [
     ...fences.map(({ node }) => `the fencing of ${node}`),

@@ -146,8 +146,8 @@ function rewriteValue(
 }
 
 /**
- * Rewrites one sensitive string. If it is an agent reference, only the Heartbeat script's arguments
- * are rewritten, which follow the script name and are separated by `::`.
+ * Rewrites one sensitive string. In an agent reference such as `script::arg1::arg2`, only the
+ * arguments of the Heartbeat script are rewritten.
  */
 export function rewriteSensitiveString(
   mark: RedactionRule,

@@ -1,13 +1,14 @@
 /**
- * Provides Pacemaker's command-line tools to resource agents, as clients of this node's daemon.
+ * Provides Pacemaker's command-line tools to resource agents. The tools are clients of this node's
+ * daemon.
  *
- * Some agents call a dozen tools in each monitor, and sleep for a second if one takes longer than
- * 100 ms. With Perl, which every Debian system has, a tool makes one request to the control socket
- * and takes 10 ms. If Perl is missing or the daemon does not respond, hb itself runs under the
- * tool's name, which takes 100 ms.
+ * They must be fast. Some agents call a dozen tools in each monitor, and sleep for a second if a
+ * call takes more than 100 ms. Each tool is therefore a Perl script, which makes one request to the
+ * control socket in 10 ms. Every Debian system has Perl. If Perl is missing or the daemon does not
+ * respond, the tool runs the hb executable, which takes 100 ms.
  *
- * Each tool is a symbolic link to one client script. The kernel applies `noexec` to the target of a
- * link, so only that script has to move if /run is mounted `noexec`.
+ * All tools are symbolic links to one script. If /run is mounted `noexec`, only that script must be
+ * stored elsewhere, because the kernel applies `noexec` to a link's target.
  */
 import { createHash } from "node:crypto";
 import { TOOL_NAMES_ON_AGENT_PATH } from "../../interop/tools/mod.ts";
@@ -91,7 +92,8 @@ function installClient(script: string, directories: readonly string[]): Result<s
 }
 
 function writeScript(path: string, script: string): void {
-  // Skipping an unchanged script lets the daemon restart while the file system is full.
+  // Do not rewrite an unchanged script, so that the daemon can restart even if the file system is
+  // full.
   const installed = readTextSync(path);
   const isExecutable = ((statOrNull(path)?.mode ?? 0) & 0o777) === 0o755;
   if (installed.ok && installed.value === script && isExecutable) return;

@@ -1,6 +1,6 @@
 /**
- * Stops the resources of a daemon that exited uncleanly, if no new daemon can adopt them. This
- * needs no keys, no network, no valid cluster.toml and no writable disk.
+ * Stops the resources that a crashed daemon left running, if no new daemon can adopt them. This
+ * works even without keys, a network, a valid cluster.toml or a writable disk.
  */
 import { parseConfig } from "../../config/mod.ts";
 import { asNodeName, type ClusterConfig, type NodeName } from "../../model/mod.ts";
@@ -23,9 +23,9 @@ import {
 } from "./paths.ts";
 
 /**
- * The timing of the queries for the agents' meta-data, in milliseconds. The wait is short, because
- * the peers are about to take over. If an agent does not answer in time, its resources are stopped
- * with the timeouts saved earlier.
+ * The timing for querying the agents' meta-data, in milliseconds. `wait` is short, because the
+ * peers are about to take over the resources. If an agent does not answer in time, hb stops its
+ * resources with previously saved timeouts.
  */
 const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
 

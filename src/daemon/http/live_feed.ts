@@ -110,8 +110,8 @@ export class LiveStatusFeed {
     try {
       this.#compare(start);
     } catch {
-      // Ignore a rendering error here, because it is reported when the page itself is requested.
-      // Pages that are already open get no more updates, and show that they are out of date.
+      // Ignore a rendering error here. It is reported when a browser requests the whole page. Open
+      // pages receive no updates meanwhile, and show that they are out of date.
     }
     const took = bootNow() - start;
     this.#timer = setTimeout(

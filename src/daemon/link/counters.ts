@@ -26,8 +26,8 @@ export class LinkCounters {
   }
 
   /**
-   * Returns the counters with the names that `Links.counters` uses: `sentPackets`, …,
-   * `sendErrors.ENETUNREACH`.
+   * Returns the counters as name-value pairs, for `Links.counters`. Each send error has its own
+   * name, such as `sendErrors.ENETUNREACH`.
    */
   entries(): (readonly [string, number])[] {
     return [

@@ -125,8 +125,9 @@ export class NotifyScriptDispatcher {
       const observed = observe(part);
       if (observed.state === "MASTER" && !observed.managed) this.#leftRunning.add(resource);
       else this.#leftRunning.delete(resource);
-      // Do not update the score during a shutdown. Scripts receive a VRRP priority that is derived
-      // from it, and stopping the health checks must not change that priority.
+      // Freeze the resource's score during a shutdown. The VRRP priority that is passed to notify
+      // scripts is derived from the score. That priority must not change just because the health
+      // checks stop.
       if (snapshot.phase !== "leaving") this.#scores.set(resource, observed.score);
       for (const state of vrrpStatesToNotify(this.#states.get(resource), observed)) {
         this.#enter(resource, state);
@@ -149,7 +150,8 @@ export class NotifyScriptDispatcher {
     if (!script.appendState) return script.command;
     const base = script.priority[this.self];
     const weight = Math.trunc((this.#scores.get(script.resource) ?? 0) / 10);
-    // VRRP reserves 255 for the address owner.
+    // Limit the priority to 254, unless it is configured as 255 and has no adjustment. VRRP
+    // reserves 255 for the router that owns the address.
     const highest = base === 255 && weight === 0 ? 255 : 254;
     const priority = base === undefined ? 0 : Math.max(1, Math.min(base + weight, highest));
     return [...script.command, state, String(priority)];

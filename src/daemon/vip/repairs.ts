@@ -71,7 +71,10 @@ interface Tracked {
    * disappear later.
    */
   readonly vip: VipParams & { readonly interface: string };
-  /** The cause to report if the address turns out to be missing from its interface. */
+  /**
+   * The explanation to use if the virtual IP is missing from its interface. Another program
+   * `removed` it, hb has `withdrawn` it, or hb has `deferred` adding it.
+   */
   absence: "removed" | "withdrawn" | "deferred";
   repairedAt: readonly Instant[];
 }

@@ -40,8 +40,8 @@ const ROUTINE = ["keepalive", "agents"];
 /** The names of the timeouts that are reset whenever a peer's message arrives. */
 const PEER_TIMEOUTS = ["membership"];
 /**
- * The kinds of input that may leave an idle node unchanged, such as a repeated heartbeat or monitor
- * result.
+ * The kinds of engine input that may contain nothing new, such as a repeated heartbeat or an
+ * unchanged monitor result.
  */
 const MAY_REPEAT: readonly EngineInput["kind"][] = ["wake", "datagram", "agentFinished"];
 
@@ -51,7 +51,10 @@ export class IdleNodeStepFastPath {
    * not idle.
    */
   #fullStepAt: Instant | null = null;
-  /** The earliest deadline that requires a full update of the node. */
+  /**
+   * The earliest deadline at which `Node.step` must leave the idle fast path and update all of the
+   * node's state.
+   */
   #due: Instant = NEVER;
   /**
    * The earliest deadline, ignoring heartbeats, agents and peer timeouts. The remaining deadlines
@@ -68,7 +71,8 @@ export class IdleNodeStepFastPath {
    */
   #hasNoMessage: boolean | null = null;
   /**
-   * The executor's count of resource state changes at the start of the current `Node.step` call.
+   * The value of `Executor.version`, which counts resource state changes, when the current
+   * `Node.step` call began.
    */
   #version = 0;
 
@@ -156,8 +160,9 @@ export class IdleNodeStepFastPath {
   }
 
   /**
-   * True if this node has a DC and a lease, and all nodes are connected. Only then may `Node.step`
-   * skip its full update. In any other state, even a repeated message may allow a pending decision.
+   * True if this node has a DC and a lease, and all nodes are connected. `Node.step` may take the
+   * idle fast path only then. In other states a decision may be pending, and even a repeated
+   * message could trigger it.
    */
   #isFullyConnected(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;

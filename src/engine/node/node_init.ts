@@ -31,11 +31,17 @@ export interface NodeEngineOptions extends StartupConfigState {
   readonly earlyHeartbeatAt?: Instant;
   /** The state that the previous daemon process saved, or null. */
   readonly saved: SavedState | null;
-  /** The lease that the previous daemon process last saved since the host booted, or null. */
+  /**
+   * The last lease that the previous daemon process saved. Null if none was saved since the host
+   * booted.
+   */
   readonly lease: InheritedLease | null;
   /** The kernel's boot id. */
   readonly boot: string;
-  /** The agents' meta-data. If null, probes wait until an `agents` input supplies it. */
+  /**
+   * The resource agents' meta-data. If null, the engine delays probes until it receives the
+   * meta-data in an `agents` input.
+   */
   readonly agents: AgentTraitsMap | null;
   /** The host's processor count, which determines the default limit on concurrent agents. */
   readonly processors: number;

@@ -1,6 +1,6 @@
 /**
- * The state that outlives the daemon. The driver writes it atomically and passes it back at the
- * next start.
+ * The engine state that survives a daemon restart. The daemon writes it to disk atomically, and
+ * passes it to the engine at the next start.
  */
 import * as v from "valibot";
 import { SAVED_RESOURCE_STATES_SCHEMA } from "../executor/mod.ts";

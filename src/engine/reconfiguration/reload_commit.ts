@@ -114,8 +114,8 @@ export class ReloadedConfigCommitter {
 
   #propose(now: Instant): void {
     const { replica, loaded, loaded: { text, saved } } = this;
-    // Each node numbered the reloaded file on its own. Use the highest number among the online
-    // nodes, so that the commit lowers no node's revision number.
+    // Each node chose its own revision number when it reloaded the file. Commit the highest number
+    // among the online nodes, so that no node's number decreases.
     const latest = this.#online.flatMap((node) => this.#recordOf(node)?.revision ?? [])
       .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
     const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);

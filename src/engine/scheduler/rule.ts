@@ -8,7 +8,7 @@ import type { AttributeRule, DateRule, Millis, Rule } from "../../model/mod.ts";
 import { matchesDateSpec } from "./date_spec.ts";
 
 export interface RuleEvaluationContext {
-  /** Seconds since 1970. */
+  /** The current time for date expressions, in seconds since 1970. */
   readonly now: number;
   /**
    * The node's attributes, including built-in ones such as `#uname`. Null if the rule is evaluated

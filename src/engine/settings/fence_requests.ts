@@ -37,7 +37,10 @@ export const addFenceRequestToSettings = (
     wallSeconds,
   );
 
-/** Records an administrator's confirmation that a generation of a node is off. */
+/**
+ * Records an administrator's confirmation that a node is off. The confirmation applies only to the
+ * given generation of that node's daemon.
+ */
 export const recordFenceConfirmation = (
   settings: RuntimeSettingsByKey,
   { node, generation }: NodeGeneration,

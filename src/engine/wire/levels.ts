@@ -30,7 +30,10 @@ export const PROTOCOL_LEVELS: SupportedProtocolLevels = {
 /** The version and protocol levels assumed for a peer whose heartbeats have no `release` field. */
 const DEFAULT_RELEASE: HbReleaseInfo = { version: null, lowest: 1, highest: 1 };
 
-/** The `release` field of a heartbeat. It has the same format in every protocol level. */
+/**
+ * The heartbeat's `release` field, with the sender's hb version and supported protocol versions.
+ * Its format is the same in all protocol versions.
+ */
 export const ADVERTISED_HB_VERSION_SCHEMA = v.optional(
   v.pipe(HB_RELEASE_INFO_SCHEMA, v.check(({ lowest, highest }) => lowest <= highest)),
   DEFAULT_RELEASE,
@@ -77,8 +80,8 @@ export class ProtocolLevelNegotiation {
   }
 
   /**
-   * The protocol level for outgoing messages. Until a peer has sent a heartbeat, it is assumed to
-   * support only this node's lowest level.
+   * The protocol version for outgoing messages. A peer that has not sent a heartbeat yet is assumed
+   * to support only the oldest version that this node supports.
    */
   get level(): number {
     const { lowest, highest } = this.own;

@@ -7,7 +7,7 @@ import { EPOLL_EVENT } from "../system/architecture.ts";
 import { type FfiByteBuffer, libc } from "../system/libc.ts";
 import { processStartTimeOf } from "./start_time.ts";
 
-/** The system call number, which is the same on all architectures. */
+/** The system call number of pidfd_open(2), which is the same on all architectures. */
 const SYS_PIDFD_OPEN = 434n;
 const EPOLL_CLOEXEC = 0o2000000;
 const EPOLL_CTL_ADD = 1;

@@ -19,7 +19,8 @@ export function uncleanReasonOf(node: NodeView, { fencing }: ClusterStatusSnapsh
 }
 
 /**
- * The node sends no heartbeats and was not fenced, so it may be running behind a network partition.
+ * True if the node sends no heartbeats and has not been fenced. It may still be running behind a
+ * network partition.
  */
 export const isNodeSilentAndNotFenced = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";

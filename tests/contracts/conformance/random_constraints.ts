@@ -232,7 +232,10 @@ function setOf(
   );
 }
 
-/** Generates the status entry of the ticket that ticket constraints refer to, or no entry. */
+/**
+ * Randomly generates the status entry of `ticketA`, which the ticket constraints refer to. In half
+ * of the cases there is no entry.
+ */
 export const randomTicketState = (random: Random): readonly XmlTree[] =>
   random.chance(0.5)
     ? [xmlElement("ticket_state", { id: "ticketA", granted: String(random.chance(0.5)) })]

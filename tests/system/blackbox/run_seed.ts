@@ -22,7 +22,10 @@ export interface SeedOptions {
   readonly verbose?: boolean;
 }
 
-/** Returns the report of a failure, or null if the seed passes. */
+/**
+ * Runs the black-box test for one seed. Returns a description of the failure, or null if the test
+ * passes.
+ */
 export async function runSeed(options: SeedOptions): Promise<string | null> {
   const { seed, executable } = options;
   const { shape, rounds } = generatePlan(seed);

@@ -1,4 +1,4 @@
-/** The activity log survives a restart of the daemon. */
+/** Tests that the history of each resource's active nodes survives a daemon restart. */
 import { assertEquals } from "@std/assert";
 import { ActiveNodeHistoryFile } from "../../../src/daemon/log/activity_log.ts";
 

@@ -1,6 +1,6 @@
 /**
- * state.json records each peer's last generation and how that generation ended. These tests check
- * that the records are trusted only if the last write of the file succeeded.
+ * state.json records each peer's last generation and how it ended, for example by a clean shutdown.
+ * These tests check that hb trusts those records only if the last write of the file succeeded.
  */
 import { assert, assertEquals } from "@std/assert";
 import { openStateDirectory } from "../../../src/daemon/state/state.ts";

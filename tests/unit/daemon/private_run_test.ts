@@ -1,6 +1,6 @@
 /**
- * Tests a preflight command, such as `nginx -t`, whose private mount namespace cannot be set up. In
- * these tests, hb has earlier found that the host supports such namespaces.
+ * Tests what happens if hb cannot set up the private mount namespace for a preflight command such
+ * as `nginx -t`. The tests assume that an earlier check found such namespaces to be supported.
  */
 import { assertMatch } from "@std/assert";
 import { runPreflightCommand } from "../../../src/daemon/checks/readiness/preflight.ts";
@@ -22,8 +22,8 @@ async function verdict(prefix: readonly string[], ...command: readonly string[])
 namespaceTest(
   "if hb cannot set up the mount namespace for a configuration check such as nginx -t, the result is inconclusive",
   async () => {
-    // A process in a user namespace without a UID mapping has no capabilities, so the nested
-    // `unshare` fails.
+    // Make the mount namespace setup fail by running it in a user namespace without a UID mapping.
+    // A process there has no capabilities, so its `unshare` call fails.
     assertMatch(await verdict([], "true"), /^inconclusive: .*unshare: /);
     const directory = await Deno.makeTempDir();
     const withMount = async (script: string, ...command: readonly string[]): Promise<string> => {

@@ -93,7 +93,8 @@ async function isListening(address: FfiByteBuffer, port: number): Promise<boolea
     const lines = (partialLine + Buffer.from(part).toString()).split("\n");
     partialLine = lines.pop() ?? "";
     for (const [, local, , state] of lines.map((line) => line.trim().split(/ +/))) {
-      // The kernel lists the header, then all listening sockets, then the connections.
+      // The kernel lists a header line (`st`), then all listening sockets (state `0A`), then the
+      // connections. Stop at the first connection.
       if (state !== "0A" && state !== "st") return false;
       if (local === wanted) return true;
     }

@@ -34,7 +34,10 @@ export interface TcpOrHttpCheckOptions {
  */
 const STALL: Millis = 1000;
 
-/** ENOMEM, ENFILE, EMFILE, EADDRNOTAVAIL (no free source port) and ENOBUFS. */
+/**
+ * Matches the errors that mean this host has run out of a resource: ENOMEM, ENFILE, EMFILE,
+ * EADDRNOTAVAIL (no free source port) and ENOBUFS.
+ */
 const EXHAUSTION = /\(os error (12|23|24|99|105)\)/;
 
 const caReads = new SingleFlight<string[]>();

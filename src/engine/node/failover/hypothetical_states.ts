@@ -56,8 +56,8 @@ export function clusterStateAfterNodeLoss(
 
 function keepsQuorum(lost: NodeName, input: FailoverPredictionInput): boolean {
   const { config, nodes } = input.cluster;
-  // The surviving node counts as isolated if it reaches no ping node. The exception is when the
-  // failed node could not reach one either.
+  // The surviving node counts as isolated if it reaches no ping node, unless the failed node
+  // reached none either.
   const isIsolated = usesPingsToDetectIsolation(config) &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesAfterNodeLoss(lost, input);
@@ -78,9 +78,9 @@ export function votesAfterNodeLoss(
 }
 
 /**
- * Returns the cluster state after the node `lost` has failed, assuming that all other nodes are
- * online and as healthy as it was. If a resource cannot fail over even then, the cause is the
- * configuration and not a fault.
+ * Predicts the cluster state after the node `lost` has failed, in the best case. All other nodes
+ * are assumed to be online, and as healthy as `lost` was. If a resource cannot fail over even then,
+ * the configuration prevents it.
  */
 export function healthyClusterAfterNodeLoss(
   lost: NodeName,

@@ -125,9 +125,10 @@ export class OversizedValueEventLimiter {
   constructor(private readonly what: Extract<Event, { readonly kind: "excess" }>["what"]) {}
 
   /**
-   * Returns a rate-limited event about oversized values from the node `by`.
+   * Returns an event to log if a value from the node `by` exceeded a size limit. The events are
+   * rate-limited per node.
    *
-   * @param why the exceeded limit, or null if no limit was exceeded.
+   * @param why describes the exceeded limit, or is null if none was exceeded.
    */
   note(by: NodeName, why: string | null, now: Instant): readonly Event[] {
     return why !== null && this.#rateLimiter.tryAcquire(by, now)

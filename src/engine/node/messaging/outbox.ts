@@ -1,9 +1,9 @@
 /**
- * Decides which messages this node sends, and when: heartbeats, reports, orders, and attributes for
- * other nodes.
+ * Decides which messages this node sends, and when. The messages are heartbeats, reports, actions
+ * for other nodes to run, and node attributes that are set on other nodes.
  *
- * A report carries only the changes since the previous one. A node that misses one requests the
- * full report.
+ * A report normally carries only the changes since the previous report. A peer that misses one
+ * requests the full report.
  */
 import type { Executor } from "../../executor/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
@@ -45,10 +45,9 @@ import {
 const REQUEST_INTERVAL_FRACTION = 0.25;
 
 /**
- * The largest cluster size at which a node sends a heartbeat as soon as the heartbeat's content
- * changes. In a larger cluster, it collects changes for one millisecond per additional node. This
- * matters at a cold start, when a node discovers all peers within milliseconds and each discovery
- * changes the content.
+ * Up to this cluster size, a node sends a heartbeat as soon as the heartbeat's content changes. In
+ * a larger cluster, it batches changes for 1 ms per additional node. Batching matters when the
+ * whole cluster starts, because each newly discovered peer changes the heartbeat.
  */
 const MAX_UNBATCHED_NODES = 8;
 
@@ -432,7 +431,9 @@ export class Outbox {
     return this.send({ kind: "want", lost, received }, isForAll ? null : from, now);
   }
 
-  /** Records that the node's report has arrived with no earlier change missing. */
+  /**
+   * Records that this node has the up-to-date report of the peer `from`, with no update missing.
+   */
   noteReport(from: NodeName): void {
     this.#missedAt.delete(from);
   }
@@ -500,10 +501,11 @@ export class Outbox {
     now: Instant,
   ): readonly Effect[] | null {
     const recipient = to === null ? null : this.#generationOf(to);
-    // Decide whether the heartbeat may be abbreviated. An abbreviated heartbeat refers to the last
-    // full one, so every peer must be able to request the full one. A node that has shut down
-    // answers no such requests. A peer that has not passed the replay check, such as a second host
-    // with the same node name, cannot make them.
+    // Decide whether a short heartbeat may be sent. It only refers to the last full heartbeat, so
+    // every peer must be able to request that one. This fails in two cases:
+    // - This node has shut down, and no longer answers requests.
+    // - A peer has not passed the replay check, and so cannot make requests. An example is a second
+    //   host with the same node name.
     const mayRefer = message.kind === "keepalive" && message.phase === "ready" &&
       this.membership.areAllMutual && this.membership.identity.unverifiedEchoes().length === 0;
     const datagrams = this.codec.write({ to: recipient, at: Math.round(now), message }, mayRefer);
@@ -521,8 +523,8 @@ export class Outbox {
   }
 
   /**
-   * Returns the node `to` if it receives this node's datagrams directly. Otherwise returns null,
-   * which means that the message is broadcast so that other nodes can relay it.
+   * Returns `to` if that node receives this node's datagrams directly. If it does not, returns
+   * null, so that the message is broadcast and other nodes can relay it.
    */
   #directRecipient(to: NodeName | null): NodeName | null {
     return to !== null && this.membership.isReceivedDirectlyBy(to) ? to : null;

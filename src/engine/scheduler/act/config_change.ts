@@ -1,6 +1,6 @@
 /**
- * Actions that follow if a resource's definition has changed since it was started
- * (pcmk__handle_rsc_config_changes).
+ * Schedules the actions that are needed if a resource's definition has changed since the resource
+ * started. Source: pcmk__handle_rsc_config_changes.
  */
 import {
   effectiveFailcount,

@@ -86,8 +86,8 @@ interface Distribution {
   /** By node index: the number of instances assigned to the node. */
   readonly counts: Int32Array;
   /**
-   * True if the instances inherit all of the clone's colocations, and false if they inherit only
-   * the mandatory and negative ones.
+   * True if the instances inherit all of the clone's colocations. If false, they inherit only the
+   * mandatory ones and those with a negative score.
    */
   readonly all: boolean;
 }

@@ -18,8 +18,9 @@ import type { PreviousPlanTargetNodes } from "../input.ts";
  * Picks one of the nodes that an earlier plan chose for the resource. It takes the first eligible
  * node in `preferences`, or else the eligible node with the best score.
  *
- * @returns null if the resource must stay stopped, because it would use capacity that moving
- * resources need. Undefined if the caller should choose a node by score as usual.
+ * @returns the node, null or undefined. Null means that the resource must stay stopped, because it
+ * would use capacity that moving resources need. Undefined means that the caller should choose a
+ * node by score as usual.
  */
 export function chooseNodeFromEarlierPlan(
   a: NodeAssignmentScratchState,

@@ -1,6 +1,7 @@
 /**
- * Applies one `ORDERING_FLAGS` flag to a pair of actions, and to the actions of members and
- * instances. Source: pcmk__update_ordered_actions.
+ * Applies one kind of ordering (an `ORDERING_FLAGS` flag) to a pair of actions. For a group or
+ * clone, it also applies to the actions of the members or instances. Source:
+ * pcmk__update_ordered_actions.
  */
 import {
   type GraphAction,

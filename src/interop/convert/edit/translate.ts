@@ -33,9 +33,10 @@ export const nvPairNamesToRemove = (values: NameValuePairUpdates): readonly stri
   [...values].flatMap(([name, value]) => value === null ? [name] : []);
 
 /**
- * Converts one CIB element to TOML tables, by calling `rules` with a copy of the element. If hb
- * adjusts or ignores a setting, the administrator gets a note. With `refuseNotes`, such a setting
- * is an error instead.
+ * Converts one CIB element to TOML tables.
+ * @param rules the conversion function, which receives a copy of the element.
+ * @param refuseNotes if true, a setting that hb would adjust or ignore is an error. By default it
+ * only produces a note for the administrator.
  */
 export function convertCibFragment(
   file: ClusterTomlEditBuffer,
@@ -84,8 +85,9 @@ function label({ name, attributes }: XmlElement, attribute?: string): string {
 }
 
 /**
- * Gives each element a unique line number, because the converter identifies elements by position.
- * Drops the ids of `nvpair` elements, which the converter does not track.
+ * Returns a copy of the XML tree in which every element has a unique line number. The converter
+ * needs that because it identifies elements by their position. The copy omits the IDs of `nvpair`
+ * elements, which the converter does not track.
  */
 function numbered(root: XmlElement): XmlElement {
   let line = 0;

@@ -35,8 +35,9 @@ const DEFAULT_ADVERT_INT = 1;
 const DEFAULT_DOWN_TIMER_ADVERTS = 3;
 
 /**
- * Derives keepalive and deadtime. A VRRP backup waits for `down_timer_adverts` intervals, plus up
- * to one more depending on its priority. Source: RFC 5798, section 6.1, "Master_Down_Interval".
+ * Derives keepalive and deadtime from the VRRP timers. A VRRP backup takes over after
+ * `down_timer_adverts` advertisement intervals, plus up to one more interval that depends on its
+ * priority. Source: RFC 5798, section 6.1, "Master_Down_Interval".
  */
 function writeTimes(
   instances: readonly VrrpInstance[],

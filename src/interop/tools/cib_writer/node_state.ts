@@ -5,9 +5,8 @@ import { isInLocalClusterPartition } from "../../../views/status/mod.ts";
 import { buildNvpairElements, buildXmlElement } from "../xml.ts";
 
 /**
- * Returns true if the node is known to have stopped, which the CIB shows as `expected="down"`.
- * Missing heartbeats are not enough, because DRBD takes that value as proof that the peer cannot
- * write.
+ * True if the node is known to have stopped. The CIB then shows `expected="down"`, which DRBD takes
+ * as proof that the node cannot write. Missing heartbeats alone are therefore not enough.
  */
 const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
   state === "offline" &&

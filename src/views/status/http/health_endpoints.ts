@@ -147,7 +147,10 @@ function takeoverObstacle(unit: UnitView | null, snapshot: ClusterStatusSnapshot
   return unit.managed ? null : `${unit.name} is unmanaged and does not fail over`;
 }
 
-/** `/cluster`: the partition has quorum and runs at least one unit. */
+/**
+ * `/cluster`: checks that this node's partition has quorum, and runs at least one resource, group
+ * or clone.
+ */
 export function checkQuorateAndRunningUnits(
   { snapshot }: StatusDocument,
 ): HealthEndpointCheckResults {

@@ -291,8 +291,8 @@ Deno.test("a restarted daemon keeps the previous daemon's lease, but never for l
     [asInstant(300), 300],
     [asInstant(1500), 1500],
     [null, 0],
-    // The next two expiry times are far in the future. Such values occur if the lease file is
-    // damaged, or if the previous daemon had quorum on its own.
+    // The next two leases expire far in the future. This happens if the lease file is damaged, or
+    // if the previous daemon had quorum without any peer.
     [asInstant(1e15), 1500],
     [NEVER, 1500],
   ] as const;

@@ -51,8 +51,8 @@ interface SimulatedNode {
   nextLife: { readonly left: InheritedLease } | null;
   absences: UnreachableNodeEvidenceTracker;
   /**
-   * Until this time on its own clock, the node holds the arbiter's vote. Its peers may count that
-   * vote too.
+   * The node has the arbiter's vote until this time, measured on its own clock. Its peers may also
+   * count that vote toward their quorum.
    */
   lendsUntil: Instant;
   readonly rate: number;
@@ -66,7 +66,7 @@ interface SimulatedNode {
    * node's skewed clock.
    */
   sleepsUntil: number;
-  /** Whether the node has run resources without a break since `begin`. */
+  /** True if the node has run resources continuously since `SkewedCluster.begin` started them. */
   holds: boolean;
   readonly inbox: (() => void)[];
 }

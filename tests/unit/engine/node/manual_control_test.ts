@@ -1,4 +1,6 @@
-/** Resources that hb must leave running, and resources that an administrator starts manually. */
+/**
+ * Tests resources that hb must leave running, and resources that an administrator starts manually.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { asInstant, asResourceId, type NodeName } from "../../../../src/model/mod.ts";

@@ -11,8 +11,8 @@ import { n1, n2, statusDocumentOf, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 /**
- * A test cluster that stamps every agent result with the wall-clock time. The simulated agents do
- * not set that time, and a result without it would reset the engine's wall clock.
+ * A simulated cluster that adds the wall-clock time to every agent result. The simulated agents
+ * omit that time, which would reset the engine's wall clock.
  */
 class RigWithWallClock extends Rig {
   override deliver(name: NodeName, daemon: SimulatedDaemon, input: EngineInput): void {

@@ -1,4 +1,4 @@
-/** Tests changes in Pacemaker's model applied to an existing cluster.toml. */
+/** Tests applying Pacemaker-style changes, such as crm commands, to an existing cluster.toml. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { formatConfigProblem, parseConfig, readTomlValue } from "../../../../src/config/mod.ts";
 import { applyCibChanges, type CibChange } from "../../../../src/interop/convert/mod.ts";

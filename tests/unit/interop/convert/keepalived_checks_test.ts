@@ -1,5 +1,6 @@
 /**
- * Tests converted keepalived checks against the scheduler's placement and against real processes.
+ * Tests health checks that were converted from keepalived.conf: how they affect resource placement,
+ * and how they behave with real processes.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
