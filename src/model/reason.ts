@@ -96,8 +96,8 @@ interface WaitingReasons {
   /** Successive plans would undo each other and return to the current state. */
   cycle: { unit: UnitName; retryAfter: Millis };
   /**
-   * The final safety check of the plan has rejected an action, because the resource may be active
-   * on `node`.
+   * An action was rejected by the safety check that runs on the finished plan, because the resource
+   * may be active on `node`.
    */
   unsafePlan: { action: string; node: NodeName };
 }
@@ -170,7 +170,7 @@ interface NoDcReasons {
   standingDown: null;
   /** Another host uses the same node name as this node. */
   twin: null;
-  /** The node claims to be the DC, but a newer epoch has replaced the epoch of its claim. */
+  /** The node still claims to be the DC, but its epoch is outdated. */
   oldClaim: { node: NodeName };
   awaitsClaim: { node: NodeName };
   /** A peer recognizes a node as the DC, but this node cannot reach that DC. */

@@ -19,7 +19,10 @@ import type { ScheduledLoad } from "./generate/config.ts";
 export interface SourceMutation {
   readonly bug: string;
   readonly file: string;
-  /** Pairs of a source snippet, which must occur exactly once in the file, and its replacement. */
+  /**
+   * The edits that introduce the bug, as pairs of original text and replacement. The original must
+   * occur exactly once in the file.
+   */
   readonly guards: readonly (readonly [string, string])[];
 }
 

@@ -77,8 +77,8 @@ export const addNodeToConfig = (
   ])(text);
 
 /**
- * Returns an unused name for a manual fence device for a new node. Returns null if none is needed,
- * because an existing device targets all nodes.
+ * Returns an unused name for the manual fence device of a new node. Returns null if the node needs
+ * no such device, because an existing device can fence all nodes.
  */
 export function nameOfNeededManualFenceDevice(node: string, text: string): string | null {
   const devices = readTomlTables(text, ["fence"]);

@@ -44,8 +44,8 @@ export const removeVipRoutes = (
 const whyUnknown = ({ text }: SystemError): string => `cannot read the network interfaces: ${text}`;
 
 /**
- * Returns the index of the route's interface: null if the route needs none, and undefined if it
- * does not exist.
+ * Returns the index of the route's network interface. The result is null if the route needs no
+ * interface, and undefined if the interface does not exist.
  */
 function interfaceOf(
   { type, device, gateway, isOnLink }: VipRoute,

@@ -1,7 +1,7 @@
 /**
- * What the DC remembers during one epoch about where resources run:
- * - the node on which each resource was last active;
- * - the location of each group, clone or standalone resource;
+ * The DC's records of where resources run, which it keeps for one epoch:
+ * - the last active node of each resource;
+ * - the current node of each group, promoted clone or standalone resource, for detecting moves;
  * - the node chosen to keep the resources after a split brain.
  */
 import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
@@ -92,8 +92,8 @@ export class LastActiveNodeTracker {
           else unconfirmed.push(node.name);
         }
       }
-      // If another node may still run the resource, as after a split brain, forget the last active
-      // node. It is no longer the only candidate.
+      // After a split brain, for example, a second node may still run the resource. Forget the last
+      // active node then, because it is no longer the only node on which the resource may run.
       if (unconfirmed.some((name) => name !== this.#lastNodes.get(id))) this.#lastNodes.delete(id);
       if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
         this.#mayHaveMoved.add(id);

@@ -15,8 +15,8 @@ import type {
 import { bansInRuntimeSettings, pendingMoves, runtimeOverridesIn } from "../settings/mod.ts";
 
 /**
- * A node's state, without the actions that the DC has ordered on it. `version` changes whenever the
- * state of its resources changes.
+ * A node's state, without the actions that the DC has dispatched to it. `version` changes whenever
+ * the state of the node's resources changes.
  */
 export type NodeStateWithoutDcOrders = Omit<ClusterNodeState, "ordered"> & {
   readonly version: string;

@@ -1,10 +1,11 @@
 /**
  * Keeps the service of a renamed resource running.
  *
- * The scheduler sees a removed resource and a new one with the same agent and parameters. Only a
- * probe can tell whether they are the same service, because some agents use the resource's name. If
- * the probe of the new name finds the service, the node drops the old name. Otherwise the old name
- * stops, and the new name starts after that.
+ * To the scheduler, a rename looks like a removed resource plus a new one with the same agent and
+ * parameters. They may still be different services, because some agents identify a service by the
+ * resource's name. The node therefore probes the new resource first:
+ * - If the probe finds the service running, the node forgets the old resource without stopping it.
+ * - Otherwise the old resource is stopped, and then the new one is started.
  */
 import { resourceIdWithoutInstanceNumber } from "../executor/mod.ts";
 import { candidateIdsOfRenamedResource, type ClusterState, isMember } from "../../model/mod.ts";
@@ -22,8 +23,9 @@ export function delayActionsForRenamedResources(
     if (node === undefined || !isMember(node)) continue;
     for (const id of candidateIdsOfRenamedResource(action.resource, definition, definitions)) {
       successors.add(id);
-      // Delay the action until the node has probed the resource under its new name. Do not wait for
-      // a node that is shutting down, because it may never load the configuration with that name.
+      // Delay the action until the node has probed the resource under its new name. A node that is
+      // shutting down is an exception, because it may never load the configuration that has the new
+      // name.
       const isUnknown = resourceStatusOn(node, { id }).state === "unknown";
       if (isUnknown && node.standing !== "leaving") unprobed.add(action);
     }

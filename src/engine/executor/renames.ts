@@ -22,8 +22,9 @@ export function wasRenamedTo(record: ExecutorResourceState, adopted: ResourceCon
 }
 
 /**
- * Whether stopping the `removed` resource may also have stopped this resource's service, because
- * both use the same agent. Virtual IPs are excluded, because hb watches their addresses directly.
+ * True if this resource uses the same agent as `removed`. Stopping `removed` may then have stopped
+ * this resource's service too. Virtual IPs are excluded, because hb watches their addresses
+ * directly.
  */
 export const sharesAgentWithRemovedResource = (
   { runningAs }: ExecutorResourceState,

@@ -154,9 +154,9 @@ export function nextPeerLateOrDeadInstant(peer: Peer, warntime: Millis, deadtime
 }
 
 /**
- * Builds a peer's state when the first message from a newly started daemon arrives. If the peer
- * granted a lease before it restarted, that lease stays valid. This is safe because a restarted
- * peer waits for deadtime before it takes over.
+ * Builds a peer's state when the first message from its newly started daemon arrives. A lease that
+ * the peer granted to this node before the restart stays valid. This is safe, because a restarted
+ * peer waits for deadtime before it takes over resources.
  */
 export const newAlivePeer = (
   before: Peer,
@@ -219,9 +219,9 @@ export class LongestHeartbeatGapTracker {
   }
 
   /**
-   * Records the heartbeat gap of a peer that was wrongly declared dead. The gap is ignored if the
-   * sequence numbers show that the peer kept sending. The cause was then a network partition, which
-   * a longer deadtime would not have covered.
+   * Records how long a peer sent no heartbeats, after it was wrongly declared dead. Nothing is
+   * recorded if the sequence numbers show that the peer kept sending. That indicates a network
+   * partition, and not a deadtime that is too short.
    */
   noteReturn(
     node: NodeName,

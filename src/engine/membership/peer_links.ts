@@ -76,9 +76,9 @@ export class PeerLinks {
   }
 
   /**
-   * Returns how long to wait for a peer's new report once the peer's heartbeat has announced it. A
-   * report that takes longer counts as lost. The result is nonzero only if all working links to the
-   * peer are serial links.
+   * A heartbeat can show that the peer has sent a new report. Returns how much longer to wait for
+   * that report before it counts as lost. The result is 0 unless all working links to the peer are
+   * serial.
    */
   delay(node: NodeName): Millis {
     const up = [...this.#links.get(node) ?? []].filter(([, record]) => record.up);

@@ -43,7 +43,10 @@ import {
 import type { FullHeartbeatMessage, SenderLifecyclePhase } from "../wire/mod.ts";
 import type { NodeEngineComponents } from "./node_parts.ts";
 
-/** This node's components, the cluster view and the current time. */
+/**
+ * The inputs from which node states are derived: the engine's components, the active configuration
+ * with its runtime state, and the current time.
+ */
 interface Sources extends NodeEngineComponents, ActiveConfigWithRuntimeState {
   readonly now: Instant;
 }
@@ -143,8 +146,9 @@ type SeenResources =
 function peerResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
   const peer = sources.membership.peer(name);
-  // Normally, wait for an absent node's lease to expire. With `no_quorum = "ignore"`, do not wait,
-  // because each partition runs all resources anyway.
+  // An unreachable node's resources normally count as stopped only after its lease has expired.
+  // With `no_quorum = "ignore"`, do not wait for that, because each partition runs all resources
+  // anyway.
   const isSure = absence.isLeaseExpired ||
     (sources.config.noQuorum === "ignore" && !hasReturnedElsewhere(name, peer, sources));
   const report = sources.reports.of(name);

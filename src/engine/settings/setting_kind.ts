@@ -12,8 +12,8 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * A function that returns the runtime settings with one setting changed. `by` is the node that
- * accepted the administrator's command.
+ * A function that returns a copy of the runtime settings with one setting changed. Its argument
+ * `by` is the node that received the administrator's command.
  */
 export type RuntimeSettingUpdater<Of extends readonly unknown[]> = (
   settings: RuntimeSettingsByKey,

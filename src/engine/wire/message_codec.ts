@@ -82,8 +82,8 @@ export interface ReceivedDatagram {
 }
 
 /**
- * The state for receiving datagrams from one generation of a peer. It is created once that
- * generation has been verified as live, and not a replay.
+ * The receive state for one generation of a peer. It is created once the peer has proved that its
+ * messages are not replays.
  */
 interface VerifiedSender {
   readonly generation: number;
@@ -115,9 +115,9 @@ interface VerifiedSender {
  */
 const PARTS_LIMIT = 16_384;
 /**
- * The maximum number of fragments in a message whose sender has not been verified as live yet. Only
- * heartbeats are needed from such a sender. The limit is twice what a heartbeat needs in the
- * largest cluster.
+ * The maximum number of fragments in a message from a sender that has not yet passed the replay
+ * check. Only that sender's heartbeats are needed. The limit is twice the size of a heartbeat in
+ * the largest cluster.
  */
 const UNVERIFIED_PARTS_LIMIT = 48;
 
@@ -152,7 +152,7 @@ export class MessageCodec {
     private generation: number,
     private keys: ClusterKeys,
     private peers: ReadonlySet<NodeName>,
-    /** This node's hb version and protocol levels. */
+    /** This node's hb version, and the range of wire protocol versions that it supports. */
     readonly release: HbReleaseInfo,
     /** Whether outgoing messages are encrypted. Incoming messages may have either form. */
     private isSecret = false,
@@ -167,7 +167,9 @@ export class MessageCodec {
     this.#common.configure(peers);
   }
 
-  /** The protocol level of outgoing messages, which all peers can read. */
+  /**
+   * The wire protocol version of outgoing messages. It is chosen so that all peers can read them.
+   */
   get level(): number {
     return this.#common.level;
   }
@@ -183,8 +185,8 @@ export class MessageCodec {
   }
 
   /**
-   * Switches to a new generation of this node, but keeps trusting the peers that are already
-   * verified. To stop trusting them, call `begin` instead.
+   * Switches this node to a new generation. Unlike `begin`, it does not make the peers prove again
+   * that their messages are not replays.
    */
   continueAs(generation: number): void {
     this.generation = generation;
@@ -254,8 +256,9 @@ export class MessageCodec {
   }
 
   /**
-   * Returns the sequence numbers of lost datagrams that the node should retransmit. Call this if
-   * the node's report is missing or incomplete. See `FragmentAssembler.lost`.
+   * Returns the sequence numbers of the lost datagrams from a peer, so that this node can request
+   * them again. Call this if the peer's report is missing or incomplete. See
+   * `FragmentAssembler.lost`.
    */
   lostFrom(node: NodeName): readonly number[] | null {
     const sender = this.#senders.get(node);
@@ -367,9 +370,9 @@ export class MessageCodec {
   }
 
   /**
-   * Reads a datagram from a sender that has not been verified as live, so the datagram may be a
-   * replay. Fragments of small messages are still reassembled, because verifying the sender
-   * requires one of its heartbeats.
+   * Reads a datagram that may be a replay, because its sender has not yet proved to be live. Small
+   * messages are reassembled anyway, because that proof arrives in a heartbeat, which may be
+   * fragmented.
    */
   #readUnverified(
     envelope: DatagramEnvelope,

@@ -72,7 +72,7 @@ export function resetTcpConnections(addresses: readonly IpAddress[]): string | n
 
 /**
  * Resets the connections of these sockets. Returns an error message, or null on success. Only the
- * result for the first socket is checked. ENOENT is not an error: it means that the connection has
+ * first reset is checked for errors. ENOENT is ignored, because it means that the connection has
  * already ended.
  */
 function destroy(family: number, sockets: readonly NetlinkMessage[]): string | null {
@@ -101,7 +101,10 @@ const INET_DIAG_BC_JMP = 1;
 const INET_DIAG_BC_S_COND = 7;
 const ANY_PORT: readonly number[] = [0xff, 0xff, 0xff, 0xff];
 
-/** struct inet_diag_bc_op, with the number of bytes to skip if the test passes and if it fails. */
+/**
+ * Encodes a struct inet_diag_bc_op. `yes` and `no` are the number of bytes to jump if the test
+ * passes or fails.
+ */
 const instruction = (code: number, yes: number, no: number): readonly number[] => [
   code,
   yes,

@@ -42,7 +42,10 @@ export interface ImitatedToolDependencies {
   readonly host?: PcsToolDependencies;
   /** Reads the meta-data of the configured agents. Absent if the command runs inside the daemon. */
   readonly describeAgents?: (config: ClusterConfig) => Promise<AgentMetadataByName>;
-  /** The clock for retries. Absent inside the daemon, which must not wait. */
+  /**
+   * The clock for retries. Absent if the tool runs inside the daemon, because it must not sleep
+   * there.
+   */
   readonly clock?: {
     readonly now: () => Millis;
     readonly pause: (length: Millis) => Promise<void>;
@@ -72,8 +75,8 @@ export interface PcsToolDependencies {
 export interface HbCommandsToRun {
   readonly hb: readonly (readonly string[])[];
   /**
-   * The exit status to use if a command fails. If absent, hb's exit status is translated to
-   * Pacemaker's.
+   * The tool's exit status if one of the hb commands fails. If absent, that command's exit status
+   * is translated to Pacemaker's equivalent.
    */
   readonly failed?: number;
 }
@@ -166,8 +169,8 @@ export const requestRerunOutsideDaemon = (
 });
 
 /**
- * Calls `next` with the active configuration. The configuration is not available to a tool that
- * runs inside the daemon. In that case, this returns a request to rerun the tool in a separate
+ * Calls `next` with the active configuration. A tool that runs inside the daemon cannot read the
+ * configuration. For such a tool, this function instead returns a request to rerun it in a separate
  * process.
  */
 export async function withActiveConfig(

@@ -35,7 +35,7 @@ export interface StatusDocument {
    */
   readonly addressRepairs?: Readonly<Record<string, number>>;
   /**
-   * The installed files (configuration or executable) that this node's daemon refused to load.
+   * The changed files (cluster.toml or the hb executable) that this node's daemon refused to load.
    * Absent in older versions.
    */
   readonly rejected?: readonly RejectedReloadFileKind[];

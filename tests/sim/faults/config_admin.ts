@@ -29,8 +29,8 @@ export class ConfigAdmin {
   /** The text of the cluster.toml that each host's daemon loaded last. */
   readonly #loaded = new Map<NodeName, string>();
   /**
-   * Maps the number of each manual edit of cluster.toml to the unique node attribute that the edit
-   * adds.
+   * Each simulated manual edit of cluster.toml adds a unique node attribute. This maps the edit's
+   * number to that attribute.
    */
   readonly #edits = new Map<number, string>();
   /** The text of each host's cluster.toml after its last manual edit. */
@@ -53,8 +53,8 @@ export class ConfigAdmin {
    */
   readonly #forced = new Map<string, readonly string[]>();
   /**
-   * The nodes that have yet to warn that their cluster.toml was replaced by the peer's conflicting
-   * file. The value is the file name suffix of the node's backup.
+   * The nodes whose cluster.toml was replaced by a conflicting file from the peer, and that have
+   * not logged the required warning yet. The value is the file name suffix of the node's backup.
    */
   readonly #unreportedForks = new Map<NodeName, string>();
 

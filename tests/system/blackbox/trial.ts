@@ -123,11 +123,11 @@ export class RoundRunner implements Disposable {
   }
 
   /**
-   * Checks that one node runs the service and that every node's status shows this. Returns the
-   * problem, or null if there is none.
+   * Checks that exactly one node runs the service, and that every node's status shows this. Returns
+   * the problem, or null if there is none.
    *
-   * If `round` enabled maintenance mode or made a resource unmanaged, this method undoes that. It
-   * never runs `hb cleanup`, which would hide a stuck cluster.
+   * It first undoes any maintenance mode or unmanaged state that the faults in `round` have set. It
+   * never runs `hb cleanup`, because that would hide a stuck cluster.
    */
   async #unhealthy(round: NemesisRound | null): Promise<Obstacle> {
     const names = this.hosts.map(({ name }) => name);

@@ -31,9 +31,9 @@ interface Scene {
 }
 
 /**
- * Creates the files that a killed daemon leaves behind, and then runs `act`. One of them is the
- * restart hint, which lets the next daemon send a heartbeat before it parses the configuration. The
- * killed daemon's generation is the constant `WALL`.
+ * Creates the files that a killed daemon leaves behind, and then calls `act`. These include the
+ * file that lets the next daemon send a heartbeat before it parses the configuration. The killed
+ * daemon's generation number equals `WALL`.
  */
 async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<void> {
   const room = await Deno.makeTempDir();

@@ -16,8 +16,8 @@ const SAVED = Deno.readTextFileSync(new URL("saved/state.json.format1", import.m
 const NEWER = SAVED.replace('"format": 1,', '"format": 2, "readableFrom": 1,');
 
 /**
- * Generates copies of the saved state file with one number replaced by a huge one. If the daemon
- * accepts such a counter, it must still be safe to increment.
+ * Generates copies of the saved state file in which one number is replaced by a huge one. The
+ * daemon must accept such a number only if it can still increment it safely.
  */
 const otherNumber = fc.record({
   at: fc.constantFrom(...[...SAVED.matchAll(/: (\d+)/g)].map(({ index }) => index)),

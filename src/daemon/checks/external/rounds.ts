@@ -1,6 +1,6 @@
 /**
- * Periodically runs the external checks, in which standby nodes test a service through its virtual
- * IP, and passes changed results to the engine.
+ * Periodically runs the external checks, and passes changed results to the engine. In an external
+ * check, a node that does not run a service tests it through its virtual IP.
  */
 import type {
   ClusterConfig,

@@ -28,7 +28,10 @@ export const nonDisruptiveRetryDelay = (failures: number): Millis =>
 export const disruptiveRetryDelay = (failures: number): Millis =>
   Math.min(3_600_000, 300_000 * 2 ** (failures - 1));
 
-/** Continues the series of failures, or begins a new one if the last failure was long ago. */
+/**
+ * Returns the back-off state after a new failure. The count of failures restarts at 1 if the
+ * previous failure was long ago.
+ */
 export function backoffAfterFailure(
   last: RetryBackoff | null,
   wall: WallTime,

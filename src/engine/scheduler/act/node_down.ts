@@ -1,4 +1,4 @@
-/** Schedules the fencing of unclean nodes and the shutdown of leaving nodes. */
+/** Schedules the fencing of unclean nodes, and the shutdown of nodes that have requested it. */
 import {
   childrenOf,
   type GraphAction,
@@ -39,8 +39,8 @@ export function scheduleFencingAndShutdowns(working: WorkingSet): void {
     }
   }
   if (last === null) return;
-  // Order the DC's shutdown after the other shutdowns, but do not order its fencing after them.
-  // Those shutdowns may need stops that wait for the DC to be fenced, which would deadlock.
+  // If the DC shuts down, it waits for the other nodes' shutdowns. If it is fenced, it must not
+  // wait for them. They may need resource stops that wait for this fencing, which would deadlock.
   if (last.task === "do_shutdown") {
     for (const shutdown of shutdowns) {
       addOrderingEdgeBetweenActions(shutdown, last, ORDERING_FLAGS.optional);

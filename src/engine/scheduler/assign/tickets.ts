@@ -55,8 +55,8 @@ function applyLoss(working: WorkingSet, resource: Resource, ticket: TicketDepend
     case "stop":
       return ban(working, resource, ticket);
     case "demote":
-      // If the ticket constraint is for the promoted role, no ban is needed: `chooseInstanceRoles`
-      // demotes the instance later.
+      // Ban the resource, unless only its promoted role depends on the ticket. In that case,
+      // `chooseInstanceRoles` demotes the instance later.
       if (role !== "promoted") ban(working, resource, ticket);
       return;
     case "fence":

@@ -18,8 +18,9 @@ import type { Millis } from "../../../model/mod.ts";
 type FenceTask = "reboot" | "off" | "on";
 
 /**
- * Finds or creates the action that fences a node. If `task` is null, stonith-action applies. The
- * action becomes required only if the node can be fenced. Source: pe_fence_op.
+ * Finds or creates the action that fences a node. If `task` is null, the cluster's stonith-action
+ * is used. The action stays optional unless `optional` is false and this partition may fence the
+ * node. Source: pe_fence_op.
  */
 export function findOrCreateFenceAction(
   working: WorkingSet,

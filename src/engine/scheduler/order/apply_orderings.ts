@@ -27,8 +27,8 @@ import { breakUtilizationOrderingCycles } from "./plan.ts";
  * until nothing changes. All actions must already exist. Source: pcmk__apply_orderings.
  */
 export function resolveAndPropagateOrderings(working: WorkingSet): void {
-  // Resolve the orderings in creation order, because resolving one may create a missing action that
-  // later orderings refer to.
+  // Process the orderings in the order of their creation. Processing one may create an action to
+  // which a later ordering refers.
   for (const ordering of working.orderings) resolve(working, ordering);
   const settling = new ActionFlagPropagator(working, updateActionForOrderings);
   forEachInReverse(working.actions, (action) => blockColocationDependents(settling, action));

@@ -11,8 +11,8 @@ import type { ConfigConversionContext } from "../task.ts";
 import { type CorosyncConf, walkCorosyncSettings } from "./corosync.ts";
 
 /**
- * Explains why some corosync.conf settings are omitted. `keys` holds space-separated patterns that
- * match `key` or `key=value` within `section`.
+ * A rule that gives the reason for omitting some corosync.conf settings. `keys` is a
+ * space-separated list of patterns. Each matches a `key` or `key=value` in `section`.
  */
 type Rule = readonly [section: string, keys: string, reason: SettingOmissionReason];
 

@@ -32,7 +32,10 @@ export function describeEvent(event: Event): EventDescription {
     info(`Unknown event: ${event.kind} (not supported by this hb version)`);
 }
 
-/** The end of the message about a node whose quorum configuration differs from this node's. */
+/**
+ * The warning text for a peer whose quorum configuration differs from this node's. It follows the
+ * peer's name.
+ */
 export const QUORUM_CONFIG_MISMATCH_TEXT =
   "has different nodes, votes, links, timers or arbiter in its cluster.toml, so the " +
   "two nodes ignore each other's votes. Make the files identical, then reload hb on " +

@@ -62,8 +62,8 @@ export const isRootOrDaemonUser = (caller: number | null, owner: number | null):
   caller !== null && (caller === 0 || caller === owner);
 
 /**
- * A POST route of the control socket, which parses a JSON body into an operator request. The
- * cluster engine checks later that the named nodes and resources exist.
+ * A POST route of the control socket. It parses a JSON body into an operator request. It does not
+ * check that the named nodes and resources exist; the engine does that later.
  */
 interface ControlRoute {
   readonly form: string;

@@ -1,6 +1,6 @@
 /**
- * Reports the results of readiness verification, in which each node checks in advance that it could
- * start the resources.
+ * Each node checks in advance whether it could start the resources. This file turns the results
+ * into status warnings.
  */
 import type {
   ClusterStatusSnapshot,

@@ -1,4 +1,4 @@
-/** Tests the replay check that decides which generations of a peer are trusted. */
+/** Tests the check that a peer's messages come from a live daemon, and are not replays. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { asInstant, asNodeName } from "../../../../src/model/mod.ts";
@@ -13,9 +13,7 @@ const N3 = asNodeName("n3");
 const OWN = 7;
 const UNSEEN: Peer = { kind: "unseen", dead: false };
 
-/**
- * An `PeerGenerationVerifier` on n1 in generation 7, which sent sequence number 10 at time 1000.
- */
+/** Creates the replay check for node n1 in generation 7. n1 has sent datagram 10 at time 1000. */
 function newCheck(): PeerGenerationVerifier {
   const identity = new PeerGenerationVerifier(N1, OWN);
   identity.noteSent(10, asInstant(1000));

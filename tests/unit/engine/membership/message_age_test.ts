@@ -14,7 +14,10 @@ const gaps = fc.array(fc.double({ min: 1, max: 400, noNaN: true }), {
   maxLength: 60,
 });
 
-/** The estimated ages of messages that are sent after each of `gaps` and delayed by `delayOf`. */
+/**
+ * Simulates a series of messages, and returns the age that the receiver estimates for each. `gaps`
+ * are the intervals between the messages, and `delayOf` gives each one's network delay.
+ */
 function ages(
   gaps: readonly number[],
   sender: number,

@@ -126,8 +126,8 @@ export const isActiveFailedOrChanging = (
   (changing && state !== "unknown" && !migratedAway);
 
 /**
- * True if a start, promotion or migration is only waiting for the resource's health check to pass.
- * The agent has already finished, so a stop may interrupt the wait.
+ * True if the agent has finished a start, promotion or migration, and hb is only waiting for the
+ * health check to pass. A stop may interrupt this wait.
  */
 export function isAwaitingHealthCheck(
   { resources, ordered }: ClusterNodeState,

@@ -80,8 +80,8 @@ function reorderedForOverlap(
 }
 
 /**
- * Decides which actions to drop, move earlier or move later, so that resources with `overlap =
- * true` start before their old copies stop. Returns null if the order stays the same.
+ * Reorders a move so that resources with `overlap = true` start on the new node before they stop on
+ * the old one. Returns the actions to drop, advance or delay, or null if nothing changes.
  */
 function changesTo(
   actions: readonly PlannedAction[],
