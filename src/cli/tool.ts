@@ -116,8 +116,8 @@ async function runInstead(
 const DISCONNECTED = 102;
 
 /**
- * Builds the I/O of the emulated commands. They find the daemon through $HB_SOCKET, which is set
- * for agents.
+ * Provides the emulated Pacemaker commands with their output functions and their connection to the
+ * daemon. If a resource agent calls a command, $HB_SOCKET holds the path of the daemon's socket.
  */
 const toolIo = (
   given: ParsedArgs,

@@ -61,8 +61,8 @@ export function describeFirstPendingOperation(
 const SETTLE_TIME: Millis = 500;
 
 /**
- * Detects that the cluster has no more running or planned actions for the named resources, whether
- * or not the actions succeeded.
+ * Detects when the named resources have no running or planned actions left. It does not check
+ * whether the actions succeeded.
  */
 export class ResourceActionsIdleDetector {
   #busyAt: Millis;

@@ -1,6 +1,6 @@
 /**
- * Opens and closes the heartbeat ports in firewalld. hb adds port rules and not a firewalld
- * service, because a new service requires a firewalld reload, which would discard the
+ * Opens and closes the heartbeat ports in firewalld. hb adds port rules instead of defining a
+ * firewalld service. A new service would need a firewalld reload, which discards the
  * administrator's runtime rules.
  */
 import {

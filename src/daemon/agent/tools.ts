@@ -107,8 +107,7 @@ function link(target: string, path: string): void {
   try {
     if (Deno.readLinkSync(path) === target) return;
   } catch {
-    // The path is not a symbolic link: it is missing, or is a script that an older hb wrote. Create
-    // the link below.
+    // The path is missing, or is a script that an older hb wrote. In both cases, create the link.
   }
   replaceAtomically(path, (temporary) => Deno.symlinkSync(target, temporary));
 }

@@ -9,7 +9,9 @@ import type { StateDirectoryWriter } from "../state/state.ts";
 import type { LoadedConfigAndKeys } from "./cluster_files.ts";
 
 export class EarlyHeartbeatDataWriter {
-  /** The generation that is reserved for the next daemon, or null if none is reserved yet. */
+  /**
+   * The generation number that the next daemon process will use. Null until it has been reserved.
+   */
   #generation: number | null = null;
 
   constructor(

@@ -100,8 +100,8 @@ export class NotifyScriptDispatcher {
   }
 
   /**
-   * Runs the resources' STOP scripts at shutdown, and waits a limited time for all scripts to
-   * finish.
+   * At shutdown, calls the resources' notify scripts with the state STOP. It then waits a limited
+   * time for all scripts to finish.
    */
   async close(): Promise<void> {
     clearInterval(this.#poll);

@@ -94,8 +94,8 @@ const MAX_REPAIRS = 10;
 const WINDOW: Millis = 60_000;
 
 /**
- * The time slice for restoring virtual IPs. Each slice is followed by an equally long pause, so
- * that the cluster engine can run.
+ * The longest time to spend on restoring virtual IPs without a break. An equally long pause
+ * follows, so that the rest of the daemon can run.
  */
 const SLICE: Millis = 10;
 
@@ -285,8 +285,8 @@ export class MissingVipRestorer {
     // Repeat the duplicate address check after the wait, because another host may take the address
     // meanwhile.
     repair.conflictCheck = firstCheck(tracked);
-    // For a short time after its carrier returns, an interface counts as not ready. Keep polling,
-    // because the kernel sends no notification when that time ends.
+    // An interface is "settling", and not ready, for a short time after its carrier returns. Keep
+    // polling, because the kernel sends no notification when that time ends.
     if (obstacle === "settling") this.#due.add(tracked);
     if (repair.logged === obstacle) return;
     repair.logged = obstacle;

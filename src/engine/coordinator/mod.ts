@@ -1,13 +1,14 @@
 /**
- * The DC ("coordinator" in the code): its election and its work during one epoch.
+ * Elects the DC ("coordinator" in the code), and does the DC's work during one epoch.
  *
- *     heartbeats ─► Leadership ─► Coordinator ─► Planner ─► orders, fencing
+ *     heartbeats ─► Leadership ─► Coordinator ─► Planner ─► resource actions, fencing
  *     reports, runtime settings ──────┘
  *
  * Invariants
- * - An epoch belongs to one generation of one node, so each epoch has one DC.
+ * - Each epoch has one DC, because an epoch belongs to one generation of one node.
  * - A node ignores epochs older than the latest one that it accepted.
- * - Only a node itself writes its report, and the report is valid only for that generation.
+ * - Each node writes only its own report. The report is valid only for the generation that wrote
+ *   it.
  */
 export { intersectsEveryQuorum, isAcknowledgementQuorum } from "./acknowledgement.ts";
 export {

@@ -27,8 +27,8 @@ import type { EngineInput } from "./input.ts";
 import type { NodeEngineComponents } from "./node_parts.ts";
 
 /**
- * An idle node skips most work in `Node.step`, but runs the full update at this interval. The
- * interval is extended to five `keepalive` intervals if that is longer.
+ * How often an idle node updates all its state in `Node.step`, instead of taking the fast path. If
+ * five `keepalive` intervals are longer, that time is used instead.
  */
 const FULL_STEP_INTERVAL: Millis = 1000;
 const FULL_STEP_HEARTBEATS = 5;

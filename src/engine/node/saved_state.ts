@@ -26,7 +26,7 @@ const stamp = wholeNumberSchemaUpTo(MAX_SAVED_LOGICAL_TIMESTAMP);
 export const SAVED_STATE_SCHEMA = v.object({
   /** The fence device calls that this node has made. */
   fencing: v.optional(v.array(fenceAttemptSchema(SAVED_STATE_FIELD_SCHEMAS)), []),
-  /** Digests of the fence devices with which this node was unfenced in the same boot. */
+  /** Digests of the fence devices that have unfenced this node since it booted. */
   unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes. Valid only in the same boot. */
   attributes: v.optional(nameKeyedRecordSchema(v.string()), {}),
@@ -37,7 +37,7 @@ export const SAVED_STATE_SCHEMA = v.object({
   boot: v.string(),
   /** The generation that saved this state. */
   generation: v.optional(GENERATION_SCHEMA, 0),
-  /** The highest epoch counter seen. */
+  /** The highest epoch number that this node has seen. */
   epoch: wholeNumberSchemaUpTo(MAX_SAVED_EPOCH),
   settings: nameKeyedRecordSchema(buildRuntimeSettingSchema(v.string(), v.string(), stamp)),
   /**
@@ -48,19 +48,22 @@ export const SAVED_STATE_SCHEMA = v.object({
   cleaned: nameKeyedRecordSchema(stamp),
   resources: SAVED_RESOURCE_STATES_SCHEMA,
   /**
-   * Some resources may keep running when this node loses its lease (`LeaseExemptionTracker`). This
-   * lists those for which the peers had not yet acknowledged that exception. Absent if an older hb
-   * without this feature saved the state.
+   * A resource can be exempt from stopping when this node loses its lease (see
+   * `LeaseExemptionTracker`). This field lists the resources whose exemption the peers had not
+   * acknowledged yet. It is absent in files from older hb versions.
    */
   unacknowledged: v.optional(v.array(brandedNameSchema<ResourceId>())),
   /**
-   * Each peer's last generation and how it ended (`NodeEntries`). Absent if an older hb saved the
-   * state.
+   * The last known generation of each peer's daemon, and how it ended, for example by a clean
+   * shutdown (see `NodeEntries`). Absent in files from older hb versions.
    */
   nodes: v.optional(
     nameKeyedRecordSchema(PEER_GENERATION_RECORD_SCHEMA, brandedNameSchema<NodeName>()),
   ),
-  /** The state of cluster-wide changes of cluster.toml. Absent if an older hb saved the state. */
+  /**
+   * This node's progress in replicating revisions of cluster.toml across the cluster. Absent in
+   * files from older hb versions.
+   */
   revision: v.optional(SAVED_CONFIG_REVISION_SCHEMA),
 });
 export interface SavedState extends Infer<typeof SAVED_STATE_SCHEMA> {}

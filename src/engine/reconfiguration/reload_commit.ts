@@ -52,7 +52,10 @@ export class ReloadedConfigCommitter {
     private readonly proposer: ConfigChangeProposer,
   ) {}
 
-  /** The reason why the loaded revision stays uncommitted, or null. */
+  /**
+   * The reason why the reloaded cluster.toml cannot be committed cluster-wide, or null if there is
+   * none.
+   */
   get problem(): string | null {
     if (!this.loaded.isUncommitted) return null;
     const result = this.#attempt?.of === this.#subject ? this.#attempt.result : undefined;
@@ -93,8 +96,9 @@ export class ReloadedConfigCommitter {
   }
 
   /**
-   * Whether the loaded cluster.toml may have been restored from a backup. Such a file must not be
-   * distributed to the cluster, because an offline node may hold the only copy of a newer file.
+   * True if the loaded cluster.toml may have been restored from a backup. Such a file must not be
+   * distributed, because it could overwrite the only copy of a newer file on a node that is now
+   * offline.
    */
   #mayBeRestored(): boolean {
     const { replica, loaded: { isFromStart, saved: { hash, earlier } } } = this;

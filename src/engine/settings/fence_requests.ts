@@ -17,8 +17,8 @@ export interface FenceRequest {
 
 export interface PendingFenceRequest extends FenceRequest {
   /**
-   * The approximate time of the request, in seconds since 1970. It comes from the runtime setting's
-   * logical timestamp, which can be slightly ahead of the wall clock.
+   * The approximate time of the request, in seconds since 1970. It is the logical timestamp of the
+   * runtime setting that stores the request, and can be slightly ahead of the wall clock.
    */
   readonly requestedAt: number;
 }

@@ -27,7 +27,10 @@ export const PROTOCOL_LEVELS: SupportedProtocolLevels = {
   featureSet: CURRENT_FEATURE_SET_NUMBER,
 };
 
-/** The version and protocol levels assumed for a peer whose heartbeats have no `release` field. */
+/**
+ * The hb version and protocol versions to assume if a peer's heartbeats do not state them in a
+ * `release` field.
+ */
 const DEFAULT_RELEASE: HbReleaseInfo = { version: null, lowest: 1, highest: 1 };
 
 /**

@@ -44,8 +44,8 @@ export const attrdUpdaterTool = defineOptionParsingTool(
       "refresh",
       "delay only",
     ]);
-    // `--refresh` rewrites all attributes to the CIB in Pacemaker. hb has no CIB, so it does
-    // nothing.
+    // In Pacemaker, `--refresh` writes all attributes to the CIB again. hb has no CIB, so the
+    // option does nothing.
     if (command === "refresh") return ToolExitStatus.ok;
     const name = lastValueOfToolOption(options, "name");
     if (name === undefined) {

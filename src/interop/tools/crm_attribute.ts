@@ -214,8 +214,9 @@ async function writeNodeAttribute(
 }
 
 /**
- * Returns the field that marks a request as coming from a resource agent, or `{}` for other
- * callers. The daemon lets agents store permanent attributes and properties even without quorum.
+ * Returns `{ fromAgent: true }` if a resource agent called the tool, and `{}` if not. The daemon
+ * needs this field because it lets agents store permanent attributes and properties even without
+ * quorum.
  */
 const origin = (call: ImitatedToolInvocation): { readonly fromAgent?: true } =>
   call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };

@@ -9,8 +9,8 @@ import { isNodeUp } from "./queries.ts";
  */
 export function uncleanReasonOf(node: NodeView, { fencing }: ClusterStatusSnapshot): string | null {
   const wanted = fencing.pending.find((one) => one.node === node.name && one.action !== "on");
-  // Look for a fencing attempt in progress. Nodes other than the DC have no other way to tell that
-  // a reachable node is unclean.
+  // Look for a fencing attempt in progress. On any node but the DC, this is the only sign that a
+  // reachable node is unclean.
   const begun = fencing.history.find(({ target, state, action }) =>
     target === node.name && state === "underWay" && (action === "off" || action === "reboot")
   );

@@ -31,7 +31,7 @@ export function randomlyEditConfig(
   return random.chance(0.3) ? random.pick(changes)(first) : first;
 }
 
-/** Picks new timers that are consistent with each other. */
+/** Picks random values for keepalive, warntime, deadtime and initdead that are valid together. */
 function withTimes(random: Random, file: ClusterConfig): ClusterConfig {
   const deadtime = random.pick<Millis>([500, 1000, 2000, 4000]);
   const keepalive = Math.min(random.pick<Millis>([50, 100, 200, 400]), deadtime / 4);
@@ -61,8 +61,8 @@ const withNode = (
 });
 
 /**
- * Removes a random node. It seldom leaves only two nodes without an arbiter, because two nodes
- * cannot distinguish a partition from a crash.
+ * Removes a random node. Without an arbiter, it usually keeps at least three nodes, because two
+ * nodes cannot tell a network partition from a crash.
  */
 function withoutOne(random: Random, file: ClusterConfig): ClusterConfig {
   const fewest = file.arbiter === null && random.chance(0.8) ? 3 : 2;

@@ -55,8 +55,8 @@ async function start(lab: DemoLab, media: readonly string[], modem: SerialCable)
       prefer: ["n1"],
     }],
     links: [],
-    // Use a longer deadtime with a serial line. Its transmission time uses part of the lease, which
-    // leaves less margin on a busy machine.
+    // Use a longer deadtime with a serial line. The slow transmission takes up part of the lease,
+    // which leaves less margin on a busy machine.
     deadtime: media.includes(LINE) ? "2s" : "1s",
     more: links.map((link) => `[[link]]\n${link}\n`).join(""),
   }));

@@ -21,9 +21,9 @@ const execStart = (path: string, ignore = "no"): string =>
   `${LOADED}\nExecStart={ path=${path} ; argv[]=${path} -x ; ignore_errors=${ignore} ; pid=0 }`;
 
 /**
- * Returns the verdict on whether a standby node could start a systemd service. `properties` is the
- * simulated output of `systemctl show`. In that text, DIR is replaced by a temporary directory, and
- * DIR/shared is a mount that the cluster manages.
+ * Checks whether a standby node could start a systemd service, and returns the result. `properties`
+ * is the fake output of `systemctl show`. In it, DIR stands for a temporary directory, and
+ * DIR/shared for a mount that the cluster manages.
  */
 async function verdict(properties: string, ...lines: readonly string[]): Promise<string> {
   const directory = await Deno.realPath(await Deno.makeTempDir());

@@ -8,8 +8,8 @@ import { libc } from "../../../src/host/system/libc.ts";
 if (import.meta.main) {
   const [lacking = "", operation = "", host = ""] = Deno.args;
   libc();
-  // Initialize signal handling and spawning first, as a running daemon has. Their first use needs
-  // descriptors.
+  // Use signal handling and process spawning once before the descriptors run out, because their
+  // first use opens descriptors. A running daemon has already done this.
   Deno.addSignalListener("SIGCHLD", () => {});
   await new Deno.Command("/bin/true").output();
   const held: Deno.FsFile[] = [];

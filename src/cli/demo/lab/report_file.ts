@@ -14,8 +14,8 @@ export class JsonLinesOutputFile<Report> {
   #partialLine: string = "";
 
   /**
-   * Wraps `argv` so that its output goes to the report file. The wrapper unlinks the file once it
-   * is open, so that a crash cannot leave it behind.
+   * Wraps the command `argv` so that its standard output goes to this object's temporary file. The
+   * wrapper deletes the file right after opening it, so that a crash cannot leave it behind.
    */
   redirect(argv: readonly string[]): readonly string[] {
     return ["sh", "-c", 'exec >>"$0"; rm -f "$0"; exec "$@"', this.#path, ...argv];

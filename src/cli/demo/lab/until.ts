@@ -1,4 +1,4 @@
-/** The lab's clock, and polling for a condition with a timeout. */
+/** Time helpers for demo and test clusters: a clock, and polling for a condition with a timeout. */
 import { DemoLabError } from "./command.ts";
 
 /** A monotonic clock in fractional milliseconds since 1970. */

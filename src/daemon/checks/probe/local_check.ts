@@ -73,8 +73,9 @@ function isLocal(address: FfiByteBuffer): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
   const route = requestNetlinkObject(RTM_GETROUTE, buildNetlinkBody(rtmsg, [[RTA_DST, address]]));
-  // If the route query fails because file descriptors ran out, treat the address as local. The
-  // health check's connection then fails for the same reason and reports it.
+  // If the route query fails for lack of OS resources, such as file descriptors, treat the address
+  // as local. The health check's connection will then fail in the same way, and report the real
+  // cause.
   if (!route.ok) return isOutOfOsResourcesErrno(route.problem.name);
   return route.value[0]?.body.getUint8(RTM_TYPE_OFFSET) === RTN_LOCAL;
 }

@@ -1,4 +1,7 @@
-/** Hypothetical cluster states for the planner: after the loss of a node, and without any fault. */
+/**
+ * Builds hypothetical cluster states, which the planner uses to predict a failover. They describe
+ * the cluster after the loss of one node, with or without its other current faults.
+ */
 import type { NodeStateWithoutDcOrders } from "../../coordinator/mod.ts";
 import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
 import {

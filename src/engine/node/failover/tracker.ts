@@ -48,8 +48,8 @@ export class FailoverPredictionTracker {
   #unreportedSince: Instant | null = null;
 
   /**
-   * The latest failover assessment. Null until the first one has finished, and while this node has
-   * no DC.
+   * The latest prediction of which resources could fail over. Null until the first prediction has
+   * finished, and while this node has no DC.
    */
   get view(): FailoverReadinessView | null {
     return this.#view;

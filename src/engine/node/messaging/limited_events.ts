@@ -111,7 +111,10 @@ export class ProtocolIncompatiblePeerTracker {
       : [];
   }
 
-  /** The node's release if it sent an incompatible message within `maxAge`, otherwise null. */
+  /**
+   * Returns the node's hb version if it sent a message with an incompatible protocol version within
+   * the last `maxAge` ms. Returns null if it did not.
+   */
   releaseOf(node: NodeName, maxAge: Millis, now: Instant): HbReleaseInfo | null {
     const seen = this.#lastSeen.get(node);
     return seen !== undefined && millisBetween(seen.at, now) < maxAge ? seen.release : null;

@@ -58,16 +58,16 @@ const MAX_UNBATCHED_NODES = 8;
  */
 const RESULT_WITHIN: Millis = 5;
 /**
- * How long a report is delayed for each changed resource, so that it can include the results of
- * running operations. The total delay is at least `RESULT_WITHIN`. It grows because many concurrent
- * operations take longer, and sending a large report would slow them down.
+ * A node delays its report by this much per changed resource, and by at least `RESULT_WITHIN`. The
+ * report can then include the results of running operations. More changes get a longer delay,
+ * because many concurrent operations take longer and a large report would slow them further.
  */
 const WAIT_PER_CHANGE: Millis = 0.1;
 
 /** A node answers only once if several peers request its report within this time. */
 const REQUEST_BATCH_WINDOW: Millis = 20;
 
-/** The number of heartbeats between unrequested broadcasts of the full report. */
+/** While this node has no DC, it broadcasts its full report once per this many heartbeats. */
 const REPEAT_AFTER = 5;
 
 export class Outbox {
@@ -97,9 +97,9 @@ export class Outbox {
    */
   readonly #fullReportEnd = new Map<NodeName, number>();
   /**
-   * True once peers may have verified that this daemon's messages are not replays. That requires
-   * this daemon to have acknowledged their messages, or to have replaced a daemon process that they
-   * had verified. Until then no reports are sent, because peers would discard them.
+   * True once peers may accept this daemon's reports. No reports are sent before that, because
+   * peers would discard them as possible replays. The flag is set when this daemon has acknowledged
+   * the peers' messages, or if it replaces a daemon process that they had already accepted.
    */
   #mayBeVerified = false;
   /** For each peer, the serial number of the last attribute update that was forwarded to it. */
@@ -147,7 +147,10 @@ export class Outbox {
     return this.#sent;
   }
 
-  /** True if the heartbeat timer has expired. Orders are retransmitted on the same timer. */
+  /**
+   * True if the heartbeat timer has expired. The same timer triggers the retransmission of actions
+   * that the DC has sent to nodes.
+   */
   isDue(now: Instant): boolean {
     return now >= this.#nextHeartbeatAt;
   }
@@ -223,8 +226,8 @@ export class Outbox {
   }
 
   /**
-   * Periodically rebroadcasts the full report while this node has no DC. The node may be unable to
-   * receive messages. It would then never see a peer's request for a lost report.
+   * Periodically broadcasts the full report while this node has no DC. Such a node may be able to
+   * send but not receive. It would then never see a peer's request to resend a lost report.
    */
   #repeatReport(ownState: PublishedNodeState, now: Instant): readonly Effect[] {
     if (ownState.coordinator !== null || !this.isDue(now) || !this.#mayBeVerified) return [];
@@ -438,7 +441,7 @@ export class Outbox {
     this.#missedAt.delete(from);
   }
 
-  /** Requests the lost datagrams that are needed to decode the node's last message. */
+  /** Asks a peer to resend the lost datagrams that are needed to decode its last message. */
   requestRetransmission(from: NodeName, lost: readonly number[], now: Instant): readonly Effect[] {
     return lost.length === 0 ? [] : this.send({ kind: "want", lost }, from, now);
   }

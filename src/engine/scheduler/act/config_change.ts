@@ -106,8 +106,8 @@ function replaceAgent(
 }
 
 /**
- * Forces a restart by marking the resource's start action as required. That action has no node yet,
- * because the scheduler assigns resources to nodes later.
+ * Forces a restart by marking the resource's start action as required. The action is created
+ * without a node, because the scheduler assigns nodes later.
  */
 function restart(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   const start = findOrCreateResourceAction(working, {

@@ -93,8 +93,8 @@ interface Distribution {
 }
 
 /**
- * Tries to keep an instance on its current node, up to `optimal` instances per node, to avoid
- * needless moves. Returns true on success.
+ * Tries to keep a clone instance on its current node, to avoid a needless move. It fails if that
+ * node already has `optimal` instances. Returns true on success.
  */
 function keepOnCurrentNode(d: Distribution, instance: ChildResource, optimal: number): boolean {
   if (instance.runningOn.length === 0 || !instance.unassigned || instance.failed) return false;

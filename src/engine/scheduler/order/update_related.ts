@@ -204,8 +204,9 @@ function updatePair(
   let changed: number = ORDERING_SIDE_CHANGED_BITS.nothing;
   if (stateOf(then) !== thenBefore) {
     changed |= ORDERING_SIDE_CHANGED_BITS.then;
-    // Re-evaluate a child resource's action immediately. Otherwise the stop and start of a member
-    // of a cloned group would not be ordered.
+    // If the changed action belongs to a group member or clone instance, re-evaluate it
+    // immediately. Without this, the stop and the start of a member of a cloned group would not be
+    // ordered.
     if ((then.resource?.parent ?? null) !== null) s.update(then);
   }
   if (stateOf(first) !== firstBefore) changed |= ORDERING_SIDE_CHANGED_BITS.first;

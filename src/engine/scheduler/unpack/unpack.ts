@@ -9,8 +9,8 @@ import { unpackResourceStates } from "./facts.ts";
 import { findOrCreateFenceAction } from "../graph/mod.ts";
 
 /**
- * Builds the working set for one scheduler run. With `collectScores`, the run also records the
- * named components of every score, which is slower.
+ * Builds the nodes, resources and other state that one scheduler run works on. With
+ * `collectScores`, the run also records where each part of a score came from, which is slower.
  */
 export function unpackWorkingSet(input: SchedulerInput, collectScores = false): WorkingSet {
   const nodes = unpackNodes(input);

@@ -23,7 +23,10 @@ export interface HaCfMediaAndUdpPorts {
 /** The default UDP port of both Heartbeat (see ha.cf(5)) and hb. */
 export const DEFAULT_UDP_PORT = 694;
 
-/** Reads the media in file order, because `udpport` applies only to the lines after it. */
+/**
+ * Reads the link directives of ha.cf, such as `bcast` and `ucast`. They are read in file order,
+ * because `udpport` applies only to the lines after it.
+ */
 export function readHeartbeatMedia(settings: HaCfDirectiveLookup): HaCfMediaAndUdpPorts {
   const { account } = settings;
   const ports: HaCfMediaAndUdpPorts["ports"][number][] = [];

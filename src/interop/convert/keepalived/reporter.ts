@@ -31,9 +31,8 @@ export class KeepalivedConversionReporter {
   }
 
   /**
-   * Marks keepalived.conf entries as converted. Returns their source lines, which are quoted in a
-   * comment on the generated cluster.toml key. A line that is identical on several hosts is
-   * returned once.
+   * Marks keepalived.conf entries as converted, and returns their source lines without duplicates.
+   * The lines are quoted in a comment on the generated cluster.toml key.
    */
   cite(entries: readonly Pick<KeepalivedDirective, "statement">[]): readonly SourceStatement[] {
     const statements = entries.map(({ statement }) => statement);

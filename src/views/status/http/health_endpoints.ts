@@ -92,7 +92,10 @@ export function checkNodeRunsUnit(
   return [{ name: "units", problem: some ? null : `${node} has no active resources` }];
 }
 
-/** `/standby`: the node is healthy, does not run the unit, and could take it over. */
+/**
+ * `/standby`: checks that this node is healthy, and could take over the resource, group or clone
+ * `unit`. It fails if this node already runs `unit`.
+ */
 export function checkNodeCanTakeOver(
   document: StatusDocument,
   unit: UnitView | null,

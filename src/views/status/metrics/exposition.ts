@@ -33,7 +33,7 @@ function inBraces(labels: Readonly<Record<string, string>>): string {
 }
 
 /**
- * Escapes a label value. Newlines need no escaping here, because `printable` has already replaced
+ * Escapes a label value. Newlines need no special handling, because `escapeUnprintable` replaces
  * them.
  */
 const escaped = (value: string): string =>

@@ -1,6 +1,6 @@
 /**
- * The section of the status page with a timeline bar for each resource, group or clone, which shows
- * its active nodes during the last 24 hours.
+ * Renders the status page's history section. Each resource, group or clone gets a timeline bar that
+ * shows its active nodes during the last 24 hours.
  */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";

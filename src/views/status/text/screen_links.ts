@@ -60,9 +60,10 @@ function describeLongestGap(node: NodeView, deadtime: Millis): string {
 }
 
 /**
- * Recommends a deadtime of twice the longest measured gap between heartbeats, a rule of thumb from
- * Heartbeat that avoids false failovers. Returns null if the configured value is adequate. A
- * reduction is advised only after a day of measurements, so that they include the daily load peaks.
+ * Recommends a deadtime of twice the longest measured gap between heartbeats. This rule of thumb
+ * comes from Heartbeat, and avoids false failovers. Returns null if the configured deadtime is
+ * adequate. A lower deadtime is recommended only after a full day of measurements, which includes
+ * the daily load peaks.
  */
 export function recommendDeadtime(node: NodeView, deadtime: Millis): string | null {
   const worst = node.worstSilence;

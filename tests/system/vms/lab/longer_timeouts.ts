@@ -1,6 +1,7 @@
 /**
- * Lengthens the timeouts of a configuration, because emulated guests are slow. Heartbeats and
- * plain monitors also become less frequent, or they would use all of a guest's processor time.
+ * Lengthens the timeouts in a cluster.toml, because emulated virtual machines are slow. It also
+ * lengthens the heartbeat and monitor intervals, which would otherwise use up a virtual machine's
+ * CPU time.
  */
 export function withLongerTimeouts(config: string): string {
   const timeout = 'timeout = "5m"';

@@ -1,6 +1,6 @@
 /**
- * Tests how fast a node acquires the arbiter's vote, and that two nodes never count it
- * concurrently.
+ * Tests how fast a node acquires the arbiter's vote, and that two nodes never both use that vote at
+ * the same time.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";

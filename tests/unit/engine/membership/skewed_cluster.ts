@@ -1,7 +1,7 @@
 /**
- * Simulates `Membership` and `UnreachableNodeEvidenceTracker` on several nodes with skewed clocks,
- * unreliable links, suspends and restarts. It finds the moments at which one node could take over
- * from another that still runs resources.
+ * Simulates cluster membership on several nodes with skewed clocks, unreliable links, suspends and
+ * restarts. It looks for moments at which one node could take over while another still runs
+ * resources. The classes under test are `Membership` and `UnreachableNodeEvidenceTracker`.
  */
 import {
   hasQuorum,
@@ -190,7 +190,7 @@ export class SkewedCluster {
     });
   }
 
-  /** Advances real time. */
+  /** Runs the simulation for `millis` milliseconds, and calls `afterEach` after each tick. */
   run(millis: number, afterEach: () => void = () => {}): void {
     for (let left = millis; left > 0; left -= STEP) {
       this.time += STEP;

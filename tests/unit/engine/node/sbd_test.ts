@@ -1,4 +1,7 @@
-/** An SBD poison pill counts as fencing only if the target had reported a working sbd daemon. */
+/**
+ * Tests that an SBD poison pill counts as fencing only if the target node had reported a working
+ * sbd daemon.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { asFenceDeviceName, asNodeName, type SbdDaemonReport } from "../../../../src/model/mod.ts";

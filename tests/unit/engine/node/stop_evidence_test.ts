@@ -1,6 +1,6 @@
 /**
- * A resource counts as stopped on a node only if there is evidence. The tests check the hosts'
- * actual state.
+ * Tests that hb considers a resource stopped on a node only if it has evidence of the stop. The
+ * tests check what actually runs on the simulated hosts.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";

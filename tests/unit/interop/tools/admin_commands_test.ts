@@ -247,8 +247,9 @@ Deno.test("crm and crm_resource pass their force option to hb, which allows a mo
     const answers = [
       await summarize(`${command} -f`, current),
       await summarize(command, current),
-      // This call simulates an older daemon, whose status has no readiness data. Such a daemon
-      // would reject the `force` field, so the command must omit it.
+      // Without `current`, this call simulates an older daemon, whose status does not show whether
+      // nodes could start a resource. Such a daemon would reject the `force` field, so the command
+      // must omit it.
       await summarize(`${command} -f`),
     ];
     assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);

@@ -1,9 +1,9 @@
 /**
  * Predicts the daemon's complete plan, for `hb simulate`, `hb explain` and `hb check --against`.
  *
- * The real daemon stops planning at a probe or a fencing action, and continues when the result
- * arrives. The prediction assumes those results instead: fencing succeeds, and an unprobed resource
- * is stopped. All resource actions and their order still come from the daemon's planner.
+ * The real daemon plans only up to the next probe or fencing action, and continues when the result
+ * arrives. The prediction assumes the results instead: fencing succeeds, and a probe finds its
+ * resource stopped. The daemon's own planner still computes all resource actions and their order.
  */
 import { type ClusterNodeState, isMember, STOPPED_RESOURCE_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
@@ -56,8 +56,8 @@ export function forecastPlan(input: ScheduleInput): PlanForecast {
   );
   updateGraphToMatchPlan(graph, plan, state);
   const described = schedulerInputOfCurrentState(input);
-  // The scheduler numbers clone instances in the order of their state records. Put the records of
-  // fenced nodes last, so that the instances on the surviving nodes keep their numbers from the
+  // Sort the resource states of fenced nodes last. The scheduler numbers clone instances in this
+  // order, and the instances on the surviving nodes must keep the numbers that they have in the
   // plan.
   const facts = described.facts.toSorted((a, b) =>
     Number(fenced.has(a.node)) - Number(fenced.has(b.node))
@@ -83,9 +83,9 @@ export const schedulerInputOfCurrentState = (input: ScheduleInput): SchedulerInp
   );
 
 /**
- * Returns the input as if all missing probes had found their resources stopped. Only simulated
- * nodes and resources lack a reported state. A state that a node reported as "unknown" stays
- * unknown.
+ * Adds the state "stopped" for each resource that has no reported state on a node, as if a probe
+ * had run. Such gaps occur only for simulated nodes and resources. A state that a node reported as
+ * "unknown" is not changed.
  */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = configuredInstancesOf(input.config).map(({ resource }) => resource.id);
